@@ -199,6 +199,7 @@ export default defineConfig({
     ),
     ...folders.slice(0, -1).map((folder) => never(`automation/${folder}/**/*.ts`, inside(folder))),
     never("engine/program.ts", from("engine", rooms.slice(4)), []),
+    never("config/compose/run.ts", from("config", rooms.slice(2)), []),
     never("index.ts", []),
     within("clusters/change", "*", restricted, planningNextDoor),
     within("clusters/change", "change", allowing(...planning)),
@@ -224,7 +225,7 @@ export default defineConfig({
     never("images/docker-tasks/docker-proxy/**/*.ts", from("the proxy", [...rooms, "packages"]), []),
     {
       files: ["mesos/**/*.ts", "config/**/*.ts", "plan/**/*.ts"],
-      excludeFiles: ["config/load.ts"],
+      excludeFiles: ["config/load.ts", "config/compose/run.ts"],
       rules: {
         "no-restricted-globals": ["error", "process", "Date"],
         "no-restricted-properties": ["error", { object: "Date", property: "now" }],

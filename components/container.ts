@@ -2,6 +2,7 @@ import { LABEL } from "../plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { serviceAddress } from "../plan/cluster";
+import { privateEnvFile, privateVariables } from "../plan/containers/user-containers";
 import { asCreated, asRecreated } from "../plan/living-containers";
 import type { ContainerPlan, Role, UploadPlan } from "../plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
@@ -128,7 +129,7 @@ export function planContainer(
     host.names.options(host.key(plan.key), {
       ...containerOptions,
       ...(ignoreChanges.length === 0 ? {} : { ignoreChanges }),
-      ...(plan.secretEnv === undefined ? {} : { additionalSecretOutputs: ["envs"] }),
+      ...((plan.secretEnv ?? plan.privateEnv) === undefined ? {} : { additionalSecretOutputs: ["envs"] }),
       ...host.options,
       parent,
       dependsOn: after,
@@ -168,14 +169,13 @@ function networkOf(
   infrastructure: ClusterInfrastructure,
 ): Pick<docker.ContainerArgs, "networkMode" | "networksAdvanced"> {
   if (plan.network === "host") return { networkMode: "host" };
+  const aliases = [plan.hostname ?? plan.key, ...(plan.aliases ?? [])];
   if (plan.network === "bridge" && infrastructure.bridge !== undefined)
-    return { networksAdvanced: [{ name: infrastructure.bridge.name, aliases: [plan.key] }] };
+    return { networksAdvanced: [{ name: infrastructure.bridge.name, aliases }] };
   if (infrastructure.networkName === undefined)
     throw new Error(`${plan.key} is on a network that the plan does not have`);
   return {
-    networksAdvanced: [
-      { name: infrastructure.networkName, aliases: [plan.hostname ?? plan.key], ipv4Address: plan.address },
-    ],
+    networksAdvanced: [{ name: infrastructure.networkName, aliases, ipv4Address: plan.address }],
   };
 }
 
@@ -213,7 +213,11 @@ function variablesOf(
       .filter(({ path }) => path === file)
       .map((upload) => pulumi.interpolate`${name}=${contentOf(upload, infrastructure)}`),
   );
-  return secret.length === 0 ? plain : pulumi.all([...plain, ...secret]);
+  const together = uploads.find(({ path }) => path === privateEnvFile);
+  if (together === undefined) return secret.length === 0 ? plain : pulumi.all([...plain, ...secret]);
+  return pulumi
+    .all([contentOf(together, infrastructure), ...plain, ...secret])
+    .apply(([json = "", ...others]) => [...others, ...privateVariables(json)]);
 }
 
 export function contentOf(upload: UploadPlan, infrastructure: ClusterInfrastructure): pulumi.Input<string> {

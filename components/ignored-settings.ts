@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { ContainerPlan } from "../plan/types";
+import { settingsArguments } from "./user-container";
 
 /** How to keep Pulumi from replacing a container whose settings the provider reads back in another form. */
 export interface IgnoredSettings {
@@ -28,15 +29,18 @@ interface Kind {
 /**
  * A container of the user's has not started when the provider reads it back, so its ports seem to be missing. Docker
  * also fills in the gaps of a health check from the image. The label also covers the settings whose removal the provider
- * would overlook.
+ * would overlook, and those that it reads back in another form.
  */
 function userSettings(plan: ContainerPlan): Kind {
   const { entrypoint, argv, publish, healthcheck, user, mounts, hostMounts, uploads } = plan;
   const paths = uploads.map(({ path }) => path);
+  const passedOn = Object.entries(settingsArguments(plan));
+  // Docker derives a limit for swap from the one for memory.
+  const derived = plan.settings?.mem_limit === undefined ? [] : ["memorySwap"];
   return {
-    ignored: ["ports", "healthcheck"],
+    ignored: [...new Set(["ports", "healthcheck", ...passedOn.map(([name]) => name), ...derived])],
     label: "mesos-matrix.settings",
-    planned: [entrypoint, argv, publish, healthcheck, user, mounts, hostMounts, paths],
+    planned: [entrypoint, argv, publish, healthcheck, user, mounts, hostMounts, paths, ...passedOn],
   };
 }
 

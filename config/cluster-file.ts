@@ -1,6 +1,9 @@
 import { posix, win32 } from "node:path";
 import { withBuild } from "./axes/axis-builds";
 import { buildCluster, checkCluster } from "./cluster";
+import { withComposeFile } from "./compose/expand";
+import type { WithCompose } from "./compose/request";
+import { composeOnDisk } from "./compose/run";
 import type { Fault } from "./problems/fault";
 import { clusterFileSchema, clusterFrame } from "./file-schema";
 import { noEffectReason } from "./axes/axes-without-effect";
@@ -18,7 +21,7 @@ import { show } from "./problems/wording";
 import { wrongKind } from "./problems/wrong-kind";
 
 /** The inputs for parsing a cluster file that do not come from the file itself. */
-export interface ClusterFileOptions {
+export interface ClusterFileOptions extends WithCompose {
   /** The default cluster name. Any text is converted to a valid name. */
   readonly defaultName: string;
   /** Values from the command line, which override those in the file. */
@@ -38,18 +41,21 @@ export interface ClusterOverrides {
 export function parseCluster(
   text: string,
   file: string,
-  { defaultName, overrides = {} }: ClusterFileOptions,
+  { defaultName, overrides = {}, compose = composeOnDisk(file) }: ClusterFileOptions,
 ): ClusterSpec {
-  const typed = readSource(text, file, (other) => parseCluster(other, file, { defaultName, overrides }));
-  const source = withCoercedValues(typed, clusterFileSchema);
-  const other = wrongKind(source, "Cluster");
-  if (other !== undefined) throw new ConfigError(source.problems([other]));
+  const typed = readSource(text, file, (other) =>
+    parseCluster(other, file, { defaultName, overrides, compose }),
+  );
+  const own = withCoercedValues(typed, clusterFileSchema);
+  const other = wrongKind(own, "Cluster");
+  if (other !== undefined) throw new ConfigError(own.problems([other]));
 
+  const { source, cluster } = withComposeFile(own, viewAt(own, ["cluster"]), compose);
   const frame = checkSchema(clusterFrame, source, clusterFileSchema);
   const faults = [...source.faults, ...frame.faults];
-  const written = viewAt(source, ["cluster"]);
+  const written = cluster();
   if (!isMapping(written.value)) throw new ConfigError(source.problems(faults));
-  const view = viewAt(source, ["cluster"], overridden(written.value, overrides));
+  const view = viewAt(written, [], overridden(written.value, overrides));
 
   const { input, faults: wrong, missing } = checkCluster(view, clusterFileSchema);
   const all = [
@@ -61,7 +67,7 @@ export function parseCluster(
   ];
   if (all.length > 0 || input === undefined) throw new ConfigError(source.problems(all));
   const name = overrides.name ?? frame.output?.name ?? input.name ?? nearestName(defaultName);
-  const spec = buildCluster(input, name);
+  const spec = written.complete(buildCluster(input, name));
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];
   if (refused.length > 0) throw new ConfigError(source.problems(refused));
   return spec;

@@ -27,7 +27,7 @@ import { withoutTagPrefixes } from "./fields/version-tags";
 import { isMapping, valueAt } from "./problems/document-part";
 import { viewAt, type View } from "./problems/document-part";
 import { containerFaults } from "./containers/container-rules";
-import { emptyArguments } from "./containers/empty-arguments";
+import { emptyVariables } from "./containers/variables";
 import { buildContainers } from "./containers/containers";
 
 const READY_TIMEOUT = 120;
@@ -64,9 +64,6 @@ export function checkCluster(written: View, home: z.ZodType, options: FlagCheckO
     ...targetFaults(view),
   ];
   const missing = [...versionsMissing(view), ...serviceVersionsMissing(view)];
-  if (faults.length + missing.length === 0 && output?.containers !== undefined)
-    for (const { path, ...finding } of emptyArguments(buildCluster(output, "")))
-      faults.push({ ...finding, path: view.toDocument(path), at: "value" });
   return { input: faults.length + missing.length === 0 ? output : undefined, faults, missing };
 }
 
@@ -167,7 +164,11 @@ export function buildCluster(
     ...(typeof libmesos === "string" ? { libmesos } : {}),
     ...(libmesos === true ? { libmesos: libraryFor(masters), libmesosFollowsMasters: true } : {}),
     ...buildServices(input, secretAt),
-    ...buildContainers(input.containers, masters.version, secretAt),
+    ...buildContainers(input.containers, {
+      version: masters.version,
+      empty: emptyVariables(input),
+      secretAt,
+    }),
     flags: buildFlags(input.flags, (key) => secretAt(["flags", key])),
     timings: input.timings === "fast" ? "fast" : "default",
     allow: [...new Set(input.allow)],

@@ -1,5 +1,5 @@
 import { isAbsolute, join } from "node:path";
-import type { AppSpec, ClusterSpec, EnvValue, FlagValue, MountSpec } from "./spec";
+import type { AppSpec, ClusterSpec, ContainerSpec, EnvValue, FlagValue, MountSpec } from "./spec";
 
 /**
  * Resolves a path that appears in a config file. It is taken relative to the config file's folder if it exists there,
@@ -38,6 +38,11 @@ export function withLocatedFiles(spec: ClusterSpec, locate: Locate): ClusterSpec
     ...(part.twin === undefined ? {} : { twin: { ...part.twin, image: image(part.twin.image) } }),
     flags: locatedValues(part.flags, locate),
   });
+  const ofCompose = (part: ContainerSpec): ContainerSpec => ({
+    ...part,
+    ...(part.copies && { copies: locatedMounts(part.copies, locate) }),
+    ...(part.files && { files: part.files.map((one) => ({ ...one, text: locatedValue(one.text, locate) })) }),
+  });
   return {
     ...spec,
     flags: locatedValues(spec.flags, locate),
@@ -47,7 +52,8 @@ export function withLocatedFiles(spec: ClusterSpec, locate: Locate): ClusterSpec
       const file = resources === undefined ? undefined : /^file:\/\/(.+)$/.exec(resources)?.[1];
       return { ...node(group), resources: file === undefined ? resources : `file://${locate(file)}` };
     }),
-    ...(spec.containers === undefined ? {} : { containers: spec.containers.map(container) }),
+    ...(spec.containers === undefined ? {} : { containers: spec.containers.map(container).map(ofCompose) }),
+    ...(spec.composeFiles === undefined ? {} : { composeFiles: spec.composeFiles.map(locate) }),
     apps: spec.apps.map((app): AppSpec => ("definition" in app ? app : { file: locate(app.file) })),
     zookeeper: zookeeper.image === undefined ? zookeeper : { ...zookeeper, image: image(zookeeper.image) },
     marathon:

@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { everyFlagName, type MesosRole } from "../mesos/flags/flags";
 import { allVersions } from "../mesos/versions";
+import { composeKeysForEditors } from "./compose/request";
+import { containersSchema } from "./containers/container-schema";
 import { clusterFileSchema, matrixFileSchema } from "./file-schema";
 import { enumValuesOf } from "./one-meaning";
 
@@ -64,6 +66,8 @@ function listedOnly(): object {
  * integer.
  */
 function allowOtherSpellings(schema: z.core.$ZodType, json: Record<string, unknown>): void {
+  if (json.additionalProperties === false) json.patternProperties = { "^x-": {} };
+  if (schema === containersSchema) Object.assign(json, composeKeysForEditors);
   if (json.type === "integer") Object.assign(json, { type: ["integer", "string"], pattern: "^\\d+$" });
   if (json.type === "boolean") {
     Object.assign(json, {

@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { withFilesAfterBuild, withoutUnbuiltFiles } from "./build-outputs";
+import { composeOnDisk } from "./compose/run";
 import { withResourceFiles } from "./fields/resource-files";
 import { withAppFiles } from "./services/app-files";
 import { parseCluster, stemOf } from "./cluster-file";
@@ -117,19 +118,27 @@ export function parseAny(text: string, path: string, shown = path): AnyFile {
 }
 
 /**
- * Parses a config without opening the files that it names.
+ * Parses a config without opening the files that it names, except for a Compose file.
  * @param decrypted the values of a stack's secrets, as in `StackOptions`
  */
-export function parseWithoutFiles(text: string, path: string, shown = path, decrypted?: unknown): AnyFile {
+export function parseWithoutFiles(
+  text: string,
+  path: string,
+  shown = path,
+  decrypted?: unknown,
+  compose = composeOnDisk(path),
+): AnyFile {
   const stack = stackOf(path);
   if (stack !== undefined) {
-    const cluster = parseStackConfig(text, shown, { key: stackKey, name: stack, decrypted });
+    const cluster = parseStackConfig(text, shown, { key: stackKey, name: stack, decrypted, compose });
     return { kind: "Cluster", cluster };
   }
-  const { value } = readSource(text, shown, (other) => parseWithoutFiles(other, path, shown));
+  const { value } = readSource(text, shown, (other) =>
+    parseWithoutFiles(other, path, shown, undefined, compose),
+  );
   return isCluster(value)
-    ? { kind: "Cluster", cluster: parseCluster(text, shown, { defaultName: stemOf(path) }) }
-    : { kind: "Matrix", matrix: parseMatrix(text, shown) };
+    ? { kind: "Cluster", cluster: parseCluster(text, shown, { defaultName: stemOf(path), compose }) }
+    : { kind: "Matrix", matrix: parseMatrix(text, shown, { compose }) };
 }
 
 /** Access to the files that a config names, which may be on disk or in a git revision. */

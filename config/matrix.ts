@@ -38,20 +38,28 @@ import { shellSyntaxWarnings } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
 import { testAddressFaults } from "./containers/container-rules";
 import { builtImage } from "./containers/containers";
-import { sharedFolderWarnings } from "./containers/shared-folders";
+import { withComposeFile } from "./compose/expand";
+import type { WithCompose } from "./compose/request";
+import { composeOnDisk } from "./compose/run";
 
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
 
 /** Parses a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
-export function parseMatrix(text: string, file: string, options: FlagCheckOptions = {}): MatrixSpec {
+export function parseMatrix(
+  text: string,
+  file: string,
+  options: FlagCheckOptions & WithCompose = {},
+): MatrixSpec {
   const typed = readSource(text, file, (other) => parseMatrix(other, file, options));
-  const source = withCoercedValues(typed, matrixFileSchema);
-  const other = wrongKind(source, "Matrix");
-  if (other !== undefined) throw new ConfigError(source.problems([other]));
+  const own = withCoercedValues(typed, matrixFileSchema);
+  const other = wrongKind(own, "Matrix");
+  if (other !== undefined) throw new ConfigError(own.problems([other]));
 
+  const { compose = composeOnDisk(file) } = options;
+  const { source, cluster: expand } = withComposeFile(own, viewAt(own, ["cluster"]), compose);
   const frame = checkSchema(matrixFrame, source, matrixFileSchema);
-  const cluster = viewAt(source, ["cluster"]);
+  const cluster = expand();
   const written = viewAt(source, ["axes"]);
   // Required cluster fields may be set by an axis. If `axes` is missing or misspelt, we therefore cannot tell which
   // required fields are really missing.
@@ -64,16 +72,19 @@ export function parseMatrix(text: string, file: string, options: FlagCheckOption
   const inCells: Fault[] = [];
   const images: ImageUse[] = [];
   const views = isMapping(cluster.value)
-    ? cells.map((cell) => ({ cell, view: cellView(cluster, axes, cell) }))
+    ? cells.map((cell) => {
+        const base = expand(cellView(cluster, axes, cell).value);
+        return { cell, view: cellView(base, axes, cell), complete: base.complete };
+      })
     : [];
   const besideUnlisted = options.besideUnlisted ?? unlistedNodes(views.map(({ view }) => view));
   const upgradeTo = frame.output?.test.upgrade?.to;
-  for (const { cell, view } of views) {
+  for (const { cell, view, complete } of views) {
     const { input, faults: wrong, missing } = checkCluster(view, matrixFileSchema, { besideUnlisted });
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));
     if (input === undefined) continue;
     inCells.push(...testAddressFaults(frame.output?.test, view));
-    const spec = cellSpec(axes, cell, buildCluster(input, input.name ?? name), upgradeTo);
+    const spec = cellSpec(axes, cell, complete(buildCluster(input, input.name ?? name)), upgradeTo);
     if (upgradeTo !== undefined && upgradesInPlace(spec.cluster)) {
       const upgraded = viewAt(view, [], upgradeTarget(view.value, upgradeTo));
       const { faults: later } = checkCluster(upgraded, matrixFileSchema, { besideUnlisted });
@@ -105,7 +116,6 @@ export function parseMatrix(text: string, file: string, options: FlagCheckOption
       ...shellSyntaxWarnings("build", build),
       ...shellSyntaxWarnings("command", command),
       ...gradleWarnings(command),
-      ...sharedFolderWarnings(specs),
       ...(upgrade === undefined ? [] : upgradeNotes(specs, upgrade.to)),
     ],
   };

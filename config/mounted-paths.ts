@@ -1,4 +1,5 @@
 import { basename, isAbsolute, resolve } from "node:path";
+import { missingMountPoints, withPlacedMounts } from "./containers/container-mounts";
 import { ConfigError, type Problem } from "./problems/problem";
 import { formatPath, type Finding, type Path } from "./problems/fault";
 import { show } from "./problems/wording";
@@ -58,7 +59,9 @@ export function containerMountFinding(source: string, found: MountedPath | undef
  * @throws ConfigError listing every invalid mount
  */
 export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInspector): ClusterSpec {
-  const { masters, agents, containers, target } = spec;
+  const { masters, agents, target } = spec;
+  const exists = (path: string): boolean => look(path) !== undefined;
+  const containers = spec.containers?.map((one) => withPlacedMounts(one, target.kind === "local", exists));
   const places = [
     ...[masters, ...agents].map(({ mounts }, i): Listed => [
       inMounts(i === 0 ? ["masters"] : ["agents", i - 1]),
@@ -66,10 +69,16 @@ export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInsp
     ]),
     ...(containers ?? []).map(({ name, mounts }): Listed => [() => ["containers", name, "volumes"], mounts]),
   ];
-  if (places.every(([, mounts]) => mounts === undefined)) return spec;
-  refuse(
-    file,
-    places.flatMap(([path, mounts]) =>
+  if (containers === undefined && places.every(([, mounts]) => mounts === undefined)) return spec;
+  const inContainers = (containers ?? []).flatMap((one) => {
+    const copies = (one.copies ?? []).map(({ source }) => mountFinding(source, look(source)));
+    return (target.kind === "local" ? missingMountPoints(one, exists) : copies).flatMap((finding) =>
+      finding === undefined ? [] : { ...finding, path: formatPath(["containers", one.name, "volumes"]) },
+    );
+  });
+  refuse(file, [
+    ...inContainers,
+    ...places.flatMap(([path, mounts]) =>
       findings(path, mounts, (source) => {
         const judge = path(0)[0] === "containers" ? containerMountFinding : mountFinding;
         if (target.kind === "local") return judge(source, look(source));
@@ -86,8 +95,8 @@ export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInsp
             };
       }),
     ),
-  );
-  if (target.kind !== "local") return spec;
+  ]);
+  if (target.kind !== "local") return { ...spec, ...(containers && { containers }) };
   const whole = <T extends { readonly mounts?: readonly MountSpec[] | undefined }>(part: T): T =>
     part.mounts === undefined ? part : { ...part, mounts: wholePaths(part.mounts) };
   return {

@@ -3,14 +3,15 @@ import { mesosDnsKeyType } from "../mesos/services/mesos-dns";
 import { valueAt, type View } from "./problems/document-part";
 import type { Path } from "./problems/fault";
 import { asBoolean, asNumber, mapScalars, type Scalar } from "./problems/scalars";
-import { alternativesOf, schemasAt } from "./problems/schema-walk";
+import { alternativesOf, isExtension, schemasAt, withoutUnknownKeys } from "./problems/schema-walk";
 
 /**
  * Coerces values that have the wrong type or letter case but are unambiguous: `count: "3"`, `rack: 1`, `kind: matrix`.
- * All other values are left unchanged, so that schema errors quote what the user actually wrote.
+ * All other values are left unchanged, so that schema errors quote what the user actually wrote. Keys that begin with
+ * `x-` are dropped, because they only hold anchors, as in Compose.
  */
 export function withCoercedValues<V extends View>(view: V, schema: z.ZodType): V {
-  const value = mapScalars(view.value, (scalar, path) => {
+  const value = mapScalars(withoutUnknownKeys(view.value, schema, isExtension), (scalar, path) => {
     if (path.at(-3) === "mesosDns" && path.at(-2) === "config") return dnsValue(scalar, path, view);
     const wanted = schemasAt(schema, path).flatMap(alternativesOf);
     if (typeof scalar === "string") return fromText(scalar, wanted);

@@ -1,7 +1,9 @@
 import { buildCluster, checkCluster } from "./cluster";
 import { clusterSchema } from "./cluster-schema";
 import { refusals } from "./compatibility/review";
-import { valueAt, viewAt } from "./problems/document-part";
+import { withComposeFile } from "./compose/expand";
+import { composeOnDisk } from "./compose/run";
+import { valueAt } from "./problems/document-part";
 import { formatPath, type Fault, type Path } from "./problems/fault";
 import { ConfigError } from "./problems/problem";
 import { imageUses, unversionedImageFaults } from "./shared-images";
@@ -23,20 +25,27 @@ export interface Settings {
 /** Validates settings by the same rules as a cluster file. Throws a ConfigError that lists every problem. */
 export function parseSettings({ value, secrets, shown, defaultName }: Settings): ClusterSpec {
   // Remove the secrets before parsing, so that no error message can quote a secret.
-  const source = readSource(JSON.stringify(withoutEncrypted(value, secrets), null, 2), shown);
+  const own = readSource(JSON.stringify(withoutEncrypted(value, secrets), null, 2), shown);
+  const { source, cluster } = withComposeFile(own, own, composeOnDisk("settings"));
   // Omit line numbers, because the JSON text was generated from the settings and the user never sees it.
   const refuse = (faults: readonly Fault[]): ConfigError =>
     new ConfigError(
-      source.problems(faults).map((problem) => ({ ...problem, place: { file: shown, line: 0, column: 0 } })),
+      source
+        .problems(faults)
+        .map((one) =>
+          one.place.file === shown ? { ...one, place: { file: shown, line: 0, column: 0 } } : one,
+        ),
     );
   const exposed = secrets.filter((path) => !mayBeEncrypted(path)).map(exposedSecret);
   if (exposed.length > 0) throw refuse(exposed);
-  const view = viewAt(source, []);
+  const view = cluster();
   const { input, faults, missing } = checkCluster(view, clusterSchema);
   if (input === undefined || source.faults.length > 0)
     throw refuse([...source.faults, ...faults, ...missing]);
   const clear = new Map(secrets.map((path) => [formatPath(path), String(valueAt(value, path))]));
-  const spec = buildCluster(input, input.name ?? defaultName, (path) => clear.get(formatPath(path)));
+  const spec = view.complete(
+    buildCluster(input, input.name ?? defaultName, (path) => clear.get(formatPath(path))),
+  );
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];
   if (refused.length > 0) throw refuse(refused);
   return spec;

@@ -1,5 +1,6 @@
 import type { ImageVendor } from "../mesos/images/images";
 import type { DrillSpec } from "./drills/drill-spec";
+import type { ContainerSettings } from "./containers/container-settings";
 import type { Condition, HealthcheckSpec } from "./containers/container-spec";
 
 /**
@@ -205,13 +206,46 @@ export interface ContainerSpec {
     readonly readOnly: boolean;
   }[];
   /** The entries of `volumes` that are folders or files of the machine. */
-  readonly mounts?: readonly MountSpec[];
+  readonly mounts?: readonly ContainerMount[];
   /** The TCP ports in the container that the test and the tasks need. */
   readonly ports: readonly number[];
   /** Undefined if the image's own is used. */
   readonly healthcheck: HealthcheckSpec | undefined;
   readonly dependsOn: Readonly<Record<string, Condition>>;
   readonly user: string | undefined;
+  /** Set if `entrypoint` only has the arguments that follow the image's own. */
+  readonly extendsEntrypoint?: true;
+  /** Set if the cluster is ready only once the container has exited with 0. */
+  readonly isJob?: true;
+  /** Docker's restart policy, such as `on-failure:3`. Default: none. */
+  readonly restart?: string;
+  /** The platform of its image. Default: the engine's. */
+  readonly platform?: string;
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Its other names on the network. */
+  readonly aliases?: readonly string[];
+  readonly settings?: ContainerSettings;
+  /** What the user wrote in vain, such as `logging`. */
+  readonly ignored?: readonly string[];
+  /** How else it differs from the service in its Compose file. */
+  readonly remarks?: readonly string[];
+  /** The variables that Compose took from the shell or an env file. The state has them only in encrypted form. */
+  readonly privateEnv?: Readonly<Record<string, string>>;
+  /** The values from the shell or an env file that are part of its other settings. */
+  readonly privateValues?: readonly string[];
+  /** Compose's configs and secrets, unless they are mounted. */
+  readonly files?: readonly { readonly target: string; readonly text: string | SecretValue }[];
+  /** The folders and files of this machine that go into its image, because it runs on another. */
+  readonly copies?: readonly MountSpec[];
+}
+
+/** Only a mount from a Compose file has any of these fields. */
+export interface ContainerMount extends MountSpec {
+  /** Set if the source is on this machine even if the container is not, as a relative path is. */
+  readonly isLocal?: true;
+  readonly isSecret?: true;
+  /** Set if Compose would create a missing source. */
+  readonly mayBeMissing?: true;
 }
 
 /** An app or group definition in Marathon's format, or a local JSON file that contains such a definition. */
@@ -304,6 +338,8 @@ export interface ClusterSpec {
   readonly loadBalancer: LoadBalancerSpec | undefined;
   /** The user's own containers. Absent if there are none. */
   readonly containers?: readonly ContainerSpec[];
+  /** The Compose files and env files that `containers` was read from. */
+  readonly composeFiles?: readonly string[];
   /** The apps to deploy once Marathon is ready. */
   readonly apps: readonly AppSpec[];
   /** How long to wait for all apps to become healthy, in seconds. */

@@ -28,6 +28,8 @@ export interface DockerContainer {
   readonly Args: readonly string[];
   readonly Config: {
     readonly Env: readonly string[] | null;
+    /** The seconds between the stop signal and SIGKILL, if they were set. */
+    readonly StopTimeout?: number | null;
     readonly Labels?: Labels | null;
     /** `Test` begins with `CMD`, `CMD-SHELL` or `NONE`. */
     readonly Healthcheck?: { readonly Test?: readonly string[] | null } | null;
@@ -74,6 +76,7 @@ export interface DockerImage {
   readonly Architecture: string;
   readonly Variant?: string;
   readonly Created?: string;
+  readonly Metadata?: { readonly LastTagTime?: string } | null;
   readonly RootFS: { readonly Layers?: readonly string[] | null };
   readonly Config?: {
     readonly Env?: readonly string[] | null;

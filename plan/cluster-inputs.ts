@@ -38,7 +38,11 @@ export function clusterInputs(spec: ClusterSpec): ClusterInputs {
     mesosDns: mesosDns && { version: mesosDns.version, domain: mesosDns.domain },
     loadBalancer: loadBalancer && { version: loadBalancer.version, image: imageOf(loadBalancer.image) },
     containers: Object.fromEntries(
-      (spec.containers ?? []).map(({ name: key, image, ports }) => [key, { image: imageOf(image), ports }]),
+      (spec.containers ?? []).map(({ name: key, image, ports, privateValues = [] }) => {
+        // Pulumi's previews print these inputs.
+        const isPrivate = privateValues.some((value) => imageOf(image).includes(value));
+        return [key, { image: isPrivate ? "[secret]" : imageOf(image), ports }];
+      }),
     ),
   };
   return { version: masters.version, settings };

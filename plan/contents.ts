@@ -1,14 +1,18 @@
-import type { ClusterSpec, EnvValue, SecretValue } from "../config/spec";
+import type { ClusterSpec, ContainerSpec, EnvValue, SecretValue } from "../config/spec";
 import { secretName } from "./containers/environment";
 import { marathonFiles, type MarathonFile } from "./containers/marathon";
 import { flagFiles, type FlagFile } from "./containers/user-flags";
-import { secretVariableName } from "./containers/user-containers";
+import { privateEnvName, secretFileName, secretVariableName } from "./containers/user-containers";
 
 /**
  * A secret or file that the plan refers to by name. Its content is read from the source when the cluster is created.
  */
 export type Content =
   | { readonly kind: "variable"; readonly name: string; readonly source: SecretValue; readonly secret: true }
+  /** Unlike a variable's value, a file keeps its last line break. */
+  | { readonly kind: "file"; readonly name: string; readonly source: SecretValue; readonly secret: true }
+  /** Encrypted in the state, but otherwise hidden only like the values of plain variables. */
+  | { readonly kind: "private"; readonly name: string; readonly source: SecretValue; readonly secret: true }
   | ({ readonly kind: "mesos-flag" } & FlagFile)
   | ({ readonly kind: "marathon-flag" } & MarathonFile);
 
@@ -17,9 +21,7 @@ export function contentsOf(spec: ClusterSpec): Content[] {
   return [
     ...secretVariables(spec.masters.env, "masters"),
     ...spec.agents.flatMap((group, g) => secretVariables(group.env, `agents[${g}]`)),
-    ...(spec.containers ?? []).flatMap(({ name, env }) =>
-      secretsIn(env, (variable) => secretVariableName(name, variable)),
-    ),
+    ...(spec.containers ?? []).flatMap(ofContainer),
     ...flagFiles(spec).map((file): Content => ({ kind: "mesos-flag", ...file })),
     ...marathonFiles(spec.marathon).map((file): Content => ({ kind: "marathon-flag", ...file })),
   ];
@@ -31,6 +33,21 @@ export function contentsOf(spec: ClusterSpec): Content[] {
  */
 export function secretVariables(env: Readonly<Record<string, EnvValue>>, owner: string): Content[] {
   return secretsIn(env, (name) => secretName(owner, name));
+}
+
+function ofContainer({ name, env, files = [], privateEnv }: ContainerSpec): Content[] {
+  const source = { secret: { value: JSON.stringify(privateEnv) } };
+  return [
+    ...secretsIn(env, (variable) => secretVariableName(name, variable)),
+    ...files.flatMap(({ target, text }): Content[] =>
+      typeof text === "string"
+        ? []
+        : [{ kind: "file", name: secretFileName(name, target), source: text, secret: true }],
+    ),
+    ...(privateEnv === undefined
+      ? []
+      : [{ kind: "private", name: privateEnvName(name), source, secret: true } as const]),
+  ];
 }
 
 function secretsIn(env: Readonly<Record<string, EnvValue>>, nameOf: (variable: string) => string): Content[] {

@@ -28,6 +28,8 @@ export interface ResolvedImage {
    * Another machine would build a different image from them, so the image stays pinned while this hash is unchanged.
    */
   readonly madeFrom?: string;
+  /** The image's entrypoint. Only looked up for a container that extends it. */
+  readonly entrypoint?: readonly string[];
 }
 
 /** The information that planning needs besides the spec. It is gathered before planning starts. */

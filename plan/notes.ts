@@ -1,4 +1,6 @@
 import { noteLine, reviewCluster } from "../config/compatibility/review";
+import { containerNotes } from "../config/containers/ignored-keys";
+import { sharedFolderWarnings } from "../config/containers/shared-folders";
 import type { CellSpec, ClusterSpec, MatrixSpec, RuleNote } from "../config/spec";
 import { isUnlisted, rulesOf } from "../mesos/versions";
 import { flagNotes } from "./containers/user-flags";
@@ -13,7 +15,7 @@ export function clusterNotes(spec: ClusterSpec, review = reviewCluster(spec)): s
   return [...review.warnings.map(warning), ...buildNotes(spec), ...billingNotes(spec)];
 }
 
-/** Lists what follows from the nodes' versions: whose rules and library an unlisted build gets, and omitted flags. */
+/** Lists whose rules and library an unlisted build gets, and the flags and the keys of containers that are left out. */
 export function buildNotes(spec: ClusterSpec): string[] {
   const { masters, agents, libmesos } = spec;
   const rules = [...new Set([masters, ...agents].map(({ version }) => version))].flatMap((version) => {
@@ -25,7 +27,7 @@ export function buildNotes(spec: ClusterSpec): string[] {
     libmesos !== undefined && isUnlisted(masters)
       ? [`tests of ${masters.commit ?? masters.version} get libmesos ${libmesos}, not that build's own`]
       : [];
-  return [...rules, ...library, ...flagNotes(spec)];
+  return [...rules, ...library, ...flagNotes(spec), ...containerNotes(spec)];
 }
 
 /** Returns a note about cloud costs, if the cluster creates machines. */
@@ -53,6 +55,7 @@ export function cellNotes(cells: readonly CellSpec[]): string[] {
     ...[...counts].map(([text, count]) =>
       count === cells.length ? text : text.replace(/$/m, ` (${count} of ${cells.length} cells)`),
     ),
+    ...sharedFolderWarnings(cells),
     ...pools.map(({ target }) => billingNote(target)),
   ];
 }

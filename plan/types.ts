@@ -2,6 +2,7 @@ import type { JsonObject, SshLogin } from "../config/spec";
 import type { ResolvedImage } from "./inputs";
 import type { FirewallPlan } from "./hosts/firewall";
 import type { HostNeeds } from "./hosts/preparation";
+import type { ContainerSettings } from "../config/containers/container-settings";
 import type { Condition, HealthcheckSpec } from "../config/containers/container-spec";
 
 /**
@@ -144,6 +145,14 @@ export interface ContainerPlan {
   readonly env: Readonly<Record<string, string>>;
   /** The variables whose values are secret. Each maps to the path of the upload that has its value. */
   readonly secretEnv?: Readonly<Record<string, string>>;
+  /** The names of further variables, whose values are in one secret upload as JSON. */
+  readonly privateEnv?: readonly string[];
+  /** Set if the image's name has a value that previews must not show. */
+  readonly privateImage?: true;
+  /** For one of the user's containers: its other names on the network. */
+  readonly aliases?: readonly string[];
+  /** For one of the user's containers: the settings that are only passed on to Docker. */
+  readonly settings?: ContainerSettings;
   /** The user to run as, if not the image's. */
   readonly user?: string;
   readonly healthcheck?: HealthcheckSpec;
@@ -176,7 +185,8 @@ export interface ContainerPlan {
   readonly hostProcesses: boolean;
   readonly uploads: readonly UploadPlan[];
   readonly labels: Readonly<Record<string, string>>;
-  readonly restart: "on-failure" | "no";
+  /** Docker's restart policy, such as `no` or `on-failure:3`. */
+  readonly restart: string;
   readonly stopGraceSeconds: number;
   /**
    * The container's original settings. Present only if its Mesos release or flags have been changed in place since it
@@ -304,7 +314,7 @@ export interface UserNode {
   readonly after: Readonly<Record<string, Condition>>;
   /** Each port that the user listed, with the port at which the node's address offers it. */
   readonly ports: readonly (readonly [own: number, at: number])[];
-  /** Set if it is ready once it has exited with 0. */
+  /** Set if it is ready only once it has exited with 0. */
   readonly finishes?: true;
   /** Set if an app needs it, so that it cannot wait for a test to begin. */
   readonly beforeApps?: true;

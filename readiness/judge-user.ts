@@ -7,20 +7,28 @@ import { troubleOf } from "./user-trouble";
 
 /** Whether one of the user's containers is ready. Without a health check, it only has to run. */
 export function isUserReady({ user }: ReadinessNode, container: ContainerState | undefined): boolean {
-  if (user?.finishes === true) return container?.status === "exited" && container.exitCode === 0;
-  return container?.status === "running" && (container.health?.status ?? "healthy") === "healthy";
+  // One that offers a port has more likely been stopped than finished.
+  if (container?.status === "exited")
+    return container.exitCode === 0 && (user?.finishes ?? user?.ports.length === 0);
+  return (
+    user?.finishes !== true &&
+    container?.status === "running" &&
+    (container.health?.status ?? "healthy") === "healthy"
+  );
 }
 
-/** Whether a container that is meant to exit, such as a migration, has done its work. */
-export function hasFinished({ node, container }: NodeObservation): boolean {
-  return node.user?.finishes === true && isUserReady(node, container);
+/** Whether a job, such as a migration, has done its work. */
+export function hasFinished({ node, container }: Pick<NodeObservation, "node" | "container">): boolean {
+  return container?.status === "exited" && isUserReady(node, container);
 }
 
 /** Whether waiting for one of the user's containers is pointless. */
 export function isUserFailure({ node, container }: NodeObservation): boolean {
+  // It may be waiting for a database in this way, as it would under Compose.
+  if (container?.status === "restarting") return false;
   const vitals = container && { ...container, health: container.health?.status };
   const isJob = node.user?.finishes === true;
-  return troubleOf(vitals, { isJob, isTesting: false, faulted: false }) !== undefined;
+  return troubleOf(vitals, { isJob, faulted: false }) !== undefined;
 }
 
 /** Lists what the user's containers lack. Those that only wait for another come last. */
@@ -33,6 +41,24 @@ export function unmetUserConditions(seen: readonly NodeObservation[]): Missing[]
       const goal = `${node.key} ${node.user?.finishes === true ? "has finished" : "is healthy"}`;
       return { node, goal, condition: `${goal} (${stateText(container)})` };
     });
+}
+
+/**
+ * Decides what it means if a container that nothing waits for has exited with 0. It may be a job, or it may have been
+ * stopped, so it is started again if it can be, as Compose does. Otherwise it has finished.
+ */
+export function withUnawaitedJobs(
+  seen: readonly NodeObservation[],
+  mayStart: (key: string) => boolean,
+): NodeObservation[] {
+  return seen.map((one) => {
+    const { node, container } = one;
+    if (node.user === undefined || node.user.finishes === true) return one;
+    if (container?.status !== "exited" || container.exitCode !== 0) return one;
+    return mayStart(node.key)
+      ? { ...one, healthy: false, container: { ...container, status: "created" } }
+      : { ...one, healthy: true, node: { ...node, user: { ...node.user, finishes: true } } };
+  });
 }
 
 /**
@@ -83,6 +109,7 @@ function stateText(container: ContainerState | undefined): string {
   const { status, exitCode, health } = container;
   if (status === "created") return "it has not been started";
   if (status === "exited") return `it exited with code ${exitCode}`;
+  if (status === "restarting") return `it exited with code ${exitCode}, and is being restarted`;
   if (status !== "running" || health === undefined) return `it is ${status}`;
   return health.status === "starting" ? "its health check has not passed yet" : `it is ${health.status}`;
 }

@@ -4,7 +4,8 @@ import { hideSecretsOf } from "../engine/container-log";
 import { docker, DockerError } from "../engine/docker";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
-import { isUserFailure, startableNodes, unmetUserConditions, withOutdatedJobs } from "./judge-user";
+import { isUserFailure, startableNodes, unmetUserConditions } from "./judge-user";
+import { withOutdatedJobs, withUnawaitedJobs } from "./judge-user";
 import type { Missing, NodeObservation, Unready } from "./observation";
 import { observe } from "./observe";
 import { waitFor } from "./wait";
@@ -35,6 +36,7 @@ export async function awaitUserContainers(
   const started = new Set<string>();
   const refused: Missing[] = [];
   let [progress, settled] = ["", 0];
+  let restarts: number | undefined;
   const start = async (node: ReadinessNode): Promise<void> => {
     const { key, container, host } = node;
     started.add(key);
@@ -48,10 +50,14 @@ export async function awaitUserContainers(
   const { ended, value, seconds } = await waitFor(
     async () => {
       const observed = await observe({ ...plan, nodes }, links, signal);
-      const seen = starts === "none" ? observed : withOutdatedJobs(observed);
+      const mayStart = (key: string): boolean => starts === "all" && !started.has(key);
+      const seen = starts === "none" ? observed : withUnawaitedJobs(withOutdatedJobs(observed), mayStart);
       const due = starts === "none" ? [] : startableNodes(seen, started, starts === "all");
       await Promise.all(due.map(start));
-      if (due.length > 0) settled = performance.now() + settleMilliseconds;
+      const restartsNow = seen.reduce((sum, { container }) => sum + (container?.restarts ?? 0), 0);
+      if (due.length > 0 || restartsNow > (restarts ?? restartsNow))
+        settled = performance.now() + settleMilliseconds;
+      restarts = restartsNow;
       const missing = unmetUserConditions(seen);
       const line = `waiting until ${missing[0]?.goal ?? ""}`;
       if (missing.length > 0 && line !== progress) onProgress((progress = line));
@@ -72,7 +78,10 @@ export async function awaitUserContainers(
   if (refused.length > 0) return { missing: refused, culprit: undefined, seconds };
   if (ended === "ready" || missing.length === 0) return undefined;
   const culprit =
-    failed ?? seen.find(({ healthy, container }) => !healthy && container?.status === "running");
+    failed ??
+    seen.find(
+      ({ healthy, container }) => !healthy && ["running", "restarting"].includes(container?.status ?? ""),
+    );
   return { missing: [...missing, ...(await lastCheckOf(culprit, links))], culprit, seconds };
 }
 

@@ -8,13 +8,12 @@ export interface Vitals {
   /** Why the engine could not start it; usually empty. */
   readonly error?: string | undefined;
   readonly health?: string | undefined;
+  readonly restarts?: number | undefined;
 }
 
 export interface Circumstances {
-  /** Whether it is a job, such as a migration, that another container waits for. */
+  /** Whether it is a job, such as a migration, that something waits for. */
   readonly isJob: boolean;
-  /** Whether the test has begun. From then on, any container may exit with 0 because its work is done. */
-  readonly isTesting: boolean;
   /** Whether a drill or `kill` was aimed at it. */
   readonly faulted: boolean;
 }
@@ -22,21 +21,25 @@ export interface Circumstances {
 /** The exit code of a process that got SIGKILL. */
 const killed = 137;
 
+/** Some schedulers exit by design when they lose the master, and rely on their restart policy. */
+const restartLoop = 3;
+
 /**
  * Returns what is wrong with a container, to continue a sentence that begins with its name. Undefined if it is well.
  * @param vitals undefined if the container does not exist
  */
 export function troubleOf(vitals: Vitals | undefined, circumstances: Circumstances): string | undefined {
   if (vitals === undefined) return "no longer exists";
-  const { status, exitCode, outOfMemory = false, error = "", health } = vitals;
-  const { isJob, isTesting, faulted } = circumstances;
+  const { status, exitCode, outOfMemory = false, error = "", health, restarts = 0 } = vitals;
+  const { isJob, faulted } = circumstances;
   if (error !== "" && status !== "running") return `cannot start (${error})`;
   if (outOfMemory) return "ran out of memory";
   // A fault kills a container or makes it unhealthy. Any other end is the container's own.
   if (status === "exited" || status === "dead") {
-    const isExpected = exitCode === 0 ? isJob || isTesting : exitCode === killed && faulted;
+    const isExpected = exitCode === 0 || (exitCode === killed && faulted);
     return isExpected ? undefined : `exited with code ${exitCode}`;
   }
+  if (status === "restarting" && restarts >= restartLoop) return `keeps exiting with code ${exitCode}`;
   return health === "unhealthy" && !isJob && !faulted ? failsHealthCheck : undefined;
 }
 

@@ -45,6 +45,8 @@ export interface PerformOptions extends Pick<Subject, "needsFramework"> {
     readonly expected: ExpectedTasks | undefined;
     /** Called when the fault is about to begin, with a promise for its end. */
     readonly onFault: (undone: Promise<unknown>) => void;
+    /** Called before an agent forgets its tasks, whose values to hide it alone may know. */
+    readonly beforeErase: () => Promise<unknown>;
   };
 }
 
@@ -99,6 +101,8 @@ export async function performDrill(
     );
   const scheduler = schedulerOf(plan, drill);
   const faults = faultsOf(name, plan, { leader, agent: agent.node, connections, scheduler });
+  // A message can be held only if it is recorded.
+  if (!isHeld && faults.some(({ kind }) => kind === "erase")) await cell?.beforeErase();
   const started = new Date().toISOString();
   const undone = withFaults(faults, { ...site, hosts: plan.hosts }, async () => {
     const injected = performance.now();

@@ -59,7 +59,7 @@ export interface MesosClusterSettings {
   /** A Marathon version, or `{ version, count, image, flags, env }`. If omitted, the cluster has no Marathon. */
   readonly marathon?: DeepInput<Key<"marathon">>;
   /**
-   * Your own containers, such as a database or a scheduler, with the keys of Compose's services.
+   * Your own containers, such as a database or a scheduler, as the path of a Compose file or with the keys of its services.
    * @example { db: { image: "postgres:16", ports: ["5432"] } }
    */
   readonly containers?: DeepInput<Key<"containers">>;

@@ -93,7 +93,7 @@ function earlierImages(
   const later = new Map(usesOfCluster(after).map(({ id, source }) => [id, source]));
   for (const { id, owner, kind, source } of usesOfCluster(before)) {
     const now = later.get(id);
-    if (kind !== "image" || /\.twin\.|\.recipe$/.test(id)) continue;
+    if (kind !== "image" || /\.twin\.|\.recipe$| /.test(id)) continue;
     if (now === undefined || !("path" in now) || !("path" in source)) continue;
     const hasChanged = files.some((file) => file.kind === "image" && file.owner === owner);
     const name = hasChanged ? `${source.path} (earlier contents)` : now.path;

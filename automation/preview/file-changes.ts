@@ -41,6 +41,10 @@ export class FileComparison {
     for (const { source, format, ...use } of after) {
       const old = olds.get(use.id);
       if (old === undefined) continue;
+      if (use.isPrivate ?? old.isPrivate) {
+        this.notCompared.add(`${use.key} (its path comes from a variable)`);
+        continue;
+      }
       const converted =
         old.format === format ? undefined : "this Mesos needs the credentials in another format";
       const what = (await this.#difference(old.source, source, use.kind)) ?? converted;

@@ -1,7 +1,8 @@
 import { noteLine } from "../../config/compatibility/review";
-import type { CellSpec, MatrixSpec } from "../../config/spec";
-import { changedValues } from "../../plan/changes/changed-values";
+import type { CellSpec, ClusterSpec, ContainerSpec, MatrixSpec } from "../../config/spec";
+import { changedValues, howChanged } from "../../plan/changes/changed-values";
 import { list } from "../../plan/changes/wording";
+import { sectionOf } from "../../plan/containers/user-containers";
 import { SecretFilter } from "../../plan/hidden/filter";
 import { hideInJson } from "../../plan/hidden/in-json";
 import { clip } from "../report/text";
@@ -69,19 +70,38 @@ function changed(
     return [{ cell, change: "no longer refused", why: was.map((line) => `until now: ${line}`) }];
   }
   // Ignore the cluster name: a run generates one for each cell.
+  const apart = { name: "", containers: undefined, composeFiles: undefined };
   const other = [
     ...described(
       [
-        { ...old.cluster, name: "" },
-        { ...now.cluster, name: "" },
+        { ...old.cluster, ...apart },
+        { ...now.cluster, ...apart },
       ],
       filter,
     ),
+    ...changedContainers(old.cluster, now.cluster, filter),
     ...described([old.drill, now.drill], filter, "drill"),
     ...test,
   ];
   const why = [...(other.length === 0 ? [] : [list(other)]), ...contents];
   return why.length === 0 ? [] : [{ cell, change: "changed", why }];
+}
+
+/** A container that has anything from the shell or an env file shows no values at all. */
+function changedContainers(before: ClusterSpec, after: ClusterSpec, filter: SecretFilter): string[] {
+  const names = new Set([before, after].flatMap(({ containers = [] }) => containers.map(({ name }) => name)));
+  return [...names].flatMap((name) => {
+    const [old, now] = [before, after].map(({ containers }) => containers?.find((one) => one.name === name));
+    if (old === undefined || now === undefined) return `${sectionOf(name)} ${howChanged(old, now)}`;
+    const compared = ({ env, privateEnv, ...one }: ContainerSpec): object => ({
+      ...{ ...one, ignored: undefined, remarks: undefined, privateValues: undefined },
+      env: { ...env, ...privateEnv },
+    });
+    const sides = [compared(old), compared(now)] as const;
+    if ([old, now].every((one) => (one.privateValues ?? one.privateEnv ?? one.files) === undefined))
+      return described(sides, filter, sectionOf(name));
+    return changedValues(sides, filter, sectionOf(name)).map(({ path, how }) => `${path} ${how}`);
+  });
 }
 
 /** Lists changed values with their paths: `masters.count 1 -> 3`. */

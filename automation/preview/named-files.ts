@@ -16,6 +16,8 @@ export interface FileUse {
   /** The config key, such as `agents[0].mounts`. */
   readonly key: string;
   readonly kind: "upload" | "mount" | "image";
+  /** Set if the path has a value from the shell or an env file, and so must not be printed. */
+  readonly isPrivate?: true;
   /** Set if the contents are converted to a format that depends on the version of Mesos. */
   readonly format?: string;
   /** The path, or the description of a secret that is not in a file. The description must never be printed. */
@@ -38,10 +40,13 @@ export function usesOfCluster(spec: ClusterSpec): FileUse[] {
       ...imageUses(owner, "image", image),
       ...imageUses(owner, "twin", twin?.image),
     ]),
-    ...(spec.containers ?? []).flatMap(({ name, image, mounts }) => [
-      ...imageUses(sectionOf(name), "image", image),
-      ...(spec.target.kind === "local" ? mountUses(sectionOf(name), mounts, "volumes") : []),
-    ]),
+    ...(spec.containers ?? []).flatMap(({ name, image, mounts, copies, privateValues = [] }) =>
+      [
+        ...imageUses(sectionOf(name), "image", image),
+        ...(spec.target.kind === "local" ? mountUses(sectionOf(name), mounts, "volumes") : []),
+        ...mountUses(sectionOf(name), copies, "volumes").map((use) => ({ ...use, kind: "image" as const })),
+      ].map((use) => (hasPartOf(use, privateValues) ? { ...use, isPrivate: true as const } : use)),
+    ),
     ...services.flatMap(([owner, service]) => imageUses(owner, "image", service?.image)),
   ];
 }
@@ -49,6 +54,10 @@ export function usesOfCluster(spec: ClusterSpec): FileUse[] {
 export function usesOfTest({ env, mounts, image }: TestSpec): FileUse[] {
   const built = typeof image === "object" ? imageUses("test", "image", image) : [];
   return [...built, ...secretVariables(env, "test").map(uploadUse), ...mountUses("test", mounts)];
+}
+
+function hasPartOf({ source }: FileUse, values: readonly string[]): boolean {
+  return "path" in source && values.some((value) => source.path.includes(path.basename(value)));
 }
 
 function uploadUse(content: Content): FileUse {

@@ -1,3 +1,4 @@
+import { composeSays } from "../../config/compose/run";
 import { ConfigError, type Problem } from "../../config/problems/problem";
 
 /** The key paths that lead to the value of a variable, a label or a Docker parameter. */
@@ -9,6 +10,8 @@ export function withoutHiddenValues({ problems }: ConfigError): ConfigError {
 }
 
 function withoutValue(problem: Problem): Problem {
+  if (problem.message.startsWith(composeSays))
+    return { ...problem, message: composeSays, cure: "mesos-matrix check says why" };
   if (!hiddenPath.test(problem.path)) return problem;
   const keys = problem.path.split(/[.[\]"]+/);
   const quotes = [...problem.message.matchAll(/"((?:[^"\\]|\\.)+)"/g)].filter(

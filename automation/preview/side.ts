@@ -1,5 +1,7 @@
 import { homedir } from "node:os";
 import * as path from "node:path";
+import type { RunCompose } from "../../config/compose/request";
+import { runCompose } from "../../config/compose/run";
 import { withHome } from "../../config/files-beside";
 import { withoutUnbuiltFiles } from "../../config/build-outputs";
 import { locatedMounts, locatedValues, type Locate, withLocatedFiles } from "../../config/files-beside";
@@ -14,8 +16,11 @@ import {
   withNamedFiles,
 } from "../../config/load";
 import { isMapping, valueAt } from "../../config/problems/document-part";
+import { ConfigError } from "../../config/problems/problem";
 import type { ClusterSpec } from "../../config/spec";
 import { readSource } from "../../config/yaml/source";
+import { guardedFolder } from "../system/temp-folders";
+import { copyComposeFiles } from "./compose-copy";
 import { type FileTree, type Found, isInside, UnreadableError } from "./files/file-tree";
 
 /** A config, and the files among which it is read. All paths are absolute. */
@@ -60,7 +65,7 @@ export async function loadSide(
     return (await side.tree.read(found)).replaceAll("\r\n", "\n");
   };
   const text = await read(side.file);
-  const written = parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file));
+  const written = await parsedAmong(side, text, shown);
 
   const places = new Map<string, string>();
   withPaths(written, (file) => (places.set(file, file), file));
@@ -80,6 +85,27 @@ export async function loadSide(
     shown,
   );
   return { config: withPaths(config, (file) => shownPath(side, file)), inlined, unbuilt };
+}
+
+/** Parses a config with the Compose file that its own side has. */
+async function parsedAmong(side: Side, text: string, shown: string): Promise<AnyFile> {
+  const parse = (compose: RunCompose): AnyFile =>
+    parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose);
+  // Parsing cannot wait for git, so a first attempt only finds out which files Compose needs.
+  const needed: string[] = [];
+  try {
+    return parse(({ files }) => {
+      needed.push(...files);
+      throw new ConfigError([]);
+    });
+  } catch (error) {
+    if (needed.length === 0) throw error;
+  }
+  const places = new Map<string, string>();
+  for (const file of needed) places.set(file, await placeOf(side, file));
+  using copy = guardedFolder("compose");
+  await copyComposeFiles(side.tree, [...places.values()], copy.path);
+  return parse((request) => runCompose(request, (file) => places.get(file) ?? file, copy.path));
 }
 
 /**

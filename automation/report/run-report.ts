@@ -29,6 +29,7 @@ const warningIds = [
   "incomplete-log",
   "incomplete-evidence",
   "unanswered-node",
+  "restarted-container",
   "test-files",
   "unfiltered-file",
   "other",

@@ -32,8 +32,21 @@ export function readContents(contents: readonly Content[]): Texts {
 /** Returns all the secrets to redact from a cell's output. @throws PreconditionError if a secret is missing */
 export function cellSecrets(cluster: ClusterSpec, test: TestSpec): string[] {
   const contents = [...contentsOf(cluster), ...secretVariables(test.env, "test")];
-  const { secrets } = readContents(contents.filter(({ secret }) => secret));
-  return [...Object.values(secrets), ...generatedSecrets(cluster)];
+  const { secrets } = readContents(contents.filter(({ kind, secret }) => secret && kind !== "private"));
+  return [...Object.values(secrets), ...mountedSecrets(cluster), ...generatedSecrets(cluster)];
+}
+
+/** Reads Compose's secret files, except those that no log would quote, such as a key store. */
+function mountedSecrets({ containers = [] }: ClusterSpec): string[] {
+  return containers
+    .flatMap(({ mounts = [] }) => mounts.filter(({ isSecret }) => isSecret))
+    .flatMap(({ source }) => {
+      try {
+        return fileText(source, source).trim();
+      } catch {
+        return [];
+      }
+    });
 }
 
 /** Returns the generated passwords of a planned cluster, also in the form that an Authorization header has. */
@@ -51,6 +64,7 @@ export function plainValue(value: EnvValue, where: string): string {
 
 function textOf(content: Content): string {
   if (content.kind === "variable") return secretValue(content.source, content.name);
+  if (content.kind === "file") return sourceText(content.source, content.name);
   if (content.kind === "mesos-flag") return mesosText(content);
   const text = sourceText(content.source, content.name);
   // Strip a secret's trailing newline, because Marathon reads the file verbatim.

@@ -23,31 +23,43 @@ export function milliseconds(text: string): number | undefined {
   return Math.ceil(parts.reduce((sum, one) => sum + one, 0));
 }
 
-/** Returns the container's port in `[[IP:]HOST_PORT:]PORT[/tcp]`, or what is wrong with it. */
-export function portIn(text: string): number | Finding {
-  const [, address, port, protocol = "tcp"] =
-    /^(?:(?:(\[[^\]]*\]|[^:]+):)?\d*:)?(\d{1,5})(?:\/(\w+))?$/.exec(text) ?? [];
-  if (port === undefined || Number(port) < 1 || Number(port) > 65_535)
-    return { message: `${show(text)} is not one port from 1 to 65535`, cure: 'write each port like "5432"' };
-  return (
-    protocolRule(protocol) ?? (address === undefined ? undefined : loopbackRule(address)) ?? Number(port)
-  );
+/** Converts a size such as `512m` or `1.5G` to bytes. Returns undefined if it is invalid. */
+export function bytes(size: string | number): number | undefined {
+  const [, amount, unit = ""] = /^(-1|\d{1,15}(?:\.\d{1,6})?) ?([kmgt]?)(?:i?b)?$/i.exec(String(size)) ?? [];
+  if (amount === undefined) return undefined;
+  return Number(amount) * 1024 ** (unit === "" ? 0 : "kmgt".indexOf(unit.toLowerCase()) + 1);
 }
 
-export function protocolRule(protocol: string): Finding | undefined {
-  if (protocol === "tcp") return undefined;
-  return {
-    message: `${show(protocol)} ports cannot be published, because tunnels carry only TCP`,
-    cure: "remove it: the other containers reach every port without it",
-  };
+/** An entry of `ports`. */
+export interface PortEntry {
+  /** The ports in the container. */
+  readonly ports: readonly number[];
+  readonly protocol: string;
+  /** Whether it asks for a particular port or address of the machine. */
+  readonly isFixed: boolean;
 }
 
-export function loopbackRule(address: string): Finding | undefined {
-  if (["127.0.0.1", "[::1]", "::1"].includes(address)) return undefined;
-  return {
-    message: `${show(address)} is not loopback: ports are published on 127.0.0.1, or behind the firewall of an ssh host`,
-    cure: "remove the address",
-  };
+/** Each published port is a process of the engine's, and a variable. */
+const longestRange = 100;
+
+/** Reads `[[IP:]HOST_PORTS:]PORTS[/PROTOCOL]`, or returns what is wrong with it. */
+export function portIn(text: string): PortEntry | Finding {
+  const [, address, published, first = "", last = first, protocol = "tcp"] =
+    /^(?:(?:(\[[^\]]*\]|[^:]+):)?([\d-]*):)?(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ?? [];
+  const [from, to] = [Number(first), Number(last)];
+  if (from < 1 || to < from || to > 65_535)
+    return { message: `${show(text)} is not a port from 1 to 65535`, cure: 'write each port like "5432"' };
+  if (to - from >= longestRange)
+    return {
+      message: `${show(text)} has more than ${longestRange} ports`,
+      cure: "list only those that the test needs: the other containers reach every port",
+    };
+  const ports = Array.from({ length: to - from + 1 }, (_, i) => from + i);
+  return { ports, protocol, isFixed: isFixedPort(address, published) };
+}
+
+export function isFixedPort(address = "127.0.0.1", published: string | number = ""): boolean {
+  return !["", "0"].includes(String(published)) || !["127.0.0.1", "[::1]", "::1"].includes(address);
 }
 
 /** An entry of `volumes`, in the long form. */
@@ -60,7 +72,8 @@ export interface VolumeEntry {
 
 /** Reads `[SOURCE:]TARGET[:MODES]`. Returns undefined if it is invalid. */
 export function volumeIn(text: string): VolumeEntry | undefined {
-  const [, source, target, options] = /^(?:([^:]+):)?(\/[^:]*)(?::([\w,]+))?$/.exec(text) ?? [];
+  const here = text.replace(/^\$(?:PWD|\{PWD\})(?=[/:])/, ".");
+  const [, source, target, options] = /^(?:([^:]+):)?(\/[^:]*)(?::([\w,]+))?$/.exec(here) ?? [];
   const modes = options?.split(",") ?? [];
   // Only the first two have an effect. Docker ignores the next three, and we relabel nothing for SELinux.
   const known = ["ro", "rw", "cached", "delegated", "consistent", "z", "Z"];

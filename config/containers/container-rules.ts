@@ -3,11 +3,12 @@ import { tokenRemedy } from "../fields/tokens";
 import { isMapping, valueAt, type View } from "../problems/document-part";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { keysOf } from "../problems/schema-walk";
+import { textsIn } from "../problems/scalars";
 import { printable, show } from "../problems/wording";
 import { entriesOf } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";
-import { dependenciesOf, portsOf, volumesOf } from "./containers";
+import { settingsOf } from "./container-settings";
+import { argumentsOf, dependenciesOf, portsOf, volumesOf } from "./containers";
 import { addressVariableNames, givenVariables, isAddressVariable, optionalVariables } from "./variables";
 import { variablePrefix, variablesIn } from "./variables";
 
@@ -27,6 +28,7 @@ export function containerFaults(view: View): Fault[] {
       ...nameFindings(name, [...containers.keys()].slice(0, i)),
       ...dependencyFindings(name, one, containers),
       ...volumeFindings(one),
+      ...commandFindings(one),
       ...variableFindings(one, known),
     ].map(([path, finding]): Found => [["containers", name, ...path], finding]),
   );
@@ -52,7 +54,7 @@ function validParts(cluster: unknown): Containers {
   const written = valueAt(cluster, ["containers"]);
   const valid = (one: unknown): ContainerInput =>
     Object.fromEntries(
-      keysOf(containerSchema).flatMap((key) =>
+      Object.keys(isMapping(one) ? one : {}).flatMap((key) =>
         Object.entries(containerSchema.safeParse({ [key]: valueAt(one, [key]) }).data ?? {}),
       ),
     );
@@ -82,7 +84,7 @@ function nameFindings(name: string, earlier: readonly string[]): Found[] {
 
 function dependencyFindings(name: string, one: ContainerInput, all: Containers): Found[] {
   const missing = Object.keys(dependenciesOf(one))
-    .filter((other) => !all.has(other))
+    .filter((other) => !all.has(other) && valueAt(one, ["depends_on", other, "required"]) !== false)
     .map((other): Found => {
       const near = nearest(other, [...all.keys()]);
       const cure = near ? `did you mean ${near}?` : "remove it: your containers start once Mesos is ready";
@@ -114,8 +116,14 @@ function volumeFindings(one: ContainerInput): Found[] {
   });
 }
 
+function commandFindings({ entrypoint, command }: ContainerInput): Found[] {
+  if (argumentsOf(entrypoint)?.length !== 0 || (argumentsOf(command) ?? []).length > 0) return [];
+  const message = "an empty entrypoint also clears the image's command, so there is nothing to run";
+  return [[["entrypoint"], { message, cure: "add command" }]];
+}
+
 function variableFindings(one: ContainerInput, known: readonly string[]): Found[] {
-  const { environment, command, entrypoint, healthcheck, user } = one;
+  const { environment, command, entrypoint, healthcheck, user, labels } = one;
   const inEnvironment = entriesOf(environment).flatMap(([name, value], i) =>
     (value === null ? [name] : typeof value === "string" ? variablesIn(value) : [])
       .filter((variable) => !known.includes(variable))
@@ -126,15 +134,14 @@ function variableFindings(one: ContainerInput, known: readonly string[]): Found[
         return [path, isNamed ? unknownVariable(variable, known) : strayDollar];
       }),
   );
-  const inArguments = Object.entries({ command, entrypoint, healthcheck: healthcheck?.test, user }).flatMap(
-    ([key, texts = []]) =>
-      [texts]
-        .flat()
-        .flatMap(variablesIn)
-        .flatMap((variable): Found[] => {
-          if (variable === "MESOS_MATRIX_SECRET") return [[[key], passwordInArguments]];
-          return known.includes(variable) ? [] : [[[key], unknownVariable(variable, known)]];
-        }),
+  const others = { command, entrypoint, healthcheck: healthcheck?.test, user, labels, ...settingsOf(one) };
+  const inArguments = Object.entries(others).flatMap(([key, value]) =>
+    textsIn(value)
+      .flatMap(variablesIn)
+      .flatMap((variable): Found[] => {
+        if (variable === "MESOS_MATRIX_SECRET") return [[[key], passwordInArguments]];
+        return known.includes(variable) ? [] : [[[key], unknownVariable(variable, known)]];
+      }),
   );
   return [...inEnvironment, ...inArguments];
 }

@@ -5,38 +5,24 @@ import { secretSchema } from "../fields/field-schemas";
 import { targetRule } from "../fields/mounts";
 import { referenceRule } from "../images/docker-names";
 import { buildArgNameRule, filled, placeholderRule, sourcePathRule } from "../images/image-rules";
-import type { Finding, Rule } from "../problems/fault";
+import type { Finding } from "../problems/fault";
 import { field, recordWithKeyRule, withRule, type Hint } from "../problems/hints";
 import { show } from "../problems/wording";
-import { entriesOf, loopbackRule, milliseconds, portIn, protocolRule } from "./compose-syntax";
-import { splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
+import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
+import { anyText, duration, flag, namedTexts, text, wordRule } from "./container-fields";
+import { deploySchema, ignoredShape, networksSchema, settingsShape } from "./container-settings";
 import { conditions } from "./container-spec";
-import { containerNameRule, otherKeyRemedy } from "./names";
+import { aliasRule, containerNameRule, otherKeyRemedy } from "./names";
+import { variablesIn } from "./variables";
 
-const text = (rule: Rule<string>, wanted: string, example: string): z.ZodString =>
-  field(withRule(z.string(), rule), { wanted, example });
+const word = text(processTextRule, anyText, '"8080"');
+const path = (example: string): z.ZodString =>
+  text((one) => noVariableRule(one) ?? sourcePathRule(one), "a path", example);
 
-const anyText = "text, in quotes where YAML would read something else";
-const word = text((one) => commandArgumentRule(one), anyText, '"8080"');
-const flag = (wanted: string): z.ZodBoolean => field(z.boolean(), { wanted, example: "true" });
-const duration = text(durationRule, "a time with its unit, such as 500ms, 5s or 1m30s", "5s");
-const path = (example: string): z.ZodString => text(sourcePathRule, "a path", example);
-
-/** In Compose, an empty command or entrypoint clears the image's. The Docker provider would ignore it. */
-const command = (emptyRemedy: string): z.ZodType<string | string[]> => {
-  const listRule: Rule<readonly string[]> = (words) =>
-    words.length > 0
-      ? undefined
-      : {
-          message: "the value is empty, but the Docker provider cannot clear the image's",
-          cure: emptyRemedy,
-        };
-  const line = withRule(z.string(), (one) => lineRule(one, listRule));
-  return field(z.union([line, withRule(z.array(word), listRule)]), {
-    wanted: "a command, as text or as a list of arguments",
-    example: "[java, -jar, scheduler.jar]",
-  });
-};
+const command = field(z.union([withRule(z.string(), lineRule), z.array(word), z.null()]), {
+  wanted: "a command, as text or as a list of arguments",
+  example: "[java, -jar, scheduler.jar]",
+});
 
 /** Compose's `build`, which `test.image` accepts too. */
 export const buildSchema = field(
@@ -48,7 +34,7 @@ export const buildSchema = field(
       target: text(wordRule, "the name of a stage in the Dockerfile", "runtime").optional(),
       args: field(
         z.union([
-          recordWithKeyRule(text(placeholderRule, anyText, '"{version}"'), buildArgNameRule),
+          recordWithKeyRule(text(argumentValueRule, anyText, '"{version}"'), buildArgNameRule),
           z.array(text(argumentRule, "NAME=value", "MODE=debug")),
         ]),
         { wanted: "the Dockerfile's ARGs, as a mapping or a list of NAME=value", example: "{ MODE: debug }" },
@@ -95,9 +81,9 @@ const port = field(
     ...portNumber.options,
     z.strictObject({
       target: field(portNumber, portHint),
-      published: field(portNumber, portHint).optional(),
-      host_ip: text(loopbackRule, "127.0.0.1", "127.0.0.1").optional(),
-      protocol: text(protocolRule, "tcp", "tcp").optional(),
+      published: field(z.union([z.string(), z.int()]), portHint).optional(),
+      host_ip: text(wordRule, "an address of the machine", "127.0.0.1").optional(),
+      protocol: text(wordRule, "tcp or udp", "tcp").optional(),
       mode: field(z.enum(["host", "ingress"]), {
         wanted: "host or ingress, which differ only in a swarm",
         example: "host",
@@ -116,6 +102,7 @@ const healthcheck = field(
     interval: duration.optional(),
     timeout: duration.optional(),
     start_period: duration.optional(),
+    start_interval: duration.optional(),
     retries: field(z.int().min(1).max(100_000), {
       wanted: "a whole number above 0",
       example: "3",
@@ -131,10 +118,13 @@ const dependsOn = field(
     z.array(text(wordRule, "the name of another container", "db")),
     z.record(
       z.string(),
-      field(z.strictObject({ condition }), {
-        wanted: "a mapping with the condition",
-        example: "{ condition: service_healthy }",
-      }),
+      field(
+        z.strictObject({ condition, required: flag("true").optional(), restart: flag("true").optional() }),
+        {
+          wanted: "a mapping with the condition",
+          example: "{ condition: service_healthy }",
+        },
+      ),
     ),
   ]),
   { wanted: "a list of containers, or a mapping from containers to conditions", example: "[db]" },
@@ -144,23 +134,37 @@ const container = field(
   z.strictObject({
     image: text(imageRule, "the name of a Docker image", '"postgres:16"').optional(),
     build: buildSchema.optional(),
-    command: command(
-      "remove it, and write the program under entrypoint, which then runs without the image's command",
-    ).optional(),
-    entrypoint: command("write the whole command under entrypoint, and remove command").optional(),
+    command: command.optional(),
+    entrypoint: command.optional(),
     environment: environment.optional(),
     volumes: field(z.array(volume), { wanted: "a list of volumes", example: '["rows:/data"]' }).optional(),
     ports: field(z.array(port), { wanted: "a list of ports", example: '["5432"]' }).optional(),
     healthcheck: healthcheck.optional(),
     depends_on: dependsOn.optional(),
     user: text(wordRule, "a user, or user:group", "postgres").optional(),
+    job: flag("true if the test must wait until the container has exited with 0").optional(),
+    restart: field(z.union([withRule(z.string(), restartRule), z.literal(false)]), {
+      wanted: "no, always, on-failure or unless-stopped",
+      example: "on-failure",
+    }).optional(),
+    platform: text(wordRule, "the image's platform", "linux/amd64").optional(),
+    labels: namedTexts(labelRule, "labels").optional(),
+    container_name: text(aliasRule, "another name for the container", "postgres").optional(),
+    networks: networksSchema.optional(),
+    links: field(z.array(text(linkRule, "a container, or container:alias", "db:database")), {
+      wanted: "a list of containers",
+      example: "[db]",
+    }).optional(),
+    deploy: deploySchema.optional(),
+    ...settingsShape,
+    ...ignoredShape,
   }),
   { wanted: "a mapping with an image or a build", example: '{ image: "postgres:16" }', otherKeyRemedy },
 );
 
 /** The user's own containers, in the spelling of Compose's `services`. container-rules.ts has the rules between keys. */
 export const containersSchema = field(recordWithKeyRule(container, containerNameRule), {
-  wanted: "a mapping from names to containers, like the services of a Compose file",
+  wanted: "the path of a Compose file, or a mapping from names to containers, like its services",
   example: '{ db: { image: "postgres:16" } }',
 });
 
@@ -169,32 +173,50 @@ export type BuildInput = z.output<typeof buildSchema>;
 export const containerSchema: z.ZodType<ContainerInput> = container;
 
 function imageRule(image: string): Finding | undefined {
-  return placeholderRule(image) ?? referenceRule(filled(image, "1.0.0"));
+  return noVariableRule(image) ?? placeholderRule(image) ?? referenceRule(filled(image, "1.0.0"));
 }
 
-/** The Docker provider refuses an empty argument. */
-function commandArgumentRule(argument: string, before?: string): Finding | undefined {
-  if (argument !== "") return processTextRule(argument);
+/** An image or a path is needed before there is a cluster, so it cannot use the cluster's variables either. */
+function noVariableRule(written: string): Finding | undefined {
+  const [name] = variablesIn(written).map((one) => /^\w*/.exec(one)?.[0] ?? "");
+  if (name === undefined) return undefined;
   return {
-    message: `the argument${before === undefined ? "" : ` after ${show(before)}`} is empty, which the Docker provider refuses`,
-    cure: `let a shell pass it, as in: sh -c 'exec redis-server --save ""'`,
+    message: `${show(`\${${name}}`)} is not filled in here`,
+    cure:
+      name === "MESOS_MATRIX_MESOS_VERSION"
+        ? "write {version} in an image or a build"
+        : "write its value, or $$ for a dollar sign; only a Compose file takes values from the shell",
   };
 }
 
-function wordRule(one: string): Finding | undefined {
-  return one === ""
-    ? { message: "the text is empty", cure: "write a value, or remove it" }
-    : processTextRule(one);
+function argumentValueRule(value: string): Finding | undefined {
+  return noVariableRule(value) ?? placeholderRule(value.replaceAll("$${", "").replaceAll("{}", ""));
 }
 
-function lineRule(line: string, listRule: Rule<readonly string[]>): Finding | undefined {
-  const words = splitCommand(line);
-  if (words !== undefined)
-    return listRule(words) ?? words.map((one, i) => commandArgumentRule(one, words[i - 1])).find(Boolean);
+function lineRule(line: string): Finding | undefined {
+  if (splitCommand(line) !== undefined) return processTextRule(line);
   return {
     message: "the command has a quote that is not closed",
     cure: "close it, or write a list of arguments",
   };
+}
+
+function restartRule(policy: string): Finding | undefined {
+  if (/^(?:no|always|unless-stopped|on-failure(?::\d{1,6})?)$/.test(policy)) return undefined;
+  return {
+    message: `${show(policy)} is not a restart policy`,
+    cure: "write no, always, on-failure or unless-stopped",
+  };
+}
+
+function labelRule(name: string): Finding | undefined {
+  if (!name.startsWith("mesos-matrix.")) return wordRule(name);
+  return { message: `${show(name)} is a label of mesos-matrix`, cure: "use another name" };
+}
+
+function linkRule(link: string): Finding | undefined {
+  const [container = "", alias = container] = link.split(":");
+  return aliasRule(alias);
 }
 
 /** Programs such as Elasticsearch read names with dots and hyphens. */
@@ -210,21 +232,16 @@ function valueRule(value: string): Finding | undefined {
 
 function argumentRule(line: string): Finding | undefined {
   const [[name, value] = ["", null]] = entriesOf<string>([line]);
-  if (value !== null) return buildArgNameRule(name) ?? placeholderRule(value);
+  if (value !== null) return buildArgNameRule(name) ?? argumentValueRule(value);
   return {
     message: `${show(name)} has no value, and none is taken from the shell`,
     cure: "write NAME=value",
   };
 }
 
-function durationRule(time: string): Finding | undefined {
-  if (milliseconds(time) !== undefined) return undefined;
-  return { message: `${show(time)} is not a time with its unit`, cure: "write it like 500ms, 5s or 1m30s" };
-}
-
 function portRule(written: string): Finding | undefined {
   const found = portIn(written);
-  return typeof found === "number" ? undefined : found;
+  return "message" in found ? found : undefined;
 }
 
 function healthTestRule([kind, ...rest]: readonly string[]): Finding | undefined {
@@ -238,13 +255,17 @@ function healthTestRule([kind, ...rest]: readonly string[]): Finding | undefined
 function shortVolumeRule(written: string): Finding | undefined {
   const entry = volumeIn(written);
   if (entry !== undefined) return processTextRule(written) ?? targetRule(entry.target) ?? volumeRule(entry);
-  return {
-    message: `${show(written)} is not SOURCE:/TARGET, with an optional :ro or :rw`,
-    cure: 'write it like "rows:/data" or "./config:/config:ro"',
-  };
+  return (
+    noVariableRule(written) ?? {
+      message: `${show(written)} is not SOURCE:/TARGET, with an optional :ro or :rw`,
+      cure: 'write it like "rows:/data" or "./config:/config:ro"',
+    }
+  );
 }
 
-function volumeRule({ type, source }: VolumeEntry): Finding | undefined {
+function volumeRule({ type, source, target }: VolumeEntry): Finding | undefined {
+  const variable = noVariableRule(source ?? "") ?? noVariableRule(target);
+  if (variable !== undefined) return variable;
   if (type === "bind")
     return source === undefined
       ? { message: "the mount has no source", cure: "add source: PATH" }

@@ -2,22 +2,37 @@ import { secretSource } from "../flags/spec-values";
 import { filled } from "../images/image-rules";
 import type { Path } from "../problems/fault";
 import type { ContainerSpec, EnvValue, OwnImage } from "../spec";
-import { entriesOf, milliseconds, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
+import { entriesOf, milliseconds, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
 import type { BuildInput, ContainerInput } from "./container-schema";
+import { settingsOf, withDeploy } from "./container-settings";
 import type { Condition, HealthcheckSpec } from "./container-spec";
+import { ignoredKeys, portEntries } from "./ignored-keys";
+import { interpolated } from "./variables";
 
-/**
- * Builds the `containers` field of a spec, which is omitted if there are none.
- * @param version the masters' version, for `{version}` in images
- * @param secretAt looks up a stack's decrypted value
- */
+type Inputs = Readonly<Record<string, ContainerInput>>;
+
+/** What the user's containers take from the rest of their cluster. */
+interface Surroundings {
+  /** The masters' version, for `{version}` in images. */
+  readonly version: string;
+  /** The cluster's variables that have no value. */
+  readonly empty: readonly string[];
+  /** Looks up a stack's decrypted value. */
+  readonly secretAt: (path: Path) => string | undefined;
+}
+
+/** Builds the `containers` field of a spec, which is omitted if there are none. */
 export function buildContainers(
-  input: Readonly<Record<string, ContainerInput>> = {},
-  version: string,
-  secretAt: (path: Path) => string | undefined,
+  all: Inputs = {},
+  { version, empty, secretAt }: Surroundings,
 ): { readonly containers?: readonly ContainerSpec[] } {
-  const containers = Object.entries(input).map(([name, one]): ContainerSpec => {
-    const volumes = volumesOf(one);
+  const containers = Object.entries(all).map(([name, written]): ContainerSpec => {
+    const one = withDeploy(written);
+    const volumes = volumesOf(one).map(({ source, target, ...rest }) => ({
+      ...rest,
+      source: source && unescaped(source),
+      target: unescaped(target),
+    }));
     // A folder is shared by all cells, so a container may write to it only if the user says so.
     const mounts = volumes
       .filter(({ type }) => type === "bind")
@@ -25,37 +40,55 @@ export function buildContainers(
     return {
       name,
       image: one.build === undefined ? namedImage(one.image ?? "", version) : builtImage(one.build, version),
-      entrypoint: argumentsOf(one.entrypoint),
-      command: argumentsOf(one.command),
+      ...programOf(one, empty),
       env: environmentOf(one, (variable) => secretAt(["containers", name, "environment", variable])),
       volumes: volumes
         .filter(({ type }) => type === "volume")
         .map(({ source, target, read_only: readOnly = false }) => ({ name: source, target, readOnly })),
-      ...(mounts.length === 0 ? {} : { mounts }),
       ports: portsOf(one),
       healthcheck: one.healthcheck && healthcheckOf(one.healthcheck),
-      dependsOn: dependenciesOf(one),
+      dependsOn: Object.fromEntries(Object.entries(dependenciesOf(one)).filter(([other]) => other in all)),
       user: one.user,
+      ...withoutEmpty({
+        mounts,
+        isJob: one.job === true || undefined,
+        restart: one.restart === false || one.restart === "no" ? undefined : one.restart,
+        platform: one.platform,
+        labels: Object.fromEntries(entriesOf(one.labels).map(([label, value]) => [label, value ?? ""])),
+        aliases: aliasesOf(name, all),
+        settings: settingsOf(one),
+        ignored: ignoredKeys(written, Object.values(all)),
+      }),
     };
   });
   return containers.length === 0 ? {} : { containers };
 }
 
+/** Leaves out the fields that say nothing, so that a container without them has the spec and plan that it always had. */
+export function withoutEmpty<T extends object>(fields: T): { [Key in keyof T]?: NonNullable<T[Key]> } {
+  const says = ([, value]: [string, unknown]): boolean =>
+    typeof value === "object" && value !== null ? Object.keys(value).length > 0 : value !== undefined;
+  return Object.fromEntries(Object.entries(fields).filter(says)) as {
+    [Key in keyof T]?: NonNullable<T[Key]>;
+  };
+}
+
 export function builtImage(input: BuildInput, version: string): Extract<OwnImage, { kind: "build" }> {
   const build: Exclude<BuildInput, string> = typeof input === "string" ? { context: input } : input;
   const { context = ".", dockerfile, args, target } = build;
+  const text = (written: string): string => unescaped(filled(written, version));
   return {
     kind: "build",
-    context: filled(context, version),
-    dockerfile: dockerfile && filled(dockerfile, version),
-    args: Object.fromEntries(entriesOf(args).map(([name, value]) => [name, filled(value ?? "", version)])),
+    context: text(context),
+    dockerfile: dockerfile && text(dockerfile),
+    args: Object.fromEntries(entriesOf(args).map(([name, value]) => [name, text(value ?? "")])),
     ...(target === undefined ? {} : { target }),
   };
 }
 
-export function portsOf({ ports = [] }: ContainerInput): number[] {
-  const found = ports.map((port) => portIn(String(typeof port === "object" ? port.target : port)));
-  return [...new Set(found.filter((port) => typeof port === "number"))];
+/** Lists the TCP ports. Others are not published, because tunnels carry only TCP. */
+export function portsOf(one: ContainerInput): number[] {
+  return [...new Set(portEntries(one).flatMap(({ ports, protocol }) => (protocol === "tcp" ? ports : [])))];
 }
 
 export function volumesOf({ volumes = [] }: ContainerInput): VolumeEntry[] {
@@ -63,22 +96,63 @@ export function volumesOf({ volumes = [] }: ContainerInput): VolumeEntry[] {
 }
 
 /** A plain list waits for health, unlike Compose's, because a scheduler that starts before its database would exit. */
-export function dependenciesOf({ depends_on: written = [] }: ContainerInput): Record<string, Condition> {
-  return Object.fromEntries(
-    Array.isArray(written)
-      ? written.map((name) => [name, "service_healthy"])
-      : Object.entries(written).map(([name, { condition }]) => [name, condition]),
-  );
+export function dependenciesOf({
+  depends_on: written = [],
+  links = [],
+}: ContainerInput): Record<string, Condition> {
+  return Object.fromEntries([
+    ...links.map((link): [string, Condition] => [link.split(":")[0] ?? "", "service_started"]),
+    ...(Array.isArray(written)
+      ? written.map((name): [string, Condition] => [name, "service_healthy"])
+      : Object.entries(written).map(([name, { condition }]): [string, Condition] => [name, condition])),
+  ]);
+}
+
+/** Returns undefined if the image's own is used. An empty list clears that. */
+export function argumentsOf(command: ContainerInput["command"]): readonly string[] | undefined {
+  return typeof command === "string" ? splitCommand(command) : (command ?? undefined);
+}
+
+/** Replaces `$$` in a text that has no variables. */
+export function unescaped(text: string): string {
+  return interpolated(text, {});
+}
+
+/** The Docker provider can neither clear a setting nor pass an empty argument, except as part of an entrypoint. */
+function programOf(
+  one: ContainerInput,
+  empty: readonly string[],
+): Pick<ContainerSpec, "entrypoint" | "command" | "extendsEntrypoint"> {
+  const [entrypoint, command] = [argumentsOf(one.entrypoint), argumentsOf(one.command)];
+  if (entrypoint?.length === 0) return { entrypoint: command ?? [], command: [] };
+  const values = Object.fromEntries(empty.map((name) => [name, ""]));
+  const isUnusual =
+    command?.length === 0 || command?.some((word) => interpolated(word, values) === "") === true;
+  if (!isUnusual) return { entrypoint: entrypoint ?? [], command: command ?? [] };
+  return {
+    entrypoint: [...(entrypoint ?? []), ...command],
+    command: [],
+    ...(entrypoint === undefined ? { extendsEntrypoint: true } : {}),
+  };
+}
+
+/** Lists the other names by which Compose would let the containers reach this one. */
+function aliasesOf(name: string, all: Inputs): string[] {
+  const { networks = [], container_name: own, hostname } = all[name] ?? {};
+  const onNetworks = Array.isArray(networks)
+    ? []
+    : Object.values(networks).flatMap((one) => one?.aliases ?? []);
+  const linked = Object.values(all)
+    .flatMap(({ links = [] }) => links.map((link) => link.split(":")))
+    .flatMap(([target, alias]) => (target === name ? alias : undefined));
+  const names = [...onNetworks, own, hostname, ...linked].filter((one) => one !== undefined);
+  return [...new Set(names)].filter((alias) => alias !== name);
 }
 
 function namedImage(written: string, version: string): OwnImage {
   const reference = filled(written, version);
   const [, repository = reference, tag = "latest"] = /^(.+):([^:/]+)$/.exec(reference) ?? [];
   return { kind: "custom", repository, tag };
-}
-
-function argumentsOf(command: ContainerInput["command"] = []): readonly string[] {
-  return typeof command === "string" ? (splitCommand(command) ?? []) : command;
 }
 
 function environmentOf(

@@ -5,6 +5,8 @@ import { show } from "../problems/wording";
 const ours =
   /^(?:(?:zookeeper|master|agent|marathon)(?:-\d.*)?|mesos-dns|load-balancer|leader|test|relay|localhost)$/;
 
+const ourHosts = /^(?:(?:zookeeper|master|agent|marathon)-\d.*|mesos-dns|load-balancer|localhost)$/;
+
 export function containerNameRule(name: string): Finding | undefined {
   if (!/^[a-z](?:[a-z0-9_-]{0,38}[a-z0-9])?$/.test(name))
     return {
@@ -18,24 +20,34 @@ export function containerNameRule(name: string): Finding | undefined {
   };
 }
 
-const network = "remove it: the containers share a network, on which each has its name";
-const naming = "remove it: a container is named after its key";
+/** Checks another name by which the containers reach one of them. */
+export function aliasRule(alias: string): Finding | undefined {
+  if (!/^\w[\w.-]{0,252}$/.test(alias))
+    return { message: `${show(alias)} is not a valid host name`, cure: "use letters, digits, _ . and -" };
+  if (!ourHosts.test(alias)) return undefined;
+  return {
+    message: `${show(alias)} is the host name of one of our nodes`,
+    cure: "use another name, or leave the container out if it is part of Mesos",
+  };
+}
 
-/** Remedies for common Compose keys that we refuse. */
+/** Returns the nearest name that a container may have, because a Compose file's service cannot simply be renamed. */
+export function usableName(service: string): string {
+  const name = service.toLowerCase().replaceAll(".", "-");
+  const valid = ourHosts.test(name) || containerNameRule(name) === undefined ? name : `my-${name}`;
+  return containerNameRule(valid) === undefined ? valid : service;
+}
+
+const inFile = "name a Compose file instead, as in containers: compose.yaml";
+
+/** Remedies for the keys of Compose that only a Compose file can have. */
 const remedies: Readonly<Record<string, string>> = {
-  restart: "remove it: a container that exits stays down, so that the failure is seen",
-  networks: network,
-  network_mode: network,
-  net: network,
-  links: "write depends_on, and reach the other container by its name",
-  expose: "write ports, or remove it if only other containers connect",
-  container_name: naming,
-  hostname: naming,
-  env_file: "write the variables under environment",
-  secrets: "write NAME: { secret: { file: PATH } } under environment",
-  configs: "mount the file under volumes",
-  tmpfs: "write the path under volumes",
-  working_dir: "set WORKDIR in the Dockerfile",
+  env_file: `write the variables under environment, or ${inFile}`,
+  label_file: `write the labels under labels, or ${inFile}`,
+  extends: `write <<: *anchor, or ${inFile}`,
+  profiles: `remove it, or ${inFile}`,
+  secrets: `write NAME: { secret: { file: PATH } } under environment, or ${inFile}`,
+  configs: `mount the file under volumes, or ${inFile}`,
 };
 
 export function otherKeyRemedy(key: string): string | undefined {

@@ -1,3 +1,5 @@
+import { valueAt } from "../problems/document-part";
+import { asBoolean } from "../problems/scalars";
 import type { ContainerSpec } from "../spec";
 
 /** The variables that every container gets. */
@@ -9,6 +11,17 @@ export const givenVariables = ["MASTER", "MASTERS", "ZK", "SCHEME", "CA_FILE", "
 export const optionalVariables = ["MESOS_VERSION", "MARATHON", "DNS", "LB", "HOST_IP", "CLUSTER"].map(
   (name) => `MESOS_MATRIX_${name}`,
 );
+
+/** Lists the variables that are empty because a cluster, as the user wrote it, lacks their feature. */
+export function emptyVariables(cluster: unknown): string[] {
+  const features = { PRINCIPAL: "authentication", SECRET: "authentication", CA_FILE: "tls" };
+  return Object.entries({ ...features, MARATHON: "marathon", DNS: "mesosDns", LB: "loadBalancer" })
+    .filter(([, key]) => {
+      const value = valueAt(cluster, [key]) ?? false;
+      return (typeof value === "string" ? asBoolean(value) : value) === false;
+    })
+    .map(([name]) => `MESOS_MATRIX_${name}`);
+}
 
 /** The start of the names of a container's variables: `MESOS_MATRIX_MY_DB` for `my-db`. */
 export function variablePrefix(container: string): string {

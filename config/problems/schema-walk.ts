@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { isMapping } from "./document-part";
 import type { Path } from "./fault";
 
 /** Returns the schemas that apply at `path`. A union yields several, and an invalid path yields none. */
@@ -41,6 +42,32 @@ export function pathsIn(schema: z.ZodType): Path[] {
     [key],
     ...pathsIn(child).map((path) => [key, ...path]),
   ]);
+}
+
+/**
+ * Removes keys from the mappings for which `schema` has a fixed set of keys.
+ * @param isDropped is asked about each key that is not in that set
+ */
+export function withoutUnknownKeys(
+  value: unknown,
+  schema: z.ZodType,
+  isDropped: (path: Path, value: unknown) => boolean,
+): unknown {
+  const copy = (at: unknown, schemas: readonly z.ZodType[], path: Path): unknown => {
+    if (typeof at !== "object" || at === null || schemas.length === 0) return at;
+    const below = (key: string | number): z.ZodType[] => schemas.flatMap((one) => schemasAt(one, [key]));
+    if (!isMapping(at)) return (at as unknown[]).map((item, i) => copy(item, below(i), [...path, i]));
+    const isFixed = schemas.flatMap(keysOf).length > 0;
+    const kept = Object.entries(at).filter(
+      ([key, child]) => !isFixed || below(key).length > 0 || !isDropped([...path, key], child),
+    );
+    return Object.fromEntries(kept.map(([key, child]) => [key, copy(child, below(key), [...path, key])]));
+  };
+  return copy(value, [schema], []);
+}
+
+export function isExtension(path: Path): boolean {
+  return String(path.at(-1)).startsWith("x-");
 }
 
 function unwrap(schema: z.ZodType): z.ZodType {

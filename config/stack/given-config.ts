@@ -51,7 +51,9 @@ export function parseGivenConfig({ key, values, hasSecrets }: GivenConfig, name:
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     // The positions are in a text that the user has never seen.
-    throw new ConfigError(error.problems.map((problem) => ({ ...problem, place })));
+    throw new ConfigError(
+      error.problems.map((one) => (one.place.file === place.file ? { ...one, place } : one)),
+    );
   }
 }
 

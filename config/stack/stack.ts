@@ -1,5 +1,8 @@
 import { buildCluster, checkCluster } from "../cluster";
 import { clusterSchema } from "../cluster-schema";
+import { withComposeFile } from "../compose/expand";
+import type { WithCompose } from "../compose/request";
+import { composeOnDisk } from "../compose/run";
 import type { Fault, Path } from "../problems/fault";
 import { formatPath } from "../problems/fault";
 import { nearestName } from "../fields/name";
@@ -19,7 +22,7 @@ import { noCluster, stackKeys } from "./stack-keys";
 import { isMapping, valueAt, viewAt, type View } from "../problems/document-part";
 
 /** The inputs for parsing a stack's config file that do not come from the file itself. */
-export interface StackOptions {
+export interface StackOptions extends WithCompose {
   /** The config key that holds the cluster: `mesos-matrix:cluster`. */
   readonly key: string;
   /**
@@ -36,30 +39,33 @@ export interface StackOptions {
  * file.
  */
 export function parseStackConfig(text: string, file: string, options: StackOptions): ClusterSpec {
-  const { key, decrypted, name } = options;
-  const source = readSource(text, file, (other) => parseStackConfig(other, file, options));
-  const keys = stackKeys(source.value, key);
-  const cluster = withJsonParsed(viewAt(source, ["config", keys.cluster]), file);
-  const faults = [...source.faults, ...keys.faults, ...cluster.faults];
+  const { key, decrypted, name, compose = composeOnDisk(file) } = options;
+  const own = readSource(text, file, (other) => parseStackConfig(other, file, options));
+  const keys = stackKeys(own.value, key);
+  const cluster = withJsonParsed(viewAt(own, ["config", keys.cluster]), file);
+  const faults = [...keys.faults, ...cluster.faults];
   const written = cluster.value;
   if (!isMapping(written)) {
-    const absent = keys.cluster === key ? [noCluster(source.value, key, written)] : [];
-    throw new ConfigError(source.problems([...faults, ...absent], 1));
+    const absent = keys.cluster === key ? [noCluster(own.value, key, written)] : [];
+    throw new ConfigError(own.problems([...own.faults, ...faults, ...absent], 1));
   }
   const sealed = encryptedPaths(written);
   faults.push(...sealed.flatMap((path) => encryptedValueFaults(path, key, decrypted)));
-  const view = viewAt(cluster, [], withoutEncrypted(written, sealed));
+  const open = viewAt(cluster, [], withoutEncrypted(written, sealed));
+  const { source, cluster: expand } = withComposeFile(own, open, compose);
+  const view = expand();
   const { input, faults: wrong, missing } = checkCluster(view, clusterSchema);
-  faults.push(...wrong, ...(sealed.every(mayBeEncrypted) ? missing : []));
+  faults.push(...source.faults, ...wrong, ...(sealed.every(mayBeEncrypted) ? missing : []));
   if (faults.length > 0 || input === undefined) throw new ConfigError(source.problems(faults, 1));
 
   const clear = (path: Path): unknown =>
     decrypted === undefined ? STILL_ENCRYPTED : valueAt(decrypted, path);
   const secrets = new Map(sealed.map((path) => [formatPath(path), clear(path)]));
-  const spec = buildCluster(input, input.name ?? nearestName(name), (path) => {
+  const built = buildCluster(input, input.name ?? nearestName(name), (path) => {
     const secret = secrets.get(formatPath(path));
     return typeof secret === "string" ? secret : undefined;
   });
+  const spec = view.complete(built);
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];
   if (refused.length > 0) throw new ConfigError(source.problems(refused, 1));
   return spec;

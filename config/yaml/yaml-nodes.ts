@@ -43,7 +43,7 @@ export class NodeFinder {
   #find(path: Path): Found {
     let found: Found = { node: this.root ?? undefined, key: undefined, missing: path.length };
     for (const [i, part] of path.entries()) {
-      const at = isAlias(found.node) ? this.anchors.get(found.node.source) : found.node;
+      const at = this.#resolved(found.node);
       const missing = path.length - i - 1;
       if (isMap(at)) {
         const entry = this.#entriesOf(at).get(String(part));
@@ -66,6 +66,21 @@ export class NodeFinder {
       if (isScalar(key)) entries.set(String(key.value), { key, value: (value ?? key) as Node });
     }
     this.#entries.set(map, entries);
+    const merged = map.items
+      .filter(({ key }) => isMergeKey(key))
+      .map(({ value }) => this.#resolved(value))
+      .flatMap((one) => (isSeq(one) ? one.items.map((item) => this.#resolved(item)) : one));
+    for (const [name, entry] of merged.flatMap((one) => (isMap(one) ? [...this.#entriesOf(one)] : [])))
+      if (!entries.has(name)) entries.set(name, entry);
     return entries;
   }
+
+  #resolved(node: unknown): unknown {
+    return isAlias(node) ? this.anchors.get(node.source) : node;
+  }
+}
+
+/** In quotes, `<<` is an ordinary key. Source: https://yaml.org/type/merge.html */
+export function isMergeKey(key: unknown): boolean {
+  return isScalar(key) && key.value === "<<" && key.type === "PLAIN";
 }

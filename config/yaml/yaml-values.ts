@@ -1,7 +1,9 @@
 import { isAlias, isMap, isScalar, isSeq } from "yaml";
 import type { Node } from "yaml";
+import { isMapping } from "../problems/document-part";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { show } from "../problems/wording";
+import { isMergeKey } from "./yaml-nodes";
 
 const MAX_DEPTH = 50;
 const MAX_VALUES = 50_000;
@@ -73,7 +75,12 @@ class Reader {
 
   #readMap(items: readonly { key: unknown; value: unknown }[], path: Path, depth: number): unknown {
     const entries = new Map<string, unknown>();
+    const merged: unknown[] = [];
     for (const { key, value } of items) {
+      if (isMergeKey(key)) {
+        merged.push(...[this.read(value, path, depth + 1)].flat());
+        continue;
+      }
       const name = this.#keyName(key, path);
       if (name === undefined) continue;
       if (entries.has(name)) {
@@ -84,6 +91,14 @@ class Reader {
       }
       entries.set(name, this.read(value, [...path, name], depth + 1));
     }
+    if (!merged.every(isMapping))
+      this.#fault([...path, "<<"], "key", {
+        message: "<< can merge only mappings",
+        cure: "write <<: *name, or <<: [*one, *other]",
+      });
+    // The mapping's own keys win, and then those of the earlier mappings.
+    for (const [name, value] of merged.filter(isMapping).flatMap((one) => Object.entries(one)))
+      if (!entries.has(name)) entries.set(name, value);
     return Object.fromEntries(entries);
   }
 
@@ -101,13 +116,6 @@ class Reader {
       this.#fault([...path, text], "key", {
         message: '"__proto__" is not allowed as a key',
         cure: "remove it",
-      });
-      return undefined;
-    }
-    if (text === "<<") {
-      this.#fault([...path, text], "key", {
-        message: "merge keys (<<) are not supported",
-        cure: "write the keys out; a plain alias (key: *name) works",
       });
       return undefined;
     }

@@ -1,5 +1,5 @@
 // @ts-check
-// The build tools with which the tests try the files that `init` writes. Each is cached in a folder of its own.
+// The tools with which the tests try the files that `init` writes, and Compose. Each is cached in a folder of its own.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
@@ -14,7 +14,7 @@ const { makePython, pythonPath } = require("./python");
  * @property {() => Promise<void>} install
  */
 
-/** A JVM tool from conda-forge, which runs on this machine's Java. @param {string} name @param {string} version */
+/** A tool from conda-forge. One for the JVM runs on this machine's Java. @param {string} name @param {string} version */
 function fromConda(name, version) {
   const folder = path.join(cacheDir, "build-tools", `${name}-${version}`);
   const install = async () => {
@@ -35,6 +35,7 @@ function fromPython(name) {
 /** @type {Record<string, Tool>} */
 const allTools = {
   pytest: fromPython("pytest"),
+  compose: fromConda("docker-compose", "5.5.1"),
   gradle: fromConda("gradle", "9.3.1"),
   gradle8: fromConda("gradle", "8.11.1"),
   // Debian's Maven is too old for the build cache extension.
@@ -66,7 +67,7 @@ async function installTools(tools, say) {
   }
 }
 
-/** Checks for a single tool and installs it, as a step of the set-up. @param {"gradle" | "pytest"} name */
+/** Checks for a single tool and installs it, as a step of the set-up. @param {"compose" | "gradle" | "pytest"} name */
 function toolStep(name) {
   const tools = Object.fromEntries(Object.entries(allTools).filter(([key]) => key === name));
   return {

@@ -115,6 +115,12 @@ const steps = [
     testsOnly: true,
   },
   {
+    name: "compose",
+    why: "Docker Compose, to read Compose files and to compare our containers with its own",
+    ...buildTools.toolStep("compose"),
+    testsOnly: true,
+  },
+  {
     name: "gradle",
     why: "Gradle, to try the file that init writes",
     ...buildTools.toolStep("gradle"),

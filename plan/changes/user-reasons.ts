@@ -1,8 +1,11 @@
+import { valueAt } from "../../config/problems/document-part";
+import { privateEnvFile } from "../containers/user-containers";
 import type { SecretFilter } from "../hidden/filter";
 import { LABEL } from "../labels";
 import { howChanged } from "./changed-values";
 import { differences } from "./differences";
 import type { Owner } from "./owners";
+import { same } from "./same";
 import type { Reason } from "./types";
 
 /** The key of Compose behind each field of a container's plan. */
@@ -14,6 +17,9 @@ const composeKeys: Readonly<Record<string, string>> = {
   healthcheck: "healthcheck",
   user: "user",
   secretEnv: "environment",
+  privateEnv: "environment",
+  restart: "restart",
+  aliases: "networks",
 };
 
 /** Lists what changes in one of the user's containers. It shows no values, because any of them may be a password. */
@@ -27,20 +33,25 @@ export function userReasons({ name: section, before, after }: Owner, filter: Sec
     key: `${section}.environment.${name}`,
   });
   return differences(old, now).flatMap(({ aspect, name, from, to }): Reason[] => {
-    const secret = /\/secrets\/(.+)$/.exec(name)?.[1];
+    const secret = /^\/etc\/mesos-matrix\/secrets\/(.+)$/.exec(name)?.[1];
     if (aspect === "variable") return [variable(name, howChanged(from, to))];
+    if (aspect === "file" && name === privateEnvFile) return [changed("environment")];
+    if (aspect === "file" && secret !== undefined) return [variable(secret, howChanged(from, to))];
     if (aspect === "file")
-      return [
-        secret === undefined
-          ? { what: "its files for TLS", key: "tls" }
-          : variable(secret, howChanged(from, to)),
-      ];
+      return name.startsWith("/etc/mesos-matrix/")
+        ? [{ what: "its files for TLS", key: "tls" }]
+        : [{ what: `${name} ${howChanged(from, to)}`, key: section }];
     if (aspect === "program" || aspect === "flag")
       return [changed(old.entrypoint.join("\0") === now.entrypoint.join("\0") ? "command" : "entrypoint")];
+    if (aspect === "image" && (old.privateImage ?? now.privateImage)) return [changed("image")];
     if (aspect === "image")
       return [{ what: filter.text(`image ${from ?? ""} -> ${to ?? ""}`), key: `${section}.image` }];
     if (aspect === "label")
       return name === LABEL.ports ? [] : [{ what: `label ${name} changed`, key: section }];
+    if (name === "settings")
+      return Object.keys({ ...old.settings, ...now.settings })
+        .filter((key) => !same(valueAt(old.settings, [key]), valueAt(now.settings, [key])))
+        .map(changed);
     const key = composeKeys[name];
     return [
       key === undefined ? { what: `${name || aspect} changed`, key: "the cluster's network" } : changed(key),

@@ -5,6 +5,9 @@ import {
   interpolated,
   variablePrefix,
 } from "../../config/containers/variables";
+import type { ContainerSettings } from "../../config/containers/container-settings";
+import { withoutEmpty } from "../../config/containers/containers";
+import { mapScalars, textsIn } from "../../config/problems/scalars";
 import type { ClusterSpec, ContainerSpec } from "../../config/spec";
 import { generatedUpload, passwordIn } from "../generated";
 import { imageOf, type PlanInputs } from "../inputs";
@@ -49,7 +52,12 @@ export function planUserContainers(spec: ClusterSpec, context: UserContext): Use
   );
   const early = neededByApps(spec);
   const nodes = containers.map((container, i) => ({
-    ...readinessNode({ container, volume: undefined, version: undefined }),
+    ...readinessNode({
+      // Most values in an env file are no secret, and `true` must not vanish from every quoted log.
+      container: { ...container, uploads: container.uploads.filter(({ path }) => path !== privateEnvFile) },
+      volume: undefined,
+      version: undefined,
+    }),
     ...(placed[i] === undefined ? {} : { user: userNode(spec, placed[i], early) }),
   }));
   return {
@@ -75,6 +83,24 @@ export function secretVariableFile(variable: string): string {
   return `/etc/mesos-matrix/secrets/${variable}`;
 }
 
+/** The name by which the plan refers to one of a container's secret files. */
+export function secretFileName(container: string, target: string): string {
+  return `${sectionOf(container)}.secrets ${target}`;
+}
+
+/** The name by which the plan refers to a container's `privateEnv`. */
+export function privateEnvName(container: string): string {
+  return `${sectionOf(container)}.environment`;
+}
+
+/** The file in a container that has its `privateEnv` as JSON. An env file can be long, and each upload takes time. */
+export const privateEnvFile = "/etc/mesos-matrix/environment.json";
+
+/** Converts the text of `privateEnvFile` to lines of `NAME=value`. */
+export function privateVariables(json: string): string[] {
+  return Object.entries(JSON.parse(json) as Variables).map(([name, value]) => `${name}=${value}`);
+}
+
 function accessVariables(spec: ClusterSpec, { nodes, tokens }: UserContext): Variables {
   const secured = spec.authentication === true;
   return {
@@ -94,7 +120,7 @@ function planContainer(
   { inputs, labels, nodes }: UserContext,
 ): ContainerPlan {
   const { own, publish } = place;
-  const { name, healthcheck, user } = own;
+  const { name, healthcheck, user, aliases, restart = "no" } = own;
   const filled = (text: string): string => interpolated(text, variables);
   const library = inputs.libmesos === undefined ? [] : [inputs.libmesos];
   const given = {
@@ -104,15 +130,28 @@ function planContainer(
       library.map(({ target }) => ["MESOS_NATIVE_JAVA_LIBRARY", `${target}/libmesos.so`]),
     ),
   };
-  const mounts = [...(own.mounts ?? []), ...library].map(({ target, ...rest }) => ({
-    ...rest,
+  const mounts = [...(own.mounts ?? []), ...library].map(({ source, readOnly, target }) => ({
+    source,
+    readOnly,
     path: target,
   }));
+  const image = imageOf(inputs.images, sectionOf(name));
+  const ownLabels = Object.entries(own.labels ?? {}).map(([label, value]) => [label, filled(value)] as const);
+  const environment = environmentOf(own, given, filled);
+  const settings = mapScalars(own.settings, (value) => (typeof value === "string" ? filled(value) : value));
+  const isPrivateImage = own.privateValues?.some((value) => textsIn(own.image).join(":").includes(value));
   const container: ContainerPlan = {
-    ...common(spec, name, "user", imageOf(inputs.images, sectionOf(name)), place, labels),
-    entrypoint: own.entrypoint.map(filled),
+    ...common(spec, name, "user", image, place, { ...Object.fromEntries(ownLabels), ...labels }),
+    entrypoint: [...(own.extendsEntrypoint ? (image.entrypoint ?? []) : []), ...own.entrypoint.map(filled)],
     argv: own.command.map(filled),
-    ...environmentOf(own, given, filled),
+    ...environment,
+    uploads: [...environment.uploads, ...filesOf(own, filled)],
+    ...withoutEmpty({
+      aliases,
+      settings: settings as ContainerSettings | undefined,
+      privateEnv: Object.keys(own.privateEnv ?? {}),
+      privateImage: isPrivateImage === true || undefined,
+    }),
     publish,
     mounts: own.volumes.map((volume) => ({
       volume: volumeKey(name, volume),
@@ -120,7 +159,7 @@ function planContainer(
       ...(volume.readOnly ? { readOnly: true } : {}),
     })),
     hostMounts: avoidingVarRun(mounts, name, inputs),
-    restart: "no",
+    restart,
     ...(healthcheck === undefined
       ? {}
       : { healthcheck: { ...healthcheck, test: healthcheck.test.map(filled) } }),
@@ -134,7 +173,7 @@ function planContainer(
  * or compare them finds these too.
  */
 function environmentOf(
-  { name, env }: ContainerSpec,
+  { name, env, privateEnv = {} }: ContainerSpec,
   given: Variables,
   filled: (text: string) => string,
 ): Pick<ContainerPlan, "env" | "secretEnv" | "uploads"> {
@@ -142,6 +181,7 @@ function environmentOf(
   const secretEnv: Record<string, string> = {};
   const uploads: UploadPlan[] = [];
   for (const [variable, value] of Object.entries({ ...given, ...env })) {
+    if (Object.hasOwn(privateEnv, variable)) continue;
     const text = typeof value !== "string" ? undefined : Object.hasOwn(env, variable) ? filled(value) : value;
     if (text !== undefined && !text.includes(passwordIn("test"))) {
       plain[variable] = text;
@@ -159,6 +199,20 @@ function environmentOf(
   return { env: plain, ...(uploads.length === 0 ? {} : { secretEnv }), uploads };
 }
 
+function filesOf(
+  { name, files = [], privateEnv }: ContainerSpec,
+  filled: (text: string) => string,
+): UploadPlan[] {
+  return [
+    ...files.map(({ target: path, text }) =>
+      typeof text === "string"
+        ? { path, content: filled(text) }
+        : { path, secret: secretFileName(name, path) },
+    ),
+    ...(privateEnv === undefined ? [] : [{ path: privateEnvFile, secret: privateEnvName(name) }]),
+  ];
+}
+
 /** A volume without a name gets one, because only a volume that we create has our labels. */
 function volumeKey(container: string, { name, target }: ContainerSpec["volumes"][number]): string {
   return `volume-${name ?? `${container}-${digest(target)}`}`;
@@ -173,9 +227,9 @@ function userNode(
   { own, reached }: UserPlace,
   early: Set<string>,
 ): UserNode {
-  const finishes = containers.some(
-    ({ dependsOn }) => dependsOn[own.name] === "service_completed_successfully",
-  );
+  const finishes =
+    own.isJob === true ||
+    containers.some(({ dependsOn }) => dependsOn[own.name] === "service_completed_successfully");
   return {
     after: own.dependsOn,
     ports: reached,

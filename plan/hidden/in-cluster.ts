@@ -26,6 +26,10 @@ export function learnVariablesOf(spec: ClusterSpec, filter: SecretFilter): void 
   // The cluster's variables stay unexpanded, because its addresses are no secret.
   for (const [name, value] of containers.flatMap(({ env }) => Object.entries(env)))
     if (typeof value === "string") learnVariables({ [name]: interpolated(value, {}) }, filter);
+  for (const { privateEnv = {}, privateValues = [] } of containers) {
+    learnVariables(privateEnv, filter);
+    for (const value of privateValues) filter.learn(value);
+  }
 }
 
 export function learnVariables(env: Readonly<Record<string, EnvValue>>, filter: SecretFilter): void {

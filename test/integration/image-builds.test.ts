@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, symlinkSync } from "node:fs";
+import { chmodSync, mkdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../automation/clusters/images/debian-base";
 import { buildOnce, findImage } from "../../automation/clusters/images/engine-images";
@@ -106,6 +106,52 @@ describe("a matrix run whose image build fails", () => {
 });
 
 describe("an image from the user's Dockerfile", () => {
+  it("is rebuilt when its base, a mode or a folder changes, and otherwise costs no build", async () => {
+    using scratch = new Scratch();
+    const base = uniqueName("base");
+    const ids: string[] = [];
+    const tagBase = async (label: string): Promise<void> => {
+      mkdirSync(path.join(scratch.path, label));
+      scratch.file(`${label}/Dockerfile`, `FROM ${localBase}\nLABEL ${base}=${label}\n`);
+      ids.push((await docker(["build", "--quiet", "--tag", base, path.join(scratch.path, label)])).trim());
+    };
+    const context = path.join(scratch.path, "context");
+    mkdirSync(context);
+    scratch.file("context/Dockerfile", "ARG BASE\nFROM $BASE\nCOPY . /app\n");
+    const key = scratch.file("context/key", "");
+    const outcome = async (): Promise<string> => {
+      const said: string[] = [];
+      const source = { kind: "build", context, dockerfile: undefined, args: { BASE: base } } as const;
+      const { id } = await userBuild(source, { ...quietOptions, say: (line) => void said.push(line) });
+      const isNew = !ids.includes(id);
+      if (isNew) ids.push(id);
+      return `${said.length > 0 ? "built" : "not built"}, ${isNew ? "new" : "same"}`;
+    };
+    try {
+      await tagBase("first");
+      assert.deepEqual([await outcome(), await outcome()], ["built, new", "not built, same"]);
+      await tagBase("second");
+      assert.equal(await outcome(), "built, new");
+      chmodSync(key, 0o600);
+      assert.equal(await outcome(), "built, new");
+      mkdirSync(path.join(context, "empty"));
+      assert.deepEqual([await outcome(), await outcome()], ["built, new", "not built, same"]);
+      // An image of 0.5.0 has only its first tag.
+      const tags = await docker(["inspect", "--format", '{{join .RepoTags " "}}', ids.at(-1) ?? ""]);
+      await docker([
+        "rmi",
+        ...tags
+          .trim()
+          .split(" ")
+          .filter((tag) => /:\w+-/.test(tag)),
+      ]);
+      assert.equal(await outcome(), "not built, same");
+    } finally {
+      for (const id of ids.toReversed())
+        await docker(["rmi", "--force", id], { ignoreError: /no such image/i });
+    }
+  });
+
   for (const [place, dockerfile] of [
     ["outside the context", "../Dockerfile"],
     ["behind a link", "link"],
@@ -120,18 +166,18 @@ describe("an image from the user's Dockerfile", () => {
       try {
         for (const mark of marks) {
           scratch.file("Dockerfile", `FROM ${localBase}\nLABEL mark=${mark}\n`);
-          const { reference } = await userBuild(
+          const { id, reference } = await userBuild(
             { kind: "build", context, dockerfile, args: {} },
             quietOptions,
           );
-          references.push(reference);
+          references.push(id);
           assert.equal(
             await docker(["inspect", "--format", "{{.Config.Labels.mark}}", reference]),
             `${mark}\n`,
           );
         }
       } finally {
-        await docker(["rmi", ...new Set(references)]);
+        await docker(["rmi", "--force", ...new Set(references)]);
       }
     });
   }

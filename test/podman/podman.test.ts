@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { chownSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Finding } from "../../automation/doctor/finding";
 import { localBase } from "../../automation/clusters/images/debian-base";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { drillCluster } from "../drills/scenes";
+import { composeProgram, restartedOnce, shopFiles } from "../e2e/compose-project";
 import { exampleContainers } from "../e2e/containers-example";
 import { patient } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";
@@ -41,7 +42,7 @@ needsLab.describe("Podman", function () {
   });
   after(() => (machine as CurrentMachine | undefined)?.[Symbol.asyncDispose]());
 
-  function write(name: string, text: string): void {
+  function write(name: string, text: string | Buffer): void {
     const file = machine.file(`project/${name}`);
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, text, { mode: 0o755 });
@@ -240,6 +241,21 @@ needsLab.describe("Podman", function () {
           test: { drill, ...(rootless ? { framework: false } : {}) },
         });
         assert.ok(cell?.drill?.claims.some(({ outcome }) => outcome === "passed"));
+      });
+
+      it("runs the services of a Compose file", async () => {
+        for (const [name, text] of Object.entries(shopFiles)) write(`shop/${name}`, text);
+        write("bin/docker-compose", readFileSync(composeProgram()));
+        await machine.handOver();
+        const [cell] = await passed({
+          cluster: { containers: { file: "shop/compose.yaml", profiles: ["seeded"] } },
+          command: ["node", "shop/test.js"],
+          test: rootless ? { framework: false } : {},
+        });
+        assert.deepEqual(
+          cell?.warnings.filter((text) => text.includes("restarted")),
+          [restartedOnce],
+        );
       });
 
       it("refuses what this Podman cannot do", async () => {

@@ -1,7 +1,7 @@
 import * as os from "node:os";
 import { printable } from "../../../config/problems/wording";
 import { containerStates } from "../../../engine/container-state";
-import { isUserReady } from "../../../readiness/judge-user";
+import { hasFinished } from "../../../readiness/judge-user";
 import { knownNodes } from "../../clusters/inventory/deployed";
 import { labelledClusters } from "../../clusters/inventory/engine-labels";
 import { onEngines } from "../../clusters/inventory/all-engines";
@@ -86,11 +86,13 @@ async function onHostsOfPrograms(listed: readonly Listed[]): Promise<Listed[]> {
 async function withoutFinishedJobs(cluster: Listed): Promise<Listed> {
   const { name, running, containers } = cluster;
   if (running === undefined || running === containers) return cluster;
-  const jobs = knownNodes(name).filter(({ user }) => user?.finishes === true);
+  const jobs = knownNodes(name).filter(({ user }) => user !== undefined);
   if (jobs.length === 0) return cluster;
   const names = jobs.map(({ container }) => container);
   const { found } = await onEngines(name, ({ engine }) => containerStates(names, { engine }));
-  const finished = jobs.filter((job) => found.some((states) => isUserReady(job, states.get(job.container))));
+  const finished = jobs.filter((job) =>
+    found.some((states) => hasFinished({ node: job, container: states.get(job.container) })),
+  );
   return { ...cluster, containers: containers - finished.length };
 }
 

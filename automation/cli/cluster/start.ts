@@ -38,7 +38,13 @@ export async function startCommand(
   for (const line of await clearDrills(name)) say(`after a drill was killed, ${line}`);
   const { started, others, isDone } = await withHosts(readiness.hosts, async (links) => {
     const seen = await observeContainers(readiness, links);
-    const down = findDownNodes(seen);
+    // A container that exited with 0 may have been stopped, so it is started unless it is known to be a job.
+    const unawaited = seen.filter((one) => hasFinished(one) && one.node.user?.finishes !== true);
+    const stopped = unawaited.filter(({ node }) => chosen.includes(node.key));
+    const down = [
+      ...findDownNodes(seen),
+      ...stopped.map(({ node }) => ({ node, state: "stopped" as const })),
+    ];
     const own = down.filter(({ node }) => chosen.includes(node.key));
     const missing = own.filter(({ state }) => state === "missing");
     if (missing.length > 0) throw new PreconditionError(downLines(name, missing).join("\n"));

@@ -18,6 +18,7 @@ import { isKnown } from "../../clusters/pulumi/backend";
 import { installPlugins } from "../../clusters/pulumi/plugins";
 import { requireEndpoints } from "../../clusters/access/connect";
 import { leftoversOf } from "../../clusters/inventory/engine-labels";
+import { containerWarnings } from "../../runs/cell/user-containers";
 import { startTest } from "../../runs/test/test-start";
 import { requireNeverWarm } from "../../clusters/warm/blueprint";
 import { newOwnership } from "../../clusters/inventory/ownership";
@@ -200,6 +201,7 @@ async function runCommandOn(
 ): Promise<{ readonly code: number } | Exclude<UpOutcome, { kind: "ready" }>> {
   // A container that was running before may be the command's framework, and then no new one registers.
   const observesContact = isFresh || plan.containers.every(({ role }) => role !== "user");
+  const since = new Date().toISOString();
   using test = await startTest(plan, { isFresh, observesContact, signal, say: working }).finally(rest);
   if (test.failure !== undefined) return test.failure;
   using out = guardedFolder("up");
@@ -208,6 +210,7 @@ async function runCommandOn(
   const end = await withAccess(plan, options, (access) =>
     runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),
   );
+  if (!signal.aborted) for (const text of await containerWarnings(plan, since)) warn(text);
   if (end.code === 0 && (await test.contact?.()) === "none")
     say(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
   return { code: shellCode(end) };

@@ -7,7 +7,11 @@ import * as path from "node:path";
 export type Counts = (relative: string) => boolean;
 
 /** Lists the regular files and links under a folder, sorted. Links are not followed. */
-export async function filesBelow(folder: string, counts: Counts = () => true): Promise<string[]> {
+export async function filesBelow(
+  folder: string,
+  counts: Counts = () => true,
+  withFolders = false,
+): Promise<string[]> {
   const found: string[] = [];
   const open = [""];
   for (let at = open.pop(); at !== undefined; at = open.pop()) {
@@ -15,7 +19,7 @@ export async function filesBelow(folder: string, counts: Counts = () => true): P
       const relative = path.join(at, entry.name);
       if (!counts(relative)) continue;
       if (entry.isDirectory()) open.push(relative);
-      else if (entry.isFile() || entry.isSymbolicLink()) found.push(relative);
+      if (entry.isDirectory() ? withFolders : entry.isFile() || entry.isSymbolicLink()) found.push(relative);
     }
   }
   return found.sort();

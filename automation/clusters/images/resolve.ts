@@ -1,4 +1,4 @@
-import type { ClusterSpec } from "../../../config/spec";
+import type { ClusterSpec, MountSpec } from "../../../config/spec";
 import { clusterdVersions } from "../../../mesos/images/clusterd";
 import type { PlanInputs, ResolvedImage } from "../../../plan/inputs";
 import type { SshHostPlan } from "../../../plan/types";
@@ -22,11 +22,12 @@ import { pullOrConvert, registryOf, type Answer, type Found, type ImageOptions }
 import { mesosDnsImage } from "./sources/mesos-dns";
 import { marathonImage } from "./sources/marathon";
 import { mesosImage } from "./sources/mesos";
-import { sourceHash, withoutMachinePaths } from "./sources/source-files";
+import { copiesHash, sourceHash, withoutMachinePaths } from "./sources/source-files";
 import { hasFiles, pathOf, prefersTwin, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../../../plan/containers/user-containers";
-import { containerImage } from "./sources/container-image";
+import { withoutEmpty } from "../../../config/containers/containers";
+import { imageFor } from "./sources/container-image";
 
 export interface ResolveOptions extends WorkOptions {
   /** The platform of the cluster's hosts (`targetPlatform`). Undefined for a cluster on the local engine. */
@@ -58,6 +59,8 @@ interface ImageRequest {
    * current key.
    */
   readonly legacyKey?: string | undefined;
+  /** The user's files that are added to the image. */
+  readonly copies?: readonly MountSpec[] | undefined;
   readonly find: (options: ImageOptions) => Promise<Answer>;
 }
 
@@ -188,12 +191,16 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ...(loadBalancer === undefined
       ? []
       : [beside("loadBalancer", loadBalancer, (options) => loadBalancerImage(loadBalancer, options))]),
-    ...(spec.containers ?? []).map(({ name, image }) =>
-      request(sectionOf(name), ["container", image], image, async (options) => ({
-        ...(await containerImage(sectionOf(name), image, options)),
+    ...(spec.containers ?? []).map((container) => {
+      const { name, image, platform, extendsEntrypoint, copies } = container;
+      const more = withoutEmpty({ platform, extendsEntrypoint, copies: copies?.map(({ target }) => target) });
+      const question = ["container", image, ...Object.entries(more)];
+      const find: ImageRequest["find"] = async (options) => ({
+        ...(await imageFor(container, options)),
         env: {},
-      })),
-    ),
+      });
+      return { ...request(sectionOf(name), question, image, find), copies };
+    }),
   ];
 }
 
@@ -257,13 +264,16 @@ async function resolve(
     .filter((source) => source !== undefined)
     .filter(hasFiles);
   const madeFrom = options.platform === undefined ? undefined : await inputsHash(request, files);
+  // Only the engine that built an image can tell whether its base has changed.
+  const isBuiltHere = async (id: string): Promise<boolean> =>
+    request.source?.kind === "build" && (await findImage(id)) !== undefined;
   const isPinned =
-    files.length > 0
-      ? madeFrom !== undefined && kept?.madeFrom === madeFrom
+    files.length > 0 || request.copies !== undefined
+      ? madeFrom !== undefined && kept?.madeFrom === madeFrom && !(await isBuiltHere(kept.id))
       : kept !== undefined && [asked, request.legacyKey].includes(storedKey(kept.asked));
   if (kept !== undefined && isPinned && (await canReusePinned(kept, request, options, resolving.hosts ?? [])))
     return { ...kept, asked: kept.asked === request.legacyKey ? kept.asked : asked };
-  const key = `${options.platform ?? ""}${request.asked}`;
+  const key = JSON.stringify([options.platform, request.asked, request.copies]);
   const found = resolving.known?.get(key) ?? request.find(options);
   resolving.known?.set(key, found);
   return { asked, ...(await found), ...(madeFrom === undefined ? {} : { madeFrom }) };
@@ -271,15 +281,17 @@ async function resolve(
 
 /** Hashes a request together with the user's files that it names, wherever they are. Undefined if it names none. */
 async function inputsHash(
-  { owner, asked }: ImageRequest,
+  { owner, asked, copies }: ImageRequest,
   [source]: readonly Source[],
 ): Promise<string | undefined> {
-  const files = source && (await sourceHash(source, owner.startsWith(sectionOf(""))));
-  if (source === undefined || files === undefined) return undefined;
+  const added = copies === undefined ? [] : [await copiesHash(copies)];
+  if (source === undefined) return copies && contentHash([], asked, ...added);
+  const files = await sourceHash(source, owner.startsWith(sectionOf("")));
+  if (files === undefined) return undefined;
   const settings = JSON.stringify(JSON.parse(asked), (_, value: unknown) =>
     value === pathOf(source) ? "" : value,
   );
-  return contentHash([], settings, files);
+  return contentHash([], settings, files, ...added);
 }
 
 /**

@@ -2,7 +2,9 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import { filesOf } from "../../../engine/ssh/stored-login";
 import { closeBridges, openBridges } from "../hosts/provider-connections";
 import { isPool, readRecord } from "../inventory/cluster-record";
-import { lastUpdateFailed, readResources } from "../inventory/deployed";
+import { onEngines } from "../inventory/all-engines";
+import { stopUserContainers } from "../../../readiness/stop-user-containers";
+import { knownNodes, lastUpdateFailed, readResources } from "../inventory/deployed";
 import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
 import { removeUnusedLoginFiles } from "../inventory/login-files";
 import { forgetWarm } from "../inventory/warm-record";
@@ -62,6 +64,8 @@ export async function takeDown(
   if (stack !== undefined && !machines) openBridges(name, hosts);
   await using _bridges = { [Symbol.asyncDispose]: () => closeBridges(name, hosts) };
   if (!machines) {
+    const nodes = knownNodes(name).filter(({ user }) => user !== undefined);
+    if (nodes.length > 0) await onEngines(name, ({ engine }) => stopUserContainers(nodes, engine));
     await detachOthers(name, removeAttached, onProgress);
     if (lastUpdateFailed(name)) await killForgottenProcesses(name);
   }

@@ -35,10 +35,11 @@ export async function saveBlueprint(plan: ClusterPlan, frameworks: number): Prom
     listVolumes({ label: [`${LABEL.cluster}=${plan.cluster}`] }),
   ]);
   const withoutSecrets = ({ Name, Config }: DockerContainer): DockerContainer["Config"] => {
-    const { secretEnv = {} } = plan.containers.find(({ name }) => `/${name}` === Name) ?? {};
+    const { secretEnv = {}, privateEnv = [] } = plan.containers.find(({ name }) => `/${name}` === Name) ?? {};
+    const hidden = [...Object.keys(secretEnv), ...privateEnv];
     return {
       ...Config,
-      Env: Config.Env?.filter((line) => !Object.hasOwn(secretEnv, line.split("=")[0] ?? "")) ?? null,
+      Env: Config.Env?.filter((line) => !hidden.includes(line.split("=")[0] ?? "")) ?? null,
     };
   };
   const blueprint: Blueprint = {
@@ -108,7 +109,7 @@ export async function buildFrom(
 /** Builds the body of a container creation request. Source: moby/moby api/swagger.yaml, ContainerCreate. */
 function creationBody(
   { Config, HostConfig: reported }: ContainerSettings,
-  { key, hostname = key, address, publish }: ContainerPlan,
+  { key, hostname = key, aliases = [], address, publish }: ContainerPlan,
   network: string,
   networkOwner: string | undefined,
 ): object {
@@ -128,7 +129,7 @@ function creationBody(
       ExposedPorts: undefined,
       HostConfig: { ...HostConfig, NetworkMode: `container:${networkOwner}` },
     };
-  const endpoint = { Aliases: [hostname], IPAMConfig: { IPv4Address: address } };
+  const endpoint = { Aliases: [hostname, ...aliases], IPAMConfig: { IPv4Address: address } };
   return {
     ...Config,
     HostConfig: { ...HostConfig, NetworkMode: network },

@@ -1,6 +1,7 @@
 // The plan contains only the names of a cluster's secrets and user files. Their contents are read back from the
 // containers, so that no secret, or even its hash, has to be stored for a warm cluster.
 import { fileText } from "../../../engine/container-log";
+import { privateEnvFile, privateVariables } from "../../../plan/containers/user-containers";
 import { contentsOf } from "../../../plan/contents";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../plan/types";
@@ -33,10 +34,12 @@ export async function uploadArchives({ containers }: ClusterPlan): Promise<Map<s
 
 /** Returns each container's secret variables as `NAME=value`, by container name. Call this while they still exist. */
 export async function secretVariables({ containers }: ClusterPlan): Promise<Map<string, string[]>> {
-  const of = ({ name, secretEnv = {} }: ContainerPlan): Promise<string[]> =>
-    Promise.all(
+  const of = async ({ name, secretEnv = {}, privateEnv }: ContainerPlan): Promise<string[]> => [
+    ...(await Promise.all(
       Object.entries(secretEnv).map(async ([variable, file]) => `${variable}=${await fileText(name, file)}`),
-    );
+    )),
+    ...(privateEnv === undefined ? [] : privateVariables(await fileText(name, privateEnvFile))),
+  ];
   return new Map(await Promise.all(containers.map(async (one) => [one.name, await of(one)] as const)));
 }
 

@@ -12,6 +12,7 @@ import { engineFacts } from "../../clusters/checks/engine-review";
 import { secretsToHide } from "../../clusters/security/keys";
 import { prepareLibmesos } from "../../clusters/checks/libmesos";
 import { listenToEngine } from "../../observation/evidence/engine-events";
+import { containerWarnings } from "../../runs/cell/user-containers";
 import { startTest } from "../../runs/test/test-start";
 import { type Guard, startGuard } from "../../system/guard";
 import { guardedFolder } from "../../system/temp-folders";
@@ -167,7 +168,9 @@ async function lendReady<Result>(
     const keys = options.evidence === undefined ? [] : await secretsToHide(plan);
     const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out, keys };
     const saveEvidence = async (): Promise<void> => (await evidenceOf(failed, options)).forEach(warn);
-    return use({ cluster, endpoints, env, reused, saveEvidence });
+    const result = await use({ cluster, endpoints, env, reused, saveEvidence });
+    if (!signal.aborted) for (const text of await containerWarnings(plan, failed.since)) warn(text);
+    return result;
   });
 }
 

@@ -37,6 +37,8 @@ export interface EvidenceSource {
   readonly plan: ClusterPlan;
   readonly out: string;
   readonly engineStop?: EngineStop | undefined;
+  /** Stops the user's containers. Their logs are read after it, and everything else as the test left it. */
+  readonly stopContainers?: (() => Promise<void>) | undefined;
 }
 
 /** The collected evidence, together with the raw responses that are saved as files. */
@@ -53,7 +55,7 @@ export interface Gathered {
 
 /** Collects evidence about a failed cell from the engines, containers, Mesos and ZooKeeper. */
 export async function gather(
-  { plan, out, engineStop }: EvidenceSource,
+  { plan, out, engineStop, stopContainers }: EvidenceSource,
   up: UpOutcome,
   test: TestEvidence | undefined,
 ): Promise<Gathered> {
@@ -88,16 +90,18 @@ export async function gather(
     return [[], []];
   });
   const { inspected, answers, remembered, tasks } = found;
+  const engine = [...readEngineEvents(path.join(out, engineEventsFile)), ...remembered];
+  await stopContainers?.();
+  const logs = stopContainers === undefined ? undefined : await finalLogs(plan, nodes.flat());
   // The verdict of a cluster that was not ready already says which nodes did not answer.
   const warnings = [...found.warnings, ...(up.kind === "ready" ? found.unanswered.sort() : [])];
-  const engine = [...readEngineEvents(path.join(out, engineEventsFile)), ...remembered];
   const exchange = test && readExchange(path.join(out, exchangeFile));
   return {
     evidence: {
       plan,
       up,
       test,
-      nodes: nodes.flat(),
+      nodes: nodes.flat().map((node) => ({ ...node, log: logs?.get(node) ?? node.log })),
       tasks,
       engine,
       engineStop,
@@ -109,6 +113,23 @@ export async function gather(
     zookeeper,
     warnings,
   };
+}
+
+/** Reads the logs of the user's containers again. One that cannot be read now is left out. */
+async function finalLogs(
+  { hosts }: ClusterPlan,
+  nodes: readonly NodeEvidence[],
+): Promise<Map<NodeEvidence, LogLine[]>> {
+  const stopped = nodes.filter(({ plan, fate }) => plan.role === "user" && fate?.status === "running");
+  const own = hosts.filter(({ key }) => key === stopped[0]?.plan.host);
+  const read = async (node: NodeEvidence, links: HostLinks): Promise<[NodeEvidence, LogLine[]]> => [
+    node,
+    await logOf(node.plan.name, linkOf(links, node.plan.host), []),
+  ];
+  const logs = await withHosts(own, (links) => Promise.all(stopped.map((node) => read(node, links)))).catch(
+    () => [],
+  );
+  return new Map(logs.filter(([, log]) => log.length > 0));
 }
 
 /** Collects the responses of all nodes. */

@@ -1,6 +1,6 @@
 import type { CellEvent } from "../../report/run-report";
 import { moment, type Evidence, type LogLine, type NodeEvidence } from "./evidence";
-import { clip } from "../../report/text";
+import { clip, readableLine } from "../../report/text";
 
 type Topic = "election" | "registration" | "offers" | "tasks" | "zookeeper" | "trouble";
 
@@ -69,6 +69,8 @@ const rows: readonly Row[] = [
 ];
 
 const longestText = 300;
+/** A talkative database must not bury the rest. */
+const mostUserLines = 200;
 /**
  * The Docker events that belong in the timeline. Creation and setup events are left out, because the cluster's
  * plan already contains that information.
@@ -84,7 +86,7 @@ const notableActions: ReadonlySet<string> = new Set([
   "unpause",
 ]);
 
-/** Builds a cell's timeline of elections, registrations, offers, tasks, container exits and test events. */
+/** Builds a cell's timeline of elections, registrations, offers, tasks, container exits, test events and the user's logs. */
 export function storyOf(evidence: Evidence): CellEvent[] {
   const allEvents = [
     ...evidence.nodes.flatMap(fromLog),
@@ -97,7 +99,11 @@ export function storyOf(evidence: Evidence): CellEvent[] {
       })),
     ...fromTest(evidence),
   ];
-  return merged(allEvents.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)));
+  const users = evidence.nodes.flatMap(({ plan }) => (plan.role === "user" ? plan.key : []));
+  return merged(
+    allEvents.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
+    users,
+  );
 }
 
 /** Merges two event lists by time. */
@@ -120,6 +126,7 @@ export function shortened(events: readonly CellEvent[], limit: number): CellEven
 }
 
 function fromLog({ plan, log }: NodeEvidence): CellEvent[] {
+  if (plan.role === "user") return fromUserLog(plan, log);
   return log.flatMap((line) => {
     const text = withoutPrefix(line.text);
     const row = rows.find(({ roles, pattern }) => roles.includes(plan.role) && pattern.test(text));
@@ -127,6 +134,16 @@ function fromLog({ plan, log }: NodeEvidence): CellEvent[] {
     const shown = clip(text, longestText);
     return [{ at: moment(line.at), source: plan.key, text: `${row.topic}: ${shown}` }];
   });
+}
+
+/** We do not know what matters in the user's own logs, so every line counts. */
+function fromUserLog({ key, name }: NodeEvidence["plan"], log: readonly LogLine[]): CellEvent[] {
+  const events = log
+    .filter(({ text }) => text.trim() !== "")
+    .map(({ at, text }) => ({ at: moment(at), source: key, text: readableLine(text, longestText) }));
+  const earlier = events.splice(0, Math.max(0, events.length - mostUserLines));
+  const text = `${earlier.length} earlier lines are in ${name}.log`;
+  return [...earlier.slice(-1).map((last) => ({ ...last, text })), ...events];
 }
 
 /** Strips the glog or log4j prefix: level, time, thread and source location. */
@@ -166,10 +183,14 @@ function endOf(outcome: NonNullable<Evidence["test"]>["outcome"]): string {
 }
 
 /** Merges consecutive similar events from the same node into a single event with a count. */
-function merged(events: readonly CellEvent[]): CellEvent[] {
+function merged(events: readonly CellEvent[], users: readonly string[]): CellEvent[] {
   const kept: { event: CellEvent; like: string; count: number }[] = [];
   for (const event of events) {
-    const like = `${event.source} ${event.text.replace(/[0-9a-f]{8}-[0-9a-f-]{20,}\S*|\d+/g, "#")}`;
+    // The numbers in the user's own lines may be what matters.
+    const text = users.includes(event.source)
+      ? event.text
+      : event.text.replace(/[0-9a-f]{8}-[0-9a-f-]{20,}\S*|\d+/g, "#");
+    const like = `${event.source} ${text}`;
     const last = kept.at(-1);
     if (last?.like === like && event.source !== "test") last.count++;
     else kept.push({ event, like, count: 1 });

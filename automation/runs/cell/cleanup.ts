@@ -1,5 +1,3 @@
-import { docker } from "../../../engine/docker";
-import type { ClusterPlan } from "../../../plan/types";
 import { removeCluster } from "../../clusters/removal/remove";
 import type { BringUpResult } from "../../clusters/change/up";
 import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
@@ -21,9 +19,7 @@ export async function cleanUp(job: CellJob, context: CleanupContext): Promise<Cl
   const { signal, judged, engineStop, up } = context;
   const { name } = job.change.after.spec;
   if (signal.reason === runnerDiedReason) return { kept: false, left: [] };
-  const isWanted = isPass(judged) ? job.keep.passed : job.keep.failed;
-  // An interrupted cell has not failed, and the user wants it removed quickly.
-  if (isWanted && !signal.aborted && engineStop?.kind !== "stopped") {
+  if (isKept(job, context)) {
     const plain = Object.entries(job.test.env).flatMap(([variable, value]) =>
       typeof value === "string" ? [[variable, value] as const] : [],
     );
@@ -40,15 +36,16 @@ export async function cleanUp(job: CellJob, context: CleanupContext): Promise<Cl
     recordCluster(job.change.after);
     changeRecord(name, { applied: true });
   }
-  await stopUserContainers(job.change.after.plan);
   return { kept: false, warm: true, left: [] };
 }
 
-/** The reset may be minutes away, and a scheduler and its health checks would slow down other tests until then. */
-async function stopUserContainers({ containers }: ClusterPlan): Promise<void> {
-  const names = containers.flatMap(({ role, name }) => (role === "user" ? name : []));
-  // Docker complains of those that have exited, but kills the others.
-  if (names.length > 0) await docker(["kill", ...names]).catch(() => undefined);
+/** Whether the user gets the cluster as the test left it. */
+export function isKept(
+  { keep }: CellJob,
+  { signal, judged, engineStop }: Pick<CleanupContext, "signal" | "judged" | "engineStop">,
+): boolean {
+  // An interrupted cell has not failed, and the user wants it removed quickly.
+  return (isPass(judged) ? keep.passed : keep.failed) && !signal.aborted && engineStop?.kind !== "stopped";
 }
 
 /**

@@ -36,6 +36,8 @@ interface DrillContext {
   readonly signal: AbortSignal;
   readonly say: (text: string) => void;
   readonly recording: Recording | undefined;
+  /** Teaches the cell's filter the values that the test has sent so far. */
+  readonly learn: () => Promise<unknown>;
 }
 
 /** How a drill and the rest of its cell wait for each other. */
@@ -114,7 +116,7 @@ async function runDrill(
       ...{ signal, testEnded, witness, needsFramework, onStep: step, onWaiting: say },
       // Otherwise only the test's timeout limits the wait.
       momentSeconds: (expected?.seconds ?? Infinity) + drill.recovery,
-      cell: { out, gate, sightings, expected: expected?.tasks, onFault },
+      cell: { out, gate, sightings, expected: expected?.tasks, onFault, beforeErase: context.learn },
     });
   }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
   await gate?.gate.release();

@@ -12,10 +12,11 @@ import { hideInFolder, judgeAndWord } from "../hide-secrets";
 import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { awaitSignature } from "../../clusters/warm/signature";
 import { CellFilter } from "./cell-filter";
-import { cleanUp, discard } from "./cleanup";
+import { cleanUp, discard, isKept } from "./cleanup";
 import { outcomeOf } from "./judge";
 import { CellRecorder } from "./recorder";
 import { testCluster, type Tested } from "./test-phase";
+import { hasUserContainers, stopContainersOf } from "./user-containers";
 import { waitForTurn } from "./wait-for-turn";
 
 /**
@@ -60,13 +61,17 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
 
   const { facts, judged } = judgeAndWord(found, job.policy, secrets);
 
+  // An engine that was merely too busy to answer must not cost a passed cell its cluster.
+  const engineStop = isPass(judged) ? undefined : foundStop;
+  const stops =
+    hasUserContainers(plan) && engineStop === undefined && !isKept(job, { signal, judged, engineStop });
+  const stopContainers = stops ? () => stopContainersOf(plan) : undefined;
   const evidence =
     isPass(judged) || up.kind === "precondition"
       ? undefined
-      : await collectEvidence(job, tested, facts, secrets);
+      : await collectEvidence(job, tested, facts, secrets, stopContainers);
+  if (evidence === undefined) await stopContainers?.();
   const unfiltered = hideInFolder(job.out, secrets, job.test.junit);
-  // An engine that was merely too busy to answer must not cost a passed cell its cluster.
-  const engineStop = isPass(judged) ? undefined : foundStop;
   const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder });
   // If the engine stopped, that explains the gaps already.
   const warnings = [
@@ -117,7 +122,8 @@ async function collectEvidence(
   { evidence }: Tested,
   { up, engineStop }: AttemptFacts,
   secrets: SecretFilter,
+  stopContainers: (() => Promise<void>) | undefined,
 ): Promise<KeptEvidence> {
   const { keepEvidence } = await import("../../observation/evidence/keep.js");
-  return keepEvidence({ plan: change.after.plan, out, engineStop }, up, evidence, secrets);
+  return keepEvidence({ plan: change.after.plan, out, engineStop, stopContainers }, up, evidence, secrets);
 }

@@ -1,17 +1,20 @@
+import * as path from "node:path";
 import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import { secretsToHide } from "../../clusters/security/keys";
-import type { TestEvidence } from "../../observation/evidence/evidence";
+import { engineEventsFile, readEngineEvents } from "../../observation/evidence/engine-events";
+import type { EngineEvent, TestEvidence } from "../../observation/evidence/evidence";
 import { TestLines } from "../../observation/evidence/test-lines";
 import type { Recording } from "../../observation/exchange/recording";
 import { intendedFaults } from "../../clusters/inventory/fault-log";
 import type { Build } from "../../report/run-report";
-import type { Warning } from "../../report/warnings";
-import type { AttemptFacts } from "../../observation/evidence/facts";
+import { warningsWith, type Warning } from "../../report/warnings";
+import type { AttemptFacts, TestOutcome } from "../../observation/evidence/facts";
 import type { CellJob } from "../../worker/protocol";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import type { JobContext } from "../../worker/serve";
 import { reportedBuilds } from "./builds";
+import { learnWhatWasSent } from "./cell-filter";
 import { watchCrashLoops } from "./crash-loop-watch";
 import type { CellDrill } from "./drill";
 import { runTest } from "../test/test";
@@ -40,6 +43,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const { up, signal, progress, secrets, recording } = context;
   const { plan } = job.change.after;
   const news = (text: string): void => progress("test", text);
+  const learn = (): Promise<string[]> => learnWhatWasSent(plan, recording, secrets, signal);
   news("");
   const [reported] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
   // A drill at a message may strike while the user's containers start.
@@ -51,11 +55,15 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
     secrets.declare(await secretsToHide(plan));
     drilling =
       job.drill &&
-      (await (await import("./drill.js")).drillDuringTest(job, job.drill, { signal, say: news, recording }));
+      (await (
+        await import("./drill.js")
+      ).drillDuringTest(job, job.drill, { signal, say: news, recording, learn }));
     const observesContact = job.test.framework !== false;
     const how = { isFresh: true, observesContact, signal, say: news, afterFault: drilling?.afterFault };
     if (hasUserContainers(plan)) withContainers = await startTest(plan, how);
     failure = withContainers?.failure;
+    // The progress line must not go on saying that a container is awaited.
+    if (withContainers !== undefined && drilling === undefined) news("");
   } catch (error) {
     failure = failed(error);
   }
@@ -85,17 +93,26 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const ended = new Date().toISOString();
   const upgrade = await upgrading?.end();
   const drill = await drilling?.end();
+  // The drill or the upgrade may have had a node down when the test ended.
+  if ((drill ?? upgrade) !== undefined && ran.test !== undefined)
+    ran = { ...ran, test: await askingAgain(ran.test, learn) };
   const upgraded = upgrade?.over === true ? await reportedBuilds(plan, job.upgrade?.images) : undefined;
   const { command } = job.test;
   const faults = intendedFaults(plan.cluster, faultsSince);
   // The evidence of a test that failed covers the containers.
   const mayPass = ran.test?.code === 0 && !signal.aborted;
+  const events = (): EngineEvent[] =>
+    readEngineEvents(path.join(job.out, engineEventsFile)).filter(({ at }) => at >= faultsSince);
   const after =
-    withContainers !== undefined && mayPass ? { containers: await observeAfterTest(plan, faults) } : {};
+    withContainers && !signal.aborted ? await observeAfterTest(plan, faults, events()) : undefined;
   return {
-    facts: { ...ran, upgrade, drill, ...after },
+    facts: { ...ran, upgrade, drill, ...(after && mayPass ? { containers: after.containers } : {}) },
     builds: [...reported.builds, ...(upgraded?.builds ?? [])],
-    warnings: [...reported.warnings, ...(upgraded?.warnings ?? [])],
+    warnings: [
+      ...reported.warnings,
+      ...(upgraded?.warnings ?? []),
+      ...warningsWith("restarted-container", after?.restarts),
+    ],
     gate: drilling?.gate,
     evidence: {
       command,
@@ -107,6 +124,13 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       lines: output.lines(),
     },
   };
+}
+
+/** Asks the nodes for their tasks' values once more, if one of them did not answer. */
+async function askingAgain(test: TestOutcome, learn: () => Promise<string[]>): Promise<TestOutcome> {
+  const others = test.warnings.filter(({ id }) => id !== "unanswered-node");
+  if (others.length === test.warnings.length) return test;
+  return { ...test, warnings: [...warningsWith("unanswered-node", await learn()), ...others] };
 }
 
 function failed(error: unknown): UpOutcome {

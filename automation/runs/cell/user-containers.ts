@@ -1,12 +1,13 @@
 import { quoteLines } from "../../../engine/container-log";
 import { inspectContainers } from "../../../engine/docker-queries";
-import type { DockerContainer } from "../../../engine/docker-types";
 import { errorMessage } from "../../../engine/error-message";
 import { linkOf, withHosts } from "../../../engine/hosts";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
+import { stopUserContainers } from "../../../readiness/stop-user-containers";
 import { troubleOf } from "../../../readiness/user-trouble";
 import { containerStatusOf } from "../../observation/evidence/inspect";
-import type { IntendedFault } from "../../clusters/inventory/fault-log";
+import type { EngineEvent } from "../../observation/evidence/evidence";
+import { intendedFaults, type IntendedFault } from "../../clusters/inventory/fault-log";
 import { located } from "../../clusters/inventory/host-addresses";
 import type { ContainersAfterTest, TroubledContainer } from "../../observation/evidence/facts";
 
@@ -16,51 +17,71 @@ export function hasUserContainers({ containers }: ClusterPlan): boolean {
   return containers.some(({ role }) => role === "user");
 }
 
-/** Inspects the user's containers once, and quotes the logs of those that are in trouble. Never rejects. */
+/** Stops the user's containers gracefully. Never rejects. */
+export function stopContainersOf(plan: ClusterPlan): Promise<void> {
+  return onTheirHost(plan, stopUserContainers).catch(() => undefined);
+}
+
+/**
+ * Inspects the user's containers once, and quotes the logs of those that are in trouble. Never rejects.
+ * @param events the engine's events since the containers were first started, as far as they are known
+ */
 export async function observeAfterTest(
   plan: ClusterPlan,
   faults: readonly IntendedFault[],
-): Promise<ContainersAfterTest> {
+  events: readonly EngineEvent[] = [],
+): Promise<{ readonly containers: ContainersAfterTest; readonly restarts: readonly string[] }> {
+  const faultsAt = ({ key }: ReadinessNode): number =>
+    faults.filter(({ nodes }) => nodes.includes(key)).length;
   try {
-    const troubled = await eachUserContainer(located(plan), async (node, container, engine) => {
-      const trouble = troubleOf(container && containerStatusOf(container), {
-        isJob: node.user?.finishes === true,
-        isTesting: true,
-        faulted: faults.some(({ nodes }) => nodes.includes(node.key)),
+    return await onTheirHost(plan, async (nodes, engine) => {
+      const inspected = await inspectContainers(
+        nodes.map(({ container }) => container),
+        { engine },
+      );
+      const seen = nodes.map((node) => ({
+        node,
+        found: inspected.find(({ Name }) => Name === `/${node.container}`),
+      }));
+      const troubled = seen.map(async ({ node, found }): Promise<TroubledContainer[]> => {
+        const circumstances = { isJob: node.user?.finishes === true, faulted: faultsAt(node) > 0 };
+        const trouble = troubleOf(found && containerStatusOf(found), circumstances);
+        if (trouble === undefined) return [];
+        const lastLines = found === undefined ? [] : await quoteLines(node, quotedLines, engine);
+        return [{ key: node.key, trouble, lastLines }];
       });
-      if (trouble === undefined) return [];
-      const lastLines = container === undefined ? [] : await quoteLines(node, quotedLines, engine);
-      return [{ key: node.key, trouble, lastLines }];
+      const restarts = seen.flatMap(({ node, found }) => {
+        if (plan.containers.find(({ key }) => key === node.key)?.restart === "no") return [];
+        // Docker counts from zero again when a drill starts the container.
+        const starts = events.filter((event) => event.node === node.key && event.action === "start").length;
+        const times = Math.max(found?.RestartCount ?? 0, starts - 1 - faultsAt(node));
+        return times > 0
+          ? `your container ${node.key} exited and was restarted ${times === 1 ? "once" : `${times} times`}`
+          : [];
+      });
+      return { containers: { troubled: (await Promise.all(troubled)).flat() }, restarts };
     });
-    return { troubled };
   } catch (error) {
-    return { gap: errorMessage(error) };
+    return { containers: { gap: errorMessage(error) }, restarts: [] };
   }
 }
 
+/** Describes what happened to the user's containers during a command whose exit code is the only verdict. */
+export async function containerWarnings(plan: ClusterPlan, since: string): Promise<string[]> {
+  if (!hasUserContainers(plan)) return [];
+  const { containers, restarts } = await observeAfterTest(plan, intendedFaults(plan.cluster, since));
+  const troubled = "gap" in containers ? [] : containers.troubled;
+  return [...troubled.map(({ key, trouble }) => `your container ${key} ${trouble}`), ...restarts];
+}
+
 /** All of the user's containers are on one host. */
-async function eachUserContainer(
-  { readiness }: ClusterPlan,
-  work: (
-    node: ReadinessNode,
-    container: DockerContainer | undefined,
-    engine: string | undefined,
-  ) => Promise<TroubledContainer[]>,
-): Promise<TroubledContainer[]> {
+async function onTheirHost<T>(
+  plan: ClusterPlan,
+  work: (nodes: readonly ReadinessNode[], engine: string | undefined) => Promise<T>,
+): Promise<T> {
+  const { readiness } = located(plan);
   const nodes = readiness.nodes.filter(({ role }) => role === "user");
   const host = nodes[0]?.host ?? "";
   const hosts = readiness.hosts.filter(({ key }) => key === host);
-  return withHosts(hosts, async (links) => {
-    const { engine } = linkOf(links, host);
-    const names = nodes.map(({ container }) => container);
-    const inspected = await inspectContainers(names, { engine });
-    const results = nodes.map((node) =>
-      work(
-        node,
-        inspected.find(({ Name }) => Name === `/${node.container}`),
-        engine,
-      ),
-    );
-    return (await Promise.all(results)).flat();
-  });
+  return withHosts(hosts, (links) => work(nodes, linkOf(links, host).engine));
 }

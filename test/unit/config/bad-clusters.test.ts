@@ -456,9 +456,9 @@ const cases: readonly Case[] = [
     { path: "__proto__", message: /"__proto__" is not allowed as a key/, cure: /remove it/ },
   ],
   [
-    "a merge key",
-    `${MESOS}\nmasters: { «<<: { count: 1 } }`,
-    { path: 'masters["<<"]', message: /merge keys \(<<\) are not supported/, cure: /write the keys out/ },
+    "a merge of something other than mappings",
+    `${MESOS}\nmasters: { «<<: 1 }`,
+    { path: 'masters["<<"]', message: /can merge only mappings/, cure: /<<: \*name/ },
   ],
   [
     "an alias without an anchor",

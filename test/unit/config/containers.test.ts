@@ -12,6 +12,7 @@ import {
   stack,
   stackFile,
 } from "./problems";
+import { buildNotes, cellNotes } from "../../../plan/notes";
 import { containerImage } from "../../../automation/clusters/images/sources/container-image";
 
 const keys = (containers: string): string =>
@@ -34,6 +35,15 @@ describe("containers", () => {
     ["build: { context: ., args: { A: b } }", "build: { args: [A=b] }"],
     ['volumes: ["./a:/a:ro", "b:/b"]', 'volumes: ["./a:/a:ro,z", "b:/b:Z"]'],
     ["build: { context: db }", "build: db"],
+    ["ports: [80, 81, 82]", 'ports: ["80-82"]'],
+    ['volumes: ["./a:/a"]', 'volumes: ["${PWD}/a:/a"]'],
+    ["entrypoint: [run, it]", "entrypoint: [], command: run it"],
+    ["user: b", "user: b, command: null, restart: no, expose: [80], x-note: 1"],
+    ["user: b, init: true", "<<: [{ user: b }, { user: c, init: false }], init: true"],
+    [
+      "mem_limit: 1g, cpus: 0.5, restart: on-failure:2",
+      "deploy: { resources: { limits: { memory: 1g, cpus: '0.5' } }, restart_policy: { condition: on-failure, max_attempts: 2 } }",
+    ],
     ["healthcheck: { test: [CMD-SHELL, ok], interval: 90s }", "healthcheck: { test: ok, interval: 1m30s }"],
   ];
   for (const [long, short] of spellings)
@@ -58,11 +68,21 @@ describe("containers", () => {
     ["«test: { image: x }", /uses for its own containers/, /rename/],
     ["a-b: { image: x }\na_b: «{ image: x }", /same variables/, /rename/],
     ["a: «{ ports: [80] }", /has no image/, /build: FOLDER/],
-    ["a: { image: x, «restart: always }", /no key "restart"/, /stays down/],
-    ["a: { image: x, «privileged: true }", /no key "privileged"/, /keys here are image, build/],
-    ['a: { image: x, ports: [«"0.0.0.0:80:80"] }', /not loopback/, /remove the address/],
-    ['a: { image: x, ports: [«"53/udp"] }', /only TCP/, /remove it/],
-    ['a: { image: x, ports: [«"80-90"] }', /not one port/, /each port/],
+    ["a: { image: x, restart: «often }", /not a restart policy/, /on-failure/],
+    ["a: { image: x, «restrat: always }", /no key "restrat"/, /did you mean restart/],
+    ["a: { image: x, «env_file: a.env }", /no key "env_file"/, /containers: compose\.yaml/],
+    ["a: { image: x, privileged: «true }", /controls the machine/, /cap_add/],
+    ["a: { image: x, network_mode: «host }", /all cells would share their ports/, /under ports/],
+    ["a: { image: x, hostname: «master-1 }", /one of our nodes/, /another name/],
+    ["a: { image: x, mem_limit: «lots }", /not a size/, /512m/],
+    ["a: { image: x, labels: { «mesos-matrix.role: b } }", /label of mesos-matrix/, /another name/],
+    ['a: { image: x, working_dir: «"$HOME" }', /not a variable of the cluster/, /its value/],
+    ['a: { build: { args: { A: «"${B:-c}" } } }', /"\$\{B\}" is not filled in/, /Compose file/],
+    ['a: { build: { args: [«"A=$B"] } }', /"\$\{B\}" is not filled in/, /Compose file/],
+    ['a: { image: x, volumes: [«"./${B}:/b"] }', /"\$\{B\}" is not filled in/, /Compose file/],
+    ['a: { image: «"x:${MESOS_MATRIX_MESOS_VERSION}" }', /not filled in/, /\{version\}/],
+    ['a: { image: x, ports: [«"90-80"] }', /not a port/, /each port/],
+    ['a: { image: x, ports: [«"1-1000"] }', /more than 100 ports/, /that the test needs/],
     ['a: { image: x, volumes: [«"rows"] }', /not SOURCE:\/TARGET/, /rows:\/data/],
     ['a: { image: x, volumes: ["/a", «"b:/a/"] }', /two volumes/, /its own/],
     ['a: { image: x, command: «"echo \'a" }', /not closed/, /close it/],
@@ -71,30 +91,66 @@ describe("containers", () => {
     ['a: { image: x, environment: { A: «"pa$sword" } }', /^(?!.*sword).*has a \$/, /write \$\$/],
     ['a: { image: x, environment: [«"A=${MESOS_MATRIX_A_PORT}"] }', /not a variable that/, /list the port/],
     ['a: { image: x, command: «"run ${MESOS_MATRIX_SECRET}" }', /password into/, /environment/],
-    ['a: { image: x, command: «redis-server --save "" }', /after "--save" is empty/, /sh -c/],
-    ['a: { image: x, command: [redis-server, --save, «""] }', /argument is empty/, /sh -c/],
-    [
-      'a: { image: x, command: «"run --principal ${MESOS_MATRIX_PRINCIPAL}" }',
-      /without authentication/,
-      /--principal=\$\{MESOS_MATRIX_PRINCIPAL\}/,
-    ],
-    [
-      "a: { image: x, entrypoint: «[], command: [run] }",
-      /cannot clear the image's/,
-      /whole command under entrypoint/,
-    ],
-    ['a: { image: x, command: «"" }', /cannot clear the image's/, /program under entrypoint/],
-    ["a: { image: x, entrypoint: «[run, $MESOS_MATRIX_LB] }", /without loadBalancer/, /--flag=/],
+    ["a: { image: x, entrypoint: «[] }", /nothing to run/, /add command/],
   ];
   for (const [marked, message, cure] of mistakes)
     it(`refuses ${marked.replace("«", "").replaceAll("\n", ", ")}`, () =>
       assertRefused(cluster, file(marked), { message, cure }));
 
-  it("accepts a variable that has a value, or is only part of an argument", () => {
-    cluster(file('a: { image: x, command: "run --principal=${MESOS_MATRIX_PRINCIPAL} $$MESOS_MATRIX_LB" }'));
-    cluster(
-      clusterFile(`authentication: true\n${keys("a: { image: x, command: run $MESOS_MATRIX_PRINCIPAL }")}`),
+  it("moves a command that the Docker provider would refuse into the entrypoint", () => {
+    const programOf = (settings: string): unknown => {
+      const { entrypoint, command, extendsEntrypoint = false } = specOf(`image: a, ${settings}`);
+      return [entrypoint, command, extendsEntrypoint];
+    };
+    assert.deepEqual(programOf('command: redis --save ""'), [["redis", "--save", ""], [], true]);
+    assert.deepEqual(programOf("command: []"), [[], [], true]);
+    assert.deepEqual(programOf("entrypoint: a, command: [$MESOS_MATRIX_LB]"), [
+      ["a", "$MESOS_MATRIX_LB"],
+      [],
+      false,
+    ]);
+    assert.deepEqual(programOf("command: [-l$MESOS_MATRIX_LB]"), [[], ["-l$MESOS_MATRIX_LB"], false]);
+  });
+
+  it("lists what it ignores in one note, with the variables to use for a fixed port", () => {
+    const db = 'db: { image: x, container_name: pg, ports: ["5432:5432", "53/udp"], networks: [back] }';
+    const app =
+      "app: { image: x, logging: {}, deploy: { replicas: 2 }, networks: { front: { ipv4_address: a } } }";
+    assert.deepEqual(buildNotes(cluster(file(`${db}\n${app}`))), [
+      "containers: ignored: host ports (db), ports other than TCP (db), container_name (db), networks (db, app), " +
+        "logging (app), networks.ipv4_address (app), deploy.replicas (app)\n" +
+        "  instead of a host port, use MESOS_MATRIX_DB_HOST and MESOS_MATRIX_DB_PORT",
+    ]);
+    assert.deepEqual(
+      buildNotes(cluster(file("db: { image: x, ports: [80], networks: [back], restart: always }"))),
+      [],
     );
+  });
+
+  it("keeps every name by which Compose would let others reach a container", () => {
+    const db = "db: { image: x, container_name: pg, hostname: h, networks: { back: { aliases: [store] } } }";
+    const { containers } = cluster(file(`${db}\napp: { image: x, links: ["db:sql"] }`));
+    assert.deepEqual(containers?.[0]?.aliases, ["store", "pg", "h", "sql"]);
+    assert.deepEqual(containers[1]?.dependsOn, { db: "service_started" });
+  });
+
+  it("shares settings through an x- key, and reports a mistake in them at the anchor", () => {
+    const text = (key: string): string =>
+      `x-all: &all { image: x, ${key}: nobody }\n${file("a: { <<: *all }")}`;
+    assert.equal(cluster(text("user")).containers?.[0]?.user, "nobody");
+    assertRefused(cluster, text("«usr"), { message: /no key "usr"/, cure: /user/ });
+  });
+
+  it("asks for :rw if a volume has no mount point in a read-only folder", () => {
+    const check = (mode: string, there: readonly string[]): unknown => {
+      const spec = cluster(file(`a: { image: x, volumes: ["./src:/app${mode}", /app/node_modules] }`));
+      return withMountedPaths(spec, "c.yaml", (real) =>
+        there.includes(real) ? { real, kind: "folder" } : undefined,
+      );
+    };
+    assert.throws(() => check("", ["./src"]), /add :rw .*"src\/node_modules"/);
+    check(":rw", ["./src"]);
+    check("", ["./src", "src/node_modules"]);
   });
 
   it("keeps the image's test in a health check without one", () => {
@@ -115,14 +171,14 @@ describe("containers", () => {
   it("warns about a writable folder only if several cells share it", () => {
     const notes = (mode: string, values: string): string => {
       const rest = `axes: { containers.db.image: [${values}] }\ntest: { command: [x] }`;
-      return matrix(matrixFile(keys(`db: { volumes: ["./a:/a:${mode}"] }`), rest)).notes?.join() ?? "";
+      return cellNotes(matrix(matrixFile(keys(`db: { volumes: ["./a:/a:${mode}"] }`), rest)).cells).join();
     };
-    assert.match(notes("rw", "a, b"), /^containers\.db\.volumes: "\.\/a" is writable.*named volume/);
+    assert.match(notes("rw", "a, b"), /^containers: several cells can write .*: \/a \(db\)\n.*named volume/);
     assert.deepEqual([notes("rw", "a"), notes("ro", "a, b")], ["", ""]);
   });
 
   it("reports all problems together", () => {
-    const text = file("a: { image: x, restart: always, depends_on: [a] }\nleader: { build: ., ports: [0] }");
+    const text = file("a: { image: x, restart: often, depends_on: [a] }\nleader: { build: ., ports: [0] }");
     assert.equal(refusals(() => cluster(text)).length, 4);
   });
 

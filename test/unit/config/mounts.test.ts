@@ -122,7 +122,7 @@ describe("host mount config", () => {
     const db = { image: "pg", volumes: [`${join(folder, "gone")}:/data`] };
     const withDb = clusterSpec({
       target: sshTarget({ hosts }),
-      ...buildContainers({ db }, "1.11.0", () => undefined),
+      ...buildContainers({ db }, { version: "1.11.0", empty: [], secretAt: () => undefined }),
     });
     const found = await Promise.all(hosts.map((host) => mountProblems(link, withDb, host)));
     assert.deepEqual(

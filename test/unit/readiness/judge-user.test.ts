@@ -2,10 +2,12 @@ import assert from "node:assert/strict";
 import type { ContainerState } from "../../../engine/container-state";
 import type { UserNode } from "../../../plan/types";
 import {
+  hasFinished,
   isUserFailure,
   startableNodes,
   unmetUserConditions,
   withOutdatedJobs,
+  withUnawaitedJobs,
 } from "../../../readiness/judge-user";
 import type { NodeObservation } from "../../../readiness/observation";
 
@@ -64,12 +66,32 @@ describe("the readiness of the user's containers", () => {
     assert.deepEqual([due(1, 3), due(10, 3), due(10, 21)], [[], ["migrate"], ["seed"]]);
   });
 
-  it("gives up on one that is unhealthy or has exited, unless it was meant to finish", () => {
-    const all = [health("starting"), health("unhealthy"), { status: "exited" }].map((state) =>
-      seen("db", state),
+  it("gives up on one that is unhealthy or has crashed, unless Docker restarts it", () => {
+    const states = [health("starting"), health("unhealthy"), { status: "exited", exitCode: 1 }];
+    const all = [...states, { status: "restarting", exitCode: 1, restarts: 9 }, { status: "exited" }];
+    assert.deepEqual(
+      all.map((state) => isUserFailure(seen("db", state))),
+      [false, true, true, false, false],
     );
-    all.push(seen("job", { status: "exited" }, { finishes: true }));
-    assert.deepEqual(all.map(isUserFailure), [false, true, true, false]);
+  });
+
+  it("takes one that it started and that exited with 0 for a job, and starts it again only for up", () => {
+    const all = [
+      seen("seed", { status: "exited" }, { ports: [[80, 80]] }),
+      seen("app", { status: "created" }, { after: { seed: "service_healthy" } }),
+    ];
+    const due = (mayStart: boolean): string[] =>
+      startableNodes(
+        withUnawaitedJobs(all, () => mayStart),
+        new Set(),
+        mayStart,
+      ).map(({ key }) => key);
+    assert.deepEqual([due(false), due(true)], [["app"], ["seed"]]);
+  });
+
+  it("does not show a stopped server as finished", () => {
+    const exited = (user: Partial<UserNode>): boolean => hasFinished(seen("db", { status: "exited" }, user));
+    assert.deepEqual([exited({}), exited({ ports: [[80, 80]] })], [true, false]);
   });
 
   it("names the one that fails before those that wait for it", () => {

@@ -14,9 +14,14 @@ describe("trouble in one of the user's containers", () => {
     ["was removed", undefined, {}, "no longer exists"],
     ["crashed", exited(7), {}, "exited with code 7"],
     ["is dead", { status: "dead", exitCode: 1 }, {}, "exited with code 1"],
-    ["finished during the test", exited(0), {}],
-    ["finished before the test", exited(0), { isTesting: false }, "exited with code 0"],
-    ["finished as a job", exited(0), { isTesting: false, isJob: true }],
+    ["finished", exited(0), {}],
+    ["is being restarted", { status: "restarting", exitCode: 1, restarts: 1 }, {}],
+    [
+      "is restarted over and over",
+      { status: "restarting", exitCode: 1, restarts: 3 },
+      {},
+      "keeps exiting with code 1",
+    ],
     ["was killed", exited(137), {}, "exited with code 137"],
     ["was killed by a fault", exited(137), { faulted: true }],
     ["crashed after a fault", exited(7), { faulted: true }, "exited with code 7"],
@@ -32,9 +37,6 @@ describe("trouble in one of the user's containers", () => {
   ];
   for (const [title, vitals, circumstances, expected] of scenes)
     it(`is ${expected === undefined ? "not " : ""}reported if it ${title}`, () => {
-      assert.equal(
-        troubleOf(vitals, { isJob: false, isTesting: true, faulted: false, ...circumstances }),
-        expected,
-      );
+      assert.equal(troubleOf(vitals, { isJob: false, faulted: false, ...circumstances }), expected);
     });
 });

@@ -5,15 +5,19 @@ import { filesBelow } from "../content-hash";
 import { ignoreRules } from "../docker-ignore";
 
 /** These change with every commit or run, so they do not count as a change to the context. */
-const neverInImages = [".git", ".mesos-matrix"];
+export const neverInImages = [".git", ".mesos-matrix"];
 
 /** Lists the files of a build context, whatever its .dockerignore says. */
-export function allFiles(context: string): Promise<string[]> {
-  return filesBelow(context, (relative) => !neverInImages.includes(relative));
+export function allFiles(context: string, _dockerfile?: string, withFolders = false): Promise<string[]> {
+  return filesBelow(context, (relative) => !neverInImages.includes(relative), withFolders);
 }
 
 /** Lists the files of a build context that can reach the image. */
-export async function unignoredFiles(context: string, dockerfile: string): Promise<string[]> {
+export async function unignoredFiles(
+  context: string,
+  dockerfile: string,
+  withFolders = false,
+): Promise<string[]> {
   // BuildKit prefers the Dockerfile's own list, which the legacy builder does not know.
   const [general = "", own] = await Promise.all(
     [path.join(context, ".dockerignore"), `${dockerfile}.dockerignore`].map((file) =>
@@ -28,6 +32,7 @@ export async function unignoredFiles(context: string, dockerfile: string): Promi
   const names = await filesBelow(
     context,
     (relative) => !neverInImages.includes(relative) && !isSkipped(relative),
+    withFolders,
   );
   return names.filter((name) => !isIgnored(name));
 }

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { realpath } from "node:fs/promises";
+import { realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
+import type { MountSpec } from "../../../../config/spec";
 import { contentHash, filesBelow } from "../content-hash";
 import { allFiles, unignoredFiles } from "./build-context";
 import type { Source } from "./user-image";
@@ -17,6 +18,16 @@ export async function sourceHash(source: Source, isContainer: boolean): Promise<
     if (error instanceof Error && "syscall" in error) return undefined;
     throw error;
   }
+}
+
+/** Hashes the files and folders that are copied into a container's image. */
+export async function copiesHash(copies: readonly MountSpec[]): Promise<string> {
+  const lists = copies.map(async ({ source, target }) => {
+    const real = await realpath(source);
+    const names = (await stat(real)).isDirectory() ? await allFiles(real) : [""];
+    return names.map((name) => ({ name: path.join(target, name), file: path.join(real, name) }));
+  });
+  return contentHash((await Promise.all(lists)).flat());
 }
 
 async function sourceFiles(

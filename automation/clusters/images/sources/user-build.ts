@@ -3,23 +3,26 @@ import * as path from "node:path";
 import type { OwnImage } from "../../../../config/spec";
 import { PreconditionError } from "../../../../engine/precondition";
 import { contentHash } from "../content-hash";
-import { build, findImage } from "../engine-images";
+import { build } from "../engine-images";
 import { enginePlatform, samePlatform } from "../platform";
 import { found, type Found, type ImageOptions } from "../registry/look-up";
 import { baseImage } from "../debian-base";
 import { allFiles } from "./build-context";
+import { currentImage, markCurrent } from "./build-inputs";
+import { imagesIn } from "./dockerfile";
 
 /** A Dockerfile with this argument gets the name of our Debian image, which exists even without a registry. */
 const baseArgument = "MESOS_MATRIX_DEBIAN";
 
 /**
- * Builds the user's Dockerfile. The image is reused for as long as that file and the build context are unchanged.
+ * Builds the user's Dockerfile. Docker's cache decides what is built anew, and Docker is not even asked as long as
+ * nothing that a build reads has changed.
  * @param listFiles chooses the files that count. A node's image counts all, because another name would replace the node.
  */
 export async function userBuild(
   { context, dockerfile = "Dockerfile", args, target }: Extract<OwnImage, { kind: "build" }>,
   options: ImageOptions,
-  listFiles: (context: string, dockerfile: string) => Promise<string[]> = allFiles,
+  listFiles: (context: string, dockerfile: string, withFolders: boolean) => Promise<string[]> = allFiles,
 ): Promise<Found> {
   const file = path.join(context, dockerfile);
   if ((await stat(context).catch(() => undefined))?.isDirectory() !== true)
@@ -30,13 +33,18 @@ export async function userBuild(
     throw new PreconditionError(
       `build: there is no ${path.resolve(file)}\nset dockerfile: to its path relative to the context`,
     );
-  const names = await listFiles(context, file).catch(explainUnreadable);
+  const entries = await listFiles(context, file, true).catch(explainUnreadable);
+  const stats = await Promise.all(entries.map((name) => lstat(path.join(context, name)))).catch(
+    explainUnreadable,
+  );
+  const names = entries.filter((_, i) => stats[i]?.isDirectory() === false);
   const files = names.map((name) => ({ name, file: path.join(context, name) }));
   // Docker also reads a Dockerfile that is outside the context, or that a link in it points to.
   if (!names.includes(path.relative(context, file)) || (await lstat(file)).isSymbolicLink())
     files.push({ name: dockerfile, file: await realpath(file) });
   const platform = await otherPlatform(options);
-  const asksForDebian = (await readFile(file, "utf8")).includes(baseArgument) && !(baseArgument in args);
+  const recipe = await readFile(file, "utf8");
+  const asksForDebian = recipe.includes(baseArgument) && !(baseArgument in args);
   const base = asksForDebian ? await baseImage(options, platform) : undefined;
   const settings = [
     JSON.stringify(Object.entries(args).sort()),
@@ -46,7 +54,14 @@ export async function userBuild(
   ];
   const hash = await contentHash(files, dockerfile, ...settings).catch(explainUnreadable);
   const reference = `mesos-matrix/build:${hash}`;
-  const present = options.refresh ? undefined : await findImage(reference);
+  // A node's labels have that name, so it must not depend on more. A second tag covers the rest of what a build reads.
+  const inputs = {
+    reference,
+    entries,
+    stats,
+    images: imagesIn(recipe, { ...(base && { [baseArgument]: base }), ...args }),
+  };
+  const present = options.refresh ? undefined : await currentImage(inputs);
   if (present !== undefined) return found(reference, present, "build");
   options.say(`building ${reference} of ${context}`);
   const headline = "build: the image cannot be built:";
@@ -65,6 +80,7 @@ export async function userBuild(
     },
     options,
   );
+  await markCurrent(built.id, inputs);
   return found(reference, built, "build");
 }
 

@@ -32,7 +32,6 @@ function troubleIn({ plan, fate }: NodeEvidence, { plan: cluster, test, up }: Ev
   if (fate === undefined) return undefined;
   const trouble = troubleOf(fate, {
     isJob: cluster.readiness.nodes.some(({ key, user }) => key === plan.key && user?.finishes),
-    isTesting: test !== undefined,
     faulted: test?.faults?.some(({ nodes }) => nodes.includes(plan.key)) === true,
   });
   const isOverdue = fate.status === "running" && fate.health === "starting" && up.kind === "not-ready";

@@ -18,7 +18,10 @@ import { securityScenes } from "./security-scenes";
 import { serviceScenes } from "./service-scenes";
 import { assertSource } from "../../mesos/sources";
 
-const { containers = [] } = buildContainers({ db: { image: "pg" } }, "1.11.0", () => undefined);
+const { containers = [] } = buildContainers(
+  { db: { image: "pg" } },
+  { version: "1.11.0", empty: [], secretAt: () => undefined },
+);
 
 interface Scene {
   readonly spec: ClusterSpec;

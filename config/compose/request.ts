@@ -1,0 +1,100 @@
+import { z } from "zod";
+import { filePathRule } from "../fields/field-rules";
+import { isMapping, viewAt, type View } from "../problems/document-part";
+import type { Fault } from "../problems/fault";
+import { field, withRule } from "../problems/hints";
+import { checkSchema } from "../problems/schema-check";
+
+/** What the user asks of Compose. */
+export interface ComposeRequest {
+  /** The Compose files, as the user wrote them. Later ones override earlier ones. */
+  readonly files: readonly string[];
+  /** Default: all whose profiles are enabled. */
+  readonly services: readonly string[] | undefined;
+  readonly profiles: readonly string[];
+  /** The cluster's variables that Compose is to take for empty. */
+  readonly empty: readonly string[];
+}
+
+/** What Compose answered. */
+export interface ComposeProject {
+  /** The output of `docker compose config`. As in our files, it has `$$` for a dollar sign, and `${MESOS_MATRIX_...}`. */
+  readonly model: unknown;
+  /** The texts of the Compose files by path, beginning with those of the request. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** Every file that Compose reads if it exists, including env files. */
+  readonly files: readonly string[];
+  /** The values of the variables that the Compose files refer to. */
+  readonly values: Readonly<Record<string, string>>;
+  /** How the result may differ from what the user expects. */
+  readonly remarks: readonly string[];
+}
+
+/** @throws ConfigError */
+export type RunCompose = (request: ComposeRequest) => ComposeProject;
+
+export interface WithCompose {
+  /** Resolves the Compose file that `containers` names. Default: Compose, on the files on disk. */
+  readonly compose?: RunCompose | undefined;
+}
+
+const file = withRule(z.string(), filePathRule);
+const names = (wanted: string, example: string): z.ZodArray<z.ZodString> =>
+  field(z.array(field(z.string(), { wanted: "a name", example })).min(1), {
+    wanted,
+    example: `[${example}]`,
+  });
+
+const keys = z.strictObject({
+  file: field(z.union([file, z.array(file).min(1)]), {
+    wanted: "the path of a Compose file, or a list of them",
+    example: "compose.yaml",
+  }),
+  services: names("a list of the Compose file's services to take", "db").optional(),
+  profiles: names("a list of the Compose file's profiles to enable", "test").optional(),
+});
+
+/** The keys under `containers` that name a Compose file. */
+export type ComposeKeys = z.input<typeof keys>;
+
+/** A mapping under one of those keys is a container of that name. */
+export const composeKeysForEditors = {
+  type: ["object", "string"],
+  properties: Object.fromEntries(
+    Object.keys(keys.shape).map((key) => [key, { type: ["string", "array", "object"] }]),
+  ),
+};
+
+export interface WrittenContainers {
+  /** Undefined if there are faults. */
+  readonly request: ComposeRequest | undefined;
+  /** The containers that are written beside the file's name. */
+  readonly inline: Readonly<Record<string, unknown>>;
+  readonly faults: readonly Fault[];
+}
+
+/** Splits a cluster's `containers`. Returns undefined if it names no Compose file. */
+export function writtenContainers(cluster: View): WrittenContainers | undefined {
+  const view = viewAt(cluster, ["containers"]);
+  const written = typeof view.value === "string" ? { file: view.value } : view.value;
+  if (!isMapping(written)) return undefined;
+  const isOurs = ([key, value]: [string, unknown]): boolean =>
+    Object.hasOwn(keys.shape, key) && !isMapping(value);
+  const entries = Object.entries(written);
+  if (!entries.some(isOurs)) return undefined;
+  const { output, faults } = checkSchema(
+    keys,
+    viewAt(view, [], Object.fromEntries(entries.filter(isOurs))),
+    keys,
+  );
+  return {
+    request: output && {
+      files: [output.file].flat(),
+      services: output.services,
+      profiles: output.profiles ?? [],
+      empty: [],
+    },
+    inline: Object.fromEntries(entries.filter((entry) => !isOurs(entry))),
+    faults,
+  };
+}

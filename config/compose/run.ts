@@ -1,0 +1,175 @@
+// Runs Docker Compose. Config files are loaded synchronously, so this cannot go through engine/program.ts.
+import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, resolve } from "node:path";
+import { givenVariables, interpolated, isAddressVariable, optionalVariables } from "../containers/variables";
+import { locatorFor, type Locate } from "../files-beside";
+import { isMapping, valueAt } from "../problems/document-part";
+import { ConfigError, type Problem } from "../problems/problem";
+import { printable } from "../problems/wording";
+import { filesNamedIn, profilesOf, variablesNamedIn, type NamedFile } from "./file-text";
+import type { ComposeProject, ComposeRequest, RunCompose } from "./request";
+
+/** Begins a message that quotes Compose, and so may have a value from an env file. */
+export const composeSays = "Compose cannot read the file";
+
+const timeoutSeconds = 30;
+const largestFile = 1024 * 1024;
+/** The key under which Compose fills in the variables whose values we must hide. */
+const probe = "x-mesos-matrix-values";
+
+/** Runs Compose on the files on disk. A relative path is first looked up in the config file's folder. */
+export function composeOnDisk(config: string): RunCompose {
+  return (request) => runCompose(request, locatorFor(dirname(config), existsSync, process.env.HOME ?? "~"));
+}
+
+/**
+ * @param root a folder that stands for `/`, because it has copies of the files. The result does not mention it.
+ * @throws ConfigError
+ */
+export function runCompose(request: ComposeRequest, locate: Locate, root = ""): ComposeProject {
+  const paths = request.files.map((file) => resolve(locate(file)));
+  const missing = request.files.filter((_, i) => textOf(root + (paths[i] ?? "")) === undefined);
+  if (missing.length > 0) throw new ConfigError(missing.map(missingFile));
+  const { texts, files } = readAll(paths, root);
+  const yaml = [...texts.values()];
+  const ours = placeholders(files.map((file) => textOf(root + file) ?? "").join("\n"), request.empty);
+  const names = yaml.flatMap(variablesNamedIn).filter((name) => name !== "PWD" && !(name in ours));
+  const profiles = [...request.profiles, ...yaml.flatMap((text) => profilesOf(request.services ?? [], text))];
+  const shown = request.files[0] ?? "";
+  const [program = "", ...args] = [
+    ...composeCommand(shown),
+    ...[...paths.map((path) => root + path), "-"].flatMap((path) => ["--file", path]),
+    ...profiles.map((profile) => `--profile=${profile}`),
+    ...["config", "--format", "json"],
+  ];
+  // A team runs Compose in the file's folder, so `${PWD}` is that, wherever we were started.
+  const cwd = root + dirname(paths[0] ?? "");
+  const ended = spawnSync(program, args, {
+    cwd,
+    env: { ...process.env, ...ours, PWD: cwd },
+    input: JSON.stringify({ [probe]: Object.fromEntries(names.map((name) => [name, `\${${name}-}`])) }),
+    encoding: "utf8",
+    timeout: timeoutSeconds * 1000,
+    maxBuffer: 64 * largestFile,
+  });
+  const restored = (text: string): string =>
+    (root === "" ? text : text.replaceAll(root, "")).replaceAll(/__(MESOS_MATRIX_\w+?)__END__/g, "$${$1}");
+  if (ended.status !== 0) throw new ConfigError(problemsOf(ended, restored, shown));
+  const model: unknown = JSON.parse(restored(ended.stdout));
+  const probed = valueAt(model, [probe]);
+  const values = Object.entries(isMapping(probed) ? probed : {}).map(
+    ([name, value]) => [name, interpolated(String(value), {})] as const,
+  );
+  const remarks = [...unsetVariables(ended.stderr), ...unreadOverrides(paths, root)];
+  return { model, texts, files, values: Object.fromEntries(values), remarks };
+}
+
+/** Gives each of the cluster's variables a value that we recognise in Compose's output. */
+function placeholders(text: string, empty: readonly string[]): Record<string, string> {
+  const addresses = (text.match(/MESOS_MATRIX_\w+/g) ?? []).filter(isAddressVariable);
+  return Object.fromEntries(
+    [...givenVariables, ...optionalVariables, ...addresses].map((name) => [
+      name,
+      empty.includes(name) ? "" : `__${name}__END__`,
+    ]),
+  );
+}
+
+function readAll(paths: readonly string[], root: string): Pick<ComposeProject, "texts" | "files"> {
+  const named = new Map<string, NamedFile["kind"]>(paths.map((path) => [path, "compose"]));
+  const texts = new Map<string, string>();
+  for (const [path, kind] of named) {
+    const text = kind === "compose" ? textOf(root + path) : undefined;
+    if (text === undefined) continue;
+    texts.set(path, text);
+    for (const one of filesNamedIn(path, text, dirname(paths[0] ?? "")))
+      if (!named.has(one.path)) named.set(one.path, one.kind);
+  }
+  return { texts, files: [...named.keys()] };
+}
+
+/** Returns undefined unless the path is a readable file of a sensible size. A named pipe would block. */
+function textOf(path: string): string | undefined {
+  try {
+    const stat = statSync(path);
+    return stat.isFile() && stat.size <= largestFile ? readFileSync(path, "utf8") : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function composeCommand(file: string): string[] {
+  // Version 1 cannot write JSON. Some distributions' builds do not know their version.
+  const found = [["docker", "compose"], ["docker-compose"]].find(([program = "", ...args]) => {
+    const options = { encoding: "utf8", timeout: timeoutSeconds * 1000 } as const;
+    const { status, stdout } = spawnSync(program, [...args, "version", "--short"], options);
+    return status === 0 && !/^v?1\./.test(stdout);
+  });
+  if (found !== undefined) return found;
+  const cure =
+    "install it (https://docs.docker.com/compose/install/), or write the services under containers";
+  throw new ConfigError([
+    problem(file, "reading it needs Docker Compose 2 or later, which is not installed", cure),
+  ]);
+}
+
+function problemsOf(
+  ended: SpawnSyncReturns<string>,
+  restored: (text: string) => string,
+  file: string,
+): Problem[] {
+  if (ended.error !== undefined) {
+    const isLate = (ended.error as NodeJS.ErrnoException).code === "ETIMEDOUT";
+    const why = isLate ? `it timed out after ${timeoutSeconds} s` : ended.error.message;
+    return [problem(file, `${composeSays}: ${why}`, "try docker compose config on it")];
+  }
+  const lines = restored(ended.stderr)
+    .split("\n")
+    .filter((line) => line.trim() !== "" && !/level=warning|^WARN/.test(line));
+  const required = new Set(
+    lines.flatMap((line) => /required variable (\w+) is missing/.exec(line)?.[1] ?? []),
+  );
+  if (required.size > 0)
+    return [...required].map((name) =>
+      problem(file, `the variable ${name} is required, but has no value`, "export it, or set it in .env"),
+    );
+  // Compose quotes the rest of an env file from its first mistake on.
+  const [, envFile, line] = /failed to read (.+?): line (\d+):/.exec(lines.join("\n")) ?? [];
+  if (envFile !== undefined)
+    return [problem(file, `line ${line ?? ""} of ${envFile} is not NAME=value`, "correct that line")];
+  return [
+    problem(
+      file,
+      `${composeSays}: ${lines.join("; ").slice(0, 400)}`,
+      "correct it until docker compose config accepts it",
+    ),
+  ];
+}
+
+function missingFile(file: string): Problem {
+  return problem(
+    file,
+    "there is no such Compose file, or it cannot be read, or has over 1 MiB",
+    "correct its path under containers",
+  );
+}
+
+function problem(file: string, message: string, cure: string): Problem {
+  return { place: { file, line: 0, column: 0 }, path: "", message: printable(message), cure };
+}
+
+function unsetVariables(warnings: string): string[] {
+  const names = new Set(
+    [...warnings.matchAll(/The \\?"(\w+)\\?" variable is not set/g)].map(([, name]) => name),
+  );
+  return names.size === 0 ? [] : [`not set, and so empty: ${[...names].sort().join(", ")}`];
+}
+
+/** A plain `docker compose up` would merge these. */
+function unreadOverrides(paths: readonly string[], root: string): string[] {
+  const [, stem] = /^(.*\/(?:docker-)?compose)\.ya?ml$/.exec(paths[0] ?? "") ?? [];
+  return (stem === undefined ? [] : [`${stem}.override.yaml`, `${stem}.override.yml`])
+    .filter((path) => !paths.includes(path) && existsSync(root + path))
+    .map((path) => `${basename(path)} is not read, because file does not list it`);
+}

@@ -1,0 +1,39 @@
+// The kinds of value that several keys of a container share.
+import { z } from "zod";
+import { processTextRule } from "../fields/field-rules";
+import type { Finding, Rule } from "../problems/fault";
+import { field, recordWithKeyRule, withRule } from "../problems/hints";
+import { show } from "../problems/wording";
+import { milliseconds } from "./compose-syntax";
+
+export const anyText = "text, in quotes where YAML would read something else";
+
+export const text = (rule: Rule<string>, wanted: string, example: string): z.ZodString =>
+  field(withRule(z.string(), rule), { wanted, example });
+
+export const flag = (wanted: string): z.ZodBoolean => field(z.boolean(), { wanted, example: "true" });
+
+export const duration = text(durationRule, "a time with its unit, such as 500ms, 5s or 1m30s", "5s");
+
+/** A mapping, which may also be written as a list of `NAME=value`. */
+export function namedTexts(
+  nameRule: Rule<string>,
+  what: string,
+): z.ZodUnion<readonly [z.ZodRecord<z.ZodString, z.ZodString>, z.ZodArray<z.ZodString>]> {
+  const line = text((one) => nameRule(one.split("=")[0] ?? "") ?? processTextRule(one), "NAME=value", "a=b");
+  return field(z.union([recordWithKeyRule(text(processTextRule, anyText, '"b"'), nameRule), z.array(line)]), {
+    wanted: `${what}, as a mapping or a list of NAME=value`,
+    example: "{ a: b }",
+  });
+}
+
+export function wordRule(one: string): Finding | undefined {
+  return one === ""
+    ? { message: "the text is empty", cure: "write a value, or remove it" }
+    : processTextRule(one);
+}
+
+function durationRule(time: string): Finding | undefined {
+  if (milliseconds(time) !== undefined) return undefined;
+  return { message: `${show(time)} is not a time with its unit`, cure: "write it like 500ms, 5s or 1m30s" };
+}

@@ -1,0 +1,70 @@
+import { join, posix } from "node:path";
+import type { Finding } from "../problems/fault";
+import { show } from "../problems/wording";
+import type { ContainerMount, ContainerSpec, MountSpec } from "../spec";
+import { withoutEmpty } from "./containers";
+
+/**
+ * Decides how each mount from a Compose file gets into its container.
+ * @param isHere whether the container runs on this machine
+ * @param exists whether this machine has a path
+ */
+export function withPlacedMounts(
+  container: ContainerSpec,
+  isHere: boolean,
+  exists: (path: string) => boolean,
+): ContainerSpec {
+  const { mounts = [], files = [], remarks = [], ...rest } = container;
+  const how = ({ source, readOnly, isLocal, isSecret, mayBeMissing }: ContainerMount): string => {
+    if (!isHere && isLocal !== true) return "mount";
+    // Compose would create the folder, usually for a database's files, and every cell would then write to it.
+    if (mayBeMissing === true && !readOnly && !exists(source)) return "volume";
+    return isHere ? "mount" : isSecret === true ? "file" : "copy";
+  };
+  const as = (kind: string): ContainerMount[] => mounts.filter((mount) => how(mount) === kind);
+  const remark = (kind: string, text: string): string[] =>
+    as(kind).map(({ target }) => `${container.name}: ${target} ${text}`);
+  const plain = ({ source, target, readOnly }: MountSpec): MountSpec => ({ source, target, readOnly });
+  return {
+    ...rest,
+    volumes: [
+      ...rest.volumes,
+      ...as("volume").map(({ target, readOnly }) => ({ name: undefined, target, readOnly })),
+    ],
+    ...withoutEmpty({
+      mounts: as("mount"),
+      copies: [...(rest.copies ?? []), ...as("copy").map(plain)],
+      files: [
+        ...files,
+        ...as("file").map(({ source, target }) => ({ target, text: { secret: { file: source } } })),
+      ],
+      remarks: [
+        ...remarks,
+        ...remark("volume", "is a volume, because its folder does not exist"),
+        ...remark("copy", "is a copy, because its source is not on the hosts"),
+      ],
+    }),
+  };
+}
+
+/** Docker must create the mount point of a volume, which it cannot do in a read-only folder. */
+export function missingMountPoints(
+  { mounts = [], volumes }: ContainerSpec,
+  exists: (path: string) => boolean,
+): Finding[] {
+  const all = [...mounts, ...volumes];
+  const isInside = (inner: string, outer: string): boolean =>
+    /^(?!\.\.(?:\/|$))./.test(posix.relative(outer, inner));
+  return all.flatMap(({ target }) => {
+    const [nearest] = all
+      .filter((outer) => isInside(target, outer.target))
+      .toSorted((a, b) => b.target.length - a.target.length);
+    const folder = mounts.find((mount) => mount === nearest && mount.readOnly && exists(mount.source));
+    const point = folder && join(folder.source, posix.relative(folder.target, target));
+    if (point === undefined || exists(point)) return [];
+    return {
+      message: `${show(target)} cannot be mounted, because the folder around it is read-only and lacks it`,
+      cure: `add :rw to the folder's entry, or create ${show(point)}`,
+    };
+  });
+}

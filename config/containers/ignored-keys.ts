@@ -1,0 +1,99 @@
+import type { z } from "zod";
+import { isMapping } from "../problems/document-part";
+import type { Path } from "../problems/fault";
+import { isExtension, withoutUnknownKeys } from "../problems/schema-walk";
+import { printable } from "../problems/wording";
+import type { ClusterSpec, ContainerSpec } from "../spec";
+import { isFixedPort, portIn, type PortEntry } from "./compose-syntax";
+import { containerSchema, type ContainerInput } from "./container-schema";
+import { ignoredShape } from "./container-settings";
+import { variablePrefix } from "./variables";
+
+const hostPorts = "host ports";
+
+/** Lists what a container says in vain. */
+export function ignoredKeys(one: ContainerInput, all: readonly ContainerInput[]): string[] {
+  const ports = portEntries(one);
+  const dependencies = Array.isArray(one.depends_on) ? [] : Object.values(one.depends_on ?? {});
+  const conditions = {
+    [hostPorts]: ports.some(({ isFixed }) => isFixed),
+    "ports other than TCP": ports.some(({ protocol }) => protocol !== "tcp"),
+    container_name: one.container_name !== undefined,
+    // The containers share one network, which differs only if Compose would keep some of them apart.
+    networks: one.networks !== undefined && new Set(all.map(networksOf)).size > 1,
+    "healthcheck.start_interval": one.healthcheck?.start_interval !== undefined,
+    // Compose sets it for each link.
+    "depends_on.restart": one.links === undefined && dependencies.some(({ restart }) => restart === true),
+  };
+  const harmless = new Set(["expose", "privileged", ...(one.scale === 1 ? ["scale"] : [])]);
+  return [
+    ...Object.entries(conditions).flatMap(([key, holds]) => (holds ? key : [])),
+    ...Object.keys(one).filter((key) => Object.hasOwn(ignoredShape, key) && !harmless.has(key)),
+    ...withKnownKeys(one, containerSchema).unknown,
+  ];
+}
+
+/** Removes the keys that we do not know, and names those that make a difference. */
+export function withKnownKeys(value: unknown, schema: z.ZodType): { known: unknown; unknown: string[] } {
+  const unknown = new Set<string>();
+  const known = withoutUnknownKeys(value, schema, (path, child) => {
+    if (!isExtension(path) && !isDefault(path, child))
+      unknown.add(
+        path.filter((key, i) => typeof key === "string" && (path[0] !== "networks" || i !== 1)).join("."),
+      );
+    return true;
+  });
+  return { known, unknown: [...unknown] };
+}
+
+export function portEntries({ ports = [] }: ContainerInput): PortEntry[] {
+  return ports.flatMap((port) => {
+    const entry = portIn(String(typeof port === "object" ? port.target : port));
+    if ("message" in entry) return [];
+    if (typeof port !== "object") return entry;
+    return { ...entry, protocol: port.protocol ?? "tcp", isFixed: isFixedPort(port.host_ip, port.published) };
+  });
+}
+
+/** Returns one note about everything in which the user's containers differ from Compose's, if there is anything. */
+export function containerNotes(spec: ClusterSpec): string[] {
+  const { containers = [] } = spec;
+  const ignoredBy = (one: ContainerSpec): readonly string[] => [
+    ...(one.ignored ?? []),
+    ...(one.settings?.read_only === true && getsFiles(one, spec) ? ["read_only"] : []),
+  ];
+  const keys = [...new Set(containers.flatMap(ignoredBy))];
+  const having = (key: string): ContainerSpec[] => containers.filter((one) => ignoredBy(one).includes(key));
+  const ignored = keys.map((key) => {
+    const names = having(key).map(({ name }) => name);
+    return `${key} (${names.length > 3 ? `${names.length} containers` : names.join(", ")})`;
+  });
+  const [published, ...more] = having(hostPorts).filter(({ ports }) => ports.length > 0);
+  const prefix = variablePrefix(published?.name ?? "");
+  const lines = [
+    ...(ignored.length === 0 ? [] : [`ignored: ${ignored.join(", ")}`]),
+    ...(published === undefined
+      ? []
+      : [
+          `instead of a host port, use ${prefix}_HOST and ${prefix}_PORT${more.length > 0 ? ", and so on" : ""}`,
+        ]),
+    ...new Set(containers.flatMap(({ remarks = [] }) => remarks)),
+  ];
+  return lines.length === 0 ? [] : [`containers: ${lines.map(printable).join("\n  ")}`];
+}
+
+/** Whether we copy files into a container, which Docker refuses if its root is read-only. */
+function getsFiles({ env, privateEnv, files }: ContainerSpec, { tls, authentication }: ClusterSpec): boolean {
+  const hasSecrets = Object.values(env).some((value) => typeof value !== "string");
+  return hasSecrets || (privateEnv ?? files ?? tls ?? authentication) !== undefined;
+}
+
+function networksOf({ networks = ["default"] }: ContainerInput): string {
+  return (Array.isArray(networks) ? networks : Object.keys(networks)).toSorted().join();
+}
+
+/** Compose writes some defaults out. */
+function isDefault(path: Path, value: unknown): boolean {
+  if (path.at(-1) === "replicas") return value === 1;
+  return value === null || (isMapping(value) && Object.keys(value).length === 0);
+}

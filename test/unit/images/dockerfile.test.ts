@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { imagesIn } from "../../../automation/clusters/images/sources/dockerfile";
+
+describe("the images that a Dockerfile reads", () => {
+  const scenes: readonly (readonly [what: string, text: string, images: string[] | undefined])[] = [
+    ["its base", "\uFEFF# FROM no\r\nfrom --platform=$BUILDPLATFORM \\\r\n  base:1\r\n", ["base:1"]],
+    ["no stage of its own", "FROM a AS one\nFROM one\nFROM scratch\nCOPY --from=0 / /", ["a"]],
+    [
+      "what it copies or mounts",
+      "FROM a\nCOPY --from=b / /\nRUN --mount=type=bind,from=c,target=/c ls",
+      ["a", "b", "c"],
+    ],
+    [
+      "a name from arguments",
+      'ARG TAG=old NAME="app"\nARG NONE\nFROM ${NAME}-${NONE:-x}:$TAG',
+      ["app-x:new"],
+    ],
+    ["nothing that is certain, with an unknown expression", "ARG A=b.c\nFROM ${A%.c}", undefined],
+    ["nothing that is certain, with a URL", "FROM a\nADD https://example.com/b /", undefined],
+    [
+      "only its base, if a URL has a checksum",
+      "FROM a\nADD --checksum=sha256:00 https://example.com/b /",
+      ["a"],
+    ],
+  ];
+  for (const [what, text, images] of scenes)
+    it(`are ${what}`, () => assert.deepEqual(imagesIn(text, { TAG: "new" }), images));
+});
