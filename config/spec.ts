@@ -225,7 +225,7 @@ export interface ContainerSpec {
   /** Its other names on the network. */
   readonly aliases?: readonly string[];
   readonly settings?: ContainerSettings;
-  /** What the user wrote in vain, such as `logging`. */
+  /** The keys that have no effect, such as `logging`. */
   readonly ignored?: readonly string[];
   /** How else it differs from the service in its Compose file. */
   readonly remarks?: readonly string[];

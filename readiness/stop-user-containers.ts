@@ -12,11 +12,9 @@ const graceSeconds = 5;
  * reports what is left.
  */
 export async function stopUserContainers(
-  all: readonly ReadinessNode[],
+  nodes: readonly ReadinessNode[],
   engine: string | undefined,
 ): Promise<void> {
-  const nodes = all.filter(({ user }) => user !== undefined);
-  if (nodes.length === 0) return;
   const names = nodes.map(({ container }) => container);
   const inspected = await inspectContainers(names, { engine }).catch(() => []);
   const stops = new Map<string, Promise<unknown>>();

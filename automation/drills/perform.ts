@@ -45,7 +45,7 @@ export interface PerformOptions extends Pick<Subject, "needsFramework"> {
     readonly expected: ExpectedTasks | undefined;
     /** Called when the fault is about to begin, with a promise for its end. */
     readonly onFault: (undone: Promise<unknown>) => void;
-    /** Called before an agent forgets its tasks, whose values to hide it alone may know. */
+    /** Called before an agent is erased, because only its state may have the tasks' values that must be hidden. */
     readonly beforeErase: () => Promise<unknown>;
   };
 }

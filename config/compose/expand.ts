@@ -1,7 +1,7 @@
 // Puts the services of a Compose file in the place of its name, so that the usual rules and axes apply to them.
 import { entriesOf, volumeIn } from "../containers/compose-syntax";
-import { unescaped, withoutEmpty } from "../containers/containers";
-import { emptyVariables } from "../containers/variables";
+import { withoutEmpty } from "../containers/containers";
+import { emptyVariables, unescaped } from "../containers/variables";
 import { isMapping, valueAt, type View } from "../problems/document-part";
 import { formatPath, type Fault, type Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
@@ -51,9 +51,9 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
       .map(({ path, ...finding }): Fault => ({ ...finding, path: [inCompose, ...path], at: "key" })),
   ];
   const known = new Map([["", expanded(cluster, inline, project, services)]]);
+  const texts = [...project.texts.values()];
   const withEmpty = (features: unknown = cluster.value): ExpandedCluster => {
     // Only a form such as `${NAME:-default}` tells an empty variable from our placeholder.
-    const texts = [...project.texts.values()];
     const empty = emptyVariables(features).filter((name) => texts.some((text) => text.includes(`{${name}:`)));
     const found = known.get(empty.join());
     if (found !== undefined) return found;
@@ -161,13 +161,14 @@ function completed(
       service.mounts.find(({ source, target }) => source === mount.source && target === mount.target) ??
       mount,
   );
-  const inClear = JSON.stringify([
-    { ...service.container, environment: env },
-    service.files.map(({ text }) => typeof text === "string" && text),
-  ]);
+  const inClear = unescaped(
+    JSON.stringify([
+      { ...service.container, environment: env },
+      service.files.map(({ text }) => typeof text === "string" && text),
+    ]),
+  );
   const occurs = (value: string): boolean =>
-    value !== "" &&
-    unescaped(inClear).includes(JSON.stringify(value.replace(/^(?:\.+\/)+|\/$/g, "")).slice(1, -1));
+    value !== "" && inClear.includes(JSON.stringify(value.replace(/^(?:\.+\/)+|\/$/g, "")).slice(1, -1));
   return {
     ...spec,
     env,

@@ -1,9 +1,9 @@
-// What we read from a Compose file ourselves, because `docker compose config` does not say where a value came from.
+// Parses Compose files directly, because `docker compose config` does not report where a value came from.
 // Compose reports the mistakes, so a broken file only gives empty answers here.
 import { dirname, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { isMapping, valueAt } from "../problems/document-part";
-import { textsIn } from "../problems/scalars";
+import { stringsOf } from "../problems/scalars";
 
 /** A file that Compose reads. */
 export interface NamedFile {
@@ -21,7 +21,7 @@ export function filesNamedIn(file: string, text: string, project: string): Named
   const services = Object.values(mappingAt(document, "services"));
   const includes = [valueAt(document, ["include"])].flat();
   const pathsOf = (entries: unknown): string[] =>
-    [entries].flat().flatMap((one) => textsIn(isMapping(one) ? one.path : one));
+    [entries].flat().flatMap((one) => stringsOf(isMapping(one) ? one.path : one));
   const at = (owners: readonly unknown[], ...path: string[]): string[] =>
     owners.flatMap((owner) => pathsOf(valueAt(owner, path)));
   const folders = [dirname(file), project];
@@ -40,10 +40,10 @@ export function variablesNamedIn(text: string): string[] {
   const args = Object.values(mappingAt(document, "services")).map((one) => valueAt(one, ["build", "args"]));
   const names = [
     ...[...text.replaceAll("$$", "").matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => name),
-    ...definitions.flatMap((one) => textsIn(valueAt(one, ["environment"]))),
+    ...definitions.flatMap((one) => stringsOf(valueAt(one, ["environment"]))),
     // An argument without a value is passed on.
     ...args.flatMap((one) =>
-      isMapping(one) ? Object.keys(one).filter((name) => one[name] === null) : textsIn(one),
+      isMapping(one) ? Object.keys(one).filter((name) => one[name] === null) : stringsOf(one),
     ),
   ];
   return names.filter((name) => /^[A-Za-z_]\w*$/.test(name));
@@ -52,7 +52,7 @@ export function variablesNamedIn(text: string): string[] {
 /** Lists the profiles that Compose would enable for these services, if it were asked to start them. */
 export function profilesOf(services: readonly string[], text: string): string[] {
   const document = documentOf(text);
-  return services.flatMap((name) => textsIn(valueAt(document, ["services", name, "profiles"])).slice(0, 1));
+  return services.flatMap((name) => stringsOf(valueAt(document, ["services", name, "profiles"])).slice(0, 1));
 }
 
 /** Lists every `NAME=value` that a Compose file spells out, in a list or as a mapping. */
@@ -67,7 +67,8 @@ export function assignmentsIn(text: string): string[] {
   return within(documentOf(text));
 }
 
-function mappingAt(document: unknown, key: string): Readonly<Record<string, unknown>> {
+/** Returns the mapping under a key, or an empty one. */
+export function mappingAt(document: unknown, key: string): Readonly<Record<string, unknown>> {
   const value = valueAt(document, [key]);
   return isMapping(value) ? value : {};
 }

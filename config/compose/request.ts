@@ -5,7 +5,7 @@ import type { Fault } from "../problems/fault";
 import { field, withRule } from "../problems/hints";
 import { checkSchema } from "../problems/schema-check";
 
-/** What the user asks of Compose. */
+/** The input of one run of `docker compose config`. */
 export interface ComposeRequest {
   /** The Compose files, as the user wrote them. Later ones override earlier ones. */
   readonly files: readonly string[];
@@ -16,7 +16,7 @@ export interface ComposeRequest {
   readonly empty: readonly string[];
 }
 
-/** What Compose answered. */
+/** A project as Compose has resolved it. */
 export interface ComposeProject {
   /** The output of `docker compose config`. As in our files, it has `$$` for a dollar sign, and `${MESOS_MATRIX_...}`. */
   readonly model: unknown;

@@ -2,12 +2,11 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { givenVariables, interpolated, isAddressVariable, optionalVariables } from "../containers/variables";
+import { givenVariables, isAddressVariable, optionalVariables, unescaped } from "../containers/variables";
 import { locatorFor, type Locate } from "../files-beside";
-import { isMapping, valueAt } from "../problems/document-part";
 import { ConfigError, type Problem } from "../problems/problem";
 import { printable } from "../problems/wording";
-import { filesNamedIn, profilesOf, variablesNamedIn, type NamedFile } from "./file-text";
+import { filesNamedIn, mappingAt, profilesOf, variablesNamedIn, type NamedFile } from "./file-text";
 import type { ComposeProject, ComposeRequest, RunCompose } from "./request";
 
 /** Begins a message that quotes Compose, and so may have a value from an env file. */
@@ -57,9 +56,8 @@ export function runCompose(request: ComposeRequest, locate: Locate, root = ""): 
     (root === "" ? text : text.replaceAll(root, "")).replaceAll(/__(MESOS_MATRIX_\w+?)__END__/g, "$${$1}");
   if (ended.status !== 0) throw new ConfigError(problemsOf(ended, restored, shown));
   const model: unknown = JSON.parse(restored(ended.stdout));
-  const probed = valueAt(model, [probe]);
-  const values = Object.entries(isMapping(probed) ? probed : {}).map(
-    ([name, value]) => [name, interpolated(String(value), {})] as const,
+  const values = Object.entries(mappingAt(model, probe)).map(
+    ([name, value]) => [name, unescaped(String(value))] as const,
   );
   const remarks = [...unsetVariables(ended.stderr), ...unreadOverrides(paths, root)];
   return { model, texts, files, values: Object.fromEntries(values), remarks };

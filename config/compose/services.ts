@@ -1,16 +1,14 @@
 // Rewrites the services that Compose has resolved as the containers of a cluster file.
 import { posix } from "node:path";
-import { containerSchema } from "../containers/container-schema";
-import { unescaped } from "../containers/containers";
 import { withKnownKeys } from "../containers/ignored-keys";
 import { usableName } from "../containers/names";
-import { variablesIn } from "../containers/variables";
+import { unescaped, variablesIn } from "../containers/variables";
 import { isMapping, valueAt } from "../problems/document-part";
 import type { Finding, Path } from "../problems/fault";
 import { mapScalars } from "../problems/scalars";
 import { show } from "../problems/wording";
 import type { ContainerMount, ContainerSpec } from "../spec";
-import { assignmentsIn } from "./file-text";
+import { assignmentsIn, mappingAt } from "./file-text";
 import type { ComposeProject } from "./request";
 
 type Mapping = Readonly<Record<string, unknown>>;
@@ -20,7 +18,7 @@ export interface Service {
   readonly service: string;
   /** Its keys, as they would be written under `containers`. */
   readonly container: Mapping;
-  /** What those keys cannot say. */
+  /** The bind mounts, with the flags that `container` has no keys for. */
   readonly mounts: readonly ContainerMount[];
   readonly files: NonNullable<ContainerSpec["files"]>;
   /** The variables whose values the Compose file does not spell out. */
@@ -67,18 +65,15 @@ function converted(
   ][];
   const storage = storageOf(service, resolved, project);
   const { leftOut, ...dependencies } = dependenciesOf(resolved, chosen);
-  const { known, unknown } = withKnownKeys(
-    {
-      ...rest,
-      ...imageOf(resolved, project),
-      ...dependencies,
-      ...(name === service ? {} : { networks: withAlias(resolved, service) }),
-      environment: Object.fromEntries(environment),
-      volumes: storage.volumes,
-      tmpfs: storage.tmpfs,
-    },
-    containerSchema,
-  );
+  const { known, unknown } = withKnownKeys({
+    ...rest,
+    ...imageOf(resolved, project),
+    ...dependencies,
+    ...(name === service ? {} : { networks: withAlias(resolved, service) }),
+    environment: Object.fromEntries(environment),
+    volumes: storage.volumes,
+    tmpfs: storage.tmpfs,
+  });
   const isPrivate = ([variable, value]: [string, string]): boolean =>
     value !== "" && !written.has(`${variable}=${value}`) && variablesIn(value).length === 0;
   return {
@@ -206,8 +201,7 @@ function sharedVolume(name: string, model: unknown): Service["findings"] {
 }
 
 function entriesAt(value: unknown, key: string): [string, unknown][] {
-  const mapping = valueAt(value, [key]);
-  return Object.entries(isMapping(mapping) ? mapping : {});
+  return Object.entries(mappingAt(value, key));
 }
 
 function listAt(value: unknown, key: string): unknown[] {

@@ -3,7 +3,7 @@ import { tokenRemedy } from "../fields/tokens";
 import { isMapping, valueAt, type View } from "../problems/document-part";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { textsIn } from "../problems/scalars";
+import { stringsOf } from "../problems/scalars";
 import { printable, show } from "../problems/wording";
 import { entriesOf } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";
@@ -136,7 +136,7 @@ function variableFindings(one: ContainerInput, known: readonly string[]): Found[
   );
   const others = { command, entrypoint, healthcheck: healthcheck?.test, user, labels, ...settingsOf(one) };
   const inArguments = Object.entries(others).flatMap(([key, value]) =>
-    textsIn(value)
+    stringsOf(value)
       .flatMap(variablesIn)
       .flatMap((variable): Found[] => {
         if (variable === "MESOS_MATRIX_SECRET") return [[[key], passwordInArguments]];

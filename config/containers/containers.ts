@@ -7,11 +7,11 @@ import type { BuildInput, ContainerInput } from "./container-schema";
 import { settingsOf, withDeploy } from "./container-settings";
 import type { Condition, HealthcheckSpec } from "./container-spec";
 import { ignoredKeys, portEntries } from "./ignored-keys";
-import { interpolated } from "./variables";
+import { interpolated, unescaped } from "./variables";
 
 type Inputs = Readonly<Record<string, ContainerInput>>;
 
-/** What the user's containers take from the rest of their cluster. */
+/** The parts of the cluster that the user's containers depend on. */
 interface Surroundings {
   /** The masters' version, for `{version}` in images. */
   readonly version: string;
@@ -111,11 +111,6 @@ export function dependenciesOf({
 /** Returns undefined if the image's own is used. An empty list clears that. */
 export function argumentsOf(command: ContainerInput["command"]): readonly string[] | undefined {
   return typeof command === "string" ? splitCommand(command) : (command ?? undefined);
-}
-
-/** Replaces `$$` in a text that has no variables. */
-export function unescaped(text: string): string {
-  return interpolated(text, {});
 }
 
 /** The Docker provider can neither clear a setting nor pass an empty argument, except as part of an entrypoint. */

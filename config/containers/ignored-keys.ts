@@ -1,4 +1,3 @@
-import type { z } from "zod";
 import { isMapping } from "../problems/document-part";
 import type { Path } from "../problems/fault";
 import { isExtension, withoutUnknownKeys } from "../problems/schema-walk";
@@ -11,7 +10,7 @@ import { variablePrefix } from "./variables";
 
 const hostPorts = "host ports";
 
-/** Lists what a container says in vain. */
+/** Lists a container's keys that have no effect. */
 export function ignoredKeys(one: ContainerInput, all: readonly ContainerInput[]): string[] {
   const ports = portEntries(one);
   const dependencies = Array.isArray(one.depends_on) ? [] : Object.values(one.depends_on ?? {});
@@ -29,14 +28,14 @@ export function ignoredKeys(one: ContainerInput, all: readonly ContainerInput[])
   return [
     ...Object.entries(conditions).flatMap(([key, holds]) => (holds ? key : [])),
     ...Object.keys(one).filter((key) => Object.hasOwn(ignoredShape, key) && !harmless.has(key)),
-    ...withKnownKeys(one, containerSchema).unknown,
+    ...withKnownKeys(one).unknown,
   ];
 }
 
 /** Removes the keys that we do not know, and names those that make a difference. */
-export function withKnownKeys(value: unknown, schema: z.ZodType): { known: unknown; unknown: string[] } {
+export function withKnownKeys(container: unknown): { known: unknown; unknown: string[] } {
   const unknown = new Set<string>();
-  const known = withoutUnknownKeys(value, schema, (path, child) => {
+  const known = withoutUnknownKeys(container, containerSchema, (path, child) => {
     if (!isExtension(path) && !isDefault(path, child))
       unknown.add(
         path.filter((key, i) => typeof key === "string" && (path[0] !== "networks" || i !== 1)).join("."),

@@ -74,3 +74,8 @@ export function interpolated(text: string, values: Readonly<Record<string, strin
     return Object.hasOwn(values, name) ? (values[name] ?? "") : written;
   });
 }
+
+/** Replaces `$$` with a dollar sign, and leaves the variables as they are. */
+export function unescaped(text: string): string {
+  return interpolated(text, {});
+}

@@ -32,7 +32,7 @@ export function asBoolean(value: Scalar): Scalar {
 }
 
 /** Lists the texts in a value, at any depth. */
-export function textsIn(value: unknown): string[] {
+export function stringsOf(value: unknown): string[] {
   if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(stringsOf) : [];
 }

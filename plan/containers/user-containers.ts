@@ -7,7 +7,7 @@ import {
 } from "../../config/containers/variables";
 import type { ContainerSettings } from "../../config/containers/container-settings";
 import { withoutEmpty } from "../../config/containers/containers";
-import { mapScalars, textsIn } from "../../config/problems/scalars";
+import { mapScalars, stringsOf } from "../../config/problems/scalars";
 import type { ClusterSpec, ContainerSpec } from "../../config/spec";
 import { generatedUpload, passwordIn } from "../generated";
 import { imageOf, type PlanInputs } from "../inputs";
@@ -139,7 +139,7 @@ function planContainer(
   const ownLabels = Object.entries(own.labels ?? {}).map(([label, value]) => [label, filled(value)] as const);
   const environment = environmentOf(own, given, filled);
   const settings = mapScalars(own.settings, (value) => (typeof value === "string" ? filled(value) : value));
-  const isPrivateImage = own.privateValues?.some((value) => textsIn(own.image).join(":").includes(value));
+  const isPrivateImage = own.privateValues?.some((value) => stringsOf(own.image).join(":").includes(value));
   const container: ContainerPlan = {
     ...common(spec, name, "user", image, place, { ...Object.fromEntries(ownLabels), ...labels }),
     entrypoint: [...(own.extendsEntrypoint ? (image.entrypoint ?? []) : []), ...own.entrypoint.map(filled)],

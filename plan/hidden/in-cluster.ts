@@ -3,7 +3,7 @@ import type { ClusterPlan } from "../types";
 import type { SecretFilter } from "./filter";
 import { hideInJson } from "./in-json";
 import { jsonIn } from "./values";
-import { interpolated } from "../../config/containers/variables";
+import { unescaped } from "../../config/containers/variables";
 
 /** Teaches a filter a cluster's names, and the values to hide in its apps and flags. */
 export function learnPlan({ cluster, containers, readiness, apps }: ClusterPlan, filter: SecretFilter): void {
@@ -25,7 +25,7 @@ export function learnVariablesOf(spec: ClusterSpec, filter: SecretFilter): void 
   for (const node of [masters, ...agents, marathon]) learnVariables(node?.env ?? {}, filter);
   // The cluster's variables stay unexpanded, because its addresses are no secret.
   for (const [name, value] of containers.flatMap(({ env }) => Object.entries(env)))
-    if (typeof value === "string") learnVariables({ [name]: interpolated(value, {}) }, filter);
+    if (typeof value === "string") learnVariables({ [name]: unescaped(value) }, filter);
   for (const { privateEnv = {}, privateValues = [] } of containers) {
     learnVariables(privateEnv, filter);
     for (const value of privateValues) filter.learn(value);

@@ -1,7 +1,8 @@
 // Finds the values to hide in Mesos' messages and state, Marathon's apps and our own specs.
+import { stringsOf } from "../../config/problems/scalars";
 import { isMark, type SecretFilter } from "./filter";
 import { hints, secretFlag, secretName } from "./in-text";
-import { jsonIn, stringsOf } from "./values";
+import { jsonIn } from "./values";
 
 type Fields = Readonly<Record<string, unknown>>;
 

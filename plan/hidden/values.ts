@@ -1,4 +1,5 @@
 // Which hidden values are searched for in other text, and what they may look like there.
+import { stringsOf } from "../../config/problems/scalars";
 import { CredentialsError, parseCredentials } from "../../mesos/flags/credentials";
 
 /** Anything shorter would match unrelated text. A declared secret is worth that risk from four characters on. */
@@ -92,11 +93,6 @@ export function jsonIn(text: string): object | undefined {
   } catch {
     return undefined;
   }
-}
-
-export function stringsOf(value: unknown): string[] {
-  if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(stringsOf) : [];
 }
 
 /** Short lines are left out, because they are mostly brackets. */

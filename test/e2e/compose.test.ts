@@ -28,7 +28,7 @@ const services = ["app", "db", "migrate", "seed"];
 function shop(): Scratch {
   const scratch = new Scratch();
   writeFiles(scratch.path, shopFiles);
-  // The app runs as nobody.
+  // The app runs as the unprivileged user `nobody`.
   chmodSync(scratch.path, 0o755);
   return scratch;
 }
