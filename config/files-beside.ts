@@ -53,7 +53,6 @@ export function withLocatedFiles(spec: ClusterSpec, locate: Locate): ClusterSpec
       return { ...node(group), resources: file === undefined ? resources : `file://${locate(file)}` };
     }),
     ...(spec.containers === undefined ? {} : { containers: spec.containers.map(container).map(ofCompose) }),
-    ...(spec.composeFiles === undefined ? {} : { composeFiles: spec.composeFiles.map(locate) }),
     apps: spec.apps.map((app): AppSpec => ("definition" in app ? app : { file: locate(app.file) })),
     zookeeper: zookeeper.image === undefined ? zookeeper : { ...zookeeper, image: image(zookeeper.image) },
     marathon:

@@ -61,7 +61,7 @@ export function containerMountFinding(source: string, found: MountedPath | undef
 export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInspector): ClusterSpec {
   const { masters, agents, target } = spec;
   const exists = (path: string): boolean => look(path) !== undefined;
-  const containers = spec.containers?.map((one) => withPlacedMounts(one, target.kind === "local", exists));
+  const containers = spec.containers && withPlacedMounts(spec.containers, target.kind === "local", exists);
   const places = [
     ...[masters, ...agents].map(({ mounts }, i): Listed => [
       inMounts(i === 0 ? ["masters"] : ["agents", i - 1]),

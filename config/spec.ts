@@ -39,6 +39,8 @@ export type OwnImage =
       readonly context: string;
       /** The Dockerfile's path, relative to the build context. Default: `Dockerfile`. */
       readonly dockerfile: string | undefined;
+      /** The Dockerfile's text, if it is not in a file. */
+      readonly inline?: string;
       readonly args: Readonly<Record<string, string>>;
       /** The stage to build. Default: the last one. */
       readonly target?: string;

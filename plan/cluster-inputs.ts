@@ -1,3 +1,4 @@
+import { hasPrivateValue } from "../config/compose/private-values";
 import type { AgentGroupSpec, ClusterSpec, Flags, MastersSpec, TargetSpec } from "../config/spec";
 
 /** The inputs of a `MesosCluster` in a Pulumi program, which policies check. Users rely on these keys. */
@@ -38,10 +39,10 @@ export function clusterInputs(spec: ClusterSpec): ClusterInputs {
     mesosDns: mesosDns && { version: mesosDns.version, domain: mesosDns.domain },
     loadBalancer: loadBalancer && { version: loadBalancer.version, image: imageOf(loadBalancer.image) },
     containers: Object.fromEntries(
-      (spec.containers ?? []).map(({ name: key, image, ports, privateValues = [] }) => {
+      (spec.containers ?? []).map((one) => {
         // Pulumi's previews print these inputs.
-        const isPrivate = privateValues.some((value) => imageOf(image).includes(value));
-        return [key, { image: isPrivate ? "[secret]" : imageOf(image), ports }];
+        const image = hasPrivateValue(imageOf(one.image), one) ? "[secret]" : imageOf(one.image);
+        return [one.name, { image, ports: one.ports }];
       }),
     ),
   };

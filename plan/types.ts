@@ -149,6 +149,8 @@ export interface ContainerPlan {
   readonly privateEnv?: readonly string[];
   /** Set if the image's name has a value that previews must not show. */
   readonly privateImage?: true;
+  /** The names of its variables, labels, files and volumes that have such a value. */
+  readonly privateNames?: readonly string[];
   /** For one of the user's containers: its other names on the network. */
   readonly aliases?: readonly string[];
   /** For one of the user's containers: the settings that are only passed on to Docker. */
@@ -314,8 +316,8 @@ export interface UserNode {
   readonly after: Readonly<Record<string, Condition>>;
   /** Each port that the user listed, with the port at which the node's address offers it. */
   readonly ports: readonly (readonly [own: number, at: number])[];
-  /** Set if it is ready only once it has exited with 0. */
-  readonly finishes?: true;
+  /** True if it is ready only once it has exited with 0. A readiness check may find out that it must not exit. */
+  readonly finishes?: boolean;
   /** Set if an app needs it, so that it cannot wait for a test to begin. */
   readonly beforeApps?: true;
 }

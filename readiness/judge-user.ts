@@ -26,6 +26,7 @@ export function hasFinished({ node, container }: Pick<NodeObservation, "node" | 
 export function isUserFailure({ node, container }: NodeObservation): boolean {
   // It may be waiting for a database in this way, as it would under Compose.
   if (container?.status === "restarting") return false;
+  if (container?.status === "exited" && node.user?.finishes === false) return true;
   const vitals = container && { ...container, health: container.health?.status };
   const isJob = node.user?.finishes === true;
   return troubleOf(vitals, { isJob, faulted: false }) !== undefined;
@@ -45,7 +46,8 @@ export function unmetUserConditions(seen: readonly NodeObservation[]): Missing[]
 
 /**
  * Decides what it means if a container that nothing waits for has exited with 0. It may be a job, or it may have been
- * stopped, so it is started again if it can be, as Compose does. Otherwise it has finished.
+ * stopped, so it is started again if it can be, as Compose does. Otherwise it has finished, unless another still
+ * waits for its health check.
  */
 export function withUnawaitedJobs(
   seen: readonly NodeObservation[],
@@ -55,9 +57,11 @@ export function withUnawaitedJobs(
     const { node, container } = one;
     if (node.user === undefined || node.user.finishes === true) return one;
     if (container?.status !== "exited" || container.exitCode !== 0) return one;
-    return mayStart(node.key)
-      ? { ...one, healthy: false, container: { ...container, status: "created" } }
-      : { ...one, healthy: true, node: { ...node, user: { ...node.user, finishes: true } } };
+    if (mayStart(node.key)) return { ...one, healthy: false, container: { ...container, status: "created" } };
+    const waitsForHealth = (other: NodeObservation): boolean =>
+      other.container?.status === "created" && other.node.user?.after[node.key] === "service_healthy";
+    const finishes = container.health === undefined || !seen.some(waitsForHealth);
+    return { ...one, healthy: finishes, node: { ...node, user: { ...node.user, finishes } } };
   });
 }
 

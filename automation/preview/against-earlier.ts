@@ -60,6 +60,8 @@ export async function readVersions(
   const files = new FileComparison(before, after, kind === "revision" ? "not in git" : "used by both sides");
   files.noteShared(old.inlined, now.inlined);
   files.noteUnbuilt(old.unbuilt, now.unbuilt, hasBuild(config) ? "missing before test.build" : "not in git");
+  if (old.lacksEnvFile || now.lacksEnvFile)
+    files.notCompared.add("an env_file of the Compose file (not in git)");
   const changes = await fileChanges(old.config, now.config, files);
   if (kind === "revision") await files.checkConversions();
   const hasMoved = kind !== "file" && earlierPath !== shownPath(after, after.file);

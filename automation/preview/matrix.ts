@@ -1,3 +1,4 @@
+import { hasPrivateValue } from "../../config/compose/private-values";
 import { noteLine } from "../../config/compatibility/review";
 import type { CellSpec, ClusterSpec, ContainerSpec, MatrixSpec } from "../../config/spec";
 import { changedValues, howChanged } from "../../plan/changes/changed-values";
@@ -100,7 +101,12 @@ function changedContainers(before: ClusterSpec, after: ClusterSpec, filter: Secr
     const sides = [compared(old), compared(now)] as const;
     if ([old, now].every((one) => (one.privateValues ?? one.privateEnv ?? one.files) === undefined))
       return described(sides, filter, sectionOf(name));
-    return changedValues(sides, filter, sectionOf(name)).map(({ path, how }) => `${path} ${how}`);
+    return changedValues(sides, filter, sectionOf(name)).map(({ path, how }) => {
+      // The name of a label or a variable may be made from such a value, too.
+      const [key = "", ...inner] = path.slice(sectionOf(name).length + 1).split(".");
+      const isPrivate = [old, now].some((one) => hasPrivateValue(inner.join("."), one));
+      return isPrivate ? `${sectionOf(name)}.${key} changed` : `${path} ${how}`;
+    });
   });
 }
 

@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { hasPrivateValue } from "../../config/compose/private-values";
 import type { ClusterSpec, MountSpec, TestSpec } from "../../config/spec";
 import { getsTextCredentials, hasSecretsInBase64 } from "../../mesos/flags/credentials";
 import { credentialsIn } from "../../mesos/flags/flag-files";
@@ -40,12 +41,16 @@ export function usesOfCluster(spec: ClusterSpec): FileUse[] {
       ...imageUses(owner, "image", image),
       ...imageUses(owner, "twin", twin?.image),
     ]),
-    ...(spec.containers ?? []).flatMap(({ name, image, mounts, copies, privateValues = [] }) =>
+    ...(spec.containers ?? []).flatMap(({ name, image, mounts, copies, ...rest }) =>
       [
         ...imageUses(sectionOf(name), "image", image),
         ...(spec.target.kind === "local" ? mountUses(sectionOf(name), mounts, "volumes") : []),
         ...mountUses(sectionOf(name), copies, "volumes").map((use) => ({ ...use, kind: "image" as const })),
-      ].map((use) => (hasPartOf(use, privateValues) ? { ...use, isPrivate: true as const } : use)),
+      ].map((use) =>
+        "path" in use.source && hasPrivateValue(use.source.path, rest)
+          ? { ...use, isPrivate: true as const }
+          : use,
+      ),
     ),
     ...services.flatMap(([owner, service]) => imageUses(owner, "image", service?.image)),
   ];
@@ -54,10 +59,6 @@ export function usesOfCluster(spec: ClusterSpec): FileUse[] {
 export function usesOfTest({ env, mounts, image }: TestSpec): FileUse[] {
   const built = typeof image === "object" ? imageUses("test", "image", image) : [];
   return [...built, ...secretVariables(env, "test").map(uploadUse), ...mountUses("test", mounts)];
-}
-
-function hasPartOf({ source }: FileUse, values: readonly string[]): boolean {
-  return "path" in source && values.some((value) => source.path.includes(path.basename(value)));
 }
 
 function uploadUse(content: Content): FileUse {
@@ -96,10 +97,11 @@ function imageUses(owner: string, role: string, image: Source | undefined): File
     context,
     folder,
     key,
+    inline,
     dockerfile = "Dockerfile",
   } = (image ?? {}) as Record<string, string | undefined>;
   // The Dockerfile is listed separately, because it may be a link, or be outside the context.
-  const recipe = context === undefined ? undefined : path.join(context, dockerfile);
+  const recipe = context === undefined || inline !== undefined ? undefined : path.join(context, dockerfile);
   return Object.entries({ file, context, folder, key, recipe }).flatMap(([field, value]): FileUse[] =>
     value === undefined || isUrl(value)
       ? []

@@ -1,3 +1,5 @@
+import { resolve } from "node:path";
+import { MissingFileError } from "../../config/compose/run";
 import { type AnyFile, diskFiles, parseWithoutFiles, readConfigText, withFiles } from "../../config/load";
 import { stemOf } from "../../config/cluster-file";
 import { noteLine } from "../../config/compatibility/review";
@@ -9,10 +11,12 @@ import { billingNotes, buildNotes } from "../../plan/notes";
 import type { ClusterComparison } from "./against-deployed";
 import { readVersions, type Versions } from "./against-earlier";
 import { againstSpec } from "./against-spec";
+import { diskTree } from "./files/file-tree";
 import { compareMatrices } from "./matrix";
 import { annotate, annotateProblems, type Remark, withFileAnnotations } from "./annotate";
 import { withoutHiddenValues } from "./problems";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
+import { parsedAmong } from "./side";
 
 export interface PreviewRequest {
   /** The config: a cluster file, a matrix file or `Pulumi.<stack>.yaml`. */
@@ -44,7 +48,7 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;
   try {
     const text = readConfigText(file);
-    const written = parseWithoutFiles(text, file);
+    const written = await parsed(text, request);
     const report =
       written.kind === "Cluster" && (request.against ?? deployed) === deployed
         ? await previewDeployed(withFiles(written.cluster, diskFiles(file), file), request)
@@ -59,6 +63,19 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
       problems: shown.problems.map(formatProblem),
       annotations: annotateProblems(shown),
     };
+  }
+}
+
+/** The job that previews a pull request lacks the env files that git ignores. Each side checks later that it may. */
+async function parsed(text: string, { file, against, signal }: PreviewRequest): Promise<AnyFile> {
+  try {
+    return parseWithoutFiles(text, file);
+  } catch (error) {
+    if (!(error instanceof MissingFileError)) throw error;
+    const side = { tree: diskTree(signal), file: resolve(file), cwd: process.cwd(), top: process.cwd() };
+    const written = await parsedAmong(side, text, file, () => Promise.resolve(true));
+    if (written.kind === "Cluster" && (against ?? deployed) === deployed) throw error;
+    return written;
   }
 }
 

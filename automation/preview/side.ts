@@ -19,8 +19,7 @@ import { isMapping, valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
 import type { ClusterSpec } from "../../config/spec";
 import { readSource } from "../../config/yaml/source";
-import { guardedFolder } from "../system/temp-folders";
-import { copyComposeFiles } from "./compose-copy";
+import { withComposeCopies } from "./compose-copy";
 import { type FileTree, type Found, isInside, UnreadableError } from "./files/file-tree";
 
 /** A config, and the files among which it is read. All paths are absolute. */
@@ -42,6 +41,8 @@ export interface LoadedSide {
   readonly inlined: readonly Found[];
   /** The app and resource files that are left out of `config`, by the names that the config gives them. */
   readonly unbuilt: ReadonlySet<string>;
+  /** Whether its Compose file names an env file that git ignores, and that this checkout does not have. */
+  readonly lacksEnvFile: boolean;
 }
 
 /**
@@ -65,7 +66,10 @@ export async function loadSide(
     return (await side.tree.read(found)).replaceAll("\r\n", "\n");
   };
   const text = await read(side.file);
-  const written = await parsedAmong(side, text, shown);
+  let lacksEnvFile = false;
+  const mayLack = async (file: string): Promise<boolean> =>
+    (lacksEnvFile = (await side.ignores?.(file)) === true);
+  const written = await parsedAmong(side, text, shown, mayLack);
 
   const places = new Map<string, string>();
   withPaths(written, (file) => (places.set(file, file), file));
@@ -84,11 +88,19 @@ export async function loadSide(
     { locate, read: (file) => texts.get(file) ?? "", inspect: () => ({ real: side.file, kind: "folder" }) },
     shown,
   );
-  return { config: withPaths(config, (file) => shownPath(side, file)), inlined, unbuilt };
+  return { config: withPaths(config, (file) => shownPath(side, file)), inlined, unbuilt, lacksEnvFile };
 }
 
-/** Parses a config with the Compose file that its own side has. */
-async function parsedAmong(side: Side, text: string, shown: string): Promise<AnyFile> {
+/**
+ * Parses a config with the Compose file that its own side has.
+ * @param mayLack whether a missing env file counts as empty
+ */
+export async function parsedAmong(
+  side: Side,
+  text: string,
+  shown: string,
+  mayLack: (file: string) => Promise<boolean>,
+): Promise<AnyFile> {
   const parse = (compose: RunCompose): AnyFile =>
     parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose);
   // Parsing cannot wait for git, so a first attempt only finds out which files Compose needs.
@@ -103,9 +115,9 @@ async function parsedAmong(side: Side, text: string, shown: string): Promise<Any
   }
   const places = new Map<string, string>();
   for (const file of needed) places.set(file, await placeOf(side, file));
-  using copy = guardedFolder("compose");
-  await copyComposeFiles(side.tree, [...places.values()], copy.path);
-  return parse((request) => runCompose(request, (file) => places.get(file) ?? file, copy.path));
+  return withComposeCopies(side.tree, [...places.values()], mayLack, (root) =>
+    parse((request) => runCompose(request, (file) => places.get(file) ?? file, root)),
+  );
 }
 
 /**

@@ -12,6 +12,18 @@ import type { ComposeProject, ComposeRequest, RunCompose } from "./request";
 /** Begins a message that quotes Compose, and so may have a value from an env file. */
 export const composeSays = "Compose cannot read the file";
 
+/** Thrown if a Compose file names another file that does not exist. */
+export class MissingFileError extends ConfigError {
+  constructor(
+    readonly missing: NamedFile,
+    shown: string,
+  ) {
+    super([
+      problem(shown, `${composeSays}: ${missing.path} does not exist`, "create it, or correct its path"),
+    ]);
+  }
+}
+
 const timeoutSeconds = 30;
 const largestFile = 1024 * 1024;
 /** The key under which Compose fills in the variables whose values we must hide. */
@@ -54,7 +66,12 @@ export function runCompose(request: ComposeRequest, locate: Locate, root = ""): 
   });
   const restored = (text: string): string =>
     (root === "" ? text : text.replaceAll(root, "")).replaceAll(/__(MESOS_MATRIX_\w+?)__END__/g, "$${$1}");
-  if (ended.status !== 0) throw new ConfigError(problemsOf(ended, restored, shown));
+  if (ended.status !== 0) {
+    const [said, path] =
+      /^.*(?:stat|open) (\/.+): no such file or directory/m.exec(restored(ended.stderr ?? "")) ?? [];
+    if (said === undefined || path === undefined) throw new ConfigError(problemsOf(ended, restored, shown));
+    throw new MissingFileError({ path, kind: /(?:env|label) file /.test(said) ? "env" : "compose" }, shown);
+  }
   const model: unknown = JSON.parse(restored(ended.stdout));
   const values = Object.entries(mappingAt(model, probe)).map(
     ([name, value]) => [name, unescaped(String(value))] as const,

@@ -85,8 +85,16 @@ function converted(
     ignored: [...unknown, ...storage.ignored, ...leftOut.map((other) => `depends_on.${other}`)],
     remarks:
       name === service ? [] : [`the service ${service} is the container ${name}, and answers to both names`],
-    findings: storage.findings,
+    findings: [...nameFindings(service, chosen), ...storage.findings],
   };
+}
+
+function nameFindings(service: string, chosen: readonly string[]): Service["findings"] {
+  const name = usableName(service);
+  const twin = chosen.find((other) => other !== service && usableName(other) === name);
+  if (twin === undefined) return [];
+  const message = `${show(twin)} and ${show(service)} would both be the container ${name}`;
+  return [{ path: ["services", service], message, cure: "rename one, or list only one under services" }];
 }
 
 function withAlias(resolved: Mapping, alias: string): Mapping {

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { join, posix } from "node:path";
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
@@ -6,20 +7,40 @@ import { withoutEmpty } from "./containers";
 
 /**
  * Decides how each mount from a Compose file gets into its container.
- * @param isHere whether the container runs on this machine
+ * @param isHere whether the containers run on this machine
  * @param exists whether this machine has a path
  */
 export function withPlacedMounts(
-  container: ContainerSpec,
+  containers: readonly ContainerSpec[],
   isHere: boolean,
   exists: (path: string) => boolean,
+): ContainerSpec[] {
+  // Compose would create a missing folder, usually for a database's files, and every cell would then write to it.
+  const volumes = new Map<string, string>();
+  for (const { name, mounts = [] } of containers)
+    for (const { source, target, readOnly, isLocal = isHere, mayBeMissing = false } of mounts)
+      if (isLocal && mayBeMissing && !readOnly && !volumes.has(source) && !exists(source))
+        // The source cannot give the name, because it differs between checkouts.
+        volumes.set(source, volumeNameAt(name, target));
+  return containers.map((one) => placed(one, isHere, volumes));
+}
+
+/** The name of a volume that the user has not named. */
+export function volumeNameAt(container: string, target: string): string {
+  return `${container}-${createHash("sha256").update(target).digest("hex").slice(0, 8)}`;
+}
+
+/** @param volumes the volume that stands in for each missing folder */
+function placed(
+  container: ContainerSpec,
+  isHere: boolean,
+  volumes: ReadonlyMap<string, string>,
 ): ContainerSpec {
   const { mounts = [], files = [], remarks = [], ...rest } = container;
-  const how = ({ source, readOnly, isLocal, isSecret, mayBeMissing }: ContainerMount): string => {
-    if (!isHere && isLocal !== true) return "mount";
-    // Compose would create the folder, usually for a database's files, and every cell would then write to it.
-    if (mayBeMissing === true && !readOnly && !exists(source)) return "volume";
-    return isHere ? "mount" : isSecret === true ? "file" : "copy";
+  const how = ({ source, isLocal, isSecret }: ContainerMount): string => {
+    if (volumes.has(source)) return "volume";
+    if (isHere || isLocal !== true) return "mount";
+    return isSecret === true ? "file" : "copy";
   };
   const as = (kind: string): ContainerMount[] => mounts.filter((mount) => how(mount) === kind);
   const remark = (kind: string, text: string): string[] =>
@@ -29,7 +50,11 @@ export function withPlacedMounts(
     ...rest,
     volumes: [
       ...rest.volumes,
-      ...as("volume").map(({ target, readOnly }) => ({ name: undefined, target, readOnly })),
+      ...as("volume").map(({ source, target, readOnly }) => ({
+        name: volumes.get(source),
+        target,
+        readOnly,
+      })),
     ],
     ...withoutEmpty({
       mounts: as("mount"),

@@ -31,6 +31,7 @@ export const buildSchema = field(
     z.strictObject({
       context: path(".").optional(),
       dockerfile: path("Dockerfile.test").optional(),
+      dockerfile_inline: text(inlineRule, "the text of a Dockerfile", '"FROM postgres:16"').optional(),
       target: text(wordRule, "the name of a stage in the Dockerfile", "runtime").optional(),
       args: field(
         z.union([
@@ -187,6 +188,10 @@ function noVariableRule(written: string): Finding | undefined {
         ? "write {version} in an image or a build"
         : "write its value, or $$ for a dollar sign; only a Compose file takes values from the shell",
   };
+}
+
+function inlineRule(dockerfile: string): Finding | undefined {
+  return noVariableRule(dockerfile) ?? wordRule(dockerfile);
 }
 
 function argumentValueRule(value: string): Finding | undefined {

@@ -75,14 +75,14 @@ export function withoutEmpty<T extends object>(fields: T): { [Key in keyof T]?: 
 
 export function builtImage(input: BuildInput, version: string): Extract<OwnImage, { kind: "build" }> {
   const build: Exclude<BuildInput, string> = typeof input === "string" ? { context: input } : input;
-  const { context = ".", dockerfile, args, target } = build;
+  const { context = ".", dockerfile, dockerfile_inline: inline, args, target } = build;
   const text = (written: string): string => unescaped(filled(written, version));
   return {
     kind: "build",
     context: text(context),
     dockerfile: dockerfile && text(dockerfile),
     args: Object.fromEntries(entriesOf(args).map(([name, value]) => [name, text(value ?? "")])),
-    ...(target === undefined ? {} : { target }),
+    ...withoutEmpty({ inline: inline && text(inline), target }),
   };
 }
 

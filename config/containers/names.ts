@@ -16,7 +16,7 @@ export function containerNameRule(name: string): Finding | undefined {
   if (!ours.test(name)) return undefined;
   return {
     message: `${show(name)} is a name that mesos-matrix uses for its own containers`,
-    cure: `rename it, as in my-${name}, or remove it if it is part of Mesos`,
+    cure: `rename it, as in my-${name}, or leave it out if it is part of Mesos (for a Compose file, list the others under services)`,
   };
 }
 

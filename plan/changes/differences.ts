@@ -38,6 +38,7 @@ const coveredElsewhere: ReadonlySet<string> = new Set([
   "labels",
   "madeWith",
   "privateImage",
+  "privateNames",
 ]);
 
 export function differences(before: ContainerPlan, after: ContainerPlan): Difference[] {

@@ -15,7 +15,10 @@ export function stepsOf(
   const keys = (kind: ResourceKind, operation: Operation): string[] =>
     operations.flatMap((found) => (found.kind === kind && found.operation === operation ? [found.key] : []));
   const network = operations.find(({ kind, key }) => kind === "network" && key === "network")?.operation;
-  const volumes = [...keys("volume", "create"), ...keys("volume", "replace")];
+  const privateNames = new Set(after.containers.flatMap((one) => one.privateNames ?? []));
+  const volumes = [...keys("volume", "create"), ...keys("volume", "replace")].map((name) =>
+    privateNames.has(name.replace(/@.*$/, "")) ? "[secret]" : name,
+  );
   const [replaced, created, updated] = (["replace", "create", "update"] as const).map((operation) =>
     keys("container", operation),
   );

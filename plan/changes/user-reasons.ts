@@ -34,6 +34,8 @@ export function userReasons({ name: section, before, after }: Owner, filter: Sec
   });
   return differences(old, now).flatMap(({ aspect, name, from, to }): Reason[] => {
     const secret = /^\/etc\/mesos-matrix\/secrets\/(.+)$/.exec(name)?.[1];
+    if ([old, now].some(({ privateNames }) => privateNames?.includes(name)))
+      return [changed(aspect === "variable" ? "environment" : aspect === "label" ? "labels" : "configs")];
     if (aspect === "variable") return [variable(name, howChanged(from, to))];
     if (aspect === "file" && name === privateEnvFile) return [changed("environment")];
     if (aspect === "file" && secret !== undefined) return [variable(secret, howChanged(from, to))];

@@ -1,10 +1,12 @@
 import { createHash } from "node:crypto";
+import { hasPrivateValue } from "../../config/compose/private-values";
 import {
   addressVariables,
   givenVariables,
   interpolated,
   variablePrefix,
 } from "../../config/containers/variables";
+import { volumeNameAt } from "../../config/containers/container-mounts";
 import type { ContainerSettings } from "../../config/containers/container-settings";
 import { withoutEmpty } from "../../config/containers/containers";
 import { mapScalars, stringsOf } from "../../config/problems/scalars";
@@ -139,7 +141,11 @@ function planContainer(
   const ownLabels = Object.entries(own.labels ?? {}).map(([label, value]) => [label, filled(value)] as const);
   const environment = environmentOf(own, given, filled);
   const settings = mapScalars(own.settings, (value) => (typeof value === "string" ? filled(value) : value));
-  const isPrivateImage = own.privateValues?.some((value) => stringsOf(own.image).join(":").includes(value));
+  const names = [
+    ...Object.keys({ ...own.env, ...own.labels }),
+    ...(own.files ?? []).map(({ target }) => target),
+    ...own.volumes.map((volume) => volumeKey(name, volume)),
+  ];
   const container: ContainerPlan = {
     ...common(spec, name, "user", image, place, { ...Object.fromEntries(ownLabels), ...labels }),
     entrypoint: [...(own.extendsEntrypoint ? (image.entrypoint ?? []) : []), ...own.entrypoint.map(filled)],
@@ -150,7 +156,8 @@ function planContainer(
       aliases,
       settings: settings as ContainerSettings | undefined,
       privateEnv: Object.keys(own.privateEnv ?? {}),
-      privateImage: isPrivateImage === true || undefined,
+      privateImage: hasPrivateValue(stringsOf(own.image).join(":"), own) || undefined,
+      privateNames: names.filter((one) => hasPrivateValue(one, own)),
     }),
     publish,
     mounts: own.volumes.map((volume) => ({
@@ -215,7 +222,7 @@ function filesOf(
 
 /** A volume without a name gets one, because only a volume that we create has our labels. */
 function volumeKey(container: string, { name, target }: ContainerSpec["volumes"][number]): string {
-  return `volume-${name ?? `${container}-${digest(target)}`}`;
+  return `volume-${name ?? volumeNameAt(container, target)}`;
 }
 
 function digest(text: string): string {

@@ -8,6 +8,7 @@ import { readStateFile } from "../../automation/clusters/pulumi/backend";
 import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
+import { dockerStream } from "../../engine/docker-stream";
 import { inOrder } from "../in-order";
 import { assertPassed, callsOf, debian, exampleContainers, exampleTest } from "./containers-example";
 import { greeter, runMatrix, textsBelow, type Ran } from "./containers-example";
@@ -23,10 +24,20 @@ describe("the example with a scheduler and a database, on two versions with --re
   inOrder(this);
   let scratch: Scratch;
   const clusters = new Set<string>();
+  const signals: string[] = [];
+  const listening = new AbortController();
   before(() => {
     scratch = new Scratch();
+    const format = "{{.Actor.Attributes.name}} {{.Actor.Attributes.signal}}";
+    const options = {
+      timeout: 1800,
+      signal: listening.signal,
+      onLine: (line: string) => void signals.push(line),
+    };
+    dockerStream(["events", "--filter", "event=kill", "--format", format], options).catch(() => undefined);
   });
   after(async () => {
+    listening.abort();
     for (const name of clusters) await cli(["down", name]);
     scratch[Symbol.dispose]();
   });
@@ -54,6 +65,12 @@ describe("the example with a scheduler and a database, on two versions with --re
     const volumes = await Promise.all([...clusters].map((name) => labelled(`mesos-matrix.cluster=${name}`)));
     assert.equal(new Set(volumes.flat().filter((name) => name.endsWith("-volume-rows"))).size, 2);
     assert.ok((stderr.match(/building \S+ of \S+\/db$/gm) ?? []).length <= 1, stderr);
+  });
+
+  it("gave the containers their stop signal, although their clusters stay", () => {
+    const stopped = new Set(signals.filter((line) => !line.endsWith(" 9")).map((line) => line.split(" ")[0]));
+    for (const name of clusters)
+      assert.ok(stopped.has(`${name}-db`) && stopped.has(`${name}-scheduler`), signals.join());
   });
 
   // The example's test fails if it finds any row.

@@ -144,6 +144,41 @@ describe("a Compose file under containers", function () {
     assert.deepEqual(watched?.sort(), [".env", "compose.yaml", "db.env"]);
   });
 
+  it("gives the services that share a missing folder one volume, whose name does not depend on the checkout", () => {
+    const compose = `services:
+      reader: { image: a, volumes: ["./out:/in:ro"] }
+      writer: { image: a, volumes: ["./out:/out", "./other:/other"] }`;
+    const volumesIn = (folder: string): unknown[][] =>
+      load({ [`${folder}/compose.yaml`]: compose }, `${folder}/compose.yaml`).flatMap(({ volumes }) =>
+        volumes.map(({ name, readOnly }) => [name, readOnly]),
+      );
+    const [read, written, other] = volumesIn("here");
+    assert.deepEqual([read, written?.[1]], [[written?.[0], true], false]);
+    assert.notEqual(other?.[0], written?.[0]);
+    assert.deepEqual(volumesIn("there"), [read, written, other]);
+  });
+
+  it("does not expect test.build to write the .env that it lacks", () => {
+    writeFiles(scratch.path, { "compose.yaml": "services: { db: { image: a } }" });
+    const text = matrixFile({
+      command: ["true"],
+      test: { build: ["true"] },
+      cluster: { containers: "compose.yaml" },
+    });
+    const config = loadAnyFile(scratch.file("matrix.yaml", text));
+    assert.deepEqual(config.kind === "Matrix" && config.matrix.notes, []);
+  });
+
+  it("takes a Dockerfile that is written in it", () => {
+    const compose =
+      'services: { db: { build: { dockerfile_inline: "FROM a:${TAG:-1}\\nRUN echo $$HOME" } } }';
+    const [{ image, ignored } = assert.fail()] = load({ "compose.yaml": compose });
+    assert.deepEqual(
+      [image.kind === "build" && image.inline, ignored],
+      ["FROM a:1\nRUN echo $HOME", undefined],
+    );
+  });
+
   const service = (keys: string): Files => ({
     "compose.yaml": `services:\n  db:\n    image: a\n    ${keys}\n`,
   });
@@ -171,6 +206,17 @@ describe("a Compose file under containers", function () {
       service('volumes: ["db:/v"]\nvolumes: { db: { external: true } }'),
       /^compose\.yaml:5:18: volumes\.db\.external: all cells would share/,
     ],
+    ["a missing env file", service("env_file: db.env"), /^compose\.yaml: .*: db\.env does not exist/],
+    [
+      "two services that would get one name",
+      { "compose.yaml": "services: { Web_A: { image: a }, web_a: { image: b } }" },
+      /^compose\.yaml:1:34: services\.web_a: "Web_A" and "web_a" would both be the container web_a/,
+    ],
+    [
+      "the name of a node",
+      { "compose.yaml": "services: { zookeeper-1: { image: a } }" },
+      /^compose\.yaml:1:13: .*"zookeeper-1" is a name[^]*list the others under services/,
+    ],
     [
       "a broken env file",
       { ...service(""), ".env": 'A="hunter2\n' },
@@ -186,7 +232,50 @@ describe("a Compose file under containers", function () {
     assert.equal(load({}, { db: { image: "a" } }).length, 1);
   });
 
-  for (const kind of ["cluster", "matrix"] as const)
+  for (const kind of ["cluster", "matrix"] as const) {
+    const previewOf = async (repository: Repository): Promise<string> => {
+      const report = await repository.preview(configNames[kind]);
+      return markdownPreview(report) + JSON.stringify(report);
+    };
+    const config = { [configNames[kind]]: configText(kind, { containers: "compose.yaml" }) };
+
+    it(`shows no name that an env file's value is part of, in the preview of a ${kind}`, async () => {
+      const compose = `
+services:
+  db:
+    image: a
+    labels: ["is-\${WORD}=yes"]
+    environment: ["\${WORD}_MODE=on"]
+    volumes: ["\${WORD}:/data"]
+    configs: [{ source: one, target: "/etc/\${WORD}.conf" }]
+volumes: { plum: {}, pear: {} }
+configs: { one: { content: text } }`;
+      using repository = new Repository({
+        ...config,
+        "compose.yaml": compose,
+        ".env": "WORD=plum\n",
+      }).commit();
+      repository.write(".env", "WORD=pear\n");
+      const text = await previewOf(repository);
+      assert.match(text, /containers\.db\.labels/);
+      assert.doesNotMatch(text, /plum|pear/);
+    });
+
+    it(`needs no env file that git ignores, and finds one through a variable, in the preview of a ${kind}`, async () => {
+      using repository = new Repository({
+        ...config,
+        "compose.yaml": "services: { db: { image: a, env_file: [local.env, '${STAGE:-dev}.env'] } }",
+        "dev.env": "KEY=plum\n",
+        ".gitignore": "local.env\n",
+      }).commit();
+      repository.write("dev.env", "KEY=pear\n");
+      const text = await previewOf(repository);
+      assert.match(text, /containers\.db\.env/);
+      assert.match(text, /an env_file of the Compose file \(not in git\)/);
+      repository.remove("dev.env");
+      assert.match(await previewOf(repository), /Compose cannot read/);
+    });
+
     it(`is followed by the preview of a ${kind}, which shows no value of an env file`, async () => {
       const compose = (user: string): string => `services:
         db: { image: "db:\${TAG}", command: "run \${WORD}", env_file: db.env, volumes: ["./\${DIR}:/d:ro"] }
@@ -197,16 +286,13 @@ describe("a Compose file under containers", function () {
         [`${word}dir/file`]: word,
       });
       using repository = new Repository({
-        [configNames[kind]]: configText(kind, { containers: "compose.yaml" }),
+        ...config,
         "compose.yaml": compose("a"),
         "base.yaml": "services: { app: { image: a, working_dir: /a } }",
         ...values("plum"),
       });
       repository.commit();
-      const shown = async (): Promise<string> => {
-        const report = await repository.preview(configNames[kind]);
-        return markdownPreview(report) + JSON.stringify(report);
-      };
+      const shown = (): Promise<string> => previewOf(repository);
       assert.match(await shown(), /the same, except for 1 path not compared/);
       const base = "services: { app: { image: a, working_dir: /b } }";
       writeFiles(repository.top, { "compose.yaml": compose("b"), "base.yaml": base, ...values("pear") });
@@ -217,4 +303,5 @@ describe("a Compose file under containers", function () {
       writeFiles(repository.top, { "compose.yaml": "services: { db: { image: a, ports: ['${WORD}'] } }" });
       assert.match(await shown(), /^(?![^]*pear)[^]*Compose cannot read/);
     });
+  }
 });

@@ -106,6 +106,26 @@ describe("a matrix run whose image build fails", () => {
 });
 
 describe("an image from the user's Dockerfile", () => {
+  it("is built from the text in the config, even if the context has a Dockerfile", async () => {
+    using scratch = new Scratch();
+    scratch.file("Dockerfile", `FROM ${localBase}\nLABEL from=file\n`);
+    const build = async (label: string): Promise<string> => {
+      const inline = `FROM ${localBase}\nLABEL from=${label}\n`;
+      const source = {
+        kind: "build",
+        context: scratch.path,
+        dockerfile: undefined,
+        inline,
+        args: {},
+      } as const;
+      const { id } = await userBuild(source, quietOptions);
+      const built = await docker(["inspect", "--format", "{{.Config.Labels.from}}", id]);
+      await docker(["rmi", "--force", id]);
+      return built.trim();
+    };
+    assert.deepEqual([await build("first"), await build("second")], ["first", "second"]);
+  });
+
   it("is rebuilt when its base, a mode or a folder changes, and otherwise costs no build", async () => {
     using scratch = new Scratch();
     const base = uniqueName("base");

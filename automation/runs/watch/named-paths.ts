@@ -44,6 +44,7 @@ export function namedPaths(matrixFile: string, folder: string): NamedPaths | und
     return file;
   };
   const clusters = matrix.cells.map(({ cluster }) => withLocatedFiles(cluster, locate));
+  for (const file of clusters.flatMap(({ composeFiles = [] }) => composeFiles)) named.add(file);
   const { env, mounts = [], command, image, build = [] } = matrix.test;
   if (typeof image === "object") locatedImage(image, locate);
   locatedValues(env, locate);

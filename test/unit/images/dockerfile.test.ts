@@ -6,6 +6,11 @@ describe("the images that a Dockerfile reads", () => {
     ["its base", "\uFEFF# FROM no\r\nfrom --platform=$BUILDPLATFORM \\\r\n  base:1\r\n", ["base:1"]],
     ["no stage of its own", "FROM a AS one\nFROM one\nFROM scratch\nCOPY --from=0 / /", ["a"]],
     [
+      "a base that gives its stage its name",
+      "FROM a AS a\nFROM b AS B\nFROM A\nCOPY --from=b / /",
+      ["a", "b"],
+    ],
+    [
       "what it copies or mounts",
       "FROM a\nCOPY --from=b / /\nRUN --mount=type=bind,from=c,target=/c ls",
       ["a", "b", "c"],

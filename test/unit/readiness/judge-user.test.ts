@@ -75,6 +75,26 @@ describe("the readiness of the user's containers", () => {
     );
   });
 
+  it("gives up on a server that exits with 0 while another waits for its health check", () => {
+    const outcome = (app: string): unknown[] => {
+      const all = withUnawaitedJobs(
+        [
+          seen("db", { status: "exited", ...health("unhealthy") }),
+          seen("app", { status: app }, { after: { db: "service_healthy" } }),
+        ],
+        () => false,
+      );
+      return [all.some(isUserFailure), startableNodes(all, new Set(), false).length];
+    };
+    assert.deepEqual(
+      [outcome("created"), outcome("running")],
+      [
+        [true, 0],
+        [false, 0],
+      ],
+    );
+  });
+
   it("takes one that it started and that exited with 0 for a job, and starts it again only for up", () => {
     const all = [
       seen("seed", { status: "exited" }, { ports: [[80, 80]] }),

@@ -13,7 +13,7 @@ export function imagesIn(dockerfile: string, given: Readonly<Record<string, stri
     .split("\n")
     .map((line) => line.trim().replaceAll(/["']/g, "").split(/\s+/));
   const values = new Map<string, string>();
-  const images: string[] = [];
+  const [bases, sources, stages]: [string[], string[], string[]] = [[], [], []];
   let isGlobal = true;
   for (const [keyword = "", ...words] of instructions) {
     const verb = keyword.toUpperCase();
@@ -25,7 +25,11 @@ export function imagesIn(dockerfile: string, given: Readonly<Record<string, stri
       }
     if (verb === "FROM") {
       isGlobal = false;
-      images.push(expanded(words.find((word) => !word.startsWith("--")) ?? "", values));
+      const [written = "", , stage] = words.filter((word) => !word.startsWith("--"));
+      const base = expanded(written, values);
+      // In `FROM nginx AS nginx`, the first name is still an image's.
+      if (!stages.includes(base.toLowerCase())) bases.push(base);
+      if (stage !== undefined) stages.push(stage.toLowerCase());
     }
     if (
       verb === "ADD" &&
@@ -33,13 +37,13 @@ export function imagesIn(dockerfile: string, given: Readonly<Record<string, stri
     )
       if (!words.some((word) => word.startsWith("--checksum="))) return undefined;
     if (verb === "COPY" || verb === "RUN")
-      images.push(
+      sources.push(
         ...words.flatMap((word) => /^--(?:from=|mount=(?:.*,)?from=)([^,]+)/.exec(word)?.[1] ?? []),
       );
   }
   // A stage's number or name could be mistaken for the beginning of an image's id.
-  const stages = instructions.flatMap((words) => (/^as$/i.test(words.at(-2) ?? "") ? words.slice(-1) : []));
-  const others = images.filter((name) => name !== "scratch" && !/^\d+$/.test(name) && !stages.includes(name));
+  const copied = sources.filter((name) => !/^\d+$/.test(name) && !stages.includes(name.toLowerCase()));
+  const others = [...bases, ...copied].filter((name) => name !== "scratch");
   return others.every((name) => /^\w[\w./:@-]*$/.test(name)) ? [...new Set(others)] : undefined;
 }
 

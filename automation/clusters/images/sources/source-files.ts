@@ -31,7 +31,7 @@ export async function copiesHash(copies: readonly MountSpec[]): Promise<string> 
 }
 
 async function sourceFiles(
-  { file = "", folder, context, dockerfile = "Dockerfile" }: Source,
+  { file = "", folder, context, dockerfile = "Dockerfile", inline }: Source,
   isContainer: boolean,
 ): Promise<{ name: string; file: string }[]> {
   const below = (top: string, names: readonly string[]): { name: string; file: string }[] =>
@@ -40,6 +40,7 @@ async function sourceFiles(
   if (context === undefined) return [{ name: "archive", file: await realpath(file) }];
   const recipe = path.join(context, dockerfile);
   const names = await (isContainer ? unignoredFiles(context, recipe) : allFiles(context));
+  if (inline !== undefined) return below(context, names);
   return [...below(context, names), { name: dockerfile, file: await realpath(recipe) }];
 }
 

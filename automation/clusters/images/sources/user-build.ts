@@ -1,7 +1,8 @@
-import { lstat, readFile, realpath, stat } from "node:fs/promises";
+import { lstat, readFile, realpath, stat, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { OwnImage } from "../../../../config/spec";
 import { PreconditionError } from "../../../../engine/precondition";
+import { withContextFolder } from "../build/context";
 import { contentHash } from "../content-hash";
 import { build } from "../engine-images";
 import { enginePlatform, samePlatform } from "../platform";
@@ -11,6 +12,9 @@ import { allFiles } from "./build-context";
 import { currentImage, markCurrent } from "./build-inputs";
 import { imagesIn } from "./dockerfile";
 
+type Build = Extract<OwnImage, { kind: "build" }>;
+type ListFiles = (context: string, dockerfile: string, withFolders: boolean) => Promise<string[]>;
+
 /** A Dockerfile with this argument gets the name of our Debian image, which exists even without a registry. */
 const baseArgument = "MESOS_MATRIX_DEBIAN";
 
@@ -19,12 +23,26 @@ const baseArgument = "MESOS_MATRIX_DEBIAN";
  * nothing that a build reads has changed.
  * @param listFiles chooses the files that count. A node's image counts all, because another name would replace the node.
  */
-export async function userBuild(
-  { context, dockerfile = "Dockerfile", args, target }: Extract<OwnImage, { kind: "build" }>,
+export function userBuild(
+  source: Build,
   options: ImageOptions,
-  listFiles: (context: string, dockerfile: string, withFolders: boolean) => Promise<string[]> = allFiles,
+  listFiles: ListFiles = allFiles,
 ): Promise<Found> {
-  const file = path.join(context, dockerfile);
+  const { context, dockerfile = "Dockerfile", inline } = source;
+  if (inline === undefined) return buildFrom(path.join(context, dockerfile), source, options, listFiles);
+  return withContextFolder(async (folder) => {
+    const file = path.join(folder, "Dockerfile");
+    await writeFile(file, inline);
+    return buildFrom(file, source, options, listFiles);
+  });
+}
+
+async function buildFrom(
+  file: string,
+  { context, dockerfile = "Dockerfile", args, target }: Build,
+  options: ImageOptions,
+  listFiles: ListFiles,
+): Promise<Found> {
   if ((await stat(context).catch(() => undefined))?.isDirectory() !== true)
     throw new PreconditionError(
       `build: there is no folder ${path.resolve(context)}\ncorrect the path of context:`,

@@ -12,6 +12,7 @@ export interface Source {
   readonly file?: string;
   readonly context?: string;
   readonly dockerfile?: string | undefined;
+  readonly inline?: string;
   readonly folder?: string;
 }
 
