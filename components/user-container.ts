@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import { bytes, entriesOf, milliseconds } from "../config/containers/compose-syntax";
 import type { ContainerSettings } from "../config/containers/container-settings";
-import { withoutEmpty } from "../config/containers/containers";
+import { withoutEmpty } from "../config/containers/without-empty";
 import type { ContainerPlan } from "../plan/types";
 
 /** Returns the arguments that only the user's containers have. The readiness check starts them. */

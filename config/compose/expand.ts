@@ -1,6 +1,6 @@
 // Puts the services of a Compose file in the place of its name, so that the usual rules and axes apply to them.
 import { entriesOf, volumeIn } from "../containers/compose-syntax";
-import { withoutEmpty } from "../containers/containers";
+import { withoutEmpty } from "../containers/without-empty";
 import { emptyVariables, unescaped } from "../containers/variables";
 import { isMapping, valueAt, type View } from "../problems/document-part";
 import { formatPath, type Fault, type Path } from "../problems/fault";

@@ -3,7 +3,7 @@ import { join, posix } from "node:path";
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 import type { ContainerMount, ContainerSpec, MountSpec } from "../spec";
-import { withoutEmpty } from "./containers";
+import { withoutEmpty } from "./without-empty";
 
 /**
  * Decides how each mount from a Compose file gets into its container.

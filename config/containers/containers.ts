@@ -8,6 +8,7 @@ import { settingsOf, withDeploy } from "./container-settings";
 import type { Condition, HealthcheckSpec } from "./container-spec";
 import { ignoredKeys, portEntries } from "./ignored-keys";
 import { interpolated, unescaped } from "./variables";
+import { withoutEmpty } from "./without-empty";
 
 type Inputs = Readonly<Record<string, ContainerInput>>;
 
@@ -62,15 +63,6 @@ export function buildContainers(
     };
   });
   return containers.length === 0 ? {} : { containers };
-}
-
-/** Leaves out the fields that say nothing, so that a container without them has the spec and plan that it always had. */
-export function withoutEmpty<T extends object>(fields: T): { [Key in keyof T]?: NonNullable<T[Key]> } {
-  const says = ([, value]: [string, unknown]): boolean =>
-    typeof value === "object" && value !== null ? Object.keys(value).length > 0 : value !== undefined;
-  return Object.fromEntries(Object.entries(fields).filter(says)) as {
-    [Key in keyof T]?: NonNullable<T[Key]>;
-  };
 }
 
 export function builtImage(input: BuildInput, version: string): Extract<OwnImage, { kind: "build" }> {

@@ -8,7 +8,7 @@ import {
 } from "../../config/containers/variables";
 import { volumeNameAt } from "../../config/containers/container-mounts";
 import type { ContainerSettings } from "../../config/containers/container-settings";
-import { withoutEmpty } from "../../config/containers/containers";
+import { withoutEmpty } from "../../config/containers/without-empty";
 import { mapScalars, stringsOf } from "../../config/problems/scalars";
 import type { ClusterSpec, ContainerSpec } from "../../config/spec";
 import { generatedUpload, passwordIn } from "../generated";

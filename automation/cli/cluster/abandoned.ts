@@ -8,7 +8,6 @@ import { requireRemovableHere } from "../../clusters/inventory/own-engine";
 import { livenessOf } from "../../system/process-name";
 import type { Interruption } from "../interruption";
 import { say } from "../messages";
-import { remove } from "./down";
 
 /**
  * Reads what is deployed, after removing a temporary cluster whose command has died. `up` cannot take such a cluster
@@ -49,6 +48,7 @@ async function removeAbandoned(name: string, interruption: Interruption): Promis
   if (!isAbandoned(await known(name))) return;
   await requireRemovableHere(name);
   say(`${name} was left by a command that died; replacing it`);
+  const { remove } = await import("./down.js");
   if (!(await remove(name, interruption)))
     throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);
 }

@@ -1,9 +1,6 @@
 import * as path from "node:path";
-import type { TestLibmesos } from "../../../plan/test-libmesos";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
-import { runChild, shellCode } from "../../system/child-process";
 import { engineFacts } from "../../clusters/checks/engine-review";
-import { localCommand, withAccess } from "../../clusters/access/access";
 import { planChange } from "../../clusters/change/change";
 import { dangerRefusal } from "../../clusters/change/danger-text";
 import { prepareLibmesos } from "../../clusters/checks/libmesos";
@@ -11,15 +8,12 @@ import { proveAgain } from "../../clusters/change/prove-again";
 import { changeRecord } from "../../clusters/inventory/cluster-record";
 import { localPlan } from "../../clusters/inventory/deployed";
 import { same } from "../../../plan/changes/same";
-import { guardedFolder } from "../../system/temp-folders";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
 import { isKnown } from "../../clusters/pulumi/backend";
 import { installPlugins } from "../../clusters/pulumi/plugins";
 import { requireEndpoints } from "../../clusters/access/connect";
 import { leftoversOf } from "../../clusters/inventory/engine-labels";
-import { containerWarnings } from "../../runs/cell/user-containers";
-import { startTest } from "../../runs/test/test-start";
 import { requireNeverWarm } from "../../clusters/warm/blueprint";
 import { newOwnership } from "../../clusters/inventory/ownership";
 import { after } from "../../clusters/inventory/expiry";
@@ -27,13 +21,12 @@ import { extendCluster } from "../../clusters/inventory/lease";
 import { holdCluster, requireHoldable } from "../../clusters/inventory/holds/hold";
 import { located } from "../../clusters/inventory/host-addresses";
 import { requireOpenssl } from "../../clusters/security/authority";
-import { keptClusterLines, noFramework } from "../../report/summary";
+import { keptClusterLines } from "../../report/summary";
 import type { UpJob } from "../../worker/protocol";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { deployedUnlessAbandoned } from "./abandoned";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
-import { remove } from "./down";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { currentCommandLine } from "../typed";
@@ -135,13 +128,16 @@ export async function upCommand(
     const expires = await extendCluster(spec.name, after(new Date(), ttl));
     if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
   }
+  const noLeader = (): Error => lostLeader(spec.name);
   if (given.command.length === 0) {
-    const noLeader = (): Error => lostLeader(spec.name);
     const endpoints = await requireEndpoints(located(prepared.plan), { leader: up.leader, noLeader });
     answer(options, endpoints, readyText(endpoints));
     return 0;
   }
-  const test = { command: given.command, leader: up.leader, libmesos, isFresh };
+  // An unchanged `up` spends most of its time loading modules, and does not need these.
+  const { runCommandOn } = await import("./up-test.js");
+  const { remove } = await import("./down.js");
+  const test = { command: given.command, leader: up.leader, libmesos, isFresh, noLeader };
   const end = await runCommandOn(prepared, test, signal).catch((error: unknown) => ({ error }));
   if ("message" in end) warn(end.message);
   else if (options.keep === true) keptClusterLines(spec.name).forEach(say);
@@ -183,35 +179,4 @@ async function bringUp(job: UpJob, interruption: Interruption): Promise<UpOutcom
   return "answer" in end
     ? end.answer
     : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
-}
-
-interface CommandTest {
-  readonly command: readonly string[];
-  readonly leader: string | undefined;
-  readonly libmesos: TestLibmesos | undefined;
-  /** Whether this command created the cluster. */
-  readonly isFresh: boolean;
-}
-
-/** Returns the command's exit code, or why the user's containers did not become healthy. */
-async function runCommandOn(
-  { spec, plan }: PreparedCluster,
-  { command, leader, libmesos, isFresh }: CommandTest,
-  signal: AbortSignal,
-): Promise<{ readonly code: number } | Exclude<UpOutcome, { kind: "ready" }>> {
-  // A container that was running before may be the command's framework, and then no new one registers.
-  const observesContact = isFresh || plan.containers.every(({ role }) => role !== "user");
-  const since = new Date().toISOString();
-  using test = await startTest(plan, { isFresh, observesContact, signal, say: working }).finally(rest);
-  if (test.failure !== undefined) return test.failure;
-  using out = guardedFolder("up");
-  const noLeader = (): Error => lostLeader(spec.name);
-  const options = { out: out.path, leader, libmesos, signal, noLeader, onLost: warn };
-  const end = await withAccess(plan, options, (access) =>
-    runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),
-  );
-  if (!signal.aborted) for (const text of await containerWarnings(plan, since)) warn(text);
-  if (end.code === 0 && (await test.contact?.()) === "none")
-    say(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
-  return { code: shellCode(end) };
 }

@@ -26,7 +26,7 @@ import { copiesHash, sourceHash, withoutMachinePaths } from "./sources/source-fi
 import { hasFiles, pathOf, prefersTwin, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../../../plan/containers/user-containers";
-import { withoutEmpty } from "../../../config/containers/containers";
+import { withoutEmpty } from "../../../config/containers/without-empty";
 import { imageFor } from "./sources/container-image";
 
 export interface ResolveOptions extends WorkOptions {

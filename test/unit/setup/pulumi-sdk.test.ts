@@ -26,6 +26,19 @@ describe("loading of the Pulumi SDK", () => {
     assert.equal(first, "@pulumi/pulumi");
   });
 
+  it("loads no schema in the programs that only carry out a plan", () => {
+    const files = [
+      "./dist/plan/cluster.js",
+      "./dist/components/mesos-cluster.js",
+      "./dist/readiness/prove.js",
+      "zod",
+    ];
+    const first = run(`
+      const isLoaded = () => Object.keys(require.cache).some((file) => file.includes("/node_modules/zod/"));
+      console.log(${JSON.stringify(files)}.find((file) => (require(file), isLoaded())));`);
+    assert.equal(first, "zod");
+  });
+
   it("loads a single copy of the SDK even if npm installed one for each provider", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     const provider = path.join(folder, "node_modules", "@pulumi", "docker");

@@ -1,0 +1,42 @@
+// Runs the command of `mesos-matrix up -- CMD`.
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import type { TestLibmesos } from "../../../plan/test-libmesos";
+import { runChild, shellCode } from "../../system/child-process";
+import { localCommand, withAccess } from "../../clusters/access/access";
+import { guardedFolder } from "../../system/temp-folders";
+import { containerWarnings } from "../../runs/cell/user-containers";
+import { startTest } from "../../runs/test/test-start";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import { noFramework } from "../../report/summary";
+import { rest, say, warn, working } from "../messages";
+
+interface CommandTest {
+  readonly command: readonly string[];
+  readonly leader: string | undefined;
+  readonly libmesos: TestLibmesos | undefined;
+  /** Whether this command created the cluster. */
+  readonly isFresh: boolean;
+  readonly noLeader: () => Error;
+}
+
+/** Returns the command's exit code, or why the user's containers did not become healthy. */
+export async function runCommandOn(
+  { plan }: PreparedCluster,
+  { command, leader, libmesos, isFresh, noLeader }: CommandTest,
+  signal: AbortSignal,
+): Promise<{ readonly code: number } | Exclude<UpOutcome, { kind: "ready" }>> {
+  // A container that was running before may be the command's framework, and then no new one registers.
+  const observesContact = isFresh || plan.containers.every(({ role }) => role !== "user");
+  const since = new Date().toISOString();
+  using test = await startTest(plan, { isFresh, observesContact, signal, say: working }).finally(rest);
+  if (test.failure !== undefined) return test.failure;
+  using out = guardedFolder("up");
+  const options = { out: out.path, leader, libmesos, signal, noLeader, onLost: warn };
+  const end = await withAccess(plan, options, (access) =>
+    runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),
+  );
+  if (!signal.aborted) for (const text of await containerWarnings(plan, since)) warn(text);
+  if (end.code === 0 && (await test.contact?.()) === "none")
+    say(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
+  return { code: shellCode(end) };
+}
