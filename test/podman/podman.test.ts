@@ -248,7 +248,8 @@ needsLab.describe("Podman", function () {
         write("bin/docker-compose", readFileSync(composeProgram()));
         await machine.handOver();
         const [cell] = await passed({
-          cluster: { containers: { file: "shop/compose.yaml", profiles: ["seeded"] } },
+          // Podman needs catatonit for `init`, and the lab does not have it.
+          cluster: { containers: { file: "shop/compose.yaml", profiles: ["seeded"], app: { init: false } } },
           command: ["node", "shop/test.js"],
           test: rootless ? { framework: false } : {},
         });
