@@ -275,6 +275,7 @@ const release = {
 /** The suites that run before every release. @type {Record<string, number>} */
 const gate = {
   long: 95,
+  pairs: 25,
   releases: 10,
   candidates: 4,
   behaviours: 4,
@@ -282,7 +283,7 @@ const gate = {
   differences: 5,
   explanations: 10,
   images: 2,
-  "released-stacks": 18,
+  "released-stacks": 20,
   current: 22,
 };
 
@@ -307,7 +308,7 @@ const bySubject = {
   "command-plugin": [1, "packages/toolchain/resource-command"],
   "simulator-all": [8, "the simulator, or the tables in mesos/"],
   explore: [14, "code that a property-based test covers"],
-  faults: [54, "test/faults/faults.json, or a file that it names"],
+  faults: [22, "test/faults/faults.json, or a file that it names"],
 };
 
 for (const [name, minutes] of Object.entries(gate)) Object.assign(release[name] ?? {}, { minutes });

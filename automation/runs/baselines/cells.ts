@@ -54,20 +54,19 @@ export function planCells(
   { shard, ...filters }: Selection,
 ): PlannedCells {
   const derived = new Map<string, RunCell[]>();
-  const sources = new Map<RunCell, number>();
-  for (const { cell, index } of chosen) {
+  for (const { cell } of chosen) {
     const baseline = needsBaseline(cell) ? baselines.get(familyOf(cell)) : undefined;
-    const cells = baseline === undefined ? [cell] : cellsAfter(cell, baseline);
-    derived.set(cell.displayName, cells);
-    for (const [step, one] of cells.entries())
-      if (one.displayName === cell.displayName || isInShard(index + step, shard)) sources.set(one, index);
+    derived.set(cell.displayName, baseline === undefined ? [cell] : cellsAfter(cell, baseline));
   }
   const all = matrix.cells.flatMap((cell) => derived.get(cell.displayName) ?? cell);
   const { cells, total } = chooseCells({ cells: all }, filters);
-  const own = cells.flatMap(({ cell, index }) => {
-    const source = sources.get(cell);
-    return source === undefined ? [] : { cell, index, source };
-  });
+  // Only the selected steps are divided. Otherwise `--only` could pick those of a single shard.
+  const own = chosen.flatMap(({ cell: { displayName }, index: source }) =>
+    cells
+      .filter(({ cell }) => derived.get(displayName)?.includes(cell))
+      .filter(({ cell }, step) => cell.displayName === displayName || isInShard(source + step, shard))
+      .map((one) => ({ ...one, source })),
+  );
   return { cells: own, total };
 }
 

@@ -205,9 +205,9 @@ describe("a sweep", () => {
     const failed = baselineOf([run(usual), run(usual, failure)], false);
     const axes = 'mesos: ["1.8.1", "1.11.0"], drill: [message-lost, none]';
     /** Plans a shard. Each version's baseline passes unless it is named. */
-    const planned = (drill: string, shard?: Selection["shard"], failing = "") => {
+    const planned = (drill: string, shard?: Selection["shard"], failing = "", only: string[] = []) => {
       const whole = withDrill(drill, axes);
-      const selection = shard === undefined ? {} : { shard };
+      const selection = shard === undefined ? { only } : { only, shard };
       const chosen = chooseCells(whole, selection).cells;
       const baselines = new Map(
         baselineCells(chosen).cells.map(({ cell }): [string, Baseline] => [
@@ -248,6 +248,13 @@ describe("a sweep", () => {
               .sort((a, b) => a.index - b.index),
             planned(drill),
           );
+    });
+
+    it("divides the steps that --only selects evenly among the shards", () => {
+      const steps = names(planned("{ when: every }", undefined, "", ["mesos=1.8.1 drill=message-lost"]));
+      const only = steps.filter((_, i) => i % 2 === 0);
+      const counts = shards(2).map((shard) => planned("{ when: every }", shard, "", only).length);
+      assert.deepEqual(counts, [2, 2]);
     });
 
     it("fails in every shard whose baseline failed, and leaves that shard its other cells", () => {
