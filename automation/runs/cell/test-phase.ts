@@ -1,6 +1,7 @@
 import * as path from "node:path";
 import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { SecretFilter } from "../../../plan/hidden/filter";
+import { type PollResult, waitFor } from "../../../readiness/wait";
 import { secretsToHide } from "../../clusters/security/keys";
 import { engineEventsFile, readEngineEvents } from "../../observation/evidence/engine-events";
 import type { EngineEvent, TestEvidence } from "../../observation/evidence/evidence";
@@ -21,6 +22,9 @@ import { runTest } from "../test/test";
 import { type StartedTest, startTest } from "../test/test-start";
 import { upgradeDuringTest } from "./upgrade";
 import { hasUserContainers, observeAfterTest } from "./user-containers";
+
+/** Twice the largest `executor_reregistration_timeout` that Mesos accepts. */
+const recoverySeconds = 30;
 
 /** The results of a cell's test phase. */
 export interface Tested {
@@ -95,7 +99,10 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const drill = await drilling?.end();
   // The drill or the upgrade may have had a node down when the test ended.
   if ((drill ?? upgrade) !== undefined && ran.test !== undefined)
-    ran = { ...ran, test: await askingAgain(ran.test, learn) };
+    ran = {
+      ...ran,
+      test: await askingAgain(ran.test, upgrade === undefined ? learn : patiently(learn, news)),
+    };
   const upgraded = upgrade?.over === true ? await reportedBuilds(plan, job.upgrade?.images) : undefined;
   const { command } = job.test;
   const faults = intendedFaults(plan.cluster, faultsSince);
@@ -131,6 +138,16 @@ async function askingAgain(test: TestOutcome, learn: () => Promise<string[]>): P
   const others = test.warnings.filter(({ id }) => id !== "unanswered-node");
   if (others.length === test.warnings.length) return test;
   return { ...test, warnings: [...warningsWith("unanswered-node", await learn()), ...others] };
+}
+
+/** Unlike a drill, an upgrade that is cut short does not wait for its node. An agent gives no state while it recovers. */
+function patiently(learn: () => Promise<string[]>, say: (text: string) => void): () => Promise<string[]> {
+  const ask = async (): Promise<PollResult<string[]>> => {
+    const value = await learn();
+    if (value.length > 0) say("waiting for the node that the upgrade has restarted");
+    return { state: value.length > 0 ? "waiting" : "ready", value };
+  };
+  return async () => (await waitFor(ask, { timeoutSeconds: recoverySeconds, pauseMilliseconds: 1000 })).value;
 }
 
 function failed(error: unknown): UpOutcome {
