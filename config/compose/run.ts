@@ -67,8 +67,8 @@ export function runCompose(request: ComposeRequest, locate: Locate, root = ""): 
   const restored = (text: string): string =>
     (root === "" ? text : text.replaceAll(root, "")).replaceAll(/__(MESOS_MATRIX_\w+?)__END__/g, "$${$1}");
   if (ended.status !== 0) {
-    const [said, path] =
-      /^.*(?:stat|open) (\/.+): no such file or directory/m.exec(restored(ended.stderr ?? "")) ?? [];
+    const output = ended.error === undefined ? restored(ended.stderr) : "";
+    const [said, path] = /^.*(?:stat|open) (\/.+): no such file or directory/m.exec(output) ?? [];
     if (said === undefined || path === undefined) throw new ConfigError(problemsOf(ended, restored, shown));
     throw new MissingFileError({ path, kind: /(?:env|label) file /.test(said) ? "env" : "compose" }, shown);
   }
