@@ -1,9 +1,9 @@
 import { printable } from "../config/problems/wording";
 import type { HostLinks } from "../engine/hosts";
-import type { ReadinessPlan } from "../plan/types";
+import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { leaderState } from "./ask";
 import { isLost, type OperatorState, type OperatorTask } from "./operator-state";
-import { waitFor } from "./wait";
+import { type PollResult, waitFor } from "./wait";
 
 /** The tasks that must survive a restart of their agent, as a map from task key to framework name. */
 export type KeptTasks = ReadonlyMap<string, string>;
@@ -13,6 +13,9 @@ export type KeptTasks = ReadonlyMap<string, string>;
  * 3rdparty/libprocess/src/reap.cpp).
  */
 const noticeSeconds = 1.5;
+
+/** A task may stage for much longer, as when it pulls an image, but an upgrade cannot wait for ever. */
+const stagingSeconds = 20;
 
 /**
  * Records which tasks are running before an agent restarts, so that lost tasks can be detected afterwards.
@@ -47,15 +50,46 @@ export async function watchTasks(
   };
 }
 
-/** Returns the running tasks of all frameworks that have checkpointing enabled. */
-export function keptTasks({ get_tasks, get_frameworks }: OperatorState): KeptTasks {
+/**
+ * Waits for the executors that an agent is starting. Mesos fails the task of one that has not registered when its agent
+ * stops, so a restart at that moment would make any test of an upgrade flaky.
+ */
+export async function untilTasksStart(
+  agent: ReadinessNode,
+  plan: ReadinessPlan,
+  links: HostLinks,
+  { onProgress, signal }: { readonly onProgress: (line: string) => void; readonly signal?: AbortSignal },
+): Promise<void> {
+  let isReported = false;
+  const look = async (): Promise<PollResult<undefined>> => {
+    const { value: state } = await leaderState(plan, links, signal);
+    const isBusy = state !== undefined && hasStagingTask(state, agent);
+    if (isBusy && !isReported) onProgress(`waiting for a task on ${agent.key} to start`);
+    isReported ||= isBusy;
+    return { state: isBusy ? "waiting" : "ready", value: undefined };
+  };
+  await waitFor(look, { timeoutSeconds: stagingSeconds, pauseMilliseconds: 500, signal });
+}
+
+/** Whether an agent is staging a task that could survive its restart. */
+export function hasStagingTask(
+  state: OperatorState,
+  { address, port }: Pick<ReadinessNode, "address" | "port">,
+): boolean {
+  const agent = state.get_agents?.agents?.find(({ pid }) => pid?.endsWith(`@${address}:${port}`));
+  const staging = keptTasks(state, "TASK_STAGING");
+  return (state.get_tasks?.tasks ?? []).some(
+    (task) => staging.has(keyOf(task)) && task.agent_id?.value === agent?.agent_info.id?.value,
+  );
+}
+
+/** Returns the tasks in one state of all frameworks that have checkpointing enabled. */
+export function keptTasks({ get_tasks, get_frameworks }: OperatorState, state = "TASK_RUNNING"): KeptTasks {
   const frameworks = (get_frameworks?.frameworks ?? []).map(({ framework_info }) => framework_info);
   return new Map(
     (get_tasks?.tasks ?? []).flatMap((task): [string, string][] => {
       const framework = frameworks.find(({ id }) => id?.value === task.framework_id.value);
-      return task.state === "TASK_RUNNING" && framework?.checkpoint === true
-        ? [[keyOf(task), framework.name]]
-        : [];
+      return task.state === state && framework?.checkpoint === true ? [[keyOf(task), framework.name]] : [];
     }),
   );
 }

@@ -6,7 +6,7 @@ import { inspectContainers } from "../engine/docker-queries";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import { judge } from "./judge";
 import { currentChoice, keeperProcessFile, useChoice } from "./keeper";
-import { watchTasks } from "./kept-tasks";
+import { untilTasksStart, watchTasks } from "./kept-tasks";
 import { logExcerpt } from "./log-excerpt";
 import { observe } from "./observe";
 import type { NodeObservation } from "./observation";
@@ -157,6 +157,8 @@ async function apply(step: RolloutStep<Change>, rollout: Rollout): Promise<NotRe
     useChoice(node.container, choice, linkOf(links, node.host).engine);
   changes.forEach((change) => onProgress(describeChange(change)));
   await Promise.all(changes.map((change) => copyLibrary(change, links)));
+  for (const { node } of changes)
+    if (node.role === "agent") await untilTasksStart(node, plan, links, rollout);
   for (const act of actionsOf(step)) {
     if (act.kind === "use") await use(act.change, act.choice);
     else await copyRegistry(act.source.node, act.change.node, links);

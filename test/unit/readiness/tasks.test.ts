@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { keptTasks, lostTasks } from "../../../readiness/kept-tasks";
+import { hasStagingTask, keptTasks, lostTasks } from "../../../readiness/kept-tasks";
 import type { OperatorState, OperatorTask } from "../../../readiness/operator-state";
 import { isFull, roleFor, taskInfo } from "../../../readiness/ready-task/tasks";
 
@@ -22,6 +22,29 @@ describe("lost task detection after an upgrade", () => {
       tasks: [task("a", "TASK_RUNNING"), task("b", "TASK_STAGING"), task("c", "TASK_RUNNING", {}, "f2")],
     },
   };
+
+  it("waits only for the staging tasks that this agent could keep", () => {
+    const agents = [1, 2].map((n) => ({
+      agent_info: { id: { value: `S${n}` } },
+      pid: `slave(1)@10.0.0.${n}:5051`,
+    }));
+    const isBusy = (one: OperatorTask): boolean => {
+      const tasks = [{ ...one, agent_id: { value: "S1" } }];
+      return (
+        [1, 2]
+          .map((n) =>
+            hasStagingTask(
+              { ...before, get_agents: { agents }, get_tasks: { tasks } },
+              { address: `10.0.0.${n}`, port: 5051 },
+            ),
+          )
+          .join() === "true,false"
+      );
+    };
+    const tasks = [task("a", "TASK_STAGING"), task("a", "TASK_RUNNING"), task("a", "TASK_STAGING", {}, "f2")];
+    assert.deepEqual(tasks.map(isBusy), [true, false, false]);
+  });
+
   const lost = (...completed_tasks: OperatorTask[]): string[] =>
     lostTasks(keptTasks(before), { get_tasks: { completed_tasks } });
   const byAgent = {
