@@ -222,7 +222,11 @@ export default defineConfig({
       [],
     ),
     never("images/load-balancer/bridge/**/*.ts", from("the bridge", [...rooms, "packages"]), []),
-    never("images/docker-tasks/docker-proxy/**/*.ts", from("the proxy", [...rooms, "packages"]), []),
+    never(
+      ["images/docker-tasks/docker-proxy/**/*.ts", "images/leader/proxy/**/*.ts"],
+      from("the proxy", [...rooms, "packages"]),
+      [],
+    ),
     {
       files: ["mesos/**/*.ts", "config/**/*.ts", "plan/**/*.ts"],
       excludeFiles: ["config/load.ts", "config/compose/run.ts"],

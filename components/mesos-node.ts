@@ -8,6 +8,7 @@ import { infrastructureOf, type OnInfrastructure } from "./infrastructure";
 const types = {
   master: "mesos:cluster:MesosMaster",
   agent: "mesos:cluster:MesosAgent",
+  "leader-proxy": "mesos:cluster:LeaderAddress",
   marathon: "mesos:cluster:Marathon",
   "mesos-dns": "mesos:cluster:MesosDns",
   "load-balancer": "mesos:cluster:LoadBalancer",

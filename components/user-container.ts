@@ -32,6 +32,7 @@ export function userArguments(plan: ContainerPlan): Partial<docker.ContainerArgs
 export function settingsArguments({
   settings: s = {},
   uploads,
+  extraHosts = {},
 }: ContainerPlan): Partial<docker.ContainerArgs> {
   const list = (value: string | string[] | undefined): string[] => [value ?? []].flat();
   const grace = milliseconds(s.stop_grace_period ?? "");
@@ -50,7 +51,7 @@ export function settingsArguments({
     ...{ cpus: s.cpus?.toString(), cpuSet: s.cpuset },
     ...{ cpuShares: s.cpu_shares, cpuQuota: s.cpu_quota, cpuPeriod: s.cpu_period },
     tmpfs: Object.fromEntries(list(s.tmpfs).map((one) => splitAt(one, /:/))),
-    hosts: hostsOf(s),
+    hosts: [...Object.entries(extraHosts).map(([host, ip]) => ({ host, ip })), ...hostsOf(s)],
     sysctls: Object.fromEntries(entriesOf(s.sysctls).map(([name, value]) => [name, value ?? ""])),
     ulimits: Object.entries(s.ulimits ?? {}).map(([name, limit]) => ({
       name,

@@ -174,6 +174,10 @@ export const clusterSchema = field(
       wanted: "true if frameworks, agents and HTTP clients must authenticate, with generated credentials",
       example: "true",
     }).optional(),
+    leaderAddress: field(z.boolean(), {
+      wanted: "true for an address that always reaches the leading master, known as leader.mesos",
+      example: "true",
+    }).optional(),
     libmesos: libmesosSchema.optional(),
     marathon: marathonSchema.optional(),
     mesosDns: mesosDnsSchema.optional(),

@@ -161,6 +161,7 @@ export function buildCluster(
     agents,
     ...(input.tls === true ? { tls: true } : {}),
     ...(input.authentication === true ? { authentication: true } : {}),
+    ...(input.leaderAddress === undefined ? {} : { leaderAddress: input.leaderAddress }),
     ...(typeof libmesos === "string" ? { libmesos } : {}),
     ...(libmesos === true ? { libmesos: libraryFor(masters), libmesosFollowsMasters: true } : {}),
     ...buildServices(input, secretAt),

@@ -37,6 +37,7 @@ import { gradleWarnings } from "./gradle-command";
 import { shellSyntaxWarnings } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
 import { testAddressFaults } from "./containers/container-rules";
+import { withLeaderAddressFor } from "./leader-address";
 import { builtImage } from "./containers/containers";
 import { withComposeFile } from "./compose/expand";
 import type { WithCompose } from "./compose/request";
@@ -84,7 +85,8 @@ export function parseMatrix(
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));
     if (input === undefined) continue;
     inCells.push(...testAddressFaults(frame.output?.test, view));
-    const spec = cellSpec(axes, cell, complete(buildCluster(input, input.name ?? name)), upgradeTo);
+    const built = complete(buildCluster(input, input.name ?? name));
+    const spec = cellSpec(axes, cell, withLeaderAddressFor(frame.output?.test, built), upgradeTo);
     if (upgradeTo !== undefined && upgradesInPlace(spec.cluster)) {
       const upgraded = viewAt(view, [], upgradeTarget(view.value, upgradeTo));
       const { faults: later } = checkCluster(upgraded, matrixFileSchema, { besideUnlisted });

@@ -329,6 +329,8 @@ export interface ClusterSpec {
   readonly tls?: true;
   /** Set if frameworks, agents and HTTP clients must authenticate, with generated credentials. */
   readonly authentication?: true;
+  /** Whether one address follows the leading master. If absent, `hasLeaderAddress` decides. */
+  readonly leaderAddress?: boolean;
   /** The generated passwords, by principal. `planChange` adds them, and they must never be printed. */
   readonly passwords?: Readonly<Record<string, string>>;
   /** The version of the libmesos library that is provided to tests. Absent if tests get no library. */

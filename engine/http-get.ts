@@ -1,4 +1,5 @@
 import { Agent, get, type RequestOptions } from "node:http";
+import { ownUserAgent } from "../plan/own-requests";
 
 /** A loopback port or a Unix socket on this machine. */
 export type Route = ({ readonly port: number } | { readonly socketPath: string }) & {
@@ -14,12 +15,6 @@ export interface HttpAnswer {
 }
 
 const httpTimeout = 3000;
-
-/** Marks our own requests, which the record of a cell's exchange leaves out. */
-export const ownUserAgent = "mesos-matrix";
-
-/** Marks our own TLS connections. Their headers are encrypted, but the server name in the handshake is not. */
-export const ownServerName = "mesos-matrix.invalid";
 
 /**
  * An HTTP agent that never uses a proxy, even if NODE_USE_ENV_PROXY is set. Its other settings match those of Node's

@@ -1,5 +1,6 @@
 import { type IncomingMessage, request } from "node:http";
-import { ownUserAgent, placeOf, type Route } from "./http-get";
+import { placeOf, type Route } from "./http-get";
+import { ownUserAgent } from "../plan/own-requests";
 
 /**
  * Sends a POST request with a JSON body. Resolves as soon as the response headers arrive, because the response may

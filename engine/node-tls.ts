@@ -2,7 +2,8 @@ import { X509Certificate } from "node:crypto";
 import { Agent, type AgentOptions } from "node:https";
 import type { NodeTls } from "../plan/types";
 import { fileText } from "./container-log";
-import { ownServerName, type TlsAgents } from "./http-get";
+import type { TlsAgents } from "./http-get";
+import { ownServerName } from "../plan/own-requests";
 
 /**
  * Prepares connections to a node that speaks only TLS. The node must present exactly the certificate that is in its
@@ -28,5 +29,8 @@ export async function tlsAgents(
     maxCachedSessions: 0,
     ...(tls.key === undefined ? {} : { cert: chain, key: await read(tls.key) }),
   };
-  return { pooled: new Agent({ ...options, keepAlive: true, timeout: 5000 }), single: new Agent(options) };
+  const single = new Agent(options);
+  // A local recording reports a connection that is older than it, because it cannot tell that one is ours.
+  const pooled = engine === undefined ? single : new Agent({ ...options, keepAlive: true, timeout: 5000 });
+  return { pooled, single };
 }

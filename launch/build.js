@@ -14,6 +14,7 @@ const bundles = {
   "packages/simulator/src": "simulator",
   "images/load-balancer/bridge": "bridge",
   "images/docker-tasks/docker-proxy": "docker-proxy",
+  "images/leader/proxy": "leader-proxy",
 };
 
 /** The module that is replaced by a bundle of the packages that it imports. Its first comment says why. */

@@ -1,3 +1,4 @@
+import { hasLeaderAddress, leaderName } from "../config/leader-address";
 import type { ClusterSpec, LoadBalancerSpec } from "../config/spec";
 import { agentTurn } from "../config/targets/agent-placement";
 import { Addresses } from "./subnet";
@@ -24,6 +25,7 @@ export const defaultPorts: Readonly<Record<Listening, readonly [number, ...numbe
   zookeeper: [2181, 2888, 3888],
   master: [5050],
   agent: [5051],
+  "leader-proxy": [5050],
   // Marathon listens on 8080 for its HTTP API. With host networking, it also uses 9095 for libprocess.
   marathon: [8080, 9095],
   // Mesos-DNS serves its HTTP API on 8123, and DNS on 53 (UDP and TCP).
@@ -37,6 +39,7 @@ export interface Places {
   zookeeper(n: number): Place;
   master(n: number): Place;
   agent(group: number, n: number): Place;
+  leaderProxy(): Place;
   marathon(n: number): Place;
   mesosDns(): Place;
   loadBalancer(): Place;
@@ -53,6 +56,7 @@ export const nodeKey = {
   agent: (group: number, n: number): string => (group === 1 ? `agent-${n}` : `agent-${group}-${n}`),
   /** @param agent the agent's key */
   dockerProxy: (agent: string): string => `${agent}-docker`,
+  leaderProxy: leaderName,
   marathon: (n: number): string => `marathon-${n}`,
   mesosDns: "mesos-dns",
   loadBalancer: "load-balancer",
@@ -80,10 +84,8 @@ export function fixedPorts({ image, command }: LoadBalancerSpec): Place["ports"]
 /**
  * Lists the preferred ports of every container, so that the actual ports can be chosen before the cluster is planned.
  */
-export function wantedPorts(
-  { zookeeper, masters, agents, marathon, mesosDns, loadBalancer, containers = [] }: ClusterSpec,
-  remote: Omit<RemoteInputs, "ports">,
-): WantedPorts[] {
+export function wantedPorts(spec: ClusterSpec, remote: Omit<RemoteInputs, "ports">): WantedPorts[] {
+  const { zookeeper, masters, agents, marathon, mesosDns, loadBalancer, containers = [] } = spec;
   const places = remotePlaces({ ...remote, ports: {} });
   const wanted = (role: Role, key: string, { host, ports }: Place): WantedPorts => {
     const fixed =
@@ -97,6 +99,7 @@ export function wantedPorts(
     ...agents.flatMap(({ count }, g) =>
       each(count).map((n) => wanted("agent", nodeKey.agent(g + 1, n), places.agent(g + 1, n))),
     ),
+    ...(hasLeaderAddress(spec) ? [wanted("leader-proxy", nodeKey.leaderProxy, places.leaderProxy())] : []),
     ...each(marathon?.count ?? 0).map((n) => wanted("marathon", nodeKey.marathon(n), places.marathon(n))),
     ...(mesosDns === undefined ? [] : [wanted("mesos-dns", nodeKey.mesosDns, places.mesosDns())]),
     ...(loadBalancer === undefined
@@ -120,6 +123,7 @@ function localPlaces(addresses: Addresses): Places {
     zookeeper: (n) => at("zookeeper", addresses.zookeeper(n)),
     master: (n) => at("master", addresses.master(n)),
     agent: (group, n) => at("agent", addresses.agent(group, n)),
+    leaderProxy: () => at("leader-proxy", addresses.leaderProxy()),
     marathon: (n) => at("marathon", addresses.marathon(n)),
     mesosDns: () => at("mesos-dns", addresses.mesosDns()),
     loadBalancer: () => at("load-balancer", addresses.loadBalancer()),
@@ -128,7 +132,7 @@ function localPlaces(addresses: Addresses): Places {
 
 function remotePlaces({ hosts, ports }: RemoteInputs): Places {
   const at = (role: Listening, nth: number, key: string): Place => {
-    const { name, ip } = hostFor(hosts, role, nth);
+    const { name, ip } = hostFor(hosts, role === "leader-proxy" ? "master" : role, nth);
     const { listen, tasks } = ports[key] ?? { listen: defaultPorts[role], tasks: undefined };
     return { host: name, network: "host", address: ip, ports: listen, tasks };
   };
@@ -136,6 +140,7 @@ function remotePlaces({ hosts, ports }: RemoteInputs): Places {
     zookeeper: (n) => at("zookeeper", n - 1, nodeKey.zookeeper(n)),
     master: (n) => at("master", n - 1, nodeKey.master(n)),
     agent: (group, n) => at("agent", agentTurn(group, n), nodeKey.agent(group, n)),
+    leaderProxy: () => at("leader-proxy", 0, nodeKey.leaderProxy),
     marathon: (n) => at("marathon", n - 1, nodeKey.marathon(n)),
     mesosDns: () => at("mesos-dns", 0, nodeKey.mesosDns),
     loadBalancer: () => at("load-balancer", 0, nodeKey.loadBalancer),

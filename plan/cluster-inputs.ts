@@ -1,3 +1,4 @@
+import { hasLeaderAddress } from "../config/leader-address";
 import { hasPrivateValue } from "../config/compose/private-values";
 import type { AgentGroupSpec, ClusterSpec, Flags, MastersSpec, TargetSpec } from "../config/spec";
 
@@ -23,6 +24,7 @@ export function clusterInputs(spec: ClusterSpec): ClusterInputs {
     ...{ name, timings, ttl, allow: spec.allow, confirm: spec.confirm },
     tls: spec.tls === true,
     authentication: spec.authentication === true,
+    ...(hasLeaderAddress(spec) && { leaderAddress: true }),
     target: targetOf(spec.target),
     zookeeper: { count: zookeeper.count, version: zookeeper.version },
     masters: node(masters),

@@ -1,3 +1,4 @@
+import { hasLeaderAddress } from "../config/leader-address";
 import { LABEL } from "./labels";
 import { createHash } from "node:crypto";
 import type { AgentGroupSpec, ClusterSpec } from "../config/spec";
@@ -12,7 +13,9 @@ import { containerEnvironment } from "./containers/environment";
 import { agentArgv, agentProgram, masterArgv, masterProgram, workDir } from "./containers/flags";
 import { withOwnHostname } from "./containers/hostnames";
 import { keeperProgram } from "./containers/keeper";
+import { withKeyLog } from "./containers/key-log";
 import { imageOf, type Ownership, type PlanInputs, type ResolvedImage } from "./inputs";
+import { knowingLeader, leaderProxyOf, planLeaderProxy } from "./containers/leader-proxy";
 import { planLoadBalancer } from "./containers/load-balancer";
 import { planMesosDns } from "./containers/mesos-dns";
 import { planMarathons } from "./containers/marathon";
@@ -59,7 +62,8 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     },
   );
   const users = planUserContainers(spec, { inputs, labels, nodes, tokens });
-  const containers = [...ours, ...users.containers];
+  const proxy = leaderProxyOf({ containers: ours });
+  const containers = [...ours, ...users.containers].map((container) => knowingLeader(container, proxy));
   return {
     schema: 1,
     cluster: spec.name,
@@ -133,6 +137,8 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
   const image = imageOf(inputs.images, "masters");
   const { env, uploads } = containerEnvironment(spec.masters.env, "masters");
   const flags = flagsOf(spec, inputs, "masters");
+  // TLS passes through the proxy, so its clients see a master's certificate.
+  const sharedNames = hasLeaderAddress(spec) ? [nodeKey.leaderProxy, places.leaderProxy().address] : [];
   return numbers(spec.masters.count).map((n) => {
     const key = nodeKey.master(n);
     const place = places.master(n);
@@ -152,7 +158,7 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
         uploads: [...uploads, ...flags.uploads],
       },
     };
-    return secured(master, spec, spec.masters, inputs.subnet);
+    return withKeyLog(secured(master, spec, spec.masters, inputs.subnet, sharedNames), "masters", inputs);
   });
 }
 
@@ -206,7 +212,8 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
           uploads: [...uploads, ...flags.uploads, ...(docker?.uploads ?? [])],
         },
       };
-      return [...(proxy === undefined ? [] : [proxy]), secured(agent, spec, group, inputs.subnet)];
+      const node = withKeyLog(secured(agent, spec, group, inputs.subnet), owner, inputs);
+      return [...(proxy === undefined ? [] : [proxy]), node];
     });
   });
 }
@@ -241,6 +248,7 @@ function services(
     marathons: numbers(spec.marathon?.count ?? 0).map((n) => `http://${hostPort(places.marathon(n))}`),
   };
   return [
+    ...(hasLeaderAddress(spec) ? [planLeaderProxy(spec, around)] : []),
     ...(spec.marathon === undefined ? [] : planMarathons(spec, spec.marathon, around)),
     ...(spec.mesosDns === undefined ? [] : [planMesosDns(spec, spec.mesosDns, around)]),
     ...(spec.loadBalancer === undefined ? [] : [planLoadBalancer(spec, spec.loadBalancer, around)]),

@@ -65,6 +65,8 @@ export interface PlanInputs {
   readonly unavailableRights?: readonly Right[];
   /** The addresses that the user's containers already have, by key. Defaults to none. */
   readonly userAddresses?: Readonly<Record<string, string>>;
+  /** The library for each config section whose nodes are to log their TLS session keys. Defaults to none. */
+  readonly keyLogs?: Readonly<Record<string, PreloadInputs>> | undefined;
   /** The folder with libmesos that the user's containers get, if any. */
   readonly libmesos?: MountSpec | undefined;
   readonly ownership: Ownership;
@@ -117,11 +119,11 @@ export interface DockerInputs {
   /** Keys of the hosts that have only cgroup v2. Defaults to none. */
   readonly cgroupV2Hosts?: readonly string[];
   /** The cgroup-view library for each agent group that needs it on cgroup v2 hosts, keyed by config section. */
-  readonly cgroupViews?: Readonly<Record<string, CgroupViewInputs>>;
+  readonly cgroupViews?: Readonly<Record<string, PreloadInputs>>;
 }
 
-/** The images/cgroup-view library, built for a group's image. */
-export interface CgroupViewInputs {
+/** A library of images/preload, built for a node's image. */
+export interface PreloadInputs {
   /** The CPU architecture: `x86_64` or `aarch64`. */
   readonly processor: string;
   /** The compiled library, base64-encoded. */

@@ -1,3 +1,4 @@
+import { hasLeaderAddress } from "../config/leader-address";
 import type { ClusterSpec, ImageSource, SshHostSpec } from "../config/spec";
 import { referencesFor } from "../config/images/references";
 import { placements } from "../config/targets/agent-placement";
@@ -59,6 +60,7 @@ function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {
       install === undefined ? name : `${mirroredReference(name, spec)} with install: ${install.trim()}`;
   }
   if (agents.some((group) => wantsDockerProxy(spec, group))) wanted.dockerProxy = "docker-proxy";
+  if (hasLeaderAddress(spec)) wanted.leaderAddress = "leader";
   for (const owner of ["marathon", "mesosDns", "loadBalancer"] as const) {
     const service = spec[owner];
     if (service === undefined) continue;

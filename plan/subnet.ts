@@ -35,6 +35,10 @@ export class Addresses {
     return ipText(this.#base + 20 + n);
   }
 
+  leaderProxy(): string {
+    return ipText(this.#base + 20);
+  }
+
   marathon(n: number): string {
     return ipText(this.#base + 30 + n);
   }

@@ -116,6 +116,7 @@ export type Role =
   | "master"
   | "agent"
   | "docker-proxy"
+  | "leader-proxy"
   | "marathon"
   | "mesos-dns"
   | "load-balancer"

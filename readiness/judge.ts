@@ -19,7 +19,7 @@ export interface Judgement {
 }
 
 /** The roles of the services other than Mesos and Marathon. */
-const services: readonly ReadinessNode["role"][] = ["mesos-dns", "load-balancer"];
+const services: readonly ReadinessNode["role"][] = ["leader-proxy", "mesos-dns", "load-balancer"];
 
 /** A container that has restarted this many times is considered to be crashing, rather than just slow to start. */
 const crashLoopRestarts = 5;

@@ -62,7 +62,7 @@ export async function observeNode(
   if (container?.status !== "running" || unasked.includes(node.role)) return { ...silent, error: undefined };
   if (node.role === "zookeeper" || node.role === "docker-proxy")
     return { ...silent, healthy: true, error: undefined };
-  if (node.role === "mesos-dns" || node.role === "load-balancer") {
+  if (node.role === "leader-proxy" || node.role === "mesos-dns" || node.role === "load-balancer") {
     const unmet = await unmetConditions(node, link, container);
     return { ...silent, healthy: unmet.length === 0, error: undefined, unmet };
   }

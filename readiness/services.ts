@@ -1,4 +1,5 @@
 import { errorMessage } from "../engine/error-message";
+import { leaderStatusPath } from "../plan/containers/leader-proxy";
 import type { ReadinessNode } from "../plan/types";
 import { countAddresses, type DnsRoute } from "./dns";
 import type { ContainerState } from "../engine/container-state";
@@ -27,6 +28,11 @@ async function ask(
   container: ContainerState,
 ): Promise<string[]> {
   switch (node.role) {
+    case "leader-proxy":
+      return holds(`${node.key} knows the leading master`, async () => {
+        const { status } = await httpGet(route, leaderStatusPath);
+        if (status !== 200) throw new Error(`it answers ${status}`);
+      });
     case "mesos-dns":
       return mesosDns(node, link, container, route);
     case "load-balancer":

@@ -88,7 +88,7 @@ export async function awaitMessage(
     return view ?? (signal.aborted ? `the test ended just as ${name} came` : clusterNotReady);
   }
   const others = [...gate.seen].map(([step, times]) => (times === 1 ? step : `${step} (${times})`));
-  return `${name} did not come\n${others.length === 0 ? "no call of the v1 HTTP API came from outside the cluster's nodes" : `these did: ${others.join(", ")}`}`;
+  return `${name} did not come\n${others.length === 0 ? "no scheduler's call came from outside the cluster's nodes" : `these did: ${others.join(", ")}`}`;
 }
 
 function fullView({ readiness, links }: Waiting): Promise<LeaderView | undefined> {

@@ -2,9 +2,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type DrillMoment, type DrillSpec, isAtMessage } from "../../config/drills/drill-spec";
 import { momentText, stepText } from "../../config/drills/message-moment";
 import { PreconditionError } from "../../engine/precondition";
+import { leaderProxyOf } from "../../plan/containers/leader-proxy";
 import { faultsOf, schedulerOf } from "../../plan/drills/faults";
 import { faultText, undoText } from "../../plan/drills/wording";
-import type { ClusterPlan, ReadinessNode } from "../../plan/types";
+import type { ClusterPlan } from "../../plan/types";
 import type { ExpectedTasks } from "../observation/claims/facts";
 import { monitorCluster } from "../observation/claims/monitor";
 import { requireFullView } from "../observation/claims/visibility";
@@ -107,7 +108,7 @@ export async function performDrill(
   const undone = withFaults(faults, { ...site, hosts: plan.hosts }, async () => {
     const injected = performance.now();
     for (const fault of faults) onStep(faultText(fault));
-    await completeFault(drill, scheduler, options);
+    await completeFault(drill, scheduler && [scheduler.address, leaderProxyOf(plan)?.address], options);
     const effect = effectOf(name, { plan, links, leader, agent, resubscribed: monitor.resubscribed });
     const ineffective = await hold(drill, effect, { ...options, signal: stop });
     return { ineffective, seconds: (performance.now() - injected) / 1000 };
@@ -157,21 +158,25 @@ async function momentOf(
   return { view, subject: { earlier: { ...earlier, frameworks }, needsFramework } };
 }
 
-/** Does what a fault needs beyond the cluster's containers, and lets the exchange go on. */
+/**
+ * Does what a fault needs beyond the cluster's containers, and lets the exchange go on.
+ * @param scheduler the addresses from which its container's calls may come
+ */
 async function completeFault(
   { name, when }: DrillSpec,
-  scheduler: ReadinessNode | undefined,
+  scheduler: readonly (string | undefined)[] | undefined,
   { cell, onStep }: PerformOptions,
 ): Promise<void> {
   const gate = cell?.gate?.gate;
   if (name === "message-lost" && isAtMessage(when)) {
     await gate?.release(({ hasMoment }) => hasMoment);
-    onStep(
-      `${when.delivery === "after" ? "the answer to " : ""}${stepText(when)} is lost with its connection`,
-    );
+    const step = stepText(when);
+    if (when.delivery === "before") onStep(`${step} is lost with its connection`);
+    else if (gate?.isAnswered === true) onStep(`the answer to ${step} is lost with its connection`);
+    else onStep(`the connection is reset after ${step}, which has no answer to lose`);
   } else if (name !== "scheduler-dies") await gate?.release();
   // Calls that the dying scheduler sent after the moment must not reach Mesos.
-  else if (scheduler !== undefined) await gate?.release(({ address }) => address === scheduler.address);
+  else if (scheduler !== undefined) await gate?.release(({ address }) => scheduler.includes(address));
   else {
     await killScheduler(cell?.out ?? "", async () => gate?.release(() => true));
     onStep("the scheduler's process is killed");

@@ -3,6 +3,7 @@ import { show } from "../../config/problems/wording";
 import { withHosts } from "../../engine/hosts";
 import { PreconditionError } from "../../engine/precondition";
 import { schedulerOf } from "../../plan/drills/faults";
+import { usesTls } from "../../plan/scheme";
 import type { ClusterPlan } from "../../plan/types";
 import { reportsRecovery } from "../observation/claims/judge";
 import { witnessOf } from "../observation/claims/witness";
@@ -36,13 +37,17 @@ export function drillCluster(
   const testEnded = new AbortController().signal;
   return withSite(plan, drill, options, async (site) => {
     const { signal, say, registry } = options;
-    // Older masters get no claim that reads the record.
-    const recorder = reportsRecovery(plan.readiness.nodes)
-      ? await prepareRecorder(undefined, { signal, say, registry, platform: toolsPlatform(plan) })
-      : undefined;
+    // Older masters get no claim that reads the record. A TLS connection can be read only from its beginning.
+    const recorder =
+      reportsRecovery(plan.readiness.nodes) && !usesTls(plan)
+        ? await prepareRecorder(undefined, { signal, say, registry, platform: toolsPlatform(plan) })
+        : undefined;
     signal.throwIfAborted();
     await using recording = recorder && recordExchange(plan, { recorder, signal });
-    using witness = witnessOf(recording, testEnded);
+    const whyOff = usesTls(plan)
+      ? "a running cluster's TLS cannot be decrypted"
+      : "the exchange is not recorded";
+    using witness = witnessOf(recording, testEnded, whyOff);
     await recording?.begin();
     return await performDrill(plan, drill, site, {
       ...options,

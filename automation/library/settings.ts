@@ -110,6 +110,11 @@ export interface MesosClusterSettings {
    */
   readonly tls?: pulumi.Input<boolean>;
   /**
+   * Whether one address, `leader.mesos` for containers, always reaches the leading master.
+   * @default true if a container or an app uses it
+   */
+  readonly leaderAddress?: pulumi.Input<boolean>;
+  /**
    * Whether frameworks, agents and HTTP clients must authenticate, with generated credentials.
    * @default false
    */

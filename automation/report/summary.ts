@@ -203,12 +203,10 @@ function withoutJunit(cells: readonly CellResult[]): string[] {
       ];
 }
 
-/** The warning of a cell whose cluster uses TLS. */
-export const encrypted = "the exchange is encrypted with TLS, so it is not recorded";
-
 function unrecorded(cells: readonly CellResult[]): string[] {
   const secured = cells.filter((cell) => warningTexts(cell, "encrypted-exchange").length > 0);
-  return secured.length === 0 ? [] : [`${named(secured)}: ${encrypted}`];
+  const [why] = secured.flatMap((cell) => warningTexts(cell, "encrypted-exchange"));
+  return why === undefined ? [] : [`${named(secured)}: ${why}`];
 }
 
 /** Builds one troubleshooting hint that covers all the cells that failed for an unknown reason. */

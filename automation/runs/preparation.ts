@@ -7,6 +7,7 @@ import type { WorkOptions } from "../../engine/docker-stream";
 import { impliedEnvironment } from "../../engine/container-environment";
 import { HostError } from "../../engine/ssh/link";
 import { LibmesosError, prepareLibmesos } from "../clusters/checks/libmesos";
+import { keyLogs } from "../clusters/checks/preloads";
 import type { Recorder } from "../observation/exchange/recording";
 import { type Answer, registryOf } from "../clusters/images/registry/look-up";
 import { drillToolsImage } from "../clusters/images/sources/drill-tools";
@@ -93,7 +94,9 @@ export async function prepareCells(
     try {
       libmesos.set(index, await libmesosOf(cell.cluster));
       if (!withImages) return;
-      images.set(index, await resolveImages(cell.cluster, resolving));
+      const resolved = await resolveImages(cell.cluster, resolving);
+      images.set(index, resolved);
+      if (recorder !== undefined) await keyLogs(cell.cluster, resolved, undefined, options);
       // Fetch the upgrade's images now, so that they do not count toward the cell's time.
       if (test.upgrade !== undefined)
         await resolveImages(upgradedCluster(cell.cluster, test.upgrade.to), resolving);

@@ -4,6 +4,7 @@ import base64
 import http.client
 import json
 import os
+import ssl
 import uuid
 
 IDS = {name: {"value": os.environ[f"MESOS_{name.upper()}"]} for name in ("framework_id", "executor_id")}
@@ -16,7 +17,14 @@ def call(connection: http.client.HTTPConnection, kind: str, content: object) -> 
     return connection.getresponse()
 
 
-stream, calls = (http.client.HTTPConnection(os.environ["MESOS_AGENT_ENDPOINT"]) for _ in range(2))
+def connect() -> http.client.HTTPConnection:
+    agent, authority = os.environ["MESOS_AGENT_ENDPOINT"], os.environ.get("LIBPROCESS_SSL_CA_FILE")
+    if authority is None:
+        return http.client.HTTPConnection(agent)
+    return http.client.HTTPSConnection(agent, context=ssl.create_default_context(cafile=authority))
+
+
+stream, calls = connect(), connect()
 events = call(stream, "SUBSCRIBE", {})
 while length := events.readline():
     event = json.loads(events.read(int(length)))

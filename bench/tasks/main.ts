@@ -8,8 +8,9 @@ import { cli, cliProgram, execute, limits, progress, row, text } from "../common
 import { allProcesses, cpuOfEndedChildren, family, type Process } from "../processes";
 
 /**
- * `npm run bench -- tasks [COUNT]` runs a framework with many real tasks in two cells, of which the second fails its last
- * task. It measures the CPU time that our processes use to record each cell, and to compare the two.
+ * `npm run bench -- tasks [COUNT]` runs a framework with many real tasks in three cells: the second fails its last task,
+ * and the third is the second with TLS. It measures the CPU time that our processes use to record each cell, and to
+ * compare the first two.
  */
 const versions = ["1.10.0", "1.11.0"];
 const scheduler = path.join(__dirname, "scheduler.js");
@@ -27,7 +28,8 @@ function matrixOf(tasks: number): string {
       agents: [{ resources: "cpus:2;mem:1024", mounts }],
       timings: "fast",
     },
-    axes: { mesos: versions },
+    axes: { mesos: versions, tls: [false] },
+    include: [{ mesos: versions[1], tls: true }],
     test: {
       command: ["sh", "-c", `${script}; exec "$@" TASK_$last`, "sh", process.execPath, scheduler, `${tasks}`],
       timeout: "30m",
@@ -68,7 +70,7 @@ function watchCosts(run: number): Disposable & { readonly tests: Map<number, Cos
 async function measure(tasks: number, folder: string): Promise<string[]> {
   const file = path.join(folder, "matrix.yaml");
   writeFileSync(file, matrixOf(tasks));
-  progress(`running ${tasks} tasks on ${versions.join(" and then on ")}`);
+  progress(`running ${tasks} tasks on ${versions.join(", on ")}, and with TLS`);
   // Otherwise Pulumi would create or remove the other cell's cluster during a test, and count as recording it.
   const oneByOne = ["--concurrency", "1", "--look-ahead", "never"];
   const args = ["run", file, ...oneByOne, "--out", path.join(folder, "runs"), "--json"];
@@ -80,18 +82,21 @@ async function measure(tasks: number, folder: string): Promise<string[]> {
   if (cells[1]?.difference?.findings[0]?.text.includes(`TASK_FAILED for "task-${tasks}"`) !== true)
     throw new Error(`the comparison missed the failed task:\n${stderr}`);
 
-  const [passed = "", failed = ""] = cells.map(({ name }) => path.join(out, name));
+  const folders = cells.map(({ name }) => path.join(out, name));
+  const [passed = "", failed = ""] = folders;
   const before = cpuOfEndedChildren();
   await cli("compare", failed, passed);
   const comparing = cpuOfEndedChildren() - before;
-  return [...watched.tests.values()].map((costs, i) => {
-    const { messages = [], gaps = [] } =
-      readExchange(path.join([passed, failed][i] ?? "", exchangeFile)) ?? {};
+  const tests = [...watched.tests.values()];
+  const rows = tests.map((costs, i) => {
+    const { messages = [], gaps = [] } = readExchange(path.join(folders[i] ?? "", exchangeFile)) ?? {};
     if (gaps[0] !== undefined) throw new Error(`a record is incomplete: ${gaps[0].text}`);
     const seconds = [costs.node, costs.docker, costs.perl, costs.tcpdump, comparing];
     const all = [...seconds, seconds.reduce((a, b) => a + b)];
-    return row(versions[i] ?? "", `${messages.length}`, ...all.map((value) => value.toFixed(1)));
+    return row(versions[i] ?? "TLS", `${messages.length}`, ...all.map((value) => value.toFixed(1)));
   });
+  const [, plain = NaN, secured = NaN] = tests.map((costs) => Object.values(costs).reduce((a, b) => a + b));
+  return [...rows, "", `Recording with TLS costs ${(secured / plain).toFixed(2)} times as much as without.`];
 }
 
 async function main(tasks: number): Promise<void> {

@@ -1,6 +1,8 @@
 // The test of `npm run bench -- tasks`. Usage: node scheduler.js TASKS STATE_OF_THE_LAST_TASK
 import { once } from "node:events";
-import { request, type IncomingMessage } from "node:http";
+import { readFileSync } from "node:fs";
+import * as http from "node:http";
+import * as https from "node:https";
 import { Records } from "../../automation/observation/exchange/capture/body";
 
 interface Id {
@@ -17,6 +19,9 @@ interface Event {
   readonly update?: { readonly status: { state: string; task_id: Id; agent_id: Id; uuid?: string } };
 }
 
+const { MESOS_MATRIX_SCHEME: scheme = "", MESOS_MATRIX_CA_FILE: authority = "" } = process.env;
+const ca = authority === "" ? undefined : readFileSync(authority);
+
 const cpusPerTask = 0.1;
 const resources = Object.entries({ cpus: cpusPerTask, mem: 32 }).map(([name, value]) => ({
   name,
@@ -32,16 +37,16 @@ const executor = {
 async function main(tasks: number, lastState: string): Promise<void> {
   let [launched, ended] = [0, 0];
   let subscription: { readonly framework_id: Id; readonly stream: string } | undefined;
-  const call = async (type: string, content: object): Promise<IncomingMessage> => {
+  const call = async (type: string, content: object): Promise<http.IncomingMessage> => {
     const headers = {
       "Content-Type": "application/json",
       Accept: "application/json",
       ...(subscription && { "Mesos-Stream-Id": subscription.stream }),
     };
-    const url = `http://${process.env.MESOS_MATRIX_MASTER ?? ""}/api/v1/scheduler`;
+    const url = `${scheme}://${process.env.MESOS_MATRIX_MASTER ?? ""}/api/v1/scheduler`;
     const body = { framework_id: subscription?.framework_id, type, [type.toLowerCase()]: content };
-    const sent = request(url, { method: "POST", headers }).end(JSON.stringify(body));
-    const [response] = (await once(sent, "response")) as [IncomingMessage];
+    const sent = (ca ? https : http).request(url, { method: "POST", headers, ca }).end(JSON.stringify(body));
+    const [response] = (await once(sent, "response")) as [http.IncomingMessage];
     if ((response.statusCode ?? 500) >= 300) throw new Error(`${type}: HTTP ${response.statusCode ?? ""}`);
     return type === "SUBSCRIBE" ? response : response.resume();
   };

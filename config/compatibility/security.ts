@@ -1,7 +1,18 @@
-import { isOff, requiresClientCertificates, sslFiles, sslVariable, tlsMode } from "../../mesos/flags/ssl";
+import {
+  earlierSslNames,
+  hasSslSetting,
+  isOff,
+  requiresClientCertificates,
+  sslFiles,
+  sslSettings,
+  sslSettingSince,
+  sslVariable,
+  tlsMode,
+} from "../../mesos/flags/ssl";
 import { marathonLibmesos } from "../../mesos/services/marathon";
 import { mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
-import { atLeast } from "../../mesos/versions";
+import { atLeast, findVersion } from "../../mesos/versions";
+import { nearest } from "../problems/nearest";
 import type { ClusterSpec } from "../spec";
 import type { ClusterRule, Hit, RuleInfo } from "./rule";
 import { givenFlags, nodesOf, nodesOn, type Node } from "./settings";
@@ -119,6 +130,14 @@ export const securityRules: readonly ClusterRule[] = [
           why: "this has no effect, because tls: true sets LIBPROCESS_SSL_VERIFY_CERT",
           cure: 'add LIBPROCESS_SSL_VERIFY_CERT: "false"',
         })),
+  },
+  {
+    id: "tls-setting-ignored",
+    title: "a TLS setting that this release does not have",
+    verdict: "warn",
+    fact: "libprocess ignores a LIBPROCESS_SSL_* variable that it does not know, without a message",
+    source: "apache/mesos 3rdparty/libprocess/src/openssl.cpp",
+    check: (spec) => realNodes(spec).flatMap(ignoredSettings),
   },
   {
     id: "marathon-not-secured",
@@ -246,6 +265,33 @@ function ownCertificates({ env, path }: Node): Hit[] {
       why: `tls: true sets ${variable} already`,
       cure: "remove the variable, or remove tls to use your own certificates",
     }));
+}
+
+function ignoredSettings({ env, path, label, version }: Node): Hit[] {
+  return Object.keys(env).flatMap((variable): Hit[] => {
+    const setting = /^LIBPROCESS_SSL_(.+)/.exec(variable)?.[1];
+    // A build that is not in the table may have settings of its own.
+    if (setting === undefined || findVersion(version) === undefined || hasSslSetting(version, setting))
+      return [];
+    const [since, earlier] = [sslSettingSince(setting), earlierSslNames[setting]];
+    const hit = (why: string, cure: string): Hit[] => [
+      { path: [...path, "env", variable], at: "key", why, cure },
+    ];
+    if (since === undefined) {
+      const near = nearest(setting, sslSettings());
+      return hit(
+        `Mesos has no setting ${variable}`,
+        near === undefined ? "remove it" : `did you mean LIBPROCESS_SSL_${near}?`,
+      );
+    }
+    if (isOff(env, setting) || (earlier !== undefined && sslVariable(env, earlier) !== undefined)) return [];
+    return hit(
+      `${label} would run ${version}, which ignores ${variable}`,
+      earlier === undefined
+        ? `use Mesos ${since} or newer`
+        : `write LIBPROCESS_SSL_${earlier}, which every release knows`,
+    );
+  });
 }
 
 function ownCredentials(spec: ClusterSpec, node: Node): Hit[] {

@@ -8,9 +8,15 @@ export const givenVariables = ["MASTER", "MASTERS", "ZK", "SCHEME", "CA_FILE", "
 );
 
 /** The variables that a container gets only if it refers to them, so that a change in one replaces no other container. */
-export const optionalVariables = ["MESOS_VERSION", "MARATHON", "DNS", "LB", "HOST_IP", "CLUSTER"].map(
-  (name) => `MESOS_MATRIX_${name}`,
-);
+export const optionalVariables = [
+  "LEADER",
+  "MESOS_VERSION",
+  "MARATHON",
+  "DNS",
+  "LB",
+  "HOST_IP",
+  "CLUSTER",
+].map((name) => `MESOS_MATRIX_${name}`);
 
 /** Lists the variables that are empty because a cluster, as the user wrote it, lacks their feature. */
 export function emptyVariables(cluster: unknown): string[] {

@@ -1,5 +1,4 @@
 // Why a cell cannot take a drill that holds the exchange at a message, or that kills the scheduler.
-import { tlsMode } from "../../mesos/flags/ssl";
 import type { Finding } from "../problems/fault";
 import { oneOf, show } from "../problems/wording";
 import type { ClusterSpec } from "../spec";
@@ -19,24 +18,12 @@ export function schedulerObstacles(drill: DrillSpec, cluster: ClusterSpec, test:
   ];
 }
 
-function holdObstacles({ after }: DrillSpec, cluster: ClusterSpec, { records }: TestFacts): Finding[] {
-  const { target, tls, masters, libmesos } = cluster;
-  const settings = Object.entries(masters.env).map(([name, value]) => [
-    name,
-    typeof value === "string" ? value : "",
-  ]);
-  const instead = "or write when: task";
+function holdObstacles({ after }: DrillSpec, { target }: ClusterSpec, { records }: TestFacts): Finding[] {
   const rows: readonly (readonly [applies: boolean, why: string, cure: string])[] = [
-    [target.kind !== "local", "it would have to change a host's firewall", `run locally, ${instead}`],
     [
-      tls === true || tlsMode(Object.fromEntries(settings) as Record<string, string>) === "only",
-      "it cannot read messages that TLS encrypts",
-      `turn TLS off, ${instead}`,
-    ],
-    [
-      libmesos !== undefined,
-      "it holds only the v1 HTTP API, which libmesos does not use",
-      `remove libmesos:, ${instead}`,
+      target.kind !== "local",
+      "it would have to change a host's firewall",
+      "run locally, or write when: task",
     ],
     [!records, "it needs the record of the exchange", "remove record: false"],
     [after > 0, "its moment is exact", "remove after:, or name a later message"],

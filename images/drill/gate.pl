@@ -1,36 +1,41 @@
-# Takes over the connections that reach a master from outside its cluster, and lets the program at the other end of
-# standard input and output decide which of their bytes pass. It ends, and removes its rule, when that input closes.
-# Usage, in the master's network namespace: perl gate.pl ADDRESS PORT OWN_ADDRESS NODE_ADDRESS...
+# Takes over the connections between a master and anything but its cluster's nodes, and lets the program at the other
+# end of standard input and output decide which of their bytes pass. It ends, and removes its rules, when that input closes.
+# Usage, in the master's network namespace: perl gate.pl ADDRESS PORT KEY_ADDRESS NODE_ADDRESS...
 #
 # Each frame is a 32-bit length, a letter, a socket's number and data. A client's socket has an even number, and the
-# socket to the master the next one. automation/drills/gate/wire.ts has the other side.
+# socket to its server the next one. automation/drills/gate/wire.ts has the other side.
 #   O  (out only) a client has connected; the data is its address
+#   M  (out only) the master is the client; the data is the address that it called
 #   D  bytes that were read, or are to be written
 #   E  there is no more to read, or to write
 #   X  (in only) reset both sockets of the connection
 #   S  in: a request to catch up. Out: all that had arrived by then has been reported. The first is unasked.
-#   L  (in only) let new connections reach the master directly
+#   L  (in only) leave new connections alone
+#   K  (in only) a line of a TLS key log, to be sent to KEY_ADDRESS for the recorder
 use strict;
 use warnings;
 use IO::Handle;
 use Socket qw(:DEFAULT IPPROTO_TCP TCP_NODELAY);
 
-my ($address, $port, $own_address, @nodes) = @ARGV;
+my ($address, $port, $key_address, @nodes) = @ARGV;
 my $table = 'ip mesos_matrix_gate';
+# These are from Linux's socket.h and netfilter_ipv4.h.
+use constant { SO_MARK => 36, SO_ORIGINAL_DST => 80 };
 $SIG{PIPE} = 'IGNORE';
 $SIG{$_} = sub { exit 1 } for qw(TERM INT HUP);
 
-socket(my $listener, PF_INET, SOCK_STREAM, 0) or die "socket: $!\n";
-bind($listener, pack_sockaddr_in(0, inet_aton($address))) or die "bind: $!\n";
-listen($listener, SOMAXCONN) or die "listen: $!\n";
-$listener->blocking(0);
-my ($own_port) = unpack_sockaddr_in(getsockname($listener));
+my ($listener, $own_port) = start_listening();
+my ($outward, $outward_port) = start_listening();
+socket(my $keys, PF_INET, SOCK_DGRAM, 0) or die "socket: $!\n";
 
 # Only a SYN is redirected, because connection tracking takes the next packet of an older connection for a new one.
-my $others = join ', ', $own_address, @nodes;
+my $opens = 'tcp flags & (syn | ack) == syn';
+my $others = join ', ', '127.0.0.0/8', @nodes;
 nft("add table $table; delete table $table; add table $table;"
-    . "add chain $table gate { type nat hook prerouting priority -110; };"
-    . "add rule $table gate ip saddr != { $others } tcp dport $port tcp flags & (syn | ack) == syn redirect to :$own_port");
+    . "add chain $table inward { type nat hook prerouting priority -110; };"
+    . "add rule $table inward ip saddr != { $others } tcp dport $port $opens redirect to :$own_port;"
+    . "add chain $table outward { type nat hook output priority -110; };"
+    . "add rule $table outward meta mark != 1 ip daddr != { $others } $opens dnat to $address:$outward_port");
 END { local $?; system 'nft', "delete table $table" if $own_port }
 
 my (%sockets, @requests);
@@ -39,7 +44,7 @@ report('S', 0);
 
 while (1) {
   my ($readable, $writable) = ('', '');
-  vec($readable, fileno($_), 1) = 1 for \*STDIN, $listener;
+  vec($readable, fileno($_), 1) = 1 for \*STDIN, $listener, $outward;
   for my $socket (values %sockets) {
     vec($readable, fileno($socket->{handle}), 1) = 1 unless $socket->{read_all};
     vec($writable, fileno($socket->{handle}), 1) = 1 if length $socket->{output};
@@ -51,6 +56,7 @@ while (1) {
     flush($number) if vec($writable, $descriptor, 1) || $sockets{$number}{ending};
   }
   take_clients() if vec($readable, fileno($listener), 1);
+  take_master() if vec($readable, fileno($outward), 1);
   # One round accepts the waiting clients, and the next reads what they have sent.
   $_->{rounds}++ for @requests;
   report('S', shift(@requests)->{number}) while @requests && $requests[0]{rounds} >= 2;
@@ -61,18 +67,49 @@ while (1) {
   }
 }
 
+sub start_listening {
+  socket(my $socket, PF_INET, SOCK_STREAM, 0) or die "socket: $!\n";
+  bind($socket, pack_sockaddr_in(0, inet_aton($address))) or die "bind: $!\n";
+  listen($socket, SOMAXCONN) or die "listen: $!\n";
+  $socket->blocking(0);
+  return ($socket, (unpack_sockaddr_in(getsockname($socket)))[0]);
+}
+
+# Both ends of a connection between the gate and the master have the master's address. The record leaves those out, and
+# the master's certificate is valid for them.
 sub take_clients {
   while (my $peer = accept(my $client, $listener)) {
     socket(my $master, PF_INET, SOCK_STREAM, 0) or die "socket: $!\n";
-    bind($master, pack_sockaddr_in(0, inet_aton($own_address))) or die "bind: $!\n";
     connect($master, pack_sockaddr_in($port, inet_aton($address))) or next;
-    report('O', $next, inet_ntoa((unpack_sockaddr_in($peer))[1]));
-    for my $handle ($client, $master) {
-      $handle->blocking(0);
-      setsockopt($handle, IPPROTO_TCP, TCP_NODELAY, 1);
-      $sockets{$next++} = { handle => $handle, output => '' };
-    }
+    join_sockets('O', $peer, $client, $master);
   }
+}
+
+sub take_master {
+  while (my $peer = accept(my $master, $outward)) {
+    next if address_of($peer) ne $address;
+    my $called = substr getsockopt($master, 0, SO_ORIGINAL_DST) // next, 0, 16;
+    socket(my $scheduler, PF_INET, SOCK_STREAM, 0) or die "socket: $!\n";
+    setsockopt($scheduler, SOL_SOCKET, SO_MARK, 1) or die "setsockopt: $!\n";
+    # A scheduler that has died must not hold up the other connections.
+    $scheduler->blocking(0);
+    connect($scheduler, $called) or $!{EINPROGRESS} or next;
+    join_sockets('M', $called, $master, $scheduler);
+  }
+}
+
+sub join_sockets {
+  my ($letter, $outer, @handles) = @_;
+  report($letter, $next, address_of($outer));
+  for my $handle (@handles) {
+    $handle->blocking(0);
+    setsockopt($handle, IPPROTO_TCP, TCP_NODELAY, 1);
+    $sockets{$next++} = { handle => $handle, output => '' };
+  }
+}
+
+sub address_of {
+  return inet_ntoa((unpack_sockaddr_in(shift))[1]);
 }
 
 sub receive {
@@ -101,8 +138,9 @@ sub flush {
 sub obey {
   my ($letter, $number, $bytes) = @_;
   return push @requests, { number => $number, rounds => 0 } if $letter eq 'S';
-  # The chain stays, because the connections that it has redirected need it.
-  return nft("flush chain $table gate") if $letter eq 'L';
+  # The chains stay, because the connections that they have redirected need them.
+  return nft("flush chain $table inward; flush chain $table outward") if $letter eq 'L';
+  return $key_address && send($keys, $bytes, 0, pack_sockaddr_in(9, inet_aton($key_address))) if $letter eq 'K';
   if ($letter eq 'X') {
     setsockopt($_->{handle}, SOL_SOCKET, SO_LINGER, pack 'i2', 1, 0)
       for grep { defined } delete @sockets{$number, $number + 1};

@@ -1,5 +1,5 @@
 # Streams one master's TCP packets to standard output, until standard input closes or the master loses its address.
-# Usage: perl record.pl ADDRESS PORT
+# Usage: perl record.pl ADDRESS PORT [KEY_ADDRESS NODE_PORT...]    with TLS, also the keys that it sends to KEY_ADDRESS
 #        perl record.pl --filter EXPRESSION    streams whatever tcpdump's expression matches instead
 #
 # Each frame is a 32-bit length, a letter and its fields. automation/observation/exchange/capture/capture.ts reads them.
@@ -15,7 +15,7 @@ use Socket;
 use Symbol;
 
 my $expression = $ARGV[0] eq '--filter' ? $ARGV[1] : undef;
-my ($address, $port) = defined $expression ? ('0.0.0.0', 0) : @ARGV;
+my ($address, $port, $key_address, @node_ports) = defined $expression ? ('0.0.0.0', 0) : @ARGV;
 # Matches the addresses and ports of a packet from or to the master.
 my ($master_address, $master_port) = map { quotemeta } inet_aton($address), pack('n', $port);
 my $of_master = qr/$master_address....$master_port..|....$master_address..$master_port/s;
@@ -32,15 +32,22 @@ my $header = '((tcp[12] & 240) >> 2)';
 my $size = "(ip[2:2] - ((ip[0] & 15) << 2) - $header)";
 my $matters = "(tcp[13] & 7 != 0 or $size != 0)";
 my $to_agent = sprintf "($size > 12 and tcp[$header + 4:4] = %d and tcp[$header + 8:4] = %d)", unpack 'N2', ' /slave(';
+# Under TLS, only the port shows that a message is for another node.
+$to_agent = '(' . join(' or ', map { "dst port $_" } @node_ports) . ')' if $key_address;
 # The last clause is for the connections that the master opens to libmesos schedulers, from any port to any port.
 my $wanted = $expression // "tcp and ("
   . "(dst host $address and dst port $port) or ($matters and ((src host $address and src port $port) or "
   . "((src host $address or src host 127.0.0.1) and src portrange 1024-65535 and not $to_agent))))";
+# To decrypt a connection that the master opens, the other side's hello is needed too.
+$wanted = "($wanted) or (udp and dst host $key_address and dst port 9) or "
+  . "(tcp and dst host $address and $size > 5 and tcp[$header] = 22 and tcp[$header + 5] = 2)" if $key_address;
 my ($tcpdump, $packets, $errors) = start_tcpdump($wanted);
 
 my ($commands, $input, $log, $output) = ('', '', '', '');
 my ($requested, $answered, $sent) = (1, 0, '');
 my ($has_header, $accepted, $seen, $gone, %outgoing);
+# The first packets of the outgoing TLS connections by flow, and each flow by its client's random bytes.
+my (%handshakes, %flows);
 # The tcpdump that takes over at a mark, and what its predecessors have already sent and dropped.
 my ($successor, $latest, $resume_at, $dropped_before) = (undef, '', '', 0);
 
@@ -116,6 +123,10 @@ sub is_wanted {
     $latest = $time;
     return $time ge $resume_at;
   }
+  if ($protocol == 17) {
+    release_handshake(substr $packet, $start + 8);
+    return 1;
+  }
   my ($from_port, $to_port, $offset, $flags) = unpack 'a2 a2 x8 C C', substr($packet, $start, 14);
   if ("$from$to$from_port$to_port" !~ $of_master) {
     my $flow = "$from$from_port$to$to_port";
@@ -124,11 +135,40 @@ sub is_wanted {
       return unless delete $outgoing{$flow};
     } elsif (!$outgoing{$flow}) {
       my $head = substr($packet, $start + ($offset >> 4) * 4, 1024) // '';
+      return hold_handshake($flow, "$to$to_port$from$from_port", $head, "P$time$packet")
+        if $key_address && $head !~ /\APOST /;
       return unless $head =~ m{\APOST /\S+/mesos\.\S+ HTTP.*?libprocess\S* ?\S*@[\d.]+:$port\r}si;
       $outgoing{$flow} = 1;
     }
   }
   return 1;
+}
+
+# An encrypted connection is the master's only if the master logs a key for it. Until then, its packets stay here.
+sub hold_handshake {
+  my ($flow, $reverse, $head, $frame) = @_;
+  if (!$handshakes{$flow} && $head =~ /\A\x16\x03...\x01.{5}(.{32})/s) {
+    forget_handshake($_) for grep { time - $handshakes{$_}{since} > 60 } keys %handshakes;
+    $handshakes{$flow} = { random => unpack('H*', $1), since => time, frames => [] };
+    $flows{ $handshakes{$flow}{random} } = $flow;
+  }
+  $flow = $reverse if $handshakes{$reverse};
+  my $held = $handshakes{$flow} or return;
+  forget_handshake($flow) if push(@{ $held->{frames} }, $frame) > 32;
+  return;
+}
+
+sub release_handshake {
+  my (undef, $random) = split ' ', shift;
+  my $flow = $flows{ $random // '' } // return;
+  $output .= pack 'N/a', $_ for @{ $handshakes{$flow}{frames} };
+  $outgoing{$flow} = 1;
+  forget_handshake($flow);
+}
+
+sub forget_handshake {
+  my ($flow) = @_;
+  delete $flows{ delete($handshakes{$flow})->{random} };
 }
 
 sub read_log {

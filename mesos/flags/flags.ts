@@ -36,7 +36,7 @@ export function isNewFlag(name: string): boolean {
 }
 
 /** Returns the sorted names of all flags that exist for this role in any Mesos version. */
-export function everyFlagName(role: MesosRole): string[] {
+export function everyFlagName(role: MesosRole | "ssl"): string[] {
   return Object.keys(flags[role] ?? {}).sort();
 }
 

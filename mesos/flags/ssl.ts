@@ -1,5 +1,6 @@
 // How libprocess reads its TLS settings. Source: apache/mesos docs/ssl.md, 3rdparty/libprocess/src/openssl.cpp.
-import { atLeast, isVersion } from "../versions";
+import { atLeast, inRange, isVersion, releaseOf } from "../versions";
+import { everyFlagName, flagRow } from "./flags";
 
 type Environment = Readonly<Record<string, unknown>>;
 
@@ -10,6 +11,27 @@ export const sslFiles = ["KEY_FILE", "CERT_FILE", "CA_FILE"] as const;
 
 /** The image sources whose agents are known to support tokens for executors, which need a build with OpenSSL. */
 export const sourcesWithTokens: readonly string[] = ["apache", "clusterd", "simulator"];
+
+/** The settings that 1.10 renamed, with the names that all releases know. */
+export const earlierSslNames: Readonly<Partial<Record<string, string>>> = {
+  REQUIRE_CLIENT_CERT: "REQUIRE_CERT",
+  VERIFY_SERVER_CERT: "VERIFY_CERT",
+};
+
+/** Lists the settings of all releases, such as `CERT_FILE`. */
+export function sslSettings(): string[] {
+  return everyFlagName("ssl").map((name) => name.toUpperCase());
+}
+
+export function hasSslSetting(version: string, setting: string): boolean {
+  return flagRow("ssl", setting.toLowerCase())?.ranges.some((range) => inRange(version, range)) === true;
+}
+
+/** Returns the first release with a setting, unless the current ones lack it. */
+export function sslSettingSince(setting: string): string | undefined {
+  const [first, last] = flagRow("ssl", setting.toLowerCase())?.ranges.at(-1) ?? [];
+  return first !== undefined && last === "master" ? releaseOf(first) : undefined;
+}
 
 /** Returns the variable that sets a TLS setting such as `CERT_FILE`, if there is one. */
 export function sslVariable(env: Environment, setting: string): string | undefined {

@@ -40,8 +40,8 @@ function folderPart(name, folder, isComplete) {
  * files, script or addresses, or may be built on the user's image.
  */
 const publicImages = [
-  ...["apache", "apache-compiler", "apache-programs", "cgroup-view", "docker-proxy", "drill"],
-  ...["load-balancer", "mesos-dns", "recorder", "relay", "simulator", "skopeo", "zookeeper"],
+  ...["apache", "apache-compiler", "apache-programs", "docker-proxy", "drill", "leader"],
+  ...["load-balancer", "mesos-dns", "preload", "recorder", "relay", "simulator", "skopeo", "zookeeper"],
 ];
 
 /**

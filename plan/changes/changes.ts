@@ -68,6 +68,7 @@ const effects: Readonly<Record<Role, (owner: Owner) => Effect>> = {
   master: effectOnMasters,
   agent: effectOnAgents,
   "docker-proxy": effectOnService,
+  "leader-proxy": effectOnService,
   marathon: effectOnService,
   "mesos-dns": effectOnService,
   "load-balancer": effectOnService,

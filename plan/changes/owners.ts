@@ -32,6 +32,7 @@ const places: Readonly<Record<Exclude<Role, "agent" | "user">, string>> = {
   zookeeper: "zookeeper",
   master: "masters",
   "docker-proxy": "Docker proxies of agents",
+  "leader-proxy": "leaderAddress",
   marathon: "marathon",
   "mesos-dns": "mesosDns",
   "load-balancer": "loadBalancer",

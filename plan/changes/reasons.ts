@@ -17,10 +17,17 @@ const product: Readonly<Record<Role, string>> = {
   master: "Mesos",
   agent: "Mesos",
   "docker-proxy": "Docker proxy",
+  "leader-proxy": "proxy",
   marathon: "Marathon",
   "mesos-dns": "Mesos-DNS",
   "load-balancer": "load balancer",
   user: "container",
+};
+
+/** The keys that add or remove the containers without a `count`. */
+const uncounted: Readonly<Partial<Record<Role, string>>> = {
+  "docker-proxy": "agents",
+  "leader-proxy": "leaderAddress",
 };
 
 /** Lists the distinct config changes that affect one config section's containers, each with its config key. */
@@ -44,7 +51,7 @@ export function reasonsOf(owner: Owner, filter: SecretFilter = new SecretFilter(
             what: `count ${before.length} -> ${after.length}`,
             // Attribute a change in the number of Docker proxies to `agents`, because the proxies have no count in the
             // config.
-            key: owner.role === "docker-proxy" ? "agents" : `${owner.name}.count`,
+            key: uncounted[owner.role] ?? `${owner.name}.count`,
           },
         ];
   return unique([...count, ...version, ...changedFields(owner, filter)]);

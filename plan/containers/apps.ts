@@ -39,11 +39,13 @@ export function appTokens(
     container === undefined ? "" : `http://${at(container)}`;
   const [dns] = of("mesos-dns");
   const [balancer] = of("load-balancer");
+  const [leader] = of("leader-proxy");
   return {
     MESOS_MATRIX_ZK: known.zk,
     MESOS_MATRIX_MASTERS: of("master")
       .map((master) => at(master))
       .join(),
+    MESOS_MATRIX_LEADER: leader === undefined ? "" : at(leader),
     MESOS_MATRIX_MESOS_VERSION: known.version,
     MESOS_MATRIX_MARATHON: url(of("marathon")[0]),
     MESOS_MATRIX_DNS: dns === undefined ? "" : at(dns, 1),

@@ -4,7 +4,7 @@ import { passesDockerSocket, wantsCniFolders, wantsOldDockerCli } from "../../me
 import { dockerWrapper, wrapperScript } from "./docker-wrapper";
 import type { Flag } from "./user-flags";
 import { nodeKey } from "../addresses-and-ports";
-import type { CgroupViewInputs, PlanInputs } from "../inputs";
+import type { PreloadInputs, PlanInputs } from "../inputs";
 import type { ContainerPlan, HostMountPlan } from "../types";
 
 /** The mounts and settings that an agent's container needs to run Docker tasks on the host's engine. */
@@ -21,7 +21,7 @@ export interface DockerTasks extends Pick<ContainerPlan, "uploads"> {
   /** Whether the agent reaches the engine through a Docker proxy. */
   readonly proxied: boolean;
   /** The cgroup-view library to preload, or undefined if the agent does not need it. */
-  readonly cgroupView: CgroupViewInputs | undefined;
+  readonly cgroupView: PreloadInputs | undefined;
 }
 
 /** The path where Mesos and the docker client look for the Docker socket by default. */

@@ -69,9 +69,18 @@ export function agentSecurityFlags(
     : { ours, user: { ...user, [flag]: JSON.stringify({ ...variables, ...own }) } };
 }
 
-/** Adds the variables and files that a master or an agent needs for TLS and authentication. */
-export function secured(node: Planned, spec: ClusterSpec, part: Part, subnet: string | undefined): Planned {
-  const container = withAuthentication(withTls(node.container, spec, subnet), spec, part);
+/**
+ * Adds the variables and files that a master or an agent needs for TLS and authentication.
+ * @param otherNames further names and addresses at which clients reach it
+ */
+export function secured(
+  node: Planned,
+  spec: ClusterSpec,
+  part: Part,
+  subnet: string | undefined,
+  otherNames: readonly string[] = [],
+): Planned {
+  const container = withAuthentication(withTls(node.container, spec, subnet, otherNames), spec, part);
   if (!speaksOnlyTls(spec, part)) return { ...node, container };
   // Before 1.9, Mesos stops to look up the name of every client, which takes seconds without a name server.
   const named = subnet !== undefined && container.networkOf === undefined;
@@ -80,23 +89,34 @@ export function secured(node: Planned, spec: ClusterSpec, part: Part, subnet: st
 }
 
 /** Gives a program that is built on libprocess a certificate, if the cluster has `tls: true`. */
-export function withTls(container: ContainerPlan, { tls }: ClusterSpec, subnet?: string): ContainerPlan {
+export function withTls(
+  container: ContainerPlan,
+  { tls }: ClusterSpec,
+  subnet?: string,
+  otherNames: readonly string[] = [],
+): ContainerPlan {
   if (tls !== true) return container;
-  return withCertificate({ ...container, env: { ...tlsVariables, ...container.env } }, subnet);
+  return withCertificate({ ...container, env: { ...tlsVariables, ...container.env } }, subnet, otherNames);
 }
 
 /** Adds the files of the authority, the key and the container's own certificate. */
-export function withCertificate(container: ContainerPlan, subnet?: string): ContainerPlan {
+export function withCertificate(
+  container: ContainerPlan,
+  subnet?: string,
+  otherNames: readonly string[] = [],
+): ContainerPlan {
   // A test with libmesos is a server too, and uses a master's certificate.
   const outside = subnet === undefined ? [] : [new Addresses(subnet).gateway(), new Addresses(subnet).test()];
-  const names = [container.key, "localhost", container.address, "127.0.0.1", ...outside];
+  const names = [container.key, "localhost", container.address, "127.0.0.1", ...outside, ...otherNames];
+  // A generated value is kept as long as its name stays the same.
+  const places = [container.address, ...otherNames].join(", ");
   return {
     ...container,
     uploads: [
       ...container.uploads,
       authorityUpload(),
       generatedUpload(keyFile, "key", { kind: "key" }),
-      generatedUpload(certificateFile, `certificate of ${container.key} at ${container.address}`, {
+      generatedUpload(certificateFile, `certificate of ${container.key} at ${places}`, {
         kind: "certificate",
         names,
       }),

@@ -1,3 +1,4 @@
+import { hasLeaderAddress } from "../../config/leader-address";
 import { createHash } from "node:crypto";
 import { hasPrivateValue } from "../../config/compose/private-values";
 import {
@@ -127,6 +128,7 @@ function planContainer(
   const library = inputs.libmesos === undefined ? [] : [inputs.libmesos];
   const given = {
     ...Object.fromEntries(givenVariables.map((variable) => [variable, variables[variable] ?? ""])),
+    ...(hasLeaderAddress(spec) && { MESOS_MATRIX_LEADER: variables.MESOS_MATRIX_LEADER ?? "" }),
     ...place.libprocess,
     ...Object.fromEntries(
       library.map(({ target }) => ["MESOS_NATIVE_JAVA_LIBRARY", `${target}/libmesos.so`]),

@@ -29,7 +29,7 @@ export function frameworkConnections(
   ofLeader: readonly Connection[],
   others: ReadonlyMap<string, readonly Connection[]>,
 ): Connection[] {
-  const nodes = readiness.nodes.filter(({ role }) => role !== "marathon" && role !== "user");
+  const nodes = readiness.nodes.filter(({ role }) => !["marathon", "user", "leader-proxy"].includes(role));
   const leadsTo = ({ peer, peerPort }: Connection, { key, address, port }: ReadinessNode): boolean => {
     if (peer !== address) return false;
     if (network !== undefined || peerPort === port) return true;

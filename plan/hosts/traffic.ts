@@ -4,8 +4,9 @@ import type { Role } from "../types";
 
 /** Lists which roles connect to each port of each role. The ports are in the same order as in `defaultPorts`. */
 const callers: Readonly<Partial<Record<Role, readonly (readonly Role[])[]>>> = {
-  zookeeper: [["master", "agent", "marathon", "mesos-dns"], ["zookeeper"], ["zookeeper"]],
-  master: [["master", "agent", "marathon", "mesos-dns"]],
+  zookeeper: [["master", "agent", "marathon", "mesos-dns", "leader-proxy"], ["zookeeper"], ["zookeeper"]],
+  master: [["master", "agent", "marathon", "mesos-dns", "leader-proxy"]],
+  "leader-proxy": [["agent"]],
   agent: [["master"]],
   // Marathon has two ports: its HTTP API, and a libprocess port that receives connections from the leading master.
   marathon: [["marathon", "load-balancer"], ["master"]],

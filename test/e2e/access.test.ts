@@ -183,11 +183,8 @@ describe("the ways into a secured cluster with a user's container", function () 
     assert.doesNotMatch(upOutput, /no framework/);
   });
 
-  it("asks an agent with Docker tasks for its build and its tasks' values", () => {
-    assert.deepEqual(
-      [cell.builds?.map(({ role }) => role), cell.warningIds],
-      [["masters", "agents"], ["encrypted-exchange"]],
-    );
+  it("asks an agent with Docker tasks for its build", () => {
+    assert.deepEqual([cell.builds?.map(({ role }) => role), cell.warningIds], [["masters", "agents"], []]);
   });
 
   it("removes the key, the folder and the cluster of a lend that is killed", async () => {

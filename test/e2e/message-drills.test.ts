@@ -45,6 +45,21 @@ describe("a drill at a message", function () {
     assert.equal(lost!.drill?.claims.at(-1)?.message, "1 live task, as without the fault");
   });
 
+  it("loses a call over TLS, and records it and the one that replaces it", async () => {
+    await using folder = new RunFolder(false);
+    const drill = { name: "message-lost", when: { call: "ACCEPT" }, waive: ["outcome"] };
+    const test = { drill, timeout: "3m" };
+    const report = await folder.run(
+      matrixFile({ command: framework, cluster: { ...cluster, tls: true }, test }),
+    );
+    assert.deepEqual([report.exitCode, failuresIn(report)], [0, []]);
+    const messages = messagesOf(report, report.cells[0]!);
+    const answers = messages
+      .filter(({ kind, type }) => kind === "call" && type === "ACCEPT")
+      .map(({ id }) => messages.find(({ inReplyTo }) => inReplyTo === id)?.status);
+    assert.deepEqual(answers, [undefined, 202]);
+  });
+
   it("fails a sweep in every shard whose baseline fails, with that run's evidence and cluster", async () => {
     await using folder = new RunFolder(false);
     const command = ["sh", "-c", "echo cannot open the fixture; exit 1"];

@@ -18,9 +18,9 @@ setInterval(() => {
   if (${isDown}) process.exit(1);
 }, 300);`;
 
-describe("a task's variable under TLS @long", function () {
+describe("a task's variable without a record @long", function () {
   this.timeout(900_000);
-  const cluster = { tls: true, timings: "fast", masters: { flags: patient } };
+  const cluster = { timings: "fast", masters: { flags: patient } };
 
   async function assertHidden(isDown: string, config: object, reason: RegExp): Promise<void> {
     using scratch = new Scratch();
@@ -41,7 +41,7 @@ describe("a task's variable under TLS @long", function () {
       "pid === undefined",
       {
         axes: { drill: ["agent-restarts", "agent-lost"] },
-        test: { drill: { when: "task", for: "30s" }, timeout: "3m" },
+        test: { drill: { when: "task", for: "30s" }, timeout: "3m", record: false },
       },
       /the test ended before the drill/,
     ));
@@ -57,7 +57,7 @@ describe("a task's variable under TLS @long", function () {
       "pid !== first",
       {
         cluster: { ...cluster, agents: [agent] },
-        test: { upgrade: { to: "1.11.0", after: "20s" }, timeout: "3m" },
+        test: { upgrade: { to: "1.11.0", after: "20s" }, timeout: "3m", record: false },
       },
       /exit code 1/,
     );

@@ -5,6 +5,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { inOrder } from "../in-order";
 import { cli, patient, root, Scratch, type Ended } from "./harness";
 import { matrixFile } from "./matrix-file";
+import { messagesOf } from "./sweep-example";
 
 const framework = `node ${path.join(root, "examples/node-framework/main.js")} 1`;
 const secured = { tls: true, authentication: true };
@@ -26,12 +27,13 @@ function assertNoSecret({ path: folder }: Scratch, { stdout, stderr }: Ended): v
   assert.match(written, /the password is \[secret/);
   assert.ok(!written.includes(password), "the password was written");
   assert.ok(!written.includes("PRIVATE KEY"), "a key was written");
+  assert.doesNotMatch(written, /CLIENT_RANDOM|\b[\da-f]{96}\b/, "a session's key was written");
 }
 
 describe("a cluster with TLS and authentication", function () {
   this.timeout(600_000);
 
-  it("runs the sample framework through leader-dies, and keeps its keys and passwords to itself", async () => {
+  it("records the sample framework through leader-dies, follows the leader at one address, and keeps its keys and passwords to itself", async () => {
     using scratch = new Scratch();
     const script = [
       tellPassword,
@@ -39,7 +41,9 @@ describe("a cluster with TLS and authentication", function () {
       'sed -n 5p "$LIBPROCESS_SSL_KEY_FILE" | cat - password > secrets',
       'docker inspect $(docker ps -q --filter "label=mesos-matrix.cluster=$MESOS_MATRIX_CLUSTER") > containers',
       'grep -rlaFf secrets containers /proc/[0-9]*/cmdline "${XDG_STATE_HOME:-$HOME/.local/state}/mesos-matrix" > leaks',
-      `exec ${framework}`,
+      // Without --location, a redirect would not be the 200 that grep wants.
+      `ask() { echo "user = $MESOS_MATRIX_PRINCIPAL:$MESOS_MATRIX_SECRET" | curl --config - -sS -o /dev/null -w '%{http_code}' --cacert "$MESOS_MATRIX_CA_FILE" "https://$MESOS_MATRIX_LEADER/flags" | grep 200; }`,
+      `ask && ${framework} && ask`,
     ];
     const config = matrixFile({
       command: ["sh", "-c", script.join("\n")],
@@ -52,12 +56,18 @@ describe("a cluster with TLS and authentication", function () {
     const args = ["run", scratch.file("matrix.yaml", config), "--json", "--strict", "--out", "runs"];
     const ended = await cli(args, { cwd: scratch.path, seconds: 560 });
     assert.equal(ended.code, 0, ended.stdout + ended.stderr);
-    const [cell] = (JSON.parse(ended.stdout) as RunReport).cells;
+    const report = JSON.parse(ended.stdout) as RunReport;
+    const [cell] = report.cells;
     assert.match(
       textsBelow(path.join(scratch.path, "runs")),
       /the leading master is now [^]*1 tasks are running/,
     );
-    assert.deepEqual(cell?.warnings, ["the exchange is encrypted with TLS, so it is not recorded"]);
+    assert.deepEqual(cell?.warnings, []);
+    const messages = messagesOf({ ...report, out: path.resolve(scratch.path, report.out) }, cell, true);
+    const leaders = (type: string, kind: string): string[] =>
+      messages.flatMap((one) => (one.type === type && one.kind === kind ? one.master : []));
+    assert.equal(new Set(leaders("SUBSCRIBED", "event")).size, 2);
+    assert.deepEqual(leaders("GET /flags", "request"), leaders("SUBSCRIBED", "event"));
 
     const noted = (name: string): string => readFileSync(path.join(scratch.path, name), "utf8").trim();
     assertNoSecret(scratch, ended);

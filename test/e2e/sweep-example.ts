@@ -72,10 +72,13 @@ export function failuresIn({ cells }: RunReport): string[] {
   );
 }
 
-/** Returns the messages of a cell's record, which must be complete. */
-export function messagesOf({ out }: RunReport, { name }: CellResult): readonly Message[] {
+/** Returns the messages of a cell's record, which must be complete. The restart of a master may leave a minor gap. */
+export function messagesOf({ out }: RunReport, { name }: CellResult, hasRestart = false): readonly Message[] {
   const exchange = readExchange(path.join(out, name, exchangeFile)) ?? assert.fail("there is no record");
-  assert.deepEqual(exchange.gaps, []);
+  assert.deepEqual(
+    exchange.gaps.filter(({ minor }) => !(hasRestart && minor)),
+    [],
+  );
   return exchange.messages;
 }
 

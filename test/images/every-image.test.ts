@@ -7,7 +7,7 @@ import type { ImageOptions } from "../../automation/clusters/images/registry/loo
 import { skopeoImage } from "../../automation/clusters/images/registry/schema-1/convert";
 import { withSoftware } from "../../automation/clusters/images/sources/agent-software";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { cgroupViewLibrary } from "../../automation/clusters/images/sources/cgroup-view";
+import { preloadLibrary } from "../../automation/clusters/images/sources/preload";
 import { clusterdImage } from "../../automation/clusters/images/sources/clusterd";
 import { dockerProxyImage } from "../../automation/clusters/images/sources/docker-proxy";
 import { drillToolsImage } from "../../automation/clusters/images/sources/drill-tools";
@@ -16,6 +16,7 @@ import { withJava } from "../../automation/clusters/images/sources/java";
 import { loadBalancerImage } from "../../automation/clusters/images/sources/load-balancer";
 import { mesosDnsImage } from "../../automation/clusters/images/sources/mesos-dns";
 import { relayImage } from "../../automation/clusters/images/sources/relay";
+import { leaderProxyImage } from "../../automation/clusters/images/sources/leader-proxy";
 import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
 import { userBuild } from "../../automation/clusters/images/sources/user-build";
 import { packagedZookeeper } from "../../automation/clusters/images/sources/zookeeper";
@@ -119,6 +120,12 @@ describe("the local image builder", function () {
     assert.match(await shell(image, "/mesos-dns -help || true"), /-config string/);
   });
 
+  it("builds an image in which the proxy of leader.mesos starts", async () => {
+    const image = await leaderProxyImage(options);
+    const output = await shell(image, "node /opt/mesos-matrix/leader-proxy.cjs /none.json || true");
+    assert.match(output, /ENOENT.*none\.json/);
+  });
+
   it("builds a Docker proxy image in which the proxy starts", async () => {
     const image = await dockerProxyImage(options);
     assert.match(
@@ -137,7 +144,7 @@ describe("the local image builder", function () {
 
   it("builds a cgroup compatibility library that an agent can preload", async () => {
     const image = await apache();
-    const library = await cgroupViewLibrary((await shell(image, "uname -m")).trim(), options);
+    const library = await preloadLibrary("cgroup-view", (await shell(image, "uname -m")).trim(), options);
     const script = `echo ${library} | base64 -d >/tmp/view.so; LD_PRELOAD=/tmp/view.so mesos-agent --version`;
     assert.equal(await shell(image, script), "mesos 1.11.0\n");
   });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { localBase } from "../../automation/clusters/images/debian-base";
-import { cgroupViewLibrary } from "../../automation/clusters/images/sources/cgroup-view";
+import { preloadLibrary } from "../../automation/clusters/images/sources/preload";
 import { cli, quietOptions, root, Scratch, uniqueName } from "../e2e/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
@@ -11,7 +11,7 @@ describe("the cgroup v2 compatibility library", function () {
   this.timeout(600_000);
 
   it("requires no versioned symbols, so that it loads with any C library", async () => {
-    const library = Buffer.from(await cgroupViewLibrary("x86_64", quietOptions), "base64");
+    const library = Buffer.from(await preloadLibrary("cgroup-view", "x86_64", quietOptions), "base64");
     assert.ok(library.includes("libdl.so.2"));
     assert.ok(!library.includes("GLIBC_"));
   });

@@ -31,10 +31,7 @@ type Values = { readonly [Name in Feature]?: readonly Configuration[Name][] };
 const single = ["up", "lend"] as const;
 
 /** The pairs that `check` refuses. A unit test fails once it accepts one, so that the suite then covers it. */
-export const refused: readonly Values[] = [
-  { disturbance: ["leader-dies"], masters: ["1"] },
-  { disturbance: ["sweep"], tls: ["on"] },
-];
+export const refused: readonly Values[] = [{ disturbance: ["leader-dies"], masters: ["1"] }];
 
 /** The pairs that cannot be written, because only a matrix has the key or the option. */
 const unavailable: readonly Values[] = [

@@ -89,8 +89,7 @@ function checkCell(chosen: Configuration, cell: CellResult, read: (name: string)
     facts["claim outcome"] = [cell.drill?.claims.find(({ id }) => id === "outcome")?.outcome, "passed"];
   if (hasFailed)
     facts["has the master's log"] = [cell.evidence.some((file) => file.endsWith("master-1.log")), true];
-  if (chosen.tls === "off")
-    facts["recorded the launch"] = [read(`${cell.name}/exchange.jsonl`).includes('"type":"ACCEPT"'), true];
+  facts["recorded the launch"] = [read(`${cell.name}/exchange.jsonl`).includes('"type":"ACCEPT"'), true];
   const wrong = Object.entries(facts)
     .filter(([, [actual, expected]]) => !isDeepStrictEqual(actual, expected))
     .map(
@@ -113,13 +112,11 @@ export function assertNoSecretWritten(trial: Trial): void {
       "no file has the test's log",
     );
 
-  // Under TLS, a task's variables are learnt only from the nodes after the test, too late for the progress lines.
-  const underTls = chosen.ending === "interrupted" ? [] : [...files, ["stdout", printed.stdout] as const];
   const searches = [
     ["the declared secret", chosen.secret === "weak" ? [] : [trial.password], everywhere],
     ["the generated password", notes.map(({ password }) => password), everywhere],
     ["the nodes' key", notes.map(({ key }) => key), everywhere],
-    ["the task's variable", notes.map(({ token }) => token), chosen.tls === "on" ? underTls : everywhere],
+    ["the task's variable", notes.map(({ token }) => token), everywhere],
   ] as const;
   const leaks = searches.flatMap(([what, values, places]) =>
     places

@@ -88,14 +88,28 @@ const suites = {
     file: "sweep.yaml",
     axis: "when",
     options: { concurrency: "3" },
-    // Whether a task already runs at any other step depends on timing, and only then must the service reconcile.
-    isExpected: ({ coordinates, verdict, reason }) =>
-      coordinates.when === "before ACCEPT"
-        ? verdict === "failed" && /^Mesos runs 1 task .* but 2 without the fault/.test(reason)
-        : verdict === "passed" ||
-          (verdict === "failed" && /^Mesos runs task .* has not asked about it/.test(reason)),
+    isExpected: (cell, framework) => (framework === "java" ? isExpectedOfDriver : isExpectedOfService)(cell),
   },
 };
+
+/** Whether a task already runs at any other step depends on timing, and only then must the service reconcile. @param {Cell} cell */
+function isExpectedOfService({ coordinates, verdict, reason }) {
+  if (coordinates.when === "before ACCEPT")
+    return verdict === "failed" && /^Mesos runs 1 task .* but 2 without the fault/.test(reason);
+  return (
+    verdict === "passed" ||
+    (verdict === "failed" && /^Mesos runs task .* has not asked about it/.test(reason))
+  );
+}
+
+/** A lost DECLINE does harm only if it comes before the launch, which depends on timing. @param {Cell} cell */
+function isExpectedOfDriver({ coordinates: { when = "" }, verdict, reason }) {
+  const fails = (/** @type {RegExp} */ why) => verdict === "failed" && why.test(reason);
+  if (when === "before SUBSCRIBED") return fails(/expected: <registered>/);
+  if (/OFFERS|UPDATE/.test(when)) return fails(/start a new driver with the old id/);
+  if (when === "before ACCEPT") return fails(/Timeout/);
+  return verdict === "passed" || (when === "before DECLINE" && fails(/Timeout/));
+}
 
 /** @returns {number} the exit code */
 function main() {

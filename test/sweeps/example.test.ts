@@ -5,6 +5,7 @@ import { failuresIn, sweepFile, RunFolder } from "../e2e/sweep-example";
 
 const every = { when: "every", recovery: "45s" };
 const threeMasters = { masters: { count: 3, flags: { agent_ping_timeout: patient.agent_ping_timeout } } };
+const secured = { tls: true, authentication: true };
 /** A cell waits for Mesos most of the time. */
 const several = ["--concurrency", "3"];
 
@@ -27,6 +28,15 @@ describe("the example scheduler", function () {
       }
     });
 
+  it("passes a whole sweep over TLS", async () => {
+    await using folder = new RunFolder();
+    const text = sweepFile({ axes: { drill: ["scheduler-dies"] }, drill: every, cluster: secured });
+    const report = await folder.run(text, ...several);
+    assert.deepEqual(failuresIn(report), []);
+    assert.ok(report.cells.length >= 16, `there are only ${report.cells.length} steps`);
+    assert.equal(report.exitCode, 0);
+  });
+
   /** Whether a task runs by the time of another step depends on timing, and only then must the scheduler reconcile. */
   const mistakes = [
     ["launch-before-save", "after ACCEPT", /Mesos runs 2 tasks/, /^$/],
@@ -48,6 +58,16 @@ describe("the example scheduler", function () {
       for (const cell of cells)
         if (cell !== right && cell.verdict !== "passed")
           assert.match(cell.reason, otherwise, cell.displayName);
+    });
+
+  for (const [mistake, step, reason] of mistakes)
+    it(`fails ${step} with the mistake ${mistake} over TLS`, async () => {
+      await using folder = new RunFolder(false);
+      const drill = { ...every, recovery: "30s" };
+      const text = sweepFile({ axes: { drill: ["scheduler-dies"] }, drill, mistake, cluster: secured });
+      const [cell] = (await folder.run(text, "--only", `when=${step}`)).cells;
+      assert.equal(cell?.verdict, "failed");
+      assert.match(cell.reason, reason);
     });
 
   it("passes the seven drills that strike once a task runs, with all three mistakes", async () => {

@@ -45,6 +45,7 @@ export async function connectCommand(
 function describe(endpoints: Endpoints): string {
   const { cluster, masters, agents, marathon, dns, loadBalancer, zookeeper, socks, leader } = endpoints;
   const services = [
+    ...(endpoints.leaderAddress ? [endpoints.leaderAddress] : []),
     ...(marathon?.all ?? []),
     ...(dns === undefined ? [] : [{ key: "mesos-dns", ...dns.http }]),
     ...(loadBalancer === undefined

@@ -16,6 +16,7 @@ export function readyText({
   kind,
   mesos,
   leader,
+  leaderAddress,
   masters,
   agents,
   marathon,
@@ -25,7 +26,7 @@ export function readyText({
   containers,
   unrouted,
 }: Endpoints): string {
-  const nodes = [...masters, ...agents, ...(marathon?.all ?? [])];
+  const nodes = [...(leaderAddress ? [leaderAddress] : []), ...masters, ...agents, ...(marathon?.all ?? [])];
   const row = rowFormat([...nodes, ...(containers ?? [])], 10);
   const rows = [
     `${cluster} is ready: ${kind} Mesos ${mesos}, leading master ${leader.key}`,

@@ -37,6 +37,8 @@ export interface Endpoints {
   readonly mesos: string;
   readonly kind: MesosKind;
   readonly leader: NodeEndpoint;
+  /** The address that reaches whichever master leads. Absent unless the cluster has one. */
+  readonly leaderAddress?: NodeEndpoint;
   readonly masters: readonly NodeEndpoint[];
   readonly agents: readonly NodeEndpoint[];
   readonly zookeeper: string;
@@ -94,13 +96,14 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
   };
   const of = (role: string): ReadinessNode[] => plan.readiness.nodes.filter((node) => node.role === role);
   if (leader === undefined) return undefined;
-  const marathons = of("marathon");
+  const [marathons, [proxy]] = [of("marathon"), of("leader-proxy")];
   const leads = leadingMarathon(seen.filter(({ node }) => node.role === "marathon"));
   const endpoints: Endpoints = {
     cluster: plan.cluster,
     mesos: leader.reports ?? "",
     kind: mesosKind(plan.containers),
     leader: endpoint(leader),
+    ...(proxy && { leaderAddress: endpoint({ ...proxy, ...(leader.tls && { tls: leader.tls }) }) }),
     masters: of("master").map(endpoint),
     agents: of("agent").map(endpoint),
     zookeeper: zookeeperUrl(plan),
@@ -141,10 +144,11 @@ async function isMaster(node: ReadinessNode, { published }: NodeEndpoint): Promi
  */
 export function republished(endpoints: Endpoints, at: (address: string) => string | undefined): Endpoints {
   const near = <T extends ServiceEndpoint>(node: T): T => ({ ...node, published: at(node.address) });
-  const { leader, masters, agents, marathon, dns, loadBalancer, containers } = endpoints;
+  const { leader, leaderAddress, masters, agents, marathon, dns, loadBalancer, containers } = endpoints;
   return {
     ...endpoints,
     leader: near(leader),
+    ...(leaderAddress && { leaderAddress: near(leaderAddress) }),
     masters: masters.map(near),
     agents: agents.map(near),
     ...(containers && { containers: containers.map((one) => ({ ...one, ports: one.ports.map(near) })) }),

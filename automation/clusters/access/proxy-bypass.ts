@@ -8,6 +8,7 @@ interface Node {
 /** The endpoint fields that are needed to exempt a cluster from the user's HTTP proxy. */
 interface Endpoints {
   readonly leader: Node;
+  readonly leaderAddress?: Node;
   readonly masters: readonly Node[];
   readonly agents: readonly Node[];
   readonly marathon: { readonly all: readonly Node[] } | undefined;
@@ -51,7 +52,8 @@ export function withProxyBypass(
   const hosts = direct
     ? [...addressesOf(endpoints), endpoints.hostIp, variables.MESOS_MATRIX_HOST_IP ?? ""]
     : [];
-  const domain = endpoints.dns === undefined || !direct ? [] : [`.${endpoints.dns.domain}`];
+  const domains = [endpoints.dns?.domain, endpoints.leaderAddress && "mesos"];
+  const domain = domains.flatMap((name) => (name === undefined || !direct ? [] : `.${name}`));
   // Exempt the whole subnet, to cover nodes that are added later. `hostIp` is the gateway, which is the
   // subnet's first address.
   const subnet = direct ? [endpoints.hostIp.replace(/\.1$/, `.0/${subnetBits}`)] : [];
@@ -62,10 +64,11 @@ export function withProxyBypass(
   };
 }
 
-function addressesOf({ masters, agents, marathon, dns, loadBalancer, containers = [] }: Endpoints): string[] {
+function addressesOf(endpoints: Endpoints): string[] {
+  const { leaderAddress, masters, agents, marathon, dns, loadBalancer, containers = [] } = endpoints;
   const own = containers.map(({ host }) => ({ address: host }));
-  return [...masters, ...agents, ...(marathon?.all ?? []), dns, loadBalancer, ...own].flatMap((node) =>
-    node === undefined ? [] : [node.address.replace(/:\d+$/, "")],
+  return [leaderAddress, ...masters, ...agents, ...(marathon?.all ?? []), dns, loadBalancer, ...own].flatMap(
+    (node) => (node === undefined ? [] : [node.address.replace(/:\d+$/, "")]),
   );
 }
 

@@ -37,6 +37,7 @@ export function clusterVariables(
   return {
     MESOS_MATRIX_MASTER: reach(endpoints.leader),
     MESOS_MATRIX_MASTERS: endpoints.masters.map(reach).join(","),
+    ...(endpoints.leaderAddress && { MESOS_MATRIX_LEADER: reach(endpoints.leaderAddress) }),
     MESOS_MATRIX_ZK: endpoints.zookeeper,
     ...(endpoints.dns === undefined ? {} : { MESOS_MATRIX_DNS: reach(endpoints.dns) }),
     ...(endpoints.loadBalancer === undefined ? {} : { MESOS_MATRIX_LB: reach(endpoints.loadBalancer) }),

@@ -6,6 +6,7 @@ import { changesBetween, emptyPlan } from "../../../plan/changes/changes";
 import { dangersOf } from "../../../plan/changes/dangers";
 import { same } from "../../../plan/changes/same";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
+import { keepingWithoutLeader } from "../../../plan/containers/leader-proxy";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
@@ -33,6 +34,8 @@ export interface ChangeOptions extends WorkOptions {
    * created with.
    */
   readonly fixedPorts?: boolean | undefined;
+  /** Whether the cluster's exchange is to be recorded, for which nodes with TLS log their keys. Default: false. */
+  readonly isRecorded?: boolean;
   /** Called with the findings of the compatibility rules, before any slow step begins. */
   readonly onReview?: (review: Review) => void;
   /** Plan the change even if the compatibility rules refuse it, for callers that only display it. Default: false. */
@@ -46,8 +49,9 @@ export interface ChangeOptions extends WorkOptions {
  * and `tasksAtRisk`.
  * @throws PreconditionError if this machine cannot run the cluster, or an image is unavailable
  */
-export async function planChange(spec: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
+export async function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
   const { deployed: before, ownership, refresh = false, fixedPorts, say, signal } = options;
+  const spec = keepingWithoutLeader(wanted, before?.plan);
   const review = await reviewForLocalEngine(spec);
   options.onReview?.(review);
   if (options.reportOnly !== true) {
@@ -68,6 +72,7 @@ export async function planChange(spec: ClusterSpec, options: ChangeOptions): Pro
     refresh,
     fixedPorts,
     before: before?.plan,
+    isRecorded: options.isRecorded === true,
   });
   const after = await withClusterPasswords(prepared, running !== undefined);
 

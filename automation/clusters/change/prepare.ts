@@ -1,6 +1,7 @@
 import { inspectPath } from "../../../config/load";
 import { withMountedPaths } from "../../../config/mounted-paths";
 import type { ClusterSpec } from "../../../config/spec";
+import { logsKeys } from "../../../plan/containers/key-log";
 import { imageOf, type PlanInputs, type Ownership } from "../../../plan/inputs";
 import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
 import { earlierAgentNotes } from "../../../plan/earlier-agents";
@@ -17,6 +18,7 @@ import { engineFacts } from "../checks/engine-review";
 import { unavailableRights } from "../checks/engine-rights";
 import { failingNodes } from "../checks/failing-nodes";
 import { openFilesLimit } from "../checks/open-files";
+import { keyLogs } from "../checks/preloads";
 import { chooseSubnet } from "../checks/subnet";
 import { dockerInputs, keepsEngineSocket } from "../checks/docker-client";
 import { resolveImages, type ResolveOptions } from "../images/resolve";
@@ -29,6 +31,8 @@ interface PrepareOptions extends WorkOptions {
   readonly fixedPorts: boolean | undefined;
   /** Whether to recreate containers that would otherwise be kept. */
   readonly refresh: boolean;
+  /** Whether a cluster with TLS is to be recorded. One that was created so stays so. */
+  readonly isRecorded: boolean;
 }
 
 /** Finds, pulls or builds the images of a cluster. Only `planChange` calls this. */
@@ -54,8 +58,10 @@ export async function prepareCluster(
   const { before } = work;
   const place = await placeOf(spec, work);
   const docker = await dockerInputs(spec, { images, ...place }, before, work);
+  const needsKeys = work.isRecorded || before?.containers.some(logsKeys) === true;
   const inputs = {
     ...{ images, docker, ownership, ...place },
+    keyLogs: needsKeys ? await keyLogs(spec, images, before, work) : undefined,
     libmesos: await libmesosForContainers(spec, work),
     unavailableRights: await unavailableRights(spec, { images, docker }, work),
   };

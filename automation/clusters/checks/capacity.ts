@@ -1,3 +1,4 @@
+import { hasLeaderAddress } from "../../../config/leader-address";
 import * as os from "node:os";
 import type { HostFacts } from "../../../config/compatibility/rule";
 import type { ClusterSpec } from "../../../config/spec";
@@ -40,6 +41,7 @@ const containers: Readonly<Record<Role, number>> = {
   master: 120 * mebibyte,
   agent: 120 * mebibyte,
   "docker-proxy": 50 * mebibyte,
+  "leader-proxy": 50 * mebibyte,
   marathon: 700 * mebibyte,
   "mesos-dns": 50 * mebibyte,
   "load-balancer": 80 * mebibyte,
@@ -62,6 +64,7 @@ export function containerMemory(spec: ClusterSpec): number {
     "docker-proxy": agents
       .filter((group) => wantsDockerProxy(spec, group))
       .reduce((sum, group) => sum + group.count, 0),
+    "leader-proxy": hasLeaderAddress(spec) ? 1 : 0,
     marathon: marathon?.count ?? 0,
     "mesos-dns": mesosDns === undefined ? 0 : 1,
     "load-balancer": loadBalancer === undefined ? 0 : 1,

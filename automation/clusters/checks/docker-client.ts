@@ -16,7 +16,7 @@ import type { WorkOptions } from "../../../engine/docker-stream";
 import type { ClusterPlan } from "../../../plan/types";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { dockerProxyImage } from "../images/sources/docker-proxy";
-import { cgroupViews } from "./cgroup-views";
+import { cgroupViews } from "./preloads";
 import { engineFacts } from "./engine-review";
 import { findEngineSocket } from "./engine-socket";
 

@@ -1,3 +1,4 @@
+import { hasLeaderAddress } from "../../../config/leader-address";
 import type { ClusterSpec, MountSpec } from "../../../config/spec";
 import { clusterdVersions } from "../../../mesos/images/clusterd";
 import type { PlanInputs, ResolvedImage } from "../../../plan/inputs";
@@ -17,6 +18,7 @@ import { wantsDockerProxy } from "../../../plan/containers/docker-tasks";
 import { withSoftware } from "./sources/agent-software";
 import { dockerProxyImage } from "./sources/docker-proxy";
 import { withJava } from "./sources/java";
+import { leaderProxyImage } from "./sources/leader-proxy";
 import { loadBalancerImage } from "./sources/load-balancer";
 import { pullOrConvert, registryOf, type Answer, type Found, type ImageOptions } from "./registry/look-up";
 import { mesosDnsImage } from "./sources/mesos-dns";
@@ -178,6 +180,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ...(spec.agents.some((group) => wantsDockerProxy(spec, group))
       ? [beside("dockerProxy", { version: undefined }, dockerProxyImage)]
       : []),
+    ...(hasLeaderAddress(spec) ? [beside("leaderAddress", { version: undefined }, leaderProxyImage)] : []),
     ...(marathon === undefined
       ? []
       : [

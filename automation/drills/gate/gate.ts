@@ -6,7 +6,7 @@ import type { Definitions } from "../../observation/exchange/capture/protobuf";
 import { Translator } from "../../observation/exchange/capture/translate";
 import type { SocketEvents, Sockets } from "./wire";
 
-/** A client's connection through the gate. */
+/** A connection through the gate. */
 export interface Passage {
   readonly address: string;
   /** Whether it carries the message of the drill's moment. */
@@ -15,8 +15,10 @@ export interface Passage {
 
 interface Link extends Passage {
   readonly parser: Connection;
+  /** Which of its two sockets leads to the scheduler. */
+  readonly outerSide: 0 | 1;
   hasMoment: boolean;
-  /** Whether it has carried a scheduler's call. Other connections, such as our own queries, are never held. */
+  /** Whether it has carried a scheduler's message. Other connections, such as our own queries, are never held. */
   isScheduler: boolean;
   /** The data that is held back, in order. Null is the end of the stream. */
   readonly held: { readonly socket: number; readonly bytes: Buffer | null }[];
@@ -56,6 +58,8 @@ export class Gate implements SocketEvents {
   readonly knownIds = new Set<string>();
   /** Whether a scheduler has closed a connection on which something was held. */
   hasGivenUp = false;
+  /** Whether the message of the moment is one that Mesos answers. */
+  isAnswered = false;
 
   /** @param definitions the definitions of the protobuf messages, or why there are none */
   constructor(moment: MessageMoment, sockets: Sockets, definitions: Definitions | string) {
@@ -63,15 +67,16 @@ export class Gate implements SocketEvents {
     this.reached = new Promise<void>((resolve) => (this.#arrive = resolve)).then(() => sockets.catchUp());
   }
 
-  opened(client: number, address: string): void {
+  opened(client: number, address: string, isOutgoing = false): void {
     const observer = {
       place: { master: "" },
       nodes: new Set<string>(),
       onPart: (part: Part) => void this.#parts.push(part),
       onProblem: () => undefined,
     };
-    const parser = new Connection(observer, `${address}:0`, false, true);
-    this.#links.set(client, { address, parser, hasMoment: false, isScheduler: false, held: [], ends: 0 });
+    const parser = new Connection(observer, `${address}:0`, isOutgoing, true);
+    const fresh = { hasMoment: false, isScheduler: false, held: [], ends: 0 };
+    this.#links.set(client, { address, parser, outerSide: isOutgoing ? 1 : 0, ...fresh });
   }
 
   received(socket: number, bytes: Buffer): void {
@@ -103,10 +108,10 @@ export class Gate implements SocketEvents {
     if (this.#state === "holding" && link.isScheduler) {
       // A client that has its whole answer does not wait for the master's end of the stream.
       const isWaiting = link.hasMoment || link.held.some(({ bytes }) => bytes !== null);
-      this.hasGivenUp ||= socket % 2 === 0 && isWaiting;
+      this.hasGivenUp ||= socket % 2 === link.outerSide && isWaiting;
       link.held.push({ socket: socket ^ 1, bytes: null });
       // A master that hangs up will not answer.
-      if (link.hasMoment && socket % 2 === 1) this.#arrive();
+      if (link.hasMoment && socket % 2 !== link.outerSide) this.#arrive();
       return;
     }
     this.#sockets.end(socket ^ 1);
@@ -146,7 +151,7 @@ export class Gate implements SocketEvents {
   }
 
   #notice(part: Part, link: Link): void {
-    if (part.request.api !== "scheduler") return;
+    if (part.request.api !== "scheduler" && part.request.wire === undefined) return;
     link.isScheduler = true;
     if (part.role === "response" && part.request === this.#unanswered) this.#answered(part, link);
     if (this.#state !== "passing") return;
@@ -164,8 +169,9 @@ export class Gate implements SocketEvents {
       return;
     }
     [this.#state, link.hasMoment] = ["holding", true];
-    // Only its answer shows that Mesos has a call.
-    if (kind === "call" && delivery === "after") this.#unanswered = part.request;
+    this.isAnswered = kind === "call" && message.protocol !== "libmesos";
+    // Only its answer shows that Mesos has a call. Without one, it counts as delivered once it has been sent on.
+    if (this.isAnswered && delivery === "after") this.#unanswered = part.request;
     else this.#arrive();
   }
 }

@@ -2,10 +2,13 @@ import type { MessageMoment } from "../../../config/drills/drill-spec";
 import { errorMessage } from "../../../engine/error-message";
 import { PreconditionError } from "../../../engine/precondition";
 import { within } from "../../../engine/within";
+import { tlsMode } from "../../../mesos/flags/ssl";
+import { mesosKind } from "../../../plan/mesos-kind";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { messageDefinitions } from "../../observation/recorder/message-definitions";
 import type { FaultSite } from "../network-tools";
 import { Gate } from "./gate";
+import { identityOf, TlsSockets } from "./tls-sockets";
 import { Wire } from "./wire";
 
 /** A gate in front of a master. Disposing of it ends the connections that still pass through it. */
@@ -29,9 +32,14 @@ export async function openGate(
   { tools, signal }: Pick<FaultSite, "tools"> & { readonly signal: AbortSignal },
 ): Promise<OpenGate> {
   const definitions = await messageDefinitions(plan).catch(errorMessage);
+  const container = plan.containers.find(({ key, env }) => key === master.key && tlsMode(env) !== "off");
+  const identity =
+    container && mesosKind([container]) !== "simulated" ? await identityOf(container) : undefined;
   const wire = await Wire.start(plan, master, tools[master.host] ?? "");
-  const gate = new Gate(moment, wire, definitions);
-  wire.events = gate;
+  const tls = identity && new TlsSockets(wire, identity, (line) => wire.logKey(line));
+  const gate = new Gate(moment, tls ?? wire, definitions);
+  wire.events = tls ?? gate;
+  if (tls !== undefined) tls.events = gate;
   const close = (): Promise<void> => wire[Symbol.asyncDispose]();
   const hasStarted = await within(wire.started, startSeconds, () => false, signal);
   if (hasStarted) return { gate, master, ended: wire.ended, [Symbol.asyncDispose]: close };

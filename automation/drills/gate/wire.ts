@@ -1,11 +1,16 @@
 import { checkedApiVariable } from "../../../engine/docker";
-import { gateAddress } from "../../../plan/drills/gate-address";
+import { keyLogAddress } from "../../../plan/containers/key-log";
+import { ownAddresses } from "../../../plan/own-addresses";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { PipedContainer } from "../../observation/exchange/capture/piped-container";
 
-/** Receives what happens on the sockets. A client's socket has an even number, and its socket to the master the next. */
+/** Receives what happens on the sockets. A client's socket has an even number, and the socket to its server the next. */
 export interface SocketEvents {
-  opened(client: number, address: string): void;
+  /**
+   * @param address that of the end outside the cluster's nodes
+   * @param isOutgoing whether the client is the master, which connects to libmesos schedulers
+   */
+  opened(client: number, address: string, isOutgoing: boolean): void;
   received(socket: number, bytes: Buffer): void;
   ended(socket: number): void;
 }
@@ -36,14 +41,14 @@ export class Wire implements Sockets, AsyncDisposable {
   readonly ended: Promise<string>;
 
   static async start(plan: ClusterPlan, master: ReadinessNode, image: string): Promise<Wire> {
-    const nodes = plan.readiness.nodes.flatMap(({ role, address }) => (role === "user" ? [] : address));
+    const nodes = ownAddresses(plan)?.keys() ?? [];
     const beside = `container:${master.container}`;
     const args = [
       ...["--network", beside],
       // The gate then dies with its master, while the network can still tell the clients so.
       ...["--pid", beside],
       ...["--cap-add", "NET_ADMIN", image, "perl", "/opt/mesos-matrix/gate.pl"],
-      ...[master.address, String(master.port), gateAddress, ...new Set(nodes)],
+      ...[master.address, String(master.port), keyLogAddress(plan, master.key) ?? "", ...nodes],
     ];
     return new Wire(plan.cluster, args, await checkedApiVariable(undefined));
   }
@@ -81,6 +86,11 @@ export class Wire implements Sockets, AsyncDisposable {
     this.#send("L", 0);
   }
 
+  /** Sends a line of a key log the way that the master sends its own. */
+  logKey(line: Buffer): void {
+    this.#send("K", 0, line);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#container.close();
     await this.ended;
@@ -96,7 +106,7 @@ export class Wire implements Sockets, AsyncDisposable {
 
   #read(frame: Buffer): void {
     const [letter, number, data] = [frame.toString("latin1", 0, 1), frame.readUInt32BE(1), frame.subarray(5)];
-    if (letter === "O") this.events?.opened(number, data.toString());
+    if (letter === "O" || letter === "M") this.events?.opened(number, data.toString(), letter === "M");
     else if (letter === "D") this.events?.received(number, data);
     else if (letter === "E") this.events?.ended(number);
     else {

@@ -3,7 +3,7 @@ import { stepText } from "../../../config/drills/message-moment";
 import type { Exchange, Message } from "../exchange/message";
 import type { Recording } from "../exchange/recording";
 import { launchedIn, statusIn } from "./fields";
-import { isOfHttpApi, StepReader } from "./steps";
+import { isOfTest, StepReader } from "./steps";
 import { TaskBook, type TaskTally } from "./task-book";
 
 /** The results of one run of the test without a fault. */
@@ -15,6 +15,8 @@ export interface BaselineFacts {
   readonly working: Readonly<Record<string, Step>>;
   readonly shutdown: readonly string[];
   readonly reconciled: readonly string[];
+  /** Whether its calls have answers, which those of libmesos do not. */
+  readonly hasAnswers: boolean;
 }
 
 /**
@@ -24,7 +26,7 @@ export interface BaselineFacts {
 export function observeBaseline(recording: Pick<Recording, "listen" | "gaps">): () => BaselineFacts {
   const messages: Message[] = [];
   recording.listen((line) => {
-    if (line.kind === "gap" || line.kind === "request" || !isOfHttpApi(line)) return;
+    if (line.kind === "gap" || line.kind === "request" || !isOfTest(line)) return;
     // The answers to an operator's calls can be large.
     messages.push(line.kind === "response" ? { ...line, body: null } : line);
   });
@@ -34,7 +36,11 @@ export function observeBaseline(recording: Pick<Recording, "listen" | "gaps">): 
 export function baselineFacts({ messages, gaps }: Exchange): BaselineFacts {
   const book = new TaskBook();
   for (const message of messages) book.add(message);
-  return { gap: gaps.find(({ minor }) => minor !== true)?.text, tally: book.tally(), ...stepsOf(messages) };
+  const hasAnswers = messages.some(
+    (one) => one.kind === "call" && isOfTest(one) && one.protocol !== "libmesos",
+  );
+  const gap = gaps.find(({ minor }) => minor !== true)?.text;
+  return { gap, tally: book.tally(), hasAnswers, ...stepsOf(messages) };
 }
 
 /**

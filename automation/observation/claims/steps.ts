@@ -3,15 +3,16 @@ import { textAt } from "../exchange/json";
 import type { Message } from "../exchange/message";
 import { statusIn } from "./fields";
 
-/** Names the messages of the v1 HTTP API as steps. It must get them in order. */
+/** Names the messages of the test's frameworks as steps. It must get them in order. */
 export class StepReader {
   /** The state in each update, by its uuid. */
   readonly #states = new Map<string, string>();
 
   stepOf(message: Message): Step | undefined {
     const { kind, type, body } = message;
-    if ((kind !== "call" && kind !== "event") || !isOfHttpApi(message) || type === "UNKNOWN")
-      return undefined;
+    // The v1 API has no name for the messages with which libmesos authenticates.
+    const isNamed = type !== "UNKNOWN" && type === type.toUpperCase();
+    if ((kind !== "call" && kind !== "event") || !isOfTest(message) || !isNamed) return undefined;
     const status = statusIn(message);
     if (status !== undefined && status.uuid !== "") this.#states.set(status.uuid, status.state);
     const state = status?.state ?? this.#states.get(textAt(body, "acknowledge", "uuid"));
@@ -19,7 +20,7 @@ export class StepReader {
   }
 }
 
-/** Marathon uses libmesos, so a framework that passes this is the test's. */
-export function isOfHttpApi({ protocol }: Message): boolean {
-  return protocol === "json" || protocol === "protobuf";
+/** Whether a message is of a scheduler outside the cluster's nodes, unlike Marathon. Only those pass a drill's gate. */
+export function isOfTest({ protocol, peer }: Message): boolean {
+  return protocol !== "http" && peer === undefined;
 }

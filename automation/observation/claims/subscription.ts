@@ -52,8 +52,12 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
   );
   const longer = `set a failover_timeout longer than its ${framework.failoverSeconds} s`;
   const toreDown = state === "removed" && !("missing" in testimony) && testimony.tornDown.has(framework.id);
+  const elected = term !== before.leaders.at(-1)?.term;
+  const newDriver = "start a new driver with the old id when the driver aborts";
+  // A driver reconnects only to a new leader, so more time would not have helped it.
+  const hasAborted = drivers.has(framework.id) && drill.name === "message-lost" && !elected;
   if (timedOut(framework) && !toreDown)
-    return failed(`Mesos removed ${name} while it was disconnected; ${longer}`);
+    return failed(`Mesos removed ${name} while it was disconnected; ${hasAborted ? newDriver : longer}`);
   // The master also removes a framework that crashed, and only the record tells that from a teardown.
   if (again !== undefined && state === "removed" && "missing" in testimony)
     return notChecked(`${name} subscribed again and was then removed, but ${testimony.missing}`);
@@ -77,7 +81,6 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
   if (state === "removed") return failed(`Mesos removed ${name} during the drill; ${stay}, and ${longer}`);
   if (state === "disconnected") {
     if (again !== undefined) return failed(`${name} subscribed again, but then disconnected; ${stay}`);
-    const elected = term !== before.leaders.at(-1)?.term;
     if (facts.after.leader === undefined) return notChecked("there is no leader to subscribe to");
     if (drill.name === "scheduler-dies")
       return failed(
@@ -88,7 +91,7 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
     const remedy = drivers.has(framework.id)
       ? elected
         ? "keep its driver running with the zk:// address, so that it finds the new leader"
-        : "start a new driver with the old id when the driver aborts"
+        : newDriver
       : "when the connection ends, find the leading master and send SUBSCRIBE with the old id";
     return failed(`${name} did not subscribe again; ${remedy}`);
   }

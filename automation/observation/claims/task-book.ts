@@ -3,7 +3,7 @@ import { withoutNumbers } from "../exchange/mask";
 import type { Message } from "../exchange/message";
 import { launchedIn, statusIn } from "./fields";
 import { isActive } from "./history";
-import { isOfHttpApi } from "./steps";
+import { isOfTest } from "./steps";
 
 /** Counts of tasks at the end of a test, by their name without its numbers and ids. */
 export type TaskTally = Readonly<Record<string, Readonly<Record<"live" | "finished" | "killed", number>>>>;
@@ -26,7 +26,7 @@ export interface KnownTask {
   forgotten: boolean;
 }
 
-/** Follows the tasks of the frameworks on the HTTP API, one message at a time. */
+/** Follows the tasks of the test's frameworks, one message at a time. */
 export class TaskBook {
   /** By framework id and task id. */
   readonly #frameworks = new Map<string, Map<string, KnownTask>>();
@@ -37,7 +37,7 @@ export class TaskBook {
     const { kind, type, body, framework, id, inReplyTo = 0 } = message;
     const killed = kind === "response" ? this.#kills.get(inReplyTo) : undefined;
     if (killed !== undefined && message.status === 202) killed.killed = Date.parse(message.at);
-    if (framework === undefined || !isOfHttpApi(message)) return;
+    if (framework === undefined || !isOfTest(message)) return;
     const tasks = this.#frameworks.get(framework) ?? new Map<string, KnownTask>();
     this.#frameworks.set(framework, tasks);
     const mention = (taskId: string): KnownTask => {
@@ -64,7 +64,11 @@ export class TaskBook {
       task.started ||= isActive(status.state) || status.state === "TASK_KILLED";
       task.state = status.state;
     } else if (type === "SUBSCRIBED") for (const task of tasks.values()) task.mentioned = false;
-    else if (type === "KILL") this.#kills.set(id, mention(textAt(body, "kill", "task_id", "value")));
+    else if (type === "KILL") {
+      const task = mention(textAt(body, "kill", "task_id", "value"));
+      if (message.protocol === "libmesos") task.killed = Date.parse(message.at);
+      else this.#kills.set(id, task);
+    }
     // Mesos answers a RECONCILE without tasks with an update for each one that it knows.
     else if (type === "RECONCILE")
       for (const one of listAt(body, "reconcile", "tasks")) mention(textAt(one, "task_id", "value"));

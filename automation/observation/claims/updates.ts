@@ -51,7 +51,7 @@ export function updatesClaim(facts: Facts): Finding {
 }
 
 /**
- * Without a complete record, as under TLS, the leader's counters can still show that the claim holds. They cannot show
+ * Without a complete record, the leader's counters can still show that the claim holds. They cannot show
  * that it fails, because the missing acknowledgement may be of another framework, or of an update lost in the fault.
  */
 function byCounters({ after: { leader, unacknowledged } }: Facts, missing: string): Finding {

@@ -17,7 +17,11 @@ export interface Witness extends Disposable {
  * @param recording undefined if recording is off
  * @param testEnded no acknowledgement is owed after this has aborted
  */
-export function witnessOf(recording: Recording | undefined, testEnded: AbortSignal): Witness {
+export function witnessOf(
+  recording: Recording | undefined,
+  testEnded: AbortSignal,
+  whyOff = "test.record is false",
+): Witness {
   const ledger = new Ledger();
   const book = new TaskBook();
   let ended = Infinity;
@@ -29,7 +33,7 @@ export function witnessOf(recording: Recording | undefined, testEnded: AbortSign
   });
   return {
     testify: async () => {
-      if (recording === undefined) return { missing: "test.record is false" };
+      if (recording === undefined) return { missing: whyOff };
       const until = Math.min(Date.now(), ended);
       await recording.catchUp();
       const gap = recording.gaps.find(({ minor }) => minor !== true);

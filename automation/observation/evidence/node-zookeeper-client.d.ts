@@ -10,8 +10,10 @@ declare module "node-zookeeper-client" {
     connect(): void;
     close(): void;
     on(event: "connected", listener: () => void): this;
+    once(event: "connected" | "disconnected", listener: () => void): this;
     mkdirp(path: string, data: Buffer, acls: object, mode: number, done: (error: Failure) => void): void;
     getChildren(path: string, done: (error: Failure, children?: string[]) => void): void;
+    getChildren(path: string, watcher: () => void, done: (error: Failure, children?: string[]) => void): void;
     getData(path: string, done: (error: Failure, data: Buffer | undefined) => void): void;
   }
   export const ACL: { readonly OPEN_ACL_UNSAFE: object };

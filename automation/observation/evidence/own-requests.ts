@@ -1,4 +1,4 @@
-import { ownUserAgent } from "../../../engine/http-get";
+import { ownUserAgent } from "../../../plan/own-requests";
 import type { LogLine } from "./evidence";
 
 /** Mesos logs each request, and from 1.7 on some responses too. Source: apache/mesos src/common/http.cpp. */

@@ -5,6 +5,13 @@ import { StringDecoder } from "node:string_decoder";
 /** The name of the record in a cell's folder. docs/reports.md describes its format. */
 export const exchangeFile = "exchange.jsonl";
 
+/** The type of a request that stands for a TLS connection which ended before its first real one. */
+export const tlsHandshake = "TLS handshake";
+
+/** The text of the gap that a Mesos without a key log leaves. */
+export const noKeyLog =
+  "the exchange is not recorded, because this Mesos logs no TLS keys; it must link OpenSSL dynamically";
+
 export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
 export interface JsonObject {
   readonly [field: string]: Json | undefined;
@@ -25,6 +32,8 @@ export interface Message {
   readonly master: string;
   /** The agent's key in the plan. */
   readonly agent?: string;
+  /** The key of the node at the other end: Marathon, or an agent with a scheduler as its task. Only in a local cluster. */
+  readonly peer?: string;
   /** Messages with the same number shared a TCP connection. */
   readonly connection: number;
   /** `json` and `protobuf` are the encodings of the v1 APIs. `http` is any other endpoint. */

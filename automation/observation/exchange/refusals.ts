@@ -3,7 +3,7 @@ import { groupBy } from "../../system/group-by";
 import { nameOf } from "./difference/actions";
 import { textAt } from "./json";
 import { excerpt, withoutIds } from "./mask";
-import type { Exchange, Message } from "./message";
+import { type Exchange, type Message, tlsHandshake } from "./message";
 
 /** Something that Mesos refused, once or several times. */
 export interface Refusal {
@@ -30,12 +30,14 @@ export function refusalsIn({ messages }: Exchange): Refusal[] {
 }
 
 /** libmesos has messages of its own for a failed authentication. */
-function isRefusal({ kind, type, status = 0 }: Message): boolean {
+function isRefusal({ kind, type, body, status = 0 }: Message): boolean {
+  if (type === tlsHandshake) return textAt(body, "endedBy") === "server";
   return status >= 400 || (kind === "event" && /^(?:ERROR$|Authentication(?:Failed|Error))/.test(type));
 }
 
 function textOf(message: Message, request: Message = message): string {
   const { status, type, body } = message;
+  if (type === tlsHandshake) return `a TLS handshake: ${excerpt(textAt(body, "alert"), 60)}`;
   const [what, words] =
     status === undefined
       ? [`the framework: ${type}`, textAt(body, "error", "message") || textAt(body, "error")]

@@ -1,6 +1,9 @@
 import { errorMessage } from "../../../engine/error-message";
 import { type HostLinks, linkOf, withHosts } from "../../../engine/hosts";
 import { within } from "../../../engine/within";
+import { tlsMode } from "../../../mesos/flags/ssl";
+import { keyLogAddress } from "../../../plan/containers/key-log";
+import { ownAddresses } from "../../../plan/own-addresses";
 import type { ClusterPlan, HostPlan } from "../../../plan/types";
 import { agentTraffic } from "../exchange/capture/agent-traffic";
 import type { CaptureSite } from "../exchange/capture/capture";
@@ -55,6 +58,8 @@ class ClusterRecording implements Recording {
     this.#record = new ExchangeRecord(options);
     this.#decoder = new Decoder({
       nodes: nodes.map(({ address, port }) => `${address}:${port}`),
+      peers: ownAddresses(plan),
+      hasTls: plan.containers.some(({ env }) => tlsMode(env) !== "off"),
       definitions: async () => (await import("./message-definitions.js")).messageDefinitions(plan),
       onLine: (line, wire) => {
         if (line.kind !== "gap") for (const tap of this.#taps) tap.notice(line);
@@ -191,9 +196,10 @@ class ClusterRecording implements Recording {
         engine: linkOf(links, host).engine,
         image: images.get(host) ?? "",
       });
-      const taps = masters.map(
-        (node) => new Tap({ ...siteOn(node.host), node }, linkOf(links, node.host), this.#decoder),
-      );
+      const taps = masters.map((node) => {
+        const site = { ...siteOn(node.host), node, tlsArgs: tlsArgs(this.#plan, node.key) };
+        return new Tap(site, linkOf(links, node.host), this.#decoder);
+      });
       this.#taps.push(...taps);
       const watches = (watchesContact ? used : []).map(({ key }) =>
         this.#contact.watch(key, siteOn(key), agentTraffic(this.#plan, key, this.#decoder)),
@@ -233,4 +239,13 @@ class ClusterRecording implements Recording {
       (error: unknown) => errorMessage(error).split("\n", 1)[0],
     );
   }
+}
+
+/** Tells record.pl where a master sends its keys, and which of its outgoing connections lead to other nodes. */
+function tlsArgs(plan: ClusterPlan, master: string): string[] {
+  const address = keyLogAddress(plan, master);
+  const ports = plan.readiness.nodes.flatMap(({ role, port }) =>
+    role === "master" || role === "agent" ? String(port) : [],
+  );
+  return address === undefined ? [] : [address, ...new Set(ports)];
 }

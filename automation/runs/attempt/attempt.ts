@@ -95,8 +95,9 @@ async function startCell(attempt: Attempt): Promise<Ended> {
     run.filter.declare(cellSecrets(cell.cluster, run.test)).publish([about.name, about.displayName]);
     // Plan the cluster just before the cell starts, so that its subnet and ports are not reserved for the whole run.
     const say = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
+    const isRecorded = run.images.recorder !== undefined;
     const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
-      planChange({ ...cell.cluster, name }, { deployed, ownership, images, say, signal });
+      planChange({ ...cell.cluster, name }, { deployed, ownership, images, isRecorded, say, signal });
     checkout = await run.warm?.checkOut(cell, planAs, {
       signal,
       onProgress: (phase, text) => report(attempt, phase, text),

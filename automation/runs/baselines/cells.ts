@@ -15,7 +15,7 @@ export type Baselines = ReadonlyMap<string, Baseline>;
 /** The most cells that one cell's sweep turns into. */
 export const maxSteps = 40;
 
-const noHttpCall = "the test sent no call of the v1 HTTP API, and libmesos' messages cannot be intercepted";
+const noCall = "no scheduler outside the cluster's nodes sent a call in the runs without a fault";
 
 /** Names a cell without its drill and step. The cells with the same such name share their baseline. */
 export function familyOf({ coordinates }: CellSpec): string {
@@ -82,17 +82,19 @@ export function cellsAfter(cell: RunCell, baseline: Baseline): RunCell[] {
   };
   const ready = { ...cell, ...sharing(cell), expected: baseline.expected };
   if (baseline.kind === "incomplete") return drill.when === "every" ? impossible(baseline.why) : [ready];
-  if (baseline.steps.length === 0) return impossible(noHttpCall);
+  if (baseline.steps.length === 0) return impossible(noCall);
   if (drill.when !== "every") return [ready];
+  const hasAfter = baseline.hasAnswers || drill.name !== "message-lost";
   // After an event, the scheduler goes on until its next call, and the moment before that call covers it.
   const moments = baseline.steps.flatMap((step) =>
-    (step.kind === "call" ? (["before", "after"] as const) : (["before"] as const)).map(
+    (step.kind === "call" && hasAfter ? (["before", "after"] as const) : (["before"] as const)).map(
       (delivery): MessageMoment => ({ ...step, occurrence: 1, delivery }),
     ),
   );
   const beyond = moments.slice(maxSteps).map(momentText).join(", ");
   const omittedSteps = [
     ...baseline.leftOut,
+    ...(hasAfter ? [] : [`${aboutSweep} the steps after a call, because libmesos gets no answer to lose`]),
     ...(beyond === "" ? [] : [`${aboutSweep} what exceeds its ${maxSteps} cells: ${beyond}`]),
   ];
   return moments.slice(0, maxSteps).map((when) => ({

@@ -24,6 +24,7 @@ export type Baseline = { readonly evidence: StoredCell } & (
       /** The steps that both runs took before they shut down. */
       readonly steps: readonly Step[];
       readonly leftOut: readonly string[];
+      readonly hasAnswers: boolean;
     }
 );
 
@@ -63,6 +64,7 @@ export function baselineOf(runs: readonly BaselineRun[], strict: boolean): Basel
     expected: { tasks, seconds },
     // Shards must agree on the order, and that of the messages varies.
     steps: steps.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, step]) => step),
+    hasAnswers: taken.some((facts) => facts.hasAnswers),
     leftOut: [
       ...leaves(unsteady, "came in only one of two runs without a fault"),
       ...leaves(onlyIn("shutdown"), "came only as the test shut down"),

@@ -3,7 +3,6 @@ import { type DrillSpec, isAtMessage } from "../../../config/drills/drill-spec";
 import { momentYaml } from "../../../config/drills/message-moment";
 import { failureMessage } from "../../../engine/failure";
 import { withHosts } from "../../../engine/hosts";
-import { usesTls } from "../../../plan/scheme";
 import { judgeOutcome } from "../../observation/claims/judge";
 import type { OutcomeFacts } from "../../observation/claims/outcome";
 import { findLeader, leaderState } from "../../../readiness/ask";
@@ -99,7 +98,7 @@ async function runDrill(
   }
   const plan = located(change.after.plan);
   using witness = witnessOf(recording, testEnded);
-  using sightings = recording === undefined || usesTls(plan) ? undefined : sightingsIn(recording);
+  using sightings = recording && sightingsIn(recording);
   let gate: OpenGate | undefined;
   const registry = registryOf(change.after.spec.registry);
   const outcome = await withSite(plan, drill, { signal, say, registry, beforeTest: true }, async (site) => {

@@ -1,12 +1,10 @@
 import * as path from "node:path";
 import type { SecretFilter } from "../../../plan/hidden/filter";
-import { usesTls } from "../../../plan/scheme";
 import { type BaselineFacts, observeBaseline } from "../../observation/claims/baseline-facts";
 import { recordExchange } from "../../observation/recorder/recording";
-import { exchangeFile, type Gap } from "../../observation/exchange/message";
+import { exchangeFile, type Gap, noKeyLog } from "../../observation/exchange/message";
 import type { Recording } from "../../observation/exchange/recording";
 import { cellSecrets } from "../../system/secrets";
-import { encrypted } from "../../report/summary";
 import type { Warning } from "../../report/warnings";
 import type { CellJob } from "../../worker/protocol";
 
@@ -44,7 +42,6 @@ export class CellRecorder implements AsyncDisposable {
   async stop(): Promise<Warning[]> {
     await this.#recording?.stop();
     if (this.#signal.aborted || this.#recording === undefined) return [];
-    if (usesTls(this.#job.change.after.plan)) return [{ id: "encrypted-exchange", text: encrypted }];
     return gapWarning(this.#recording.gaps);
   }
 
@@ -56,6 +53,7 @@ export class CellRecorder implements AsyncDisposable {
 function gapWarning(gaps: readonly Gap[]): Warning[] {
   const [first, ...others] = gaps.filter(({ minor }) => minor !== true);
   if (first === undefined) return [];
+  if (first.text === noKeyLog) return [{ id: "encrypted-exchange", text: noKeyLog }];
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   const remedy = first.reason === "not-started" ? "; test.record: false turns it off" : "";
   return [

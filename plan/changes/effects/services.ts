@@ -7,6 +7,9 @@ import { list } from "../wording";
 
 const downtimeConsequences: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
   "docker-proxy": [{ about: "tasks", text: "Docker tasks that run lose their agents and fail" }],
+  "leader-proxy": [
+    { about: "endpoints", text: "connections to leader.mesos end, and fail until it is back" },
+  ],
   marathon: [
     {
       about: "tasks",

@@ -119,6 +119,7 @@ describe("the framework subscription check after a drill", () => {
       verdict("subscription", "connection-cut", steps),
       "failed: Mesos removed web while it was disconnected; set a failover_timeout longer than its 60 s",
     );
+    assert.match(verdict("subscription", "message-lost", steps, { drivers: ["f1"] }), /; start a new driver/);
   });
 
   it("fails if the framework exits during the drill, even if Mesos removes it immediately", () => {

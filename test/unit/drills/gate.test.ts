@@ -4,7 +4,7 @@ import { Gate } from "../../../automation/drills/gate/gate";
 import type { Sockets } from "../../../automation/drills/gate/wire";
 import type { Definitions } from "../../../automation/observation/exchange/capture/protobuf";
 import type { MessageMoment } from "../../../config/drills/drill-spec";
-import { ownUserAgent } from "../../../engine/http-get";
+import { ownUserAgent } from "../../../plan/own-requests";
 
 const post = (body: string, type = "json", agent = "scheduler", url = "/api/v1/scheduler"): string =>
   `POST ${url} HTTP/1.1\r\nUser-Agent: ${agent}\r\nContent-Type: application/${type}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
@@ -167,6 +167,39 @@ describe("a drill's gate", () => {
     assert.equal(await isReached(), false);
     send(2, post("\x10\x03", "x-protobuf"));
     assert.equal(await isReached(), true);
+  });
+
+  describe("with libmesos", () => {
+    const definitions = {
+      messages: { "mesos.internal.KillTaskMessage": {}, "mesos.internal.ResourceOffersMessage": {} },
+      enums: {},
+      maps: [],
+    };
+    const message = (to: string, name: string): string =>
+      `POST /${to}/mesos.internal.${name} HTTP/1.1\r\nLibprocess-From: x@10.0.0.9:1\r\nContent-Length: 0\r\n\r\n`;
+    const [kill, offers] = [message("master", "KillTaskMessage"), message("x", "ResourceOffersMessage")];
+
+    it("reaches the moment after a call without an answer, and holds what the master sends next", async () => {
+      const { gate, send, got, isReached } = gateAt({ type: "KILL" }, definitions);
+      gate.opened(6, "10.0.0.9", true);
+      send(2, kill);
+      assert.deepEqual([await isReached(), got(3), gate.isAnswered], [true, kill, false]);
+      send(6, offers);
+      assert.notEqual(got(7), offers);
+      await gate.release();
+      assert.equal(got(7), offers);
+    });
+
+    it("loses an event with the connection that the master opened", async () => {
+      const moment = { kind: "event", type: "OFFERS", delivery: "before" } as const;
+      const { gate, send, got, reset, isReached } = gateAt(moment, definitions);
+      gate.opened(6, "10.0.0.9", true);
+      send(2, kill);
+      send(6, offers);
+      assert.equal(await isReached(), true);
+      await gate.release(({ hasMoment }) => hasMoment);
+      assert.deepEqual([got(7), reset, gate.hasGivenUp], ["", [6], false]);
+    });
   });
 
   it("lets our own queries and the test's other requests pass while it holds the exchange", () => {

@@ -33,13 +33,6 @@ describe("a drill at a message, in a matrix file", () => {
       /remove/,
     ],
     ["two messages", file(dies("«{ call: KILL, event: UPDATE }")), /one call or one event/, /call: ACCEPT/],
-    ["TLS", file(`«${dies("every")}`, `${apache}\ntls: true`), /TLS encrypts/, /when: task/],
-    [
-      "libmesos",
-      file(`«${dies("every")}`, `${apache}\nlibmesos: true`),
-      /libmesos does not use/,
-      /when: task/,
-    ],
     [
       "ssh hosts",
       file(`«${dies("every")}`, `${apache}\ntarget: { kind: ssh, hosts: [{ address: a.example }] }`),

@@ -71,6 +71,24 @@ describe("a sweep", () => {
     ]);
   });
 
+  it("takes the steps of libmesos, but not those of a framework on one of the cluster's nodes", () => {
+    const ofMarathon = [call(0, "REVIVE"), event(0, "FAILURE")].map((one) => ({
+      ...one,
+      peer: "marathon-1",
+    }));
+    const driver = [call(0, "AuthenticateMessage"), ...usual].map((one): Sent => ({
+      ...one,
+      protocol: "libmesos",
+    }));
+    const cells = cellsAfter(sweep, lesson([...ofMarathon, ...driver]));
+    const before = stepsIn(cellsAfter(sweep, lesson(usual))).filter((step) => step?.startsWith("before"));
+    assert.deepEqual(stepsIn(cells), before);
+    assert.match(
+      cells[0]?.omittedSteps?.join() ?? "",
+      /the steps after a call, because libmesos gets no answer/,
+    );
+  });
+
   it("writes each step as a when that gives the same moment", () => {
     for (const { drill } of cellsAfter(sweep, lesson([...usual, event(0, "MESSAGE"), call(0, "MESSAGE")])))
       assert.deepEqual(
@@ -138,16 +156,16 @@ describe("a sweep", () => {
   });
 
   it("becomes one cell that cannot pass if its steps are not known", () => {
-    const libmesos = usual.map((one) => ({ ...one, protocol: "libmesos" as const }));
+    const ofTask = usual.map((one) => ({ ...one, peer: "agent-1" }));
     const obstacles = [
       baselineOf([run(usual), run(usual, failure)], false),
       baselineOf([run(usual), { ...run(usual), facts: baselineFacts(exchangeOf(0, usual, [gap])) }], false),
-      lesson(libmesos),
+      lesson(ofTask),
     ].flatMap((one) => cellsAfter(sweep, one).map(({ obstacle }) => obstacle?.judged.reason));
     assert.deepEqual(obstacles, [
       "the baseline failed: it exited with 1\na drill at a message needs a test that passes without the fault",
       "the drill message-lost never began: the record of a run without a fault is incomplete: some packets were not captured",
-      "the drill message-lost never began: the test sent no call of the v1 HTTP API, and libmesos' messages cannot be intercepted",
+      "the drill message-lost never began: no scheduler outside the cluster's nodes sent a call in the runs without a fault",
     ]);
   });
 

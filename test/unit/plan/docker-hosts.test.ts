@@ -7,7 +7,8 @@ import { loadClusterFile } from "../../../config/load";
 import type { AgentGroupSpec, ClusterSpec } from "../../../config/spec";
 import { changesBetween } from "../../../plan/changes/changes";
 import { planCluster } from "../../../plan/cluster";
-import { deployedLibrary, needsCgroupView } from "../../../plan/containers/cgroup-view";
+import { needsCgroupView } from "../../../plan/containers/cgroup-view";
+import { deployedLibrary } from "../../../plan/containers/preload";
 import { dockerWrapper } from "../../../plan/containers/docker-wrapper";
 import { unwrappedAgentNotes } from "../../../plan/earlier-settings";
 import type { DockerInputs, PlanInputs } from "../../../plan/inputs";
@@ -46,8 +47,8 @@ describe("planning for agents with Docker tasks on cgroup v2", () => {
     const preloading = planned.containers.filter(({ env }) => env.LD_PRELOAD === library);
     assert.deepEqual(preloading, [container(planned)]);
     assert.deepEqual(container(planned).uploads[0], { path: library, content: view.library, base64: true });
-    assert.equal(deployedLibrary(planned, "x86_64"), view.library);
-    assert.equal(deployedLibrary(planned, "aarch64"), undefined);
+    assert.equal(deployedLibrary(planned, "cgroup-view", "x86_64"), view.library);
+    assert.equal(deployedLibrary(planned, "cgroup-view", "aarch64"), undefined);
   });
 
   it("does not change agents on hosts with cgroup v1", () => {

@@ -9,7 +9,6 @@ import { readReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, RunReport, Verdict } from "../../../automation/report/run-report";
-import { encrypted } from "../../../automation/report/summary";
 import { packageRoot } from "../../../automation/system/paths";
 import { recordText, Script } from "../exchange/difference/script";
 import { placedCell } from "./fixtures";
@@ -230,7 +229,10 @@ describe("the explanation of a failure in a run's reports", function () {
   });
 
   it("says in one line that an encrypted exchange is not recorded", () => {
-    const report = run("a", [{ ...passes()[0], warnings: [encrypted] }, undefined]);
+    const report = run("a", [
+      { ...passes()[0], warnings: ["the exchange is encrypted with TLS, so it is not recorded"] },
+      undefined,
+    ]);
     for (const said of [verdictTable(report), text("a", "report.md")])
       assert.equal(said.match(/the exchange is encrypted with TLS/g)?.length, 1);
   });

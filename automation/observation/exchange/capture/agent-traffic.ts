@@ -1,5 +1,7 @@
+import { keyLogAddress, keyLogPort } from "../../../../plan/containers/key-log";
 import type { ClusterPlan } from "../../../../plan/types";
 import type { Decoder, PacketSink } from "./decoder";
+import { keyLineIn } from "./tls/key-ring";
 
 /** The packets between the test and the agents of one host. */
 export interface AgentTraffic extends PacketSink {
@@ -31,10 +33,24 @@ export function agentTraffic(plan: ClusterPlan, host: string, decoder: Decoder):
     plan.network === undefined
       ? anyOf(agents.map(({ address, port }) => `(host ${address} and port ${port})`))
       : `net ${plan.network.subnet} and ${anyOf(agents.map(({ port }) => `port ${port}`))} and not ${anyOf(masters)}`;
+  // A local agent's keys show by their sender, and those on an ssh host by where they are sent.
+  const keyLogs = new Map<string, string>(
+    agents.flatMap(({ key, address, port }) => {
+      const target = keyLogAddress(plan, key);
+      return target === undefined ? [] : [[plan.network ? address : target, `${address}:${port}`] as const];
+    }),
+  );
+  const keySenders =
+    plan.network === undefined
+      ? anyOf([...keyLogs.keys()].map((target) => `dst host ${target}`))
+      : `dst host ${plan.network.gateway} and not ${anyOf(masters)}`;
+  const keys = keyLogs.size === 0 ? "" : ` or (udp dst port ${keyLogPort} and ${keySenders})`;
   return {
-    filter: `tcp and ${filter}`,
+    filter: `(tcp and ${filter})${keys}`,
     add: (packet, at) => {
       const [from, to] = [packet.subarray(12, 16).join("."), packet.subarray(16, 20).join(".")];
+      if (keyLineIn(packet) !== undefined)
+        sinks.get(keyLogs.get(plan.network ? from : to) ?? "")?.add(packet, at);
       if (packet[9] !== tcp || (notTheTest.has(from) && notTheTest.has(to))) return;
       const start = (packet.readUInt8(0) & 15) * 4;
       const ends = [`${from}:${packet.readUInt16BE(start)}`, `${to}:${packet.readUInt16BE(start + 2)}`];

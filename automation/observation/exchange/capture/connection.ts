@@ -1,9 +1,9 @@
-import { ownUserAgent } from "../../../../engine/http-get";
-import { gateAddress } from "../../../../plan/drills/gate-address";
-import type { Message } from "../message";
+import { ownUserAgent } from "../../../../plan/own-requests";
+import { type Message, tlsHandshake } from "../message";
 import { Body, Records } from "./body";
 import { type Head, HttpReader } from "./http";
 import type { Endpoint, Reader } from "./tcp";
+import type { FailedHandshake } from "./tls/session";
 
 /** A request, and what the record calls it once it has been decoded. */
 export interface Request {
@@ -32,8 +32,8 @@ export interface Part {
 }
 
 export interface Observer {
-  /** The node whose traffic is observed. */
-  readonly place: Pick<Message, "master" | "agent">;
+  /** The node whose traffic is observed, and any at the other end. */
+  readonly place: Pick<Message, "master" | "agent" | "peer">;
   /** The addresses of the cluster's masters and agents. */
   readonly nodes: ReadonlySet<Endpoint>;
   onPart(part: Part): void;
@@ -86,6 +86,19 @@ export class Connection {
     return this.#observer.place;
   }
 
+  get isIgnored(): boolean {
+    return this.#ignored;
+  }
+
+  /** Reports the attempt as a request, because it is all that the record will have of this client. */
+  handshakeFailed(failure: FailedHandshake, at: number): void {
+    const [method = "", url = ""] = tlsHandshake.split(" ");
+    const [head, body] = [{ method, url, status: 0, headers: {} }, new Body()];
+    body.add(Buffer.from(JSON.stringify(failure)));
+    const request = { head, api: undefined, wire: undefined };
+    this.#emit({ role: "request", at, connection: this, request, head, body });
+  }
+
   #unlessIgnored(reader: Reader): Reader {
     return {
       data: (bytes, at) => (this.#ignored ? undefined : reader.data(bytes, at)),
@@ -104,7 +117,6 @@ export class Connection {
   }
 
   #isOfTest(head: Head, wire: string | undefined): boolean {
-    if (this.peer.startsWith(`${gateAddress}:`)) return false;
     const agent = head.headers["user-agent"] ?? "";
     // On ssh hosts, an agent's capture also has what its master and its executors send it.
     if (this.place.agent !== undefined && (wire !== undefined || isFromMesos(head))) return false;

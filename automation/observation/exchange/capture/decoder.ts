@@ -1,14 +1,20 @@
 import { errorMessage } from "../../../../engine/error-message";
 import { excerpt } from "../mask";
-import type { Gap, Message } from "../message";
+import { type Gap, type Message, noKeyLog } from "../message";
 import { Connection, type Observer, type Part } from "./connection";
 import type { Definitions } from "./protobuf";
-import { type Endpoint, TcpStreams } from "./tcp";
+import { type Accept, type Endpoint, type Reader, TcpStreams } from "./tcp";
+import { keyLineIn, KeyRing } from "./tls/key-ring";
+import { type FailedHandshake, TlsSession } from "./tls/session";
 import { isProtobuf, Translator, type WireBody } from "./translate";
 
 export interface DecoderOptions {
   /** The addresses of the cluster's masters and agents. */
   readonly nodes: readonly Endpoint[];
+  /** The keys of our own containers, by address. Absent on ssh hosts, where the test shares the nodes' addresses. */
+  readonly peers?: ReadonlyMap<string, string> | undefined;
+  /** Whether any node speaks TLS. */
+  readonly hasTls?: boolean;
   /** Provides Mesos' message definitions. Called when the first protobuf message arrives. */
   readonly definitions: () => Promise<Definitions>;
   readonly onLine: (line: Message | Gap, wire?: WireBody) => void;
@@ -29,11 +35,18 @@ const maxQueued = 256 * 1024 * 1024;
 /** The most gaps that a record lists. Each already says that it is incomplete. */
 const maxGaps = 100;
 
+/** A secret is captured before the records that need it, so this wait only allows for packets that pass each other. */
+const keyMilliseconds = 3000;
+
+const unread: Reader = { data: () => undefined, lost: () => undefined, end: () => undefined };
+
 /** Turns the packets of a cluster's masters and agents into one sequence of messages and gaps. */
 export class Decoder {
   readonly #options: DecoderOptions;
   readonly #translator = new Translator();
   readonly #said = new Set<string>();
+  readonly #keys = new KeyRing();
+  #hasParts = false;
   #queue: Part[] = [];
   #queuedBytes = 0;
   #loading: Promise<void> | undefined;
@@ -47,29 +60,63 @@ export class Decoder {
 
   /** @param address where the node listens */
   packetsOf(node: string, address: Endpoint, role: "master" | "agent" = "master"): PacketSink {
+    const { peers, hasTls = false } = this.#options;
+    const nodes = new Set(this.#options.nodes);
     const problems = {
       lost: ["cut-short", `some packets of ${node} were not captured`],
       tls: ["undecodable", `a connection to ${node} is encrypted`],
       "not-http": ["undecodable", `a connection to ${node} does not speak HTTP`],
     } as const;
+    const place = role === "master" ? { master: node } : { master: "", agent: node };
     const observer: Observer = {
-      place: role === "master" ? { master: node } : { master: "", agent: node },
-      nodes: new Set(this.#options.nodes),
+      place,
+      nodes,
       onPart: (part) => this.#enqueue(part),
       onProblem: (problem) => this.gap(problems[problem][0], problems[problem][1], role === "agent"),
     };
-    const streams = new TcpStreams((from, to, fromStart) => {
-      const peer = to === address ? from : to;
-      const { requests, responses } = new Connection(
-        observer,
-        peer,
-        ![from, to].includes(address),
-        fromStart,
-      );
-      return from === address ? [responses, requests] : [requests, responses];
-    });
+    let logsKeys = false;
+    const onUnreadable = (why: string | undefined): void => {
+      const text =
+        why === undefined && !logsKeys
+          ? noKeyLog
+          : `a TLS connection of ${node} cannot be decrypted, because ${why ?? "its keys were not captured"}`;
+      this.gap("undecodable", text, role === "agent");
+    };
+    const accept: Accept = (from, to, fromStart) => {
+      const other = to === address ? from : to;
+      const peer = peers?.get(other.slice(0, other.indexOf(":")));
+      // This is the inner side of a drill's gate. The record has the outer one, which is what the framework saw.
+      if (peer === node) return [unread, unread];
+      const outgoing = from !== address && to !== address;
+      const seenBy = peer === undefined ? observer : { ...observer, place: { ...place, peer } };
+      const connection = new Connection(seenBy, other, outgoing, fromStart);
+      let readers = [connection.requests, connection.responses] as const;
+      if (hasTls) {
+        const plain = {
+          readers,
+          logged: outgoing ? 0 : 1,
+          isMissed: peers !== undefined && peer === undefined,
+          isIgnored: () => connection.isIgnored,
+          onUnreadable,
+        } as const;
+        const onFailedHandshake = (failure: FailedHandshake, at: number): void => {
+          // Clients open spare connections, so one without an alert matters only while the test has sent nothing.
+          if (!outgoing && peer === undefined && (failure.alert !== undefined || !this.#hasParts))
+            connection.handshakeFailed(failure, at);
+        };
+        ({ readers } = new TlsSession({ ...plain, onFailedHandshake }, this.#keys, fromStart));
+      }
+      return from === address ? [readers[1], readers[0]] : readers;
+    };
+    const streams = new TcpStreams(accept);
+    const add = (packet: Buffer, at: number): void => {
+      const line = hasTls ? keyLineIn(packet) : undefined;
+      if (line === undefined) return streams.add(packet, at);
+      logsKeys = true;
+      this.#keys.add(line);
+    };
     return {
-      add: (packet, at) => this.#guarded(() => streams.add(packet, at)),
+      add: (packet, at) => this.#guarded(() => add(packet, at)),
       pause: () => this.#options.onPause?.(),
       end: () => this.#guarded(() => streams.end(Date.now())),
     };
@@ -90,6 +137,7 @@ export class Decoder {
    * decides when all of them are in. Stops early at a message that needs definitions that are still being loaded.
    */
   release(until: number): void {
+    this.#keys.giveUp(Date.now() - keyMilliseconds);
     this.#queue.sort((a, b) => a.at - b.at);
     let count = 0;
     for (const part of this.#queue) {
@@ -110,6 +158,7 @@ export class Decoder {
   /** Reports every message that has arrived. */
   async drain(): Promise<void> {
     await this.#loading;
+    this.#keys.giveUp(Infinity);
     this.release(Infinity);
   }
 
@@ -119,6 +168,7 @@ export class Decoder {
       this.gap("dropped", "messages arrived faster than they could be decoded");
       return;
     }
+    this.#hasParts = true;
     this.#queue.push(part);
     this.#queuedBytes += part.body.size;
     if (this.#loading !== undefined || !isProtobuf(part)) return;

@@ -9,7 +9,11 @@ import type { Message } from "../message";
 import { Capture, type CaptureSite } from "./capture";
 import type { Decoder } from "./decoder";
 
-type MasterSite = CaptureSite & { readonly node: ReadinessNode };
+type MasterSite = CaptureSite & {
+  readonly node: ReadinessNode;
+  /** The arguments of record.pl that TLS adds. */
+  readonly tlsArgs: readonly string[];
+};
 
 /** Milliseconds between checks of whether a stopped master runs again. */
 const pollMilliseconds = 150;
@@ -93,7 +97,8 @@ export class Tap {
     const { key, container, address, port } = this.#site.node;
     const isRestart = this.#decoder.isOpen;
     [this.#subscriptions, this.#dropped] = [{ since: Date.now(), count: 0 }, 0];
-    const target = { network: `container:${container}`, args: [address, String(port)] };
+    const args = [address, String(port), ...this.#site.tlsArgs];
+    const target = { network: `container:${container}`, args };
     const capture = await Capture.start(
       { ...this.#site, ...target },
       this.#decoder.packetsOf(key, `${address}:${port}`),

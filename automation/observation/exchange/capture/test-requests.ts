@@ -1,8 +1,9 @@
-import { ownServerName, ownUserAgent } from "../../../../engine/http-get";
+import { ownServerName, ownUserAgent } from "../../../../plan/own-requests";
 import type { ClusterPlan, ReadinessNode } from "../../../../plan/types";
 import { bridgeOf, userAddressesIn } from "../../../../plan/user-places";
 import { isOwnQuery } from "../../../../readiness/dns";
 import { type Link, mesos, theTest } from "./contact-graph";
+import { isClientHello, offersTls13 } from "./tls/handshake";
 
 const [tcp, udp] = [6, 17];
 const [syn, ack] = [2, 16];
@@ -45,7 +46,7 @@ export function requestFilter(plan: ClusterPlan, host: string, own: Iterable<str
 
 /** The nodes that a framework talks to. A container that uses only ZooKeeper or DNS may well be a database. */
 function apiNodes({ readiness }: ClusterPlan): ReadinessNode[] {
-  return readiness.nodes.filter(({ role }) => role === "master" || role === "agent" || role === "marathon");
+  return readiness.nodes.filter(({ role }) => ["master", "leader-proxy", "agent", "marathon"].includes(role));
 }
 
 /** The parts of an IPv4 packet with TCP or UDP in it. */
@@ -115,7 +116,8 @@ export class TestRequests {
     const { from, to, fromPort, segment } = packet;
     const data = dataOf(segment);
     // An idle scheduler sends nothing, but still gets heartbeats.
-    if (this.#apis.get(`${from}:${fromPort}`) === "master" && this.#keyAt(to) !== undefined)
+    const sender = this.#apis.get(`${from}:${fromPort}`);
+    if ((sender === "master" || sender === "leader-proxy") && this.#keyAt(to) !== undefined)
       return data.length > 0 ? { from: to, to: mesos } : undefined;
     if (!this.#mayBeOfTest(packet)) return undefined;
     if (this.#beginsRequest(packet) && this.#isOfTest(data, from)) {
@@ -190,17 +192,4 @@ function connectionOf({ from, to, fromPort, toPort }: Packet): string {
 
 function dataOf(segment: Buffer): Buffer {
   return segment.subarray((segment.readUInt8(12) >> 4) * 4);
-}
-
-/** Source of the layout: RFC 8446, sections 5.1 and 4.1.2. */
-function isClientHello(data: Buffer): boolean {
-  return data[0] === 22 && data[1] === 3 && data[5] === 1;
-}
-
-/** Tells current clients from libprocess, which leaves TLS 1.3 off. That version's cipher suites begin with 0x13. */
-function offersTls13(hello: Buffer): boolean {
-  const sessionId = 43;
-  const list = sessionId + 1 + (hello[sessionId] ?? 0);
-  const length = (hello[list] ?? 0) * 256 + (hello[list + 1] ?? 0);
-  return hello.subarray(list + 2, list + 2 + length).some((byte, i) => i % 2 === 0 && byte === 0x13);
 }

@@ -96,6 +96,25 @@ export const securityScenes = {
       real({}, { agents: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false" } }),
     ],
   },
+  "tls-setting-ignored": {
+    speaks: real(
+      { tls: true },
+      { version: "1.8.1", masters: { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "true" } },
+    ),
+    at: "masters.env.LIBPROCESS_SSL_REQUIRE_CLIENT_CERT",
+    cure: /write LIBPROCESS_SSL_REQUIRE_CERT/,
+    silent: [
+      real({ tls: true }, { version: "1.10.0", masters: { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "true" } }),
+      real({ tls: true }, { version: "1.8.1", masters: { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "false" } }),
+      real(
+        { tls: true },
+        {
+          version: "1.8.1",
+          masters: { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "true", LIBPROCESS_SSL_REQUIRE_CERT: "true" },
+        },
+      ),
+    ],
+  },
   "marathon-not-secured": {
     speaks: withMarathon("1.1.5", { tls: true }),
     at: "marathon",

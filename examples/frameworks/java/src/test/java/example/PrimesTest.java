@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.*;
@@ -95,6 +96,14 @@ class PrimesTest {
     assertEquals("disconnected", connections.take());
     assertEquals("reregistered", connections.take());
     assertEquals(168, scheduler.countPrimes(0, 1000).get());
+  }
+
+  @Test
+  @EnabledIfEnvironmentVariable(named = "MESOS_MATRIX_DRILL", matches = ".+")
+  void survivesADrill() throws Exception {
+    Future<Long> underWay = scheduler.countPrimes(0, 100);
+    while (Files.notExists(Path.of(System.getenv("MESOS_MATRIX_OUT"), "drilled"))) Thread.sleep(200);
+    assertEquals(25, underWay.get(10, SECONDS));
   }
 
   private static void run(String... command) throws Exception {

@@ -8,7 +8,7 @@
 // It includes no header and is linked against no real C library, so it has no
 // symbol versions and loads in images of any age.
 
-// Must match plan/containers/cgroup-view.ts.
+// Must match plan/containers/preload.ts.
 #define FOLDER "/etc/mesos-matrix/cgroup-view"
 
 #define NULL ((void *)0)

@@ -1,0 +1,53 @@
+import type { PreloadInputs } from "../inputs";
+import type { ClusterPlan, ContainerPlan } from "../types";
+
+/** The libraries in images/preload. */
+export type Preloaded = "cgroup-view" | "key-log";
+
+type Contents = Pick<ContainerPlan, "env" | "uploads">;
+
+const root = "/etc/mesos-matrix";
+
+/** A library's folder in the container. images/preload/cgroup-view.c knows its own. */
+export function preloadFolder(name: Preloaded): string {
+  return `${root}/${name}`;
+}
+
+/** Adds one of our libraries to a container. It comes before any that the user or the image preloads. */
+export function withPreload(
+  { env, uploads }: Contents,
+  name: Preloaded,
+  { processor, library, imagePreload }: PreloadInputs,
+): Contents {
+  const path = libraryPath(name, processor);
+  const others = env.LD_PRELOAD ?? imagePreload ?? "";
+  return {
+    env: { ...env, LD_PRELOAD: others === "" ? path : `${path}:${others}` },
+    uploads: [...uploads, { path, content: library, base64: true }],
+  };
+}
+
+/** Returns the libraries that a container preloads apart from ours. */
+export function otherPreloads({ env }: Pick<ContainerPlan, "env">): string | undefined {
+  return env.LD_PRELOAD?.split(":")
+    .filter((path) => !path.startsWith(`${root}/`))
+    .join(":");
+}
+
+/**
+ * Returns a library that a running cluster already has. It is reused, because a rebuilt library with different bytes
+ * would make Pulumi replace the nodes.
+ */
+export function deployedLibrary(
+  deployed: ClusterPlan | undefined,
+  name: Preloaded,
+  processor: string,
+): string | undefined {
+  const uploads = deployed?.containers.flatMap((container) => container.uploads) ?? [];
+  const found = uploads.find(({ path }) => path === libraryPath(name, processor));
+  return found !== undefined && "content" in found ? found.content : undefined;
+}
+
+function libraryPath(name: Preloaded, processor: string): string {
+  return `${preloadFolder(name)}/${processor}.so`;
+}
