@@ -29,7 +29,7 @@ compile() {
 
 echo "--- installing Debian's packages"
 update_lists
-download docker.io python3-pip-whl android-libnativehelper-dev binutils-x86-64-linux-gnu "${compiler[@]}"
+download docker.io libnss-myhostname python3-pip-whl android-libnativehelper-dev binutils-x86-64-linux-gnu "${compiler[@]}"
 compile &
 compiling=$!
 # Dependencies of the library, the executors and tasks. An interrupted build is discarded anyway, so dpkg need not sync
@@ -40,6 +40,10 @@ compiling=$!
 
 # Extract only the Docker client, for --containerizers=docker,mesos. It comes first in its package, so stop there.
 tar -x -C / --occurrence ./usr/bin/docker < <(dpkg-deb --threads-max=1 --fsys-tarfile "$packages"/docker.io_*.deb 2>/dev/null)
+# An executor on a CNI network must resolve its container's name, and Mesos adds that name to /etc/hosts only for CNI
+# versions before 0.3. This module answers with the container's own address. It comes last, so it changes no other answer.
+unpack / libnss-myhostname
+sed -i '/^hosts:/ s/$/ myhostname/' /etc/nsswitch.conf
 # release/library.py runs pip. Only the modules that it loads are worth compiling.
 unpack "$tools/pip" python3-pip-whl
 python3 -m zipfile -e "$tools"/pip/usr/share/python-wheels/pip-*.whl /opt/mesos-matrix/pip

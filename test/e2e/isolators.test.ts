@@ -157,7 +157,7 @@ needsRoot("read the host's cgroups and mounts").describe(
       execFileSync("dpkg-deb", ["-x", globSync(`${folder}/*.deb`)[0]!, folder]);
       const ipam = { type: "host-local", subnet: "198.18.9.0/24", routes: [{ dst: "0.0.0.0/0" }] };
       const network = {
-        // Mesos finds no address in the results of later versions, so executors could not resolve their host name.
+        // Mesos finds no address in the results of later versions.
         cniVersion: "0.2.0",
         name: "inner",
         type: "bridge",
