@@ -15,7 +15,7 @@ export type Act = (work: (interruption: Interruption) => Promise<number>) => Pro
  * not have to load each command's module.
  */
 export const previewFormats = ["text", "json", "markdown", "annotations"] as const;
-export const reportFormats = ["table", "json", "junit", "markdown", "html"] as const;
+export const reportFormats = ["table", "json", "junit", "markdown", "html", "reply"] as const;
 export const schemaNames = ["cluster", "matrix", "report"] as const;
 
 /** Options shared by many commands. */

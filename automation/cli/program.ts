@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
 import { Command, Option } from "commander";
-import { packageRoot } from "../system/paths";
+import { packageVersion } from "../system/paths";
 import { logFormats } from "./progress/choose";
 import { addClusterCommands } from "./cluster/commands";
 import { addHelp } from "./help";
@@ -47,9 +45,4 @@ export function program(act: Act): Command {
   addClusterCommands(root, act);
   addHelp(root);
   return root;
-}
-
-function packageVersion(): string {
-  const text = readFileSync(path.join(packageRoot, "package.json"), "utf8");
-  return (JSON.parse(text) as { version: string }).version;
 }

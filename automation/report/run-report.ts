@@ -83,6 +83,18 @@ const project = z.strictObject({
   changed: z.boolean().describe("whether tracked files differed from that commit"),
 });
 
+/** The programs of a cell that may be ours, although a user of Mesos would run Mesos' own. */
+export const ownParts = ["simulator", "executors", "java-binding", "cgroup-view", "marathon"] as const;
+
+const setup = z.strictObject({
+  project: quote.describe("the name of the folder in which the run started"),
+  command: quote.describe("test.command as a shell would take it, with its variables not expanded"),
+  cluster: verbatim.describe("the number of nodes, where they ran, and the main features"),
+  system: verbatim.describe("the operating system, kernel and processor of the machine that started the run"),
+  tool: verbatim.describe("the version of mesos-matrix"),
+  ownParts: z.array(z.enum(ownParts)).describe("what mesos-matrix supplied in place of the real program"),
+});
+
 const cause = z.strictObject({
   id: verbatim.describe("a row of the table of causes, or unknown"),
   text: sentence.describe("one sentence"),
@@ -235,6 +247,7 @@ const cell = z.strictObject({
   images: z.array(image).describe("empty when the run ended before they were found"),
   builds: z.array(build).optional().describe("what the masters and agents reported about themselves"),
   project: project.optional().describe("absent if the run did not start in a git repository"),
+  setup: setup.optional().describe("absent if no cluster was planned for it, and in reports of earlier releases"),
   verdict: z.enum(verdicts),
   reason: sentence.describe("why, in words; usually empty when it passed"),
   exitCode: z.int().describe("the exit code that this cell alone would give"),
@@ -336,6 +349,8 @@ export type Contact = NonNullable<CellResult["contact"]>;
 export type CellDifference = NonNullable<CellResult["difference"]>;
 /** A build of Mesos that some of a cell's nodes ran. */
 export type Build = NonNullable<CellResult["builds"]>[number];
+/** What a cell's test ran with. */
+export type Setup = NonNullable<CellResult["setup"]>;
 /** A measured phase of a cell. */
 export type PhaseSpan = CellResult["phases"][number];
 export type CellEvent = CellResult["events"][number];

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { stateDir } from "../../engine/state-folder";
@@ -24,4 +25,10 @@ export function locksFolder(): string {
 /** The folder for the files of the caretakers, which reset and remove warm clusters. */
 export function warmFolder(): string {
   return path.join(stateDir(), "warm");
+}
+
+/** The version of mesos-matrix. */
+export function packageVersion(): string {
+  const text = readFileSync(path.join(packageRoot, "package.json"), "utf8");
+  return (JSON.parse(text) as { version: string }).version;
 }

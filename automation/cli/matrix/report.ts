@@ -5,6 +5,7 @@ import { readReport, recordsIn } from "../../runs/results/run-folder";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { commentLimit, markdownReport } from "../../report/formats/markdown";
+import { replyReport } from "../../report/formats/reply";
 import type { RunReport } from "../../report/run-report";
 import { verdictTable } from "../../report/formats/table";
 import type { reportFormats } from "../options";
@@ -18,6 +19,7 @@ const renderers: Readonly<Record<ReportFormat, (report: RunReport, limit: number
   json: jsonReport,
   junit: junitReport,
   markdown: (report: RunReport, limit: number) => markdownReport(report, limit),
+  reply: replyReport,
   html: (report: RunReport) => htmlReport(report, recordsIn(report.out)),
 };
 

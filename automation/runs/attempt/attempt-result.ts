@@ -15,12 +15,13 @@ export interface Ended {
   readonly outcome: CellOutcome;
   readonly checkout: Checkout | undefined;
   readonly images: CellResult["images"];
+  readonly setup?: CellResult["setup"];
 }
 
 /** Returns an attempt's entry in the report. */
 export function resultOf(
   attempt: QueuedMatrixCell & { readonly folder: string; readonly timeline: CellTimeline },
-  { outcome, checkout, images }: Ended,
+  { outcome, checkout, images, setup }: Ended,
 ): CellResult {
   const { cell, about, folder, timeline } = attempt;
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
@@ -35,6 +36,7 @@ export function resultOf(
     images,
     ...(builds.length === 0 ? {} : { builds }),
     ...(project === undefined ? {} : { project }),
+    ...(setup === undefined ? {} : { setup }),
     verdict,
     reason,
     exitCode,

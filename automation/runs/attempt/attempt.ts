@@ -45,6 +45,7 @@ import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
 import { resultOf, type Ended } from "./attempt-result";
 import { cellImages } from "./images";
+import { cellSetup } from "./setup";
 import { outcomeOf } from "../cell/judge";
 
 interface Attempt extends QueuedMatrixCell {
@@ -90,6 +91,7 @@ async function startCell(attempt: Attempt): Promise<Ended> {
   let checkout: Checkout | undefined;
   let engine: Listening | undefined;
   let found: CellResult["images"] = [];
+  let setup: CellResult["setup"];
   let outcome: CellOutcome;
   try {
     run.filter.declare(cellSecrets(cell.cluster, run.test)).publish([about.name, about.displayName]);
@@ -112,6 +114,7 @@ async function startCell(attempt: Attempt): Promise<Ended> {
     if (checkout !== undefined)
       engine = listenToEngine(`${LABEL.cluster}=${spec.name}`, run.record.out, about.name);
     found = cellImages(change.after);
+    setup = cellSetup(change.after, run.test);
     outcome = await runInWorker(attempt, await jobOf(attempt, change, checkout));
   } catch (error) {
     const message = `the cell could not be started (${errorMessage(error)})`;
@@ -123,7 +126,7 @@ async function startCell(attempt: Attempt): Promise<Ended> {
     engine?.stop();
   }
   checkout?.end(outcome);
-  return { outcome, checkout, images: found };
+  return { outcome, checkout, images: found, setup };
 }
 
 async function jobOf(

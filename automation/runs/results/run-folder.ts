@@ -19,6 +19,7 @@ import type { Records } from "../../report/formats/html-exchange";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { markdownReport } from "../../report/formats/markdown";
+import { replyReport } from "../../report/formats/reply";
 import { reportSchema, runReportSchema, type RunReport } from "../../report/run-report";
 import { defaultOut } from "../../system/paths";
 import { replaceFile } from "../../system/replace-file";
@@ -67,6 +68,7 @@ export function writeReports(report: RunReport, folder: string): void {
   writeData(report, folder);
   replaceFile(path.join(folder, "junit.xml"), junitReport(report));
   replaceFile(path.join(folder, "report.md"), markdownReport(report));
+  replaceFile(path.join(folder, "reply.txt"), replyReport(report));
   replaceFile(path.join(folder, "report.html"), htmlReport(report, recordsIn(folder)));
 }
 

@@ -43,9 +43,9 @@ describe("report file reading and writing", () => {
     return "";
   };
 
-  it("regenerates all four report files identically from report.json", () => {
+  it("regenerates all five report files identically from report.json", () => {
     writeReports(sampleReport(), folder);
-    const names = ["junit.xml", "report.html", "report.json", "report.md"];
+    const names = ["junit.xml", "reply.txt", "report.html", "report.json", "report.md"];
     assert.deepEqual(readdirSync(folder).sort(), names);
     const read = (): string[] => names.map((name) => readFileSync(path.join(folder, name), "utf8"));
     const first = read();

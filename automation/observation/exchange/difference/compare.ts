@@ -12,6 +12,8 @@ import type { Comparison, Difference, Finding } from "./result";
 import { actionText, mentionsIn } from "./wording";
 
 const mostFindings = 30;
+/** A list of changes is meant to be complete. This limit only guards against a reply whose keys are data. */
+const mostChanges = 500;
 
 /**
  * Finds out whether something that Mesos did differently than in a passing cell explains a failure.
@@ -58,7 +60,12 @@ export function listChanges(one: Attempt, other: Attempt): Comparison {
   const all = records === undefined ? [] : differencesOf(records);
   const steady = all.filter(({ racy }) => racy !== true);
   const racy = steady.length < all.length ? ["differences that timing alone can cause are left out"] : [];
-  return listed([], steady, shortcomings(one, other), [...racy, ...(records ? limits(records) : [])]);
+  // Only the first sentence is about the field that the known change accounts for.
+  const named = steady.flatMap((found) =>
+    (found.listing ?? [found.text]).map((text, i) => ({ ...found, text, ...(i > 0 && { change: undefined }) })),
+  );
+  const notes = [...racy, ...(records ? limits(records) : [])];
+  return listed([], named, shortcomings(one, other), notes, mostChanges);
 }
 
 function matched({ exchange: here }: Attempt, { exchange: there }: Attempt): Matched | undefined {
@@ -83,12 +90,12 @@ function differencesOf(records: Matched, failure = ""): Difference[] {
   return [...byIdentity.values()].sort((a, b) => a.position - b.position);
 }
 
-function listed(tied: Finding[], others: Difference[], lacks: string[], notes: string[]): Comparison {
+function listed(tied: Finding[], others: Difference[], lacks: string[], notes: string[], most = mostFindings): Comparison {
   const ifNone = lacks.length > 0 ? "unknown" : "none";
   return {
     outcome: tied.length > 0 ? "found" : others.length > 0 ? "minor" : ifNone,
-    findings: [...tied, ...others.slice(0, mostFindings).map(findingOf)],
-    ...(others.length > mostFindings && { omitted: others.length - mostFindings }),
+    findings: [...tied, ...others.slice(0, most).map(findingOf)],
+    ...(others.length > most && { omitted: others.length - most }),
     notes: [...lacks, ...notes],
   };
 }

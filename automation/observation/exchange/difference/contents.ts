@@ -7,10 +7,13 @@ import type { Difference } from "./result";
 import { mismatches, type Mismatch } from "./shape";
 import { actionText, replyName } from "./wording";
 
-type Content = Pick<Difference, "kind" | "identity" | "text" | "change" | "names" | "words" | "racy">;
+type Content = Pick<Difference, "kind" | "identity" | "text" | "listing" | "change" | "names" | "words" | "racy">;
 
 /** How many fields a sentence names. If an answer differs for more reasons, stopping at it singles out none. */
 const few = 3;
+
+/** How many fields a sentence of a complete list names. Reports cut longer lines. */
+const fieldsPerSentence = 6;
 
 /** The mismatches that are likelier to trouble a reader come first. */
 const kinds: readonly Mismatch["kind"][] = ["replaced", "lacked", "value", "also had", "order"];
@@ -95,11 +98,32 @@ function fields(
     kind,
     identity: `${first.kind} ${first.path}`,
     text,
+    listing: listingOf(reply, all),
     change: first.change,
     names: all.flatMap(({ names }) => names),
     words: first.words,
     racy,
   };
+}
+
+/** Names every mismatch of a reply. Fields that differ in the same way and for the same reason share a sentence. */
+function listingOf(
+  reply: Reply,
+  all: readonly (Mismatch & { readonly change: TracedChange | undefined })[],
+): string[] {
+  const groups = new Map<string, { what: string; why: string; paths: string[] }>();
+  for (const { kind, text, path, change } of all) {
+    const [what, why] = [text === undefined ? kind : `had ${text} in`, remark(change)];
+    const group = groups.get(what + why) ?? { what, why, paths: [] };
+    group.paths.push(excerpt(path));
+    groups.set(what + why, group);
+  }
+  return [...groups.values()].flatMap(({ what, why, paths }) =>
+    Array.from({ length: Math.ceil(paths.length / fieldsPerSentence) }, (_, i) => {
+      const some = paths.slice(i * fieldsPerSentence, (i + 1) * fieldsPerSentence);
+      return `${replyName(reply)} ${what} ${some.join(", ")}${why}`;
+    }),
+  );
 }
 
 /** SUBSCRIBED is an answer too. Any later call, even a routine one, shows that the framework could read it. */

@@ -17,6 +17,8 @@ export interface Difference {
   /** The same for every occurrence of this difference, also in another attempt. */
   readonly identity: string;
   readonly text: string;
+  /** Sentences that name every field, if `text` sums up several. */
+  readonly listing?: readonly string[] | undefined;
   /** The index in this record at which it takes effect. */
   readonly position: number;
   readonly action: Action;

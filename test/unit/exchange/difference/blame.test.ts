@@ -135,6 +135,22 @@ describe("looking backwards from a failure", () => {
       assert.match(blamed(failed(), passed(), failure), /lacked drain_info, and differed in 4 more/);
   });
 
+  it("names every changed field if both cells passed, instead of counting some", () => {
+    const fields = (prefix: string, length: number): Json =>
+      Object.fromEntries(Array.from({ length }, (_, i) => [prefix + "x".repeat(i % 20) + "y".repeat(i / 20), 1]));
+    const [added, removed] = [fields("added_", 200), fields("removed_", 5)];
+    const { findings, omitted } = listChanges(
+      { exchange: recent().get("/custom", 200, added).end() },
+      { exchange: old().get("/custom", 200, removed).end() },
+    );
+    const named = (verb: string): string[] =>
+      findings.flatMap(({ text }) => text.split(` ${verb} `)[1]?.split(", ") ?? []);
+    assert.deepEqual(
+      [named("also had"), named("lacked"), omitted],
+      [Object.keys(added ?? {}), Object.keys(removed ?? {}), undefined],
+    );
+  });
+
   it("blames a known lack in an answer, whatever else that answer happened to contain", () => {
     const failed = old().get("/custom", 200, { one: 1, two: 2, three: 3 });
     assert.match(blamed(failed, recent().get("/custom", 200, { done: [] })), /lacked done \(new in 1.10.0\)/);

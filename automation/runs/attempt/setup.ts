@@ -1,0 +1,63 @@
+import { readFileSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { usesDocker } from "../../../config/compatibility/settings";
+import type { ClusterSpec, TestSpec } from "../../../config/spec";
+import { count } from "../../../plan/changes/wording";
+import { hasCgroupView } from "../../../plan/containers/cgroup-view";
+import { shellWord } from "../../../plan/hosts/shell";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import { usesTls } from "../../../plan/scheme";
+import { ownParts, type Setup } from "../../report/run-report";
+import { packageVersion } from "../../system/paths";
+
+const places = { local: "on one machine", ssh: "on ssh hosts", gcp: "on Google Cloud" };
+
+/** Describes what a cell's test runs with, for readers who have neither the matrix file nor the machine. */
+export function cellSetup(prepared: PreparedCluster, { command }: TestSpec): Setup {
+  return {
+    project: path.basename(process.cwd()),
+    command: command.map(shellWord).join(" "),
+    cluster: shapeOf(prepared),
+    system: `${systemName()}${os.type()} ${os.release()}, ${os.machine()}`,
+    tool: packageVersion(),
+    ownParts: ownPartsOf(prepared),
+  };
+}
+
+function shapeOf({ spec, plan }: PreparedCluster): string {
+  const agents = spec.agents.reduce((sum, group) => sum + group.count, 0);
+  const nodes = `${count(spec.masters.count, "master")}, ${count(agents, "agent")} and ${count(spec.zookeeper.count, "ZooKeeper server")}`;
+  const features = Object.entries({
+    TLS: usesTls(plan),
+    authentication: spec.authentication === true,
+    "the Docker containerizer": spec.agents.some((group) => usesDocker(spec, group)),
+    Marathon: spec.marathon !== undefined,
+    "shortened timeouts": spec.timings === "fast",
+  }).flatMap(([name, isOn]) => (isOn ? [name] : []));
+  return `${nodes} in containers ${places[spec.target.kind]}${features.length === 0 ? "" : `; ${features.join(", ")}`}`;
+}
+
+function ownPartsOf({ spec, plan }: PreparedCluster): Setup["ownParts"] {
+  // A default source may have fallen back to `apache`, which only the resolved image shows.
+  const runsOurExecutors = ({ image }: ClusterSpec["agents"][number], g: number): boolean =>
+    image.kind === "apache" || /^mesos-matrix\/apache\b/.test(plan.images[`agents[${g}]`]?.reference ?? "");
+  const used: Record<Setup["ownParts"][number], boolean> = {
+    simulator: [spec.masters, ...spec.agents].some(({ image }) => image.kind === "simulator"),
+    executors: spec.agents.some(runsOurExecutors),
+    "java-binding": spec.libmesos !== undefined || spec.agents.some((one, g) => one.java && runsOurExecutors(one, g)),
+    "cgroup-view": plan.containers.some(hasCgroupView),
+    marathon: spec.marathon?.image.kind === "simulator",
+  };
+  return ownParts.filter((part) => used[part]);
+}
+
+/** The distribution's name followed by a comma, or nothing if the system does not state one. */
+function systemName(): string {
+  try {
+    const name = /^PRETTY_NAME="?([^"\n]+)/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1];
+    return name === undefined ? "" : `${name}, `;
+  } catch {
+    return "";
+  }
+}
