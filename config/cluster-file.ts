@@ -1,6 +1,7 @@
 import { posix, win32 } from "node:path";
 import { withBuild } from "./axes/axis-builds";
 import { buildCluster, checkCluster } from "./cluster";
+import type { UpgradeBuildInput } from "./cluster-schema";
 import { withComposeFile } from "./compose/expand";
 import type { WithCompose } from "./compose/request";
 import { composeOnDisk } from "./compose/run";
@@ -33,6 +34,8 @@ export interface ClusterOverrides {
   readonly version?: string | undefined;
   /** Whether `version` also replaces the masters' and agents' own versions, as in an upgrade. Default: false. */
   readonly isUpgrade?: boolean | undefined;
+  /** The target of an upgrade, if it has its own source. It replaces `version` and `image`. */
+  readonly build?: UpgradeBuildInput | undefined;
   readonly image?: string | undefined;
   readonly name?: string | undefined;
 }
@@ -79,7 +82,8 @@ export function stemOf(file: string): string {
   return base.replace(/\.[A-Za-z]+$/, "");
 }
 
-function overridden(cluster: unknown, { version, isUpgrade, image, name }: ClusterOverrides): unknown {
+function overridden(cluster: unknown, { version, isUpgrade, build, image, name }: ClusterOverrides): unknown {
+  if (build !== undefined) return overridden(upgradeTarget(cluster, build), { name });
   const set: readonly [readonly string[], string | undefined][] = [
     [["mesos", "version"], version],
     [["mesos", "image"], image],

@@ -57,6 +57,25 @@ export const mesosBuildSchema = z.strictObject({
   base: version.optional(),
 });
 
+const checkedBuildSchema = mesosBuildSchema.superRefine((mesos, context) => {
+  if (context.issues.length > 0) return;
+  for (const { finding, path } of commitFaults(mesos)) context.addIssue(customIssue(finding, path));
+});
+
+/** The target of an upgrade that brings its own source. */
+export const upgradeBuildSchema = checkedBuildSchema.superRefine(({ version, commit, image }, context) => {
+  if (context.issues.length > 0) return;
+  if (version === undefined && commit === undefined) {
+    const cure = 'add version: "1.12.0-rc1", or commit: and base:';
+    context.addIssue(customIssue({ message: "the target of the upgrade has no version", cure }));
+  } else if (image === undefined) {
+    const cure = "add one, such as image: { deb: mesos.deb }, or write only the version";
+    context.addIssue(customIssue({ message: "the target of the upgrade has no image", cure }));
+  }
+});
+
+export type UpgradeBuildInput = z.output<typeof upgradeBuildSchema>;
+
 export const nameSchema = field(withRule(z.string(), nameRule), {
   wanted: "a name of a-z, 0-9 and hyphens",
   example: "my-cluster",
@@ -90,19 +109,10 @@ export const clusterSchema = field(
     name: nameSchema.optional(),
     target: targetSchema.optional(),
     registry: registrySchema.optional(),
-    mesos: field(
-      z.union([
-        version,
-        mesosBuildSchema.superRefine((mesos, context) => {
-          if (context.issues.length > 0) return;
-          for (const { finding, path } of commitFaults(mesos)) context.addIssue(customIssue(finding, path));
-        }),
-      ]),
-      {
-        wanted: "a Mesos version in quotes, or its version and image",
-        example: '{ version: "1.11.0", image: mesosphere }',
-      },
-    ).optional(),
+    mesos: field(z.union([version, checkedBuildSchema]), {
+      wanted: "a Mesos version in quotes, or its version and image",
+      example: '{ version: "1.11.0", image: mesosphere }',
+    }).optional(),
     zookeeper: field(
       z.union([
         zookeeperVersion,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { clusterSchema, mesosBuildSchema, nameSchema } from "./cluster-schema";
+import { clusterSchema, upgradeBuildSchema, mesosBuildSchema, nameSchema } from "./cluster-schema";
 import { drillSchema } from "./drills/drill-schema";
 import { durationSchema, envSchema } from "./fields/field-schemas";
 import { mountsSchema } from "./fields/mounts";
@@ -95,7 +95,10 @@ const testSchema = field(
       ).optional(),
       upgrade: field(
         z.strictObject({
-          to: field(withRule(z.string(), upgradeRule), { wanted: "a release of Mesos", example: '"1.11.0"' }),
+          to: field(z.union([withRule(z.string(), upgradeRule), upgradeBuildSchema]), {
+            wanted: "a release of Mesos, or a version with its image",
+            example: '"1.11.0"',
+          }),
           after: durationSchema("10s").optional(),
         }),
         {

@@ -1,5 +1,5 @@
 import { isAbsolute, join } from "node:path";
-import type { AppSpec, ClusterSpec, ContainerSpec, EnvValue, FlagValue, MountSpec } from "./spec";
+import type { AppSpec, ClusterSpec, ContainerSpec, EnvValue, FlagValue, MountSpec, TestSpec } from "./spec";
 
 /**
  * Resolves a path that appears in a config file. It is taken relative to the config file's folder if it exists there,
@@ -86,6 +86,13 @@ export function locatedValues<T extends FlagValue | EnvValue>(
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => [name, locatedValue(value, locate)]),
   );
+}
+
+/** Resolves the paths of a build that `test.upgrade` changes to. Returns the keys of the test that change. */
+export function locatedUpgrade({ upgrade }: TestSpec, locate: Locate): Pick<TestSpec, "upgrade"> {
+  if (upgrade?.build === undefined) return {};
+  const { build } = upgrade;
+  return { upgrade: { ...upgrade, build: { ...build, image: locatedImage(build.image, locate) } } };
 }
 
 /** Resolves the source path of each mount. */

@@ -21,6 +21,7 @@ import {
   locatorFor,
   locatedImage,
   locatedMounts,
+  locatedUpgrade,
   locatedValues,
   withLocatedFiles,
 } from "./files-beside";
@@ -248,7 +249,11 @@ function matrixWithFiles(matrix: MatrixSpec, files: Files, shown: string): Matri
   const seen =
     mounts === undefined ? {} : { mounts: testMounts(locatedMounts(mounts, locate), shown, inspect) };
   const cells = matrix.cells.map((cell) => ({ ...cell, cluster: withFiles(cell.cluster, files, shown) }));
-  return { ...matrix, cells, test: { ...matrix.test, env, image, ...seen } };
+  return {
+    ...matrix,
+    cells,
+    test: { ...matrix.test, env, image, ...seen, ...locatedUpgrade(matrix.test, locate) },
+  };
 }
 
 function readText(file: string): string {

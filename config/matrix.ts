@@ -21,18 +21,19 @@ import { imageUses, unversionedImageFaults, type ImageUse } from "./shared-image
 import { reviewCluster } from "./compatibility/review";
 import { ConfigError } from "./problems/problem";
 import { readSource } from "./yaml/source";
-import type { CellSpec, MatrixSpec, TestSpec } from "./spec";
+import type { CellSpec, MatrixSpec, TestSpec, UpgradeTarget } from "./spec";
 import { buildEnv } from "./flags/spec-values";
 import { isMapping, viewAt } from "./problems/document-part";
 import {
   afterUpgrade,
+  buildTarget,
   upgradedCluster,
   upgradeFaults,
   upgradeNotes,
   upgradesInPlace,
   withUpgradeReview,
 } from "./test-upgrade";
-import { upgradeTarget } from "./upgrade-target";
+import { targetName, upgradeTarget } from "./upgrade-target";
 import { gradleWarnings } from "./gradle-command";
 import { shellSyntaxWarnings } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
@@ -80,17 +81,18 @@ export function parseMatrix(
     : [];
   const besideUnlisted = options.besideUnlisted ?? unlistedNodes(views.map(({ view }) => view));
   const upgradeTo = frame.output?.test.upgrade?.to;
+  const target = upgradeTo === undefined ? undefined : buildTarget(upgradeTo);
   for (const { cell, view, complete } of views) {
     const { input, faults: wrong, missing } = checkCluster(view, matrixFileSchema, { besideUnlisted });
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));
     if (input === undefined) continue;
     inCells.push(...testAddressFaults(frame.output?.test, view));
     const built = complete(buildCluster(input, input.name ?? name));
-    const spec = cellSpec(axes, cell, withLeaderAddressFor(frame.output?.test, built), upgradeTo);
-    if (upgradeTo !== undefined && upgradesInPlace(spec.cluster)) {
+    const spec = cellSpec(axes, cell, withLeaderAddressFor(frame.output?.test, built), target);
+    if (upgradeTo !== undefined && (typeof upgradeTo !== "string" || upgradesInPlace(spec.cluster))) {
       const upgraded = viewAt(view, [], upgradeTarget(view.value, upgradeTo));
       const { faults: later } = checkCluster(upgraded, matrixFileSchema, { besideUnlisted });
-      inCells.push(...later.map((fault) => afterUpgrade(fault, upgradeTo)));
+      inCells.push(...later.map((fault) => afterUpgrade(fault, targetName(upgradeTo))));
     }
     specs.push({ ...spec, ...cellDrill(spec.coordinates, frame.output?.test.drill) });
     images.push(...imageUses(input, view));
@@ -106,9 +108,9 @@ export function parseMatrix(
   const timeout = parseDuration(test?.timeout ?? "") ?? TEST_TIMEOUT;
   faults.push(...drillFaults({ axes, cells: specs, test, timeout }, source));
   if (faults.length === 0) faults.push(...equivalentValues(axes, specs));
-  if (upgradeTo !== undefined) faults.push(...upgradeFaults(specs, source));
+  if (typeof upgradeTo === "string") faults.push(...upgradeFaults(specs, source));
   if (faults.length > 0 || frame.output === undefined) throw new ConfigError(source.problems(faults));
-  const { command, build = [], upgrade } = frame.output.test;
+  const { command, build = [] } = frame.output.test;
   return {
     name,
     cells: specs,
@@ -118,7 +120,7 @@ export function parseMatrix(
       ...shellSyntaxWarnings("build", build),
       ...shellSyntaxWarnings("command", command),
       ...gradleWarnings(command),
-      ...(upgrade === undefined ? [] : upgradeNotes(specs, upgrade.to)),
+      ...(typeof upgradeTo === "string" ? upgradeNotes(specs, upgradeTo) : []),
     ],
   };
 }
@@ -127,18 +129,19 @@ function cellSpec(
   axes: readonly Axis[],
   cell: Coordinates,
   cluster: CellSpec["cluster"],
-  upgradeTo: string | undefined,
+  target: UpgradeTarget | undefined,
 ): CellSpec {
   const review = reviewCluster(cluster);
   return {
     coordinates: Object.fromEntries(axes.map(({ name }, i) => [name, cell[i]?.text ?? ""])),
     displayName: describe(axes, cell),
     cluster,
-    ...(upgradeTo === undefined
+    ...(target === undefined
       ? review
       : {
-          upgradeTo,
-          ...withUpgradeReview(review, reviewCluster(upgradedCluster(cluster, upgradeTo)), upgradeTo),
+          upgradeTo: target.to,
+          ...(target.build && { upgradeBuild: target.build }),
+          ...withUpgradeReview(review, reviewCluster(upgradedCluster(cluster, target)), target.to),
         }),
   };
 }
@@ -172,7 +175,9 @@ function testSpec({
     ...(show === undefined || show.length === 0 ? {} : { show }),
     ...(upgrade === undefined
       ? {}
-      : { upgrade: { to: upgrade.to, after: parseDuration(upgrade.after ?? "") ?? UPGRADE_AFTER } }),
+      : {
+          upgrade: { ...buildTarget(upgrade.to), after: parseDuration(upgrade.after ?? "") ?? UPGRADE_AFTER },
+        }),
     ...buildMounts(mounts),
   };
 }

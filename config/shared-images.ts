@@ -84,6 +84,7 @@ function isCustom(source: unknown): boolean {
 function example(source: unknown): string {
   if (valueAt(source, ["custom"]) !== undefined) return 'tag: "{version}"';
   if (valueAt(source, ["build"]) !== undefined) return 'args: { VERSION: "{version}" }';
+  if (valueAt(source, ["deb"]) !== undefined) return 'deb: "mesos_{version}_amd64.deb"';
   const tree = valueAt(source, ["installTree"]) !== undefined;
   return tree ? 'installTree: "builds/{version}"' : 'archive: "img/mesos-{version}.tar"';
 }

@@ -77,7 +77,16 @@ export type ImageSource =
       /** The base image. Default: Debian. */
       readonly base: string | undefined;
     }
+  | DebSource
   | ClusterdSource;
+
+/** A Debian package of Mesos on this machine. */
+export interface DebSource {
+  readonly kind: "deb";
+  readonly file: string;
+  /** The image on which it is installed. Default: Debian. */
+  readonly base: string | undefined;
+}
 
 /** The location of Clusterd's packages. Undefined fields default to the values for Clusterd's official packages. */
 export interface ClusterdSource {
@@ -129,7 +138,7 @@ export interface MastersSpec {
   /** The commit of an untagged build. */
   readonly commit?: string | undefined;
   readonly image: ImageSource;
-  readonly twin?: TwinImage;
+  readonly twin?: TwinImage | undefined;
   /** Flags for the masters only. They override the cluster-wide flags. */
   readonly flags: Flags;
   readonly env: Readonly<Record<string, EnvValue>>;
@@ -141,7 +150,7 @@ export interface AgentGroupSpec {
   readonly version: string;
   readonly commit?: string | undefined;
   readonly image: ImageSource;
-  readonly twin?: TwinImage;
+  readonly twin?: TwinImage | undefined;
   /** The value of `--resources`: text such as `cpus:1;mem:512`, or a JSON list. */
   readonly resources: string | undefined;
   readonly attributes: Readonly<Record<string, string>>;
@@ -388,10 +397,17 @@ export interface TestSpec {
   /** The names of the variables and labels whose values are not hidden. */
   readonly show?: readonly string[];
   /**
-   * If set, the cluster is upgraded while the test runs. `to` is the new Mesos release, and `after` is the delay in
-   * seconds from the start of the test.
+   * If set, the cluster is upgraded while the test runs. `after` is the delay in seconds from the start of the test.
    */
-  readonly upgrade?: { readonly to: string; readonly after: number };
+  readonly upgrade?: UpgradeTarget & { readonly after: number };
+}
+
+/** What `test.upgrade` changes a cluster to. */
+export interface UpgradeTarget {
+  /** A release of `image: apache`, or the name that `build` would have on an axis. */
+  readonly to: string;
+  /** Set if the target brings its own source. */
+  readonly build?: Pick<MastersSpec, "version" | "commit" | "image">;
 }
 
 /** A problem that a compatibility rule found in a cluster. All fields are plain text and safe to print. */
@@ -424,6 +440,8 @@ export interface CellSpec {
   readonly drill?: DrillSpec;
   /** The release of `test.upgrade`. `refused` and `warnings` cover the cluster both before and after that upgrade. */
   readonly upgradeTo?: string;
+  /** The build of `test.upgrade`, if it has its own source. Its paths are as the user wrote them. */
+  readonly upgradeBuild?: UpgradeTarget["build"];
   /** The compatibility violations that prevent this cell from being started. Empty if the cell can run. */
   readonly refused: readonly RuleNote[];
   readonly warnings: readonly RuleNote[];

@@ -1,10 +1,13 @@
 import { apacheLibrary, apacheVersions } from "../mesos/images/apache";
 import { isVersion } from "../mesos/versions";
+import type { UpgradeBuildInput } from "./cluster-schema";
+import { buildImage } from "./images/image-source";
 import type { Review } from "./compatibility/review";
 import type { Fault, Finding } from "./problems/fault";
 import type { View } from "./problems/document-part";
 import { show } from "./problems/wording";
-import type { CellSpec, ClusterSpec, RuleNote } from "./spec";
+import type { CellSpec, ClusterSpec, MastersSpec, RuleNote, UpgradeTarget } from "./spec";
+import { targetName } from "./upgrade-target";
 
 /** Validates the target Mesos version of `test.upgrade`. */
 export function upgradeRule(version: string): Finding | undefined {
@@ -12,15 +15,33 @@ export function upgradeRule(version: string): Finding | undefined {
   const message = isVersion(version)
     ? `image: apache has no Mesos ${version}`
     : `${show(version)} is not a known Mesos version`;
-  return { message, cure: `write one of ${apacheVersions().join(", ")}` };
+  return {
+    message,
+    cure: `write one of ${apacheVersions().join(", ")}, or { version, image } for your own build`,
+  };
 }
 
-export function upgradedCluster(cluster: ClusterSpec, to: string): ClusterSpec {
-  return {
-    ...cluster,
-    masters: { ...cluster.masters, version: to },
-    agents: cluster.agents.map((group) => ({ ...group, version: to })),
-  };
+/** Converts the validated value of `test.upgrade.to`. */
+export function buildTarget(to: string | UpgradeBuildInput): UpgradeTarget {
+  if (typeof to === "string") return { to };
+  const { commit, image = "apache" } = to;
+  const version = to.version ?? to.base ?? "";
+  return { to: targetName(to), build: { version, commit, image: buildImage(image, commit ?? version) } };
+}
+
+export function upgradedCluster(cluster: ClusterSpec, { to, build }: UpgradeTarget): ClusterSpec {
+  const upgraded = <Nodes extends MastersSpec>(nodes: Nodes): Nodes =>
+    build === undefined ? { ...nodes, version: to } : { ...nodes, ...build, twin: undefined };
+  return { ...cluster, masters: upgraded(cluster.masters), agents: cluster.agents.map(upgraded) };
+}
+
+/** Returns a cell's cluster as `test.upgrade` leaves it, or undefined if the cell has no upgrade. */
+export function upgradedCell({
+  cluster,
+  upgradeTo: to,
+  upgradeBuild: build,
+}: CellSpec): ClusterSpec | undefined {
+  return to === undefined ? undefined : upgradedCluster(cluster, { to, ...(build && { build }) });
 }
 
 /** Adds what the rules find only in the upgraded cluster to the review of a cell's own. */
@@ -43,13 +64,13 @@ export function afterUpgrade<Problem extends Finding>(problem: Problem, to: stri
 }
 
 /**
- * Rejects `test.upgrade` for clusters that cannot be upgraded in place, since running tasks must survive the upgrade.
+ * Rejects a `test.upgrade` to a release for clusters whose source may not have it. A target with its own source suits any.
  */
 export function upgradeFaults(cells: readonly CellSpec[], document: View): Fault[] {
   const wrong = cells.find(({ cluster }) => !upgradesInPlace(cluster));
   if (wrong === undefined) return [];
   const message = `the cluster of ${wrong.displayName} cannot be upgraded while it runs, which needs image: apache without install:`;
-  const cure = "write image: apache for masters and agents, or remove upgrade";
+  const cure = "write image: apache for masters and agents, or to: { version, image }, or remove upgrade";
   return [{ path: document.toDocument(["test", "upgrade"]), at: "key", message, cure }];
 }
 

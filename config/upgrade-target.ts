@@ -1,4 +1,5 @@
-import { withBuild } from "./axes/axis-builds";
+import { commitName, withBuild } from "./axes/axis-builds";
+import type { UpgradeBuildInput } from "./cluster-schema";
 import { nodesOf } from "./compatibility/settings";
 import { isMapping } from "./problems/document-part";
 import { formatPath } from "./problems/fault";
@@ -8,10 +9,16 @@ import type { ClusterSpec } from "./spec";
 
 /**
  * Returns a raw cluster config as an upgrade leaves it, so that it can be validated like a new cluster. Masters and
- * agents lose their own `version`, unless they also have their own image, which contains only that version.
+ * agents lose their own `version`, unless they also have their own image, which contains only that version. If
+ * the target has its own source, they also lose theirs.
  */
-export function upgradeTarget(cluster: unknown, version: string): unknown {
-  const upgraded = withBuild(cluster, ["mesos", "version"], version);
+export function upgradeTarget(cluster: unknown, to: string | UpgradeBuildInput): unknown {
+  const upgraded = withBuild(cluster, ["mesos", "version"], to);
+  const dropped = typeof to === "string" ? ["version"] : ["version", "image"];
+  const withoutOwnVersion = (nodes: unknown): unknown =>
+    !isMapping(nodes) || holdsOneVersion(nodes.image)
+      ? nodes
+      : Object.fromEntries(Object.entries(nodes).filter(([key]) => !dropped.includes(key)));
   if (!isMapping(upgraded)) return upgraded;
   const { masters, agents } = upgraded;
   return {
@@ -34,7 +41,8 @@ export function nodesLeft(upgraded: ClusterSpec, to: string): string[] {
   });
 }
 
-function withoutOwnVersion(nodes: unknown): unknown {
-  if (!isMapping(nodes) || holdsOneVersion(nodes.image)) return nodes;
-  return Object.fromEntries(Object.entries(nodes).filter(([key]) => key !== "version"));
+/** Names the target of an upgrade as an axis would: by its version, or as `base+commit`. */
+export function targetName(to: string | UpgradeBuildInput): string {
+  if (typeof to === "string") return to;
+  return to.commit === undefined ? (to.version ?? "") : commitName(to.commit, to.base);
 }

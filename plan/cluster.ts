@@ -12,7 +12,7 @@ import { dockerTasks } from "./containers/docker-tasks";
 import { containerEnvironment } from "./containers/environment";
 import { agentArgv, agentProgram, masterArgv, masterProgram, workDir } from "./containers/flags";
 import { withOwnHostname } from "./containers/hostnames";
-import { keeperProgram } from "./containers/keeper";
+import { keeperProgram, programIn } from "./containers/keeper";
 import { withKeyLog } from "./containers/key-log";
 import { imageOf, type Ownership, type PlanInputs, type ResolvedImage } from "./inputs";
 import { knowingLeader, leaderProxyOf, planLeaderProxy } from "./containers/leader-proxy";
@@ -222,8 +222,8 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
  * Builds a Mesos container's entrypoint. If the image includes our supervisor (`mesos-keeper`), Mesos runs under it, so
  * that Mesos can be restarted without restarting the container.
  */
-function kept({ keeper }: ResolvedImage, program: string): string[] {
-  return keeper === true ? [keeperProgram, program] : [program];
+function kept(image: ResolvedImage, program: string): string[] {
+  return image.keeper === true ? [keeperProgram, programIn(image, program)] : [program];
 }
 
 /** The host folders that the user asked to mount. */

@@ -19,12 +19,17 @@ export interface ResolvedImage {
   readonly env: Readonly<Record<string, string>>;
   /** Set if containers of this image can switch to another Mesos release without being replaced. */
   readonly keeper?: true;
+  /**
+   * Set if the image is ours, but its Mesos was copied from the user's build for an upgrade in place. The value is the id
+   * of that build's own image.
+   */
+  readonly carries?: string;
   /** The Mesos tag that the image was built for. Set only if it differs from the requested tag (on the same commit). */
   readonly sameCommitAs?: string;
   /** The flags in the `--help` of an unlisted build's master or agent. Absent for other images, or if it printed none. */
   readonly flags?: readonly string[];
   /**
-   * For an image on other hosts that is made from the user's files: a hash of those files and of the image's settings.
+   * For a package, or an image on other hosts that is made from the user's files: a hash of those files and of the image's settings.
    * Another machine would build a different image from them, so the image stays pinned while this hash is unchanged.
    */
   readonly madeFrom?: string;

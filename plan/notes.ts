@@ -2,10 +2,12 @@ import { noteLine, reviewCluster } from "../config/compatibility/review";
 import { containerNotes } from "../config/containers/ignored-keys";
 import { sharedFolderWarnings } from "../config/containers/shared-folders";
 import type { CellSpec, ClusterSpec, MatrixSpec, RuleNote } from "../config/spec";
+import { upgradedCell } from "../config/test-upgrade";
 import { isUnlisted, rulesOf } from "../mesos/versions";
 import { flagNotes } from "./containers/user-flags";
 import { billingNote } from "./hosts/gcp";
 import { machinePools } from "./hosts/pools";
+import { upgradeWarnings } from "./upgrade-notes";
 
 /**
  * Lists the notes to show for a cluster: compatibility warnings, flags that are omitted for some nodes, and cloud
@@ -17,17 +19,12 @@ export function clusterNotes(spec: ClusterSpec, review = reviewCluster(spec)): s
 
 /** Lists whose rules and library an unlisted build gets, and the flags and the keys of containers that are left out. */
 export function buildNotes(spec: ClusterSpec): string[] {
-  const { masters, agents, libmesos } = spec;
-  const rules = [...new Set([masters, ...agents].map(({ version }) => version))].flatMap((version) => {
-    const { tag = version, date = "" } = rulesOf(version) ?? {};
-    const name = tag === "master" ? `master as of ${date}` : tag;
-    return tag === version ? [] : [`Mesos ${version} is not in our tables, so the rules of ${name} apply`];
-  });
+  const { masters, libmesos } = spec;
   const library =
     libmesos !== undefined && isUnlisted(masters)
       ? [`tests of ${masters.commit ?? masters.version} get libmesos ${libmesos}, not that build's own`]
       : [];
-  return [...rules, ...library, ...flagNotes(spec), ...containerNotes(spec)];
+  return [...ruleNotes(spec), ...library, ...flagNotes(spec), ...containerNotes(spec)];
 }
 
 /** Returns a note about cloud costs, if the cluster creates machines. */
@@ -43,9 +40,9 @@ export function matrixNotes({ cells, notes = [] }: MatrixSpec): string[] {
 /** Lists the distinct notes for these cells. A note that applies to only some cells says how many are affected. */
 export function cellNotes(cells: readonly CellSpec[]): string[] {
   const counts = new Map<string, number>();
-  const texts = cells.flatMap(({ cluster, refused, warnings }) => [
-    ...warnings.map(warning),
-    ...(refused.length > 0 ? [] : buildNotes(cluster)),
+  const texts = cells.flatMap((cell) => [
+    ...cell.warnings.map(warning),
+    ...(cell.refused.length > 0 ? [] : notesOfCell(cell)),
   ]);
   for (const text of texts) {
     counts.set(text, (counts.get(text) ?? 0) + 1);
@@ -58,6 +55,21 @@ export function cellNotes(cells: readonly CellSpec[]): string[] {
     ...sharedFolderWarnings(cells),
     ...pools.map(({ target }) => billingNote(target)),
   ];
+}
+
+/** Lists the notes about a cell's cluster, before and after its upgrade. */
+export function notesOfCell(cell: CellSpec): string[] {
+  const upgraded = cell.upgradeBuild && upgradedCell(cell);
+  const later = upgraded === undefined ? [] : ruleNotes(upgraded);
+  return [...new Set([...buildNotes(cell.cluster), ...later, ...upgradeWarnings(cell)])];
+}
+
+function ruleNotes({ masters, agents }: ClusterSpec): string[] {
+  return [...new Set([masters, ...agents].map(({ version }) => version))].flatMap((version) => {
+    const { tag = version, date = "" } = rulesOf(version) ?? {};
+    const name = tag === "master" ? `master as of ${date}` : tag;
+    return tag === version ? [] : [`Mesos ${version} is not in our tables, so the rules of ${name} apply`];
+  });
 }
 
 function warning(note: RuleNote): string {

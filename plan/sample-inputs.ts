@@ -1,5 +1,6 @@
 import { hasLeaderAddress } from "../config/leader-address";
 import type { ClusterSpec, ImageSource, SshHostSpec } from "../config/spec";
+import { isPortable } from "../config/images/image-source";
 import { referencesFor } from "../config/images/references";
 import { placements } from "../config/targets/agent-placement";
 import { vendorImage } from "../mesos/images/images";
@@ -19,12 +20,16 @@ const sampleSubnet = "10.192.0.0/20";
 /**
  * Builds inputs for a plan that is only displayed, without contacting any engine, registry or host. The inputs use the
  * requested image names, an example subnet, and the host addresses from the config.
+ * @param before the cluster that is changed into this one, if any
  */
-export function unresolvedInputs(spec: ClusterSpec): PlanInputs {
+export function unresolvedInputs(spec: ClusterSpec, before?: ClusterSpec): PlanInputs {
   return {
     images: Object.fromEntries(
       Object.entries(wantedImages(spec)).map(([owner, name]) => {
         const image = unresolved(mirroredReference(name, spec));
+        const nodes = nodesOf(spec, owner);
+        if (nodes !== undefined && isPortable(nodes) && before !== undefined && hasKeeper(before, owner))
+          return [owner, { ...image, keeper: true, carries: image.id }];
         if (!hasKeeper(spec, owner)) return [owner, image];
         const hasJava = spec.agents.some(({ java }, g) => java === true && owner === `agents[${g}]`);
         return [owner, { ...image, keeper: true, env: hasJava ? javaEnvironment : {} }];
@@ -38,12 +43,16 @@ export function unresolvedInputs(spec: ClusterSpec): PlanInputs {
 }
 
 /** Predicts whether an image includes our supervisor, which in-place upgrades need, without resolving the image. */
-function hasKeeper({ masters, agents }: ClusterSpec, owner: string): boolean {
-  const group = agents.find((_, g) => owner === `agents[${g}]`);
-  const { image } = group ?? masters;
-  return (
-    (group !== undefined || owner === "masters") && image.kind === "apache" && group?.install === undefined
-  );
+function hasKeeper(spec: ClusterSpec, owner: string): boolean {
+  const nodes = nodesOf(spec, owner);
+  return nodes?.image.kind === "apache" && nodes.install === undefined;
+}
+
+function nodesOf(
+  { masters, agents }: ClusterSpec,
+  owner: string,
+): Parameters<typeof isPortable>[0] | undefined {
+  return owner === "masters" ? masters : agents.find((_, g) => owner === `agents[${g}]`);
 }
 
 function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {

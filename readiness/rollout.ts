@@ -231,14 +231,18 @@ async function lastLines(node: KeptNode, links: HostLinks): Promise<string[]> {
 }
 
 /**
- * Copies the new release's libmesos into the volume of a node's container. The copying is done by a helper container
+ * Copies the new release's libmesos, or all of a carried build, into the volume of a node's container. The copying is done by a helper container
  * that runs the release's image, which is already on the engine.
  */
 async function copyLibrary({ node, to: [folder = ""] }: Change, links: HostLinks): Promise<void> {
   if (folder === "") return;
   const { container, program, host } = node;
-  const script =
-    'set -e; [ ! -e "$1" ] || exit 0; rm -rf "$1.new"; mkdir -p "$1.new"; cp /usr/lib/mesos/original/* "$1.new"; mv "$1.new" "$1"';
+  const script = [
+    'set -e; [ ! -e "$1" ] || exit 0; rm -rf "$1.new"; mkdir -p "$1.new"; cp -RL /usr/lib/mesos/original/* "$1.new"',
+    // Executors of ours that still run load these from the current release, which lacks them if it is the user's build.
+    'for name in libmesos.so VERSION; do [ -e "$1.new/$name" ] || ln -s "/usr/lib/mesos/original/$name" "$1.new"; done',
+    'mv "$1.new" "$1"',
+  ].join("; ");
   const { engine } = linkOf(links, host);
   const [inspected] = await inspectContainers([container], { engine });
   const cluster = inspected?.Config.Labels?.[LABEL.cluster] ?? "";

@@ -20,6 +20,7 @@ const others: Readonly<Record<string, string>> = {
   custom: "an image of your own, in a registry or on the engine",
   archive: "a saved image (docker save), which is loaded on every host that needs it",
   build: "a Dockerfile of your own, which is built on this machine",
+  deb: "a Debian package of your own, installed with its dependencies on a base image",
   installTree: "the folder of your own make install, packed into an image with the libraries that it needs",
 };
 
@@ -30,6 +31,7 @@ const howToWrite: Readonly<Record<string, string>> = {
   custom: 'image: { custom: { repository: my/mesos, tag: "{version}" } }',
   archive: 'image: { archive: "img/mesos-{version}.tar" }',
   build: "image: { build: { context: mesos } }",
+  deb: 'image: { deb: "mesos_{version}_amd64.deb" }',
   installTree: 'image: { installTree: "builds/{version}" }',
 };
 

@@ -106,7 +106,7 @@ function unlistedTopic(name: string): Topic | undefined {
       { label: "flags", text: "checked against the --help of its image" },
       {
         label: "image",
-        text: `${packages}custom, archive, build or installTree`,
+        text: `${packages}custom, archive, build, deb or installTree`,
         source: "mesos-matrix docs/candidates.md",
       },
     ],

@@ -26,7 +26,7 @@ export function againstSpec(
 ): Omit<ClusterComparison, "against" | "doubts"> {
   const [was, is] = [subnetOf(before), subnetOf(after)];
   const moves = was !== undefined && is !== undefined && !overlaps(was, is);
-  const inputs = unresolvedInputs(after);
+  const inputs = unresolvedInputs(after, before);
   const plan = planCluster(after, inputs);
   // A running cluster keeps its addresses, unless it has to be recreated in another subnet.
   const network = moves || before?.target.kind !== after.target.kind ? {} : { subnet: inputs.subnet };

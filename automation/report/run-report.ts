@@ -247,7 +247,9 @@ const cell = z.strictObject({
   images: z.array(image).describe("empty when the run ended before they were found"),
   builds: z.array(build).optional().describe("what the masters and agents reported about themselves"),
   project: project.optional().describe("absent if the run did not start in a git repository"),
-  setup: setup.optional().describe("absent if no cluster was planned for it, and in reports of earlier releases"),
+  setup: setup
+    .optional()
+    .describe("absent if no cluster was planned for it, and in reports of earlier releases"),
   verdict: z.enum(verdicts),
   reason: sentence.describe("why, in words; usually empty when it passed"),
   exitCode: z.int().describe("the exit code that this cell alone would give"),

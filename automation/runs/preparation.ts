@@ -94,12 +94,12 @@ export async function prepareCells(
     try {
       libmesos.set(index, await libmesosOf(cell.cluster));
       if (!withImages) return;
-      const resolved = await resolveImages(cell.cluster, resolving);
-      images.set(index, resolved);
-      if (recorder !== undefined) await keyLogs(cell.cluster, resolved, undefined, options);
+      const kept = await resolveImages(cell.cluster, resolving);
+      if (recorder !== undefined) await keyLogs(cell.cluster, kept, undefined, options);
       // Fetch the upgrade's images now, so that they do not count toward the cell's time.
       if (test.upgrade !== undefined)
-        await resolveImages(upgradedCluster(cell.cluster, test.upgrade.to), resolving);
+        await resolveImages(upgradedCluster(cell.cluster, test.upgrade), { ...resolving, kept });
+      images.set(index, kept);
       if (cell.drill !== undefined && needsNetworkTools(cell.drill, cell.cluster.target.kind === "local"))
         await drillToolsImage({
           ...options,

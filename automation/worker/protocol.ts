@@ -55,6 +55,8 @@ export interface Expectation {
 
 /** An upgrade of a running cluster to another release. */
 export interface ClusterUpgrade {
+  /** The target's name in messages. */
+  readonly to: string;
   readonly spec: ClusterSpec;
   readonly images: PlanInputs["images"];
   /** The delay in seconds between the start of the test and the start of the upgrade. */

@@ -25,7 +25,7 @@ export function buildName(build: BuildValue, keys: readonly string[], view: View
   const stray = Object.keys(build).find((key) => !keys.includes(key));
   if (stray !== undefined) {
     const near = nearest(stray, [...keys, "range"]);
-    const isSource = ["custom", "archive", "build", "installTree", "clusterd"].includes(stray);
+    const isSource = ["custom", "archive", "build", "installTree", "deb", "clusterd"].includes(stray);
     const cure = near === undefined ? `the keys are ${oneOf(keys)}` : `did you mean ${near}?`;
     return {
       message: `${show(stray)} is not a key of a value on this axis`,
@@ -38,13 +38,18 @@ export function buildName(build: BuildValue, keys: readonly string[], view: View
     return typeof value === "string" ? value.replace(/^v(?=\d)/i, "") : undefined;
   };
   const [version, commit, base] = ["version", "commit", "base"].map(textOf);
-  if (commit !== undefined) return [...(base === undefined ? [] : [base]), commit.slice(0, DIGITS)].join("+");
+  if (commit !== undefined) return commitName(commit, base);
   return (
     version ?? {
       message: "this value of the axis has no version",
       cure: `add version: "1.11.0"${keys.includes("commit") ? ", or commit: and base:" : ""}`,
     }
   );
+}
+
+/** Names a build from a commit: `1.11.0+4f1c9a7e20b3`. */
+export function commitName(commit: string, base: string | undefined): string {
+  return [...(base === undefined ? [] : [base]), commit.slice(0, DIGITS)].join("+");
 }
 
 /** Names a build that shares its version with another value of the axis: `1.11.0+installTree`. */

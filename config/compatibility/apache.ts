@@ -25,7 +25,7 @@ export const apacheRules: readonly ClusterRule[] = [
         const near = nearestOf("apache", version, 1)[0] ?? "";
         const others = [
           ...realSources(version),
-          "your own image (custom, archive, build, installTree)",
+          "your own image (custom, archive, build, deb, installTree)",
           "the simulator (not a real Mesos)",
         ];
         const cure = `use ${near}, the nearest release, or get ${version} from ${oneOf(others)}`;

@@ -19,7 +19,7 @@ export const clusterdRules: readonly ClusterRule[] = [
     check: (spec) =>
       nodesOn(spec, "clusterd").flatMap(({ version, path, label }): Hit[] => {
         if (sourceHas("clusterd", version) === true) return [];
-        const others = [...realSources(version), "your own image (custom, archive, build, installTree)"];
+        const others = [...realSources(version), "your own image (custom, archive, build, deb, installTree)"];
         const cure = `use ${clusterdVersions().at(-1) ?? ""}, or get ${version} from ${oneOf(others)}`;
         return [
           { path: [...path, "version"], why: `image: clusterd has no Mesos ${version} for ${label}`, cure },

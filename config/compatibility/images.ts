@@ -10,7 +10,7 @@ import type { ClusterRule, Hit, RuleInfo } from "./rule";
 import { usesDocker } from "./settings";
 
 const otherSources =
-  "your own image (custom, archive, build, installTree), or image: simulator (not a real Mesos)";
+  "your own image (custom, archive, build, deb, installTree), or image: simulator (not a real Mesos)";
 
 /** Compatibility rules for a cluster's images. None of these rules needs to query a registry. */
 export const imageRules: readonly ClusterRule[] = [

@@ -45,7 +45,7 @@ export function commitFaults(mesos: MesosKeys): { finding: Finding; path: string
   }
   if (isMapping(image) && image.clusterd === undefined) return [];
   const what = image === undefined ? "the default image" : show(image);
-  const cure = 'write image: { installTree: "builds/{version}" }, or custom:, archive: or build:';
+  const cure = 'write image: { installTree: "builds/{version}" }, or deb:, custom:, archive: or build:';
   return fault(image === undefined ? "commit" : "image", `${what} does not contain commit ${commit}`, cure);
 }
 

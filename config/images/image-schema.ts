@@ -66,6 +66,20 @@ const installTree = field(
   { wanted: "the folder of a make install", example: '"builds/{version}"' },
 );
 
+const deb = field(
+  z.union([
+    path('"mesos_{version}_amd64.deb"'),
+    z.strictObject({
+      file: path('"mesos_{version}_amd64.deb"'),
+      base: field(withRule(z.string(), baseImageRule), {
+        wanted: "an image of the system for which the package was built",
+        example: '"ubuntu:24.04"',
+      }).optional(),
+    }),
+  ]),
+  { wanted: "the file of a Debian package", example: '"mesos_{version}_amd64.deb"' },
+);
+
 const clusterd = field(
   z.strictObject({
     key: field(withRule(z.string(), keyRule), {
@@ -99,6 +113,7 @@ export const ownImageSchema = (program: string) => onlyOne(z.strictObject(own(pr
 const ownMesosImage = onlyOne(
   z.strictObject({
     clusterd: clusterd.optional(),
+    deb: deb.optional(),
     ...own("mesos"),
     installTree: installTree.optional(),
   }),

@@ -3,10 +3,11 @@
 set -eu
 export DEBIAN_FRONTEND=noninteractive
 
-echo "--- installing Clusterd's dependencies"
+echo "--- installing Mesos' dependencies"
 apt-get update -qq
 # List the libraries explicitly, because Clusterd packages before 0.7.0 do not declare their dependencies.
-apt-get install -y -qq --no-install-recommends ca-certificates \
+# Mesos runs curl for HTTP health checks and to pull images. An executor on a CNI network needs nss-myhostname.
+apt-get install -y -qq --no-install-recommends ca-certificates curl libnss-myhostname \
   libapr1 libcurl4 libevent-2.1-7 libevent-core-2.1-7 libevent-openssl-2.1-7 libevent-pthreads-2.1-7 \
   libsasl2-modules libsvn1 libunwind8
 

@@ -100,7 +100,7 @@ function ownerOf(
  * Returns the config section that a container belongs to. Agents in the first group are named agent-1, agent-2, and
  * those in later groups agent-2-1, agent-2-2, and so on.
  */
-function ownerName({ key, role }: ContainerPlan): string {
+export function ownerName({ key, role }: Pick<ContainerPlan, "key" | "role">): string {
   if (role === "user") return sectionOf(key.replace(/@.*/, ""));
   if (role !== "agent") return places[role];
   const group = /^agent-(\d+)-\d+/.exec(key)?.[1];

@@ -85,7 +85,9 @@ export function dockerTasks(
   const passesSocket = passesDockerSocket(group.version);
   // A proxy does the wrapper's work too, but only for a recent client. Other people's images may have an older one.
   const recentClient =
-    mounted !== undefined || ["apache", "clusterd", "simulator"].includes(group.image.kind);
+    mounted !== undefined ||
+    ["apache", "clusterd", "deb", "simulator"].includes(group.image.kind) ||
+    inputs.images[place.owner]?.carries !== undefined;
   const wrapped = !(proxied && passesSocket && recentClient);
   const script = wrapperScript({
     client: mounted === undefined ? "docker" : mountedClient,

@@ -8,6 +8,7 @@ import { atLeast } from "../../mesos/versions";
 import { defaultPorts, type Place } from "../addresses-and-ports";
 import type { DockerTasks } from "./docker-tasks";
 import type { ResolvedImage } from "../inputs";
+import { releaseLink } from "./keeper";
 import { agentSecurityFlags, masterSecurityFlags } from "./security";
 import { hasFlag, type UserFlags, type Flag } from "./user-flags";
 
@@ -60,6 +61,7 @@ export function masterArgv(
     // /redirect in mesos/api/endpoints.ts).
     ["hostname", address],
     ["work_dir", workDir],
+    ...carriedFolder(image, "webui_dir", "share/mesos/webui"),
     ...masterSecurityFlags(spec),
     ...(spec.timings === "fast" ? fastMaster : []),
   ]);
@@ -112,6 +114,7 @@ export function agentArgv(
     ...portFlag("agent", ports[0]),
     ["hostname", address],
     ["work_dir", docker?.workDir ?? workDir],
+    ...carriedFolder(image, "launcher_dir", "libexec/mesos"),
     ["containerizers", "mesos"],
     ...(docker?.flags ?? []),
     ...agentDefaults.filter(([name]) => !lacksSystemd || name !== "systemd_enable_support"),
@@ -165,6 +168,11 @@ function argv(
     return free ? [`--${known}=${value}`] : [];
   });
   return [...ours, ...Object.entries(user.flags).map(([name, value]) => `--${name}=${value}`)];
+}
+
+/** Points a carried build to its own files. Its built-in path would lead to ours. */
+function carriedFolder({ carries }: ResolvedImage, flag: string, folder: string): readonly Flag[] {
+  return carries === undefined ? [] : [[flag, `${releaseLink}/${folder}`]];
 }
 
 /** Returns the `--port` flag, or nothing if the port is the Mesos default. */

@@ -1,7 +1,7 @@
 // No release candidate after 1.11.0 exists, so the tests derive one: the real library of 1.11.0, with some of its plain
 // strings overwritten. It is real Mesos in every other respect.
 import { execFileSync } from "node:child_process";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { docker } from "../../engine/docker";
@@ -41,21 +41,51 @@ export async function derivedContext(scratch: Scratch): Promise<string> {
   return path.dirname(scratch.file("Dockerfile", `FROM ${reference}\nRUN ${command}\n`));
 }
 
-/** Copies the master, the agent and their libraries out of the derived image, as `make install` would lay them out. */
+/** A script that lays out the image's programs below the folder $1, as `make install` would. */
+const install = `mkdir -p "$1"/{sbin,lib/mesos,libexec}; cd "$1"
+  cp /usr/sbin/mesos-{master,agent} sbin; cp -R /usr/libexec/mesos libexec
+  cp -P /usr/lib/mesos/*.so.* lib/mesos; cp -L /usr/lib/mesos/{libmesos.so,VERSION} lib/mesos`;
+
+/** Copies the derived image's Mesos, with all its libraries, into an install tree. Its executors need Python. */
 export async function derivedTree(image: string, scratch: Scratch): Promise<string> {
-  const pack = `mkdir -p /tmp/tree/{lib,usr/sbin}; cd /tmp/tree
-    cp -L /usr/sbin/mesos-{master,agent} usr/sbin; cp -L /usr/lib/mesos/{libmesos.so,VERSION} lib
-    cp -L $(LD_LIBRARY_PATH=/usr/lib/mesos ldd lib/libmesos.so | awk '/=>/ && $1 !~ /^lib(c|m|dl|rt|pthread|resolv)\\.so/ { print $3 }') lib
-    tar -c . >/tmp/tree.tar`;
-  const container = uniqueName("derived-tree");
+  const libraries = `cd lib/mesos; find . -type l -delete
+    LD_LIBRARY_PATH=/usr/lib/mesos ldd libmesos.so | awk '/=>/ && $1 !~ /^lib(c|m|dl|rt|pthread|resolv)\\.so/ { print $3 }' | xargs cp -L -t .`;
+  const folder = path.join(scratch.path, "tree");
+  await copyOut(image, [`${install}; ${libraries}`, "/tmp/out/usr/local"], folder);
+  return folder;
+}
+
+/** Packs the derived image's Mesos as a Debian package, which takes its libraries and Python from Debian. */
+export async function derivedDeb(image: string, scratch: Scratch): Promise<string> {
+  const root = path.join(scratch.path, "deb");
+  await copyOut(image, [install, "/tmp/out/usr"], root);
+  return packDeb(root, { Depends: "python3, libcurl3-gnutls, libsvn1" });
+}
+
+/** Packs a folder as a Debian package next to it, and returns the package's path. */
+export function packDeb(root: string, fields: Readonly<Record<string, string>> = {}): string {
+  const control = {
+    ...{ Package: "mesos", Version: "1.12.0~rc1", Architecture: "amd64" },
+    ...{ Maintainer: "test", Description: "a candidate", ...fields },
+  };
+  mkdirSync(path.join(root, "DEBIAN"), { recursive: true });
+  const lines = Object.entries(control).map(([name, value]) => `${name}: ${value}\n`);
+  writeFileSync(path.join(root, "DEBIAN", "control"), lines.join(""));
+  // dpkg-deb rejects the modes that a strict umask produces.
+  execFileSync("chmod", ["-R", "a+rX", root]);
+  execFileSync("dpkg-deb", ["--root-owner-group", "-Znone", "--build", root, `${root}.deb`]);
+  return `${root}.deb`;
+}
+
+/** Runs a script in a container of the image, and copies what it wrote to /tmp/out into a new folder. */
+async function copyOut(image: string, [script, prefix]: [string, string], folder: string): Promise<void> {
+  const container = uniqueName("derived-files");
   try {
-    await docker(["run", "--name", container, image, "bash", "-ec", pack], { timeout: 120 });
-    await docker(["cp", `${container}:/tmp/tree.tar`, scratch.path], { timeout: 120 });
+    await docker(["run", "--name", container, image, "bash", "-ec", script, "bash", prefix], {
+      timeout: 120,
+    });
+    await docker(["cp", `${container}:/tmp/out`, folder], { timeout: 120 });
   } finally {
     await docker(["rm", "--force", container]);
   }
-  const folder = path.join(scratch.path, "tree");
-  mkdirSync(folder);
-  execFileSync("tar", ["-xf", path.join(scratch.path, "tree.tar"), "-C", folder]);
-  return folder;
 }

@@ -1,5 +1,5 @@
 // A test command whose framework runs one task, and neither replaces nor kills it. It prints the task's updates once
-// the drill is over.
+// the drill or the upgrade is over.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { until } from "../integration/until";
@@ -9,8 +9,8 @@ async function main(): Promise<void> {
   const { MESOS_MATRIX_MASTERS = "", MESOS_MATRIX_OUT = "" } = process.env;
   await using framework = new SteadyFramework(MESOS_MATRIX_MASTERS.split(","), 1, 1);
   await until(
-    "the drill is over",
-    () => existsSync(path.join(MESOS_MATRIX_OUT, "drilled")) || undefined,
+    "the drill or the upgrade is over",
+    () => ["drilled", "upgraded"].some((sign) => existsSync(path.join(MESOS_MATRIX_OUT, sign))) || undefined,
     300,
   );
   process.stdout.write(`${framework.updateLines.join("\n")}\n`);

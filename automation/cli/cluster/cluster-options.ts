@@ -1,5 +1,6 @@
 // What `up` and `lend` have in common.
 import { InvalidArgumentError } from "commander";
+import type { UpgradeBuildInput } from "../../../config/cluster-schema";
 import { defaultCluster, loadClusterFile } from "../../../config/load";
 import type { ClusterSpec } from "../../../config/spec";
 
@@ -8,6 +9,8 @@ export interface ClusterOptions {
   readonly mesos?: string;
   /** Whether `mesos` also applies to masters and agents that have their own version. */
   readonly isUpgrade?: boolean;
+  /** The target of an upgrade, if it has its own source. */
+  readonly build?: UpgradeBuildInput;
   readonly image?: string;
   readonly name?: string;
   readonly masters?: number;
@@ -20,10 +23,10 @@ export const exitCodes = { "not-ready": 4, "wrong-version": 1, precondition: 3, 
 /** Loads the cluster config from a file, or uses the default config, and then applies the command-line options. */
 export function clusterOf(
   file: string | undefined,
-  { mesos, isUpgrade, image, name, masters, agents }: ClusterOptions,
+  { mesos, isUpgrade, build, image, name, masters, agents }: ClusterOptions,
 ): ClusterSpec {
   const overrides = {
-    ...(mesos === undefined ? {} : { version: mesos, isUpgrade }),
+    ...(mesos === undefined ? {} : { version: mesos, isUpgrade, build }),
     ...(image === undefined ? {} : { image }),
     ...(name === undefined ? {} : { name }),
   };

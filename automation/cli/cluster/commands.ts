@@ -114,10 +114,13 @@ export function addClusterCommands(root: Command, act: Act): void {
   root
     .command("upgrade")
     .description(
-      "change the version of Mesos in a running cluster: first the masters, then the agents; tasks keep running. If it was stopped, run it again to continue",
+      "change the version of Mesos in a running cluster: first the masters, then the agents, whose tasks keep running unless it says otherwise first. If it was stopped, run it again to continue",
     )
     .argument("<name>", "name of the cluster")
-    .requiredOption("--to <version>", "the new version; it may also be an older one")
+    .requiredOption(
+      "--to <version>",
+      "the new version, which may be an older one, or a build: '{ version: 1.12.0-rc1, image: { deb: FILE } }'",
+    )
     .option("--plan", "only show the steps, and what each of them interrupts")
     .option("--file <file>", "the cluster's file (default: the one used by the last up)")
     .option("--yes", "do it even if that is dangerous")

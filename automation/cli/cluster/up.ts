@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import type { ClusterChange } from "../../../plan/cluster-change";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { engineFacts } from "../../clusters/checks/engine-review";
 import { planChange } from "../../clusters/change/change";
@@ -6,7 +7,7 @@ import { dangerRefusal } from "../../clusters/change/danger-text";
 import { prepareLibmesos } from "../../clusters/checks/libmesos";
 import { proveAgain } from "../../clusters/change/prove-again";
 import { changeRecord } from "../../clusters/inventory/cluster-record";
-import { localPlan } from "../../clusters/inventory/deployed";
+import { isStillDeployed, localPlan } from "../../clusters/inventory/deployed";
 import { same } from "../../../plan/changes/same";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
@@ -23,7 +24,7 @@ import { located } from "../../clusters/inventory/host-addresses";
 import { requireOpenssl } from "../../clusters/security/authority";
 import { keptClusterLines } from "../../report/summary";
 import type { UpJob } from "../../worker/protocol";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import { concurrentChangeOutcome, type UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { deployedUnlessAbandoned } from "./abandoned";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
@@ -81,6 +82,7 @@ export async function upCommand(
     ownership: existing ?? newOwnership(spec, isTemporary ? { kind: "process" } : undefined),
     refresh: options.refreshImages === true,
     fixedPorts: options.fixedPorts,
+    inStages: options.isUpgrade === true,
     onReview: (review) => clusterNotes(spec, review).forEach(say),
     say,
     signal,
@@ -101,9 +103,11 @@ export async function upCommand(
   const isFresh = existing === undefined && !skip;
   // As in a cell, a new cluster's own containers start with the test.
   const deferred = isFresh && given.command.length > 0 ? { startsContainers: true as const } : {};
+  const apply = (one: ClusterChange): Promise<UpOutcome> =>
+    bringUp({ kind: "up", change: one, keepFailed: keep, ...deferred }, interruption);
   const up = skip
     ? await checkReady(change.after, signal)
-    : await bringUp({ kind: "up", change, keepFailed: keep, ...deferred }, interruption);
+    : await (options.isUpgrade === true ? upgrade(change, apply, signal) : apply(change));
   const prepared = (up.kind === "ready" ? up.moved : undefined) ?? change.after;
   // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
   if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan))) {
@@ -168,6 +172,27 @@ async function checkReady(cluster: PreparedCluster, signal: AbortSignal): Promis
   } finally {
     rest();
   }
+}
+
+/** Applies an upgrade, one node at a time if it replaces containers. */
+async function upgrade(
+  change: ClusterChange,
+  apply: (change: ClusterChange) => Promise<UpOutcome>,
+  signal: AbortSignal,
+): Promise<UpOutcome> {
+  const { applyInStages, findStages } = await import("../../clusters/change/in-stages.js");
+  const stages = await findStages(change, signal);
+  if (stages.length === 0) return apply(change);
+  const { name, masters } = change.after.spec;
+  // Each stage's worker holds the cluster too, but only until that stage ends.
+  using _hold = holdCluster(name, "update");
+  if (!(await isStillDeployed(name, change.before))) return concurrentChangeOutcome(name);
+  return await applyInStages(change, stages, {
+    to: masters.commit ?? masters.version,
+    apply,
+    onStep: say,
+    signal,
+  });
 }
 
 async function bringUp(job: UpJob, interruption: Interruption): Promise<UpOutcome> {

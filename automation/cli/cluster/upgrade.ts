@@ -4,7 +4,8 @@ import { releaseBetween } from "../../../mesos/upgrades";
 import { isVersion } from "../../../mesos/versions";
 import { PreconditionError } from "../../../engine/precondition";
 import type { ClusterSpec } from "../../../config/spec";
-import { nodesLeft } from "../../../config/upgrade-target";
+import { nodesLeft, targetName } from "../../../config/upgrade-target";
+import { shellWord } from "../../../plan/hosts/shell";
 import type { ClusterPlan } from "../../../plan/types";
 import { planChange } from "../../clusters/change/change";
 import { upgradeSteps } from "../../clusters/change/upgrade-steps";
@@ -17,6 +18,7 @@ import type { Interruption } from "../interruption";
 import { print, say, warn } from "../messages";
 import { clusterOf } from "./cluster-options";
 import { upCommand } from "./up";
+import { readTarget } from "./upgrade-to";
 
 export interface UpgradeCommandOptions {
   readonly to: string;
@@ -31,9 +33,13 @@ export interface UpgradeCommandOptions {
  */
 export async function upgradeCommand(
   name: string,
-  { to, file, plan = false, yes = false }: UpgradeCommandOptions,
+  { to: written, file, plan = false, yes = false }: UpgradeCommandOptions,
   interruption: Interruption,
 ): Promise<number> {
+  const target = readTarget(written);
+  const to = targetName(target);
+  const version = typeof target === "string" ? target : (target.version ?? target.base ?? "");
+  const typed = shellWord(written);
   requireNeverWarm(name);
   if (!plan) requireHoldable(name, "update");
   await requireOwnEngine(name);
@@ -41,20 +47,21 @@ export async function upgradeCommand(
   const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
   if (given === undefined) {
     throw new PreconditionError(
-      `cannot find the file from which ${name} was created\npass it: mesos-matrix upgrade ${name} --to ${to} --file FILE`,
+      `cannot find the file from which ${name} was created\npass it: mesos-matrix upgrade ${name} --to ${typed} --file FILE`,
     );
   }
-  requireDirectUpgrade(before, to);
+  requireDirectUpgrade(before, version, typed);
   const options = {
-    mesos: to,
+    mesos: version,
     isUpgrade: true,
+    ...(typeof target === "string" ? {} : { build: target }),
     name,
     ...(given.image === undefined ? {} : { image: given.image }),
     ...(given.masters === undefined ? {} : { masters: given.masters }),
     ...(given.agents === undefined ? {} : { agents: given.agents }),
   };
   const spec = clusterOf(given.file, options);
-  const left = nodesLeft(spec, to);
+  const left = nodesLeft(spec, version);
   if (plan) {
     print(await stepsText(spec, { to, left }, interruption.signal));
     return 0;
@@ -63,7 +70,7 @@ export async function upgradeCommand(
   if (code !== 0 || given.file === undefined) return code;
   left.forEach(warn);
   say(
-    `${basename(given.file)} may still name another version, also for the masters or a group of agents\nset it to ${to}, or the next up will undo the upgrade`,
+    `${basename(given.file)} may still name another version, also for the masters or a group of agents\nset it to ${typeof target === "string" ? to : `${to} with this image`}, or the next up will undo the upgrade`,
   );
   return 0;
 }
@@ -72,13 +79,13 @@ export async function upgradeCommand(
  * Rejects an upgrade that Mesos cannot make in one step.
  * @throws InvalidArgumentError
  */
-function requireDirectUpgrade({ cluster, readiness }: ClusterPlan, to: string): void {
+function requireDirectUpgrade({ cluster, readiness }: ClusterPlan, to: string, typed: string): void {
   for (const from of new Set(readiness.nodes.map(versionOf))) {
     const between = !isVersion(from) || !isVersion(to) ? undefined : releaseBetween(from, to);
     if (between === undefined) continue;
     const { release, rule } = between;
     throw new InvalidArgumentError(
-      `Mesos ${from} cannot change to ${to} in one step: ${rule.fact}\nrun mesos-matrix upgrade ${cluster} --to ${release}, then again with --to ${to}`,
+      `Mesos ${from} cannot change to ${to} in one step: ${rule.fact}\nrun mesos-matrix upgrade ${cluster} --to ${release}, then again with --to ${typed}`,
     );
   }
 }
@@ -96,7 +103,14 @@ async function stepsText(
   const deployed = await readDeployed(spec.name);
   const ownership = deployed?.ownership;
   if (ownership === undefined) throw new PreconditionError(`${spec.name} has no containers any more`);
-  const change = await planChange(spec, { deployed, ownership, reportOnly: true, say, signal });
+  const change = await planChange(spec, {
+    deployed,
+    ownership,
+    reportOnly: true,
+    inStages: true,
+    say,
+    signal,
+  });
   const { steps, warnings } = await upgradeSteps(change, signal);
   const lines = [
     steps.length === 0 ? `${spec.name} needs no change` : `${spec.name} becomes Mesos ${to}:`,

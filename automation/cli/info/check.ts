@@ -8,7 +8,7 @@ import { answer, warn } from "../messages";
 import { missingInputs } from "./missing-inputs";
 import { checkCertificates } from "../../system/certificates";
 import { readContents } from "../../system/secrets";
-import { buildNotes, clusterNotes, matrixNotes } from "../../../plan/notes";
+import { buildNotes, clusterNotes, matrixNotes, notesOfCell } from "../../../plan/notes";
 import { contentsOf, type Content } from "../../../plan/contents";
 
 /**
@@ -74,12 +74,12 @@ function matrixJson({ name, cells }: MatrixSpec): object {
   return {
     kind: "Matrix",
     name,
-    cells: cells.map(({ displayName, coordinates, cluster, refused, warnings }) => ({
-      cell: displayName,
-      coordinates,
-      refused,
-      warnings,
-      notes: buildNotes(cluster),
+    cells: cells.map((cell) => ({
+      cell: cell.displayName,
+      coordinates: cell.coordinates,
+      refused: cell.refused,
+      warnings: cell.warnings,
+      notes: notesOfCell(cell),
     })),
   };
 }

@@ -30,11 +30,13 @@ function secretProblems(clusters: readonly ClusterSpec[], test: TestSpec | undef
 
 function missingSources(clusters: readonly ClusterSpec[], test: TestSpec | undefined): string[] {
   const ofTest = typeof test?.image === "object" ? [test.image] : [];
-  const lines = [...clusters.flatMap(imageSources), ...ofTest].flatMap((source) => {
-    const place = pathOf(source);
-    return source === undefined || place === undefined || hasFiles(source)
-      ? []
-      : [`${source.kind}: ${path.resolve(place)} does not exist\n  create it first, or correct the path`];
-  });
+  const lines = [...clusters.flatMap(imageSources), ...ofTest, test?.upgrade?.build?.image].flatMap(
+    (source) => {
+      const place = pathOf(source);
+      return source === undefined || place === undefined || hasFiles(source)
+        ? []
+        : [`${source.kind}: ${path.resolve(place)} does not exist\n  create it first, or correct the path`];
+    },
+  );
   return [...new Set(lines)];
 }

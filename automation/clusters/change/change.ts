@@ -2,9 +2,11 @@ import type { Review } from "../../../config/compatibility/review";
 import type { ClusterSpec } from "../../../config/spec";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { tlsMode } from "../../../mesos/flags/ssl";
+import { majorityOf } from "../../../mesos/majority";
 import { changesBetween, emptyPlan } from "../../../plan/changes/changes";
 import { dangersOf } from "../../../plan/changes/dangers";
 import { same } from "../../../plan/changes/same";
+import { type HeldBack, holdingBack, stagesOf } from "../../../plan/changes/stages";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import { keepingWithoutLeader } from "../../../plan/containers/leader-proxy";
 import { contentsOf } from "../../../plan/contents";
@@ -40,6 +42,10 @@ export interface ChangeOptions extends WorkOptions {
   readonly onReview?: (review: Review) => void;
   /** Plan the change even if the compatibility rules refuse it, for callers that only display it. Default: false. */
   readonly reportOnly?: boolean;
+  /** Whether the caller applies the change with `applyInStages`. Default: false. */
+  readonly inStages?: boolean;
+  /** The nodes that this stage of an upgrade does not change yet. */
+  readonly heldBack?: HeldBack;
 }
 
 /**
@@ -74,20 +80,26 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
     before: before?.plan,
     isRecorded: options.isRecorded === true,
   });
-  const after = await withClusterPasswords(prepared, running !== undefined);
+  const plan = options.heldBack === undefined ? prepared.plan : holdingBack(prepared.plan, options.heldBack);
+  const after = await withClusterPasswords({ ...prepared, plan }, running !== undefined);
 
   const diff = changesBetween(
     portablePlan(before?.applied ?? emptyPlan(after.plan)),
     portablePlan(after.plan),
   );
   const dangers = running?.applied === undefined ? [] : dangersOf(diff.changes, review);
+  const keepsQuorum =
+    options.inStages === true &&
+    running?.applied !== undefined &&
+    spec.masters.count > majorityOf(spec.masters.count) &&
+    stagesOf(portablePlan(running.applied), portablePlan(after.plan)).length > 0;
   const needsRefresh = await mayDifferFromState(spec, before);
   return {
     before,
     after,
     review,
     diff,
-    dangers: dangers.filter(({ id }) => !spec.confirm.includes(id)),
+    dangers: dangers.filter(({ id }) => !spec.confirm.includes(id) && !(keepsQuorum && id === "quorum-loss")),
     tasksAtRisk: running === undefined ? [] : await tasksAtRisk(running, after.plan),
     unchanged: !refresh && !needsRefresh && isApplied(before, after),
     needsRefresh,

@@ -23,7 +23,7 @@ import { withoutDeadAgent } from "../pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../pulumi/stack";
 import { stackFolder } from "../pulumi/stack-folder";
 import { readContents } from "../../system/secrets";
-import type { UpOutcome } from "../pulumi/up-outcome";
+import { concurrentChangeOutcome, type UpOutcome } from "../pulumi/up-outcome";
 import { removeAbandonedApps } from "./apps";
 import { readyToChange } from "./before-change";
 import { forgetDeletedMachines } from "../removal/deleted-machines";
@@ -124,11 +124,6 @@ async function replanned(
     const { name } = change.after.spec;
     return { up: failure(error, name, [], reportFile(name)), stack };
   }
-}
-
-function concurrentChangeOutcome(name: string): UpOutcome {
-  const message = `another command changed ${name} while this change was being planned\nrun this command again`;
-  return { kind: "locked", message };
 }
 
 /** The path of the file in which the readiness check records why the cluster is not ready. */

@@ -4,11 +4,13 @@ import { marathonFailover } from "../../../mesos/services/marathon-exit-codes";
 import { stepsOf } from "../../../plan/changes/steps";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import { changingPrograms } from "../../../plan/living-containers";
+import { logicalName } from "../../../plan/logical-names";
 import { judge } from "../../../readiness/judge";
 import { observe } from "../../../readiness/observe";
 import { registryRefusal } from "../../../readiness/registry-refusal";
 import { stepsOf as orderOf } from "../../../readiness/rollout-steps";
 import { located } from "../inventory/host-addresses";
+import { findStages } from "./in-stages";
 
 /** An upgrade's ordered steps and its warnings. Each entry is one sentence. */
 export interface UpgradeSteps {
@@ -50,11 +52,22 @@ export async function upgradeSteps(change: ClusterChange, signal: AbortSignal): 
     if (role === "agent") return "is down for about 7 s, and its tasks keep running";
     return key === leader ? "is the leader: about 12 s without a leading master" : "is down for a moment";
   };
+  const inPlace = order.flatMap(({ changes }) => changes.map(({ node }) => node));
+  const stages = await findStages(change, signal);
+  const staged = after.containers.filter(({ key }) => stages.some(({ keys }) => keys.includes(key)));
+  const replacement = (key: string): string =>
+    staged.some((one) => one.key === key && one.role === "agent")
+      ? `${key} gets a new container, and its tasks end`
+      : `${key} gets a new container, and keeps the registry${key === leader ? "; it is the leader, so there is an election" : ""}`;
+  const inPlaceSteps = (keys: readonly string[]): string[] =>
+    inPlace.filter(({ key }) => keys.includes(key)).map(({ key, role }) => `${key} ${cost(key, role)}`);
+  const stagedNames = staged.map((container) => logicalName(after, container));
+  const unstaged = others.filter(({ kind, key }) => kind !== "container" || !stagedNames.includes(key));
   return {
     steps: [
-      ...stepsOf(after, others, []),
-      ...order.flatMap(({ changes: nodes }) =>
-        nodes.map(({ node: { key, role } }) => `${key} ${cost(key, role)}`),
+      ...stepsOf(after, unstaged, []),
+      ...(stages.length === 0 ? [{ keys: [...changing], replaces: false }] : stages).flatMap(
+        ({ keys, replaces }) => (replaces ? keys.map(replacement) : inPlaceSteps(keys)),
       ),
     ],
     warnings: [

@@ -50,13 +50,19 @@ export async function dockerInputs(
   if (groups.length === 0) return undefined;
   const options = { say, signal, refresh: false, registry: registryOf(spec.registry) };
   const engines =
-    remote === undefined ? await localEngine(groups, images, options) : remoteEngines(groups, remote);
+    remote === undefined ? await localEngine(groups, images, options) : remoteEngines(groups, images, remote);
   if (engines.cgroupV2Hosts?.length === 0) return engines;
   return { ...engines, cgroupViews: await cgroupViews(spec, images, deployed, options) };
 }
 
-function remoteEngines(groups: readonly DockerGroup[], { hosts }: RemoteInputs): EngineInputs {
-  const withoutClient = groups.filter(({ group }) => !hasBundledClient(group));
+function remoteEngines(
+  groups: readonly DockerGroup[],
+  images: PlanInputs["images"],
+  { hosts }: RemoteInputs,
+): EngineInputs {
+  const withoutClient = groups.filter(
+    ({ group, owner }) => !hasBundledClient(group) && images[owner]?.carries === undefined,
+  );
   return {
     roots: {},
     clients: Object.fromEntries(withoutClient.map(({ owner }) => [owner, defaultClientPath])),
@@ -139,7 +145,7 @@ async function clientFor(group: AgentGroupSpec, owner: string, image: string): P
 
 /** Whether the image is known to include a docker client. Custom images have to be probed. */
 function hasBundledClient({ image, version }: AgentGroupSpec): boolean {
-  if (image.kind === "apache" || image.kind === "clusterd") return true;
+  if (image.kind === "apache" || image.kind === "clusterd" || image.kind === "deb") return true;
   return isVendor(image.kind) && imageTraits(image.kind, "agent", version).dockerCli;
 }
 

@@ -1,5 +1,5 @@
 import { noteLine, reviewCluster, type Review } from "../../../config/compatibility/review";
-import { upgradedCluster, withUpgradeReview } from "../../../config/test-upgrade";
+import { upgradedCell, withUpgradeReview } from "../../../config/test-upgrade";
 import type { HostFacts } from "../../../config/compatibility/rule";
 import { usesDocker } from "../../../config/compatibility/settings";
 import type { DrillSpec } from "../../../config/drills/drill-spec";
@@ -159,12 +159,10 @@ export async function reviewCellsForLocalEngine<Chosen extends { readonly cell: 
   );
 }
 
-async function reviewCell({ cluster, upgradeTo }: CellSpec): Promise<Review> {
+async function reviewCell(cell: CellSpec): Promise<Review> {
+  const { cluster, upgradeTo = "" } = cell;
   const review = await reviewForLocalEngine(cluster);
-  if (upgradeTo === undefined) return review;
-  return withUpgradeReview(
-    review,
-    await reviewForLocalEngine(upgradedCluster(cluster, upgradeTo)),
-    upgradeTo,
-  );
+  const upgraded = upgradedCell(cell);
+  if (upgraded === undefined) return review;
+  return withUpgradeReview(review, await reviewForLocalEngine(upgraded), upgradeTo);
 }

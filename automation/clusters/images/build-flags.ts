@@ -7,6 +7,7 @@ import type { ClusterSpec } from "../../../config/spec";
 import { docker, DockerError, NoEngineError } from "../../../engine/docker";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { PreconditionError } from "../../../engine/precondition";
+import { programIn } from "../../../plan/containers/keeper";
 import { agentProgram, masterProgram } from "../../../plan/containers/flags";
 import { flagOwners, hasFlag, type FlagOwner } from "../../../plan/containers/user-flags";
 import { imageOf, type PlanInputs } from "../../../plan/inputs";
@@ -28,7 +29,7 @@ export async function withBuildFlags(spec: ClusterSpec, found: Images, work: Wor
   for (const { name, role, version } of flagOwners(spec).filter(({ unlisted }) => unlisted)) {
     const image = imageOf(found, name);
     const program = role === "master" ? masterProgram : agentProgram(version);
-    const flags = image.flags ?? (await flagsOf(image.id, program, work.signal));
+    const flags = image.flags ?? (await flagsOf(image.id, programIn(image, program), work.signal));
     if (flags !== undefined) images[name] = { ...image, flags };
   }
   const { refusals, warnings } = reviewFlags(spec, images);

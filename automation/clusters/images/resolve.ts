@@ -1,5 +1,6 @@
 import { hasLeaderAddress } from "../../../config/leader-address";
 import type { ClusterSpec, MountSpec } from "../../../config/spec";
+import { isPortable } from "../../../config/images/image-source";
 import { clusterdVersions } from "../../../mesos/images/clusterd";
 import type { PlanInputs, ResolvedImage } from "../../../plan/inputs";
 import type { SshHostPlan } from "../../../plan/types";
@@ -16,6 +17,7 @@ import { requireEmulation } from "./sources/apache/apache";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { wantsDockerProxy } from "../../../plan/containers/docker-tasks";
 import { withSoftware } from "./sources/agent-software";
+import { carrierImage } from "./sources/carrier";
 import { dockerProxyImage } from "./sources/docker-proxy";
 import { withJava } from "./sources/java";
 import { leaderProxyImage } from "./sources/leader-proxy";
@@ -63,6 +65,8 @@ interface ImageRequest {
   readonly legacyKey?: string | undefined;
   /** The user's files that are added to the image. */
   readonly copies?: readonly MountSpec[] | undefined;
+  /** Whether its Mesos can be copied into running containers of `image: apache`. */
+  readonly portable?: boolean;
   readonly find: (options: ImageOptions) => Promise<Answer>;
 }
 
@@ -155,6 +159,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
       legacyKey: image.kind === "apache" && image.usual ? text(question({ kind: "mesosphere" })) : undefined,
       source: image,
       twinSource: twin?.image,
+      portable: isPortable(wanted),
       find: async (options) => {
         const mesos = await mesosImage(wanted, role, options);
         if (mesos.sameCommitAs !== undefined)
@@ -266,7 +271,9 @@ async function resolve(
   const files = [request.source, request.twinSource]
     .filter((source) => source !== undefined)
     .filter(hasFiles);
-  const madeFrom = options.platform === undefined ? undefined : await inputsHash(request, files);
+  // A package's image is pinned on this engine too, because it has our scripts and apt's current packages in it.
+  const mayPin = options.platform !== undefined || request.source?.kind === "deb";
+  const madeFrom = mayPin ? await inputsHash(request, files) : undefined;
   // Only the engine that built an image can tell whether its base has changed.
   const isBuiltHere = async (id: string): Promise<boolean> =>
     request.source?.kind === "build" && (await findImage(id)) !== undefined;
@@ -279,7 +286,11 @@ async function resolve(
   const key = JSON.stringify([options.platform, request.asked, request.copies]);
   const found = resolving.known?.get(key) ?? request.find(options);
   resolving.known?.set(key, found);
-  return { asked, ...(await found), ...(madeFrom === undefined ? {} : { madeFrom }) };
+  const image =
+    request.portable === true && kept?.keeper === true
+      ? await carrierImage(await found, kept, options)
+      : await found;
+  return { asked, ...image, ...(madeFrom === undefined ? {} : { madeFrom }) };
 }
 
 /** Hashes a request together with the user's files that it names, wherever they are. Undefined if it names none. */

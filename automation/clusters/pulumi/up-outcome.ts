@@ -14,3 +14,8 @@ export type UpOutcome =
       readonly kind: "not-ready" | "wrong-version" | "precondition" | "locked" | "error";
       readonly message: string;
     };
+
+export function concurrentChangeOutcome(name: string): UpOutcome {
+  const message = `another command changed ${name} while this change was being planned\nrun this command again`;
+  return { kind: "locked", message };
+}

@@ -69,6 +69,8 @@ export interface UpgradeOutcome {
   readonly over: boolean;
   /** Why the upgrade failed. Undefined if it succeeded, or the test ended first. */
   readonly failure: string | undefined;
+  /** Set if it began to replace containers, which a warm cluster's reset cannot undo. */
+  readonly replaced?: true;
 }
 
 /** The user's containers that were down or unwell after a test, or why that is not known. */

@@ -42,10 +42,22 @@ export function replyReport(report: RunReport): string {
     [
       ...fact("Mesos", buildTexts),
       ...fact("Framework", frameworkTexts),
-      ...fact("Test", ofSetup(({ command }) => command)),
-      ...fact("Cluster", ofSetup(({ cluster }) => cluster)),
-      ...fact("System", ofSetup(({ system }) => system)),
-      ...fact("Tool", ofSetup(({ tool }) => `mesos-matrix ${tool}`)),
+      ...fact(
+        "Test",
+        ofSetup(({ command }) => command),
+      ),
+      ...fact(
+        "Cluster",
+        ofSetup(({ cluster }) => cluster),
+      ),
+      ...fact(
+        "System",
+        ofSetup(({ system }) => system),
+      ),
+      ...fact(
+        "Tool",
+        ofSetup(({ tool }) => `mesos-matrix ${tool}`),
+      ),
       ...labelled("Not Mesos", ownPartTexts(started)),
       ...labelled("Note", [...absent, ...sameCommits(cells), ...waivers(cells), ...report.warnings]),
     ],
@@ -63,10 +75,17 @@ function labelled(label: string, texts: readonly string[]): string[] {
 /** States each text once, and names its cells unless it is true of all of them. */
 function perCell(cells: readonly CellResult[], textsOf: (cell: CellResult) => readonly string[]): string[] {
   const known = cells.filter((cell) => textsOf(cell).length > 0);
-  const pairs = known.flatMap((cell) => textsOf(cell).map((text) => ({ cell, text: oneLine(text, longestText) })));
+  const pairs = known.flatMap((cell) =>
+    textsOf(cell).map((text) => ({ cell, text: oneLine(text, longestText) })),
+  );
   return [...groupBy(pairs, ({ text }) => text).values()].map((group) => {
     const [{ text }] = group;
-    return group.length === cells.length ? text : `${namesOf(group.map(({ cell }) => cell), cells)}: ${text}`;
+    return group.length === cells.length
+      ? text
+      : `${namesOf(
+          group.map(({ cell }) => cell),
+          cells,
+        )}: ${text}`;
   });
 }
 
@@ -76,8 +95,14 @@ function namesOf(some: readonly CellResult[], all: readonly CellResult[], most =
   const shared = Object.entries(some[0]?.coordinates ?? {}).find(([axis, value]) =>
     all.every((cell) => (cell.coordinates[axis] === value) === some.includes(cell)),
   );
-  const names = shared === undefined || some.length === 1 ? some.map(({ displayName }) => displayName) : [shared.join("=")];
-  return list(names.map((name) => oneLine(name, longestName)), most);
+  const names =
+    shared === undefined || some.length === 1
+      ? some.map(({ displayName }) => displayName)
+      : [shared.join("=")];
+  return list(
+    names.map((name) => oneLine(name, longestName)),
+    most,
+  );
 }
 
 function verdictLines(cells: readonly CellResult[]): string[] {
@@ -111,7 +136,12 @@ function buildTexts({ builds = [], simulated }: CellResult): string[] {
   const textOf = ({ version, commit }: Build): string =>
     `${version}${simulated ? " (simulated)" : ""}, commit ${commit ?? "not reported"}`;
   return [false, true].flatMap((isLater) => {
-    const groups = [...groupBy(builds.filter(({ upgraded = false }) => upgraded === isLater), textOf)];
+    const groups = [
+      ...groupBy(
+        builds.filter(({ upgraded = false }) => upgraded === isLater),
+        textOf,
+      ),
+    ];
     return groups.map(([text, group]) => {
       const roles = groups.length === 1 ? "" : `${list([...new Set(group.map(({ role }) => role))])} `;
       return `${roles}${isLater ? "upgraded to" : "version"} ${text}`;
@@ -146,7 +176,10 @@ function changeParagraphs(cells: readonly CellResult[]): string[][] {
   );
   return [...groups.values()].map((group) => {
     const [{ outcome, findings, omitted = 0 }] = group;
-    const here = namesOf(group.map(({ cell }) => cell), cells);
+    const here = namesOf(
+      group.map(({ cell }) => cell),
+      cells,
+    );
     const there = list([...new Set(group.map(({ against }) => oneLine(against.displayName, longestName)))]);
     if (findings.length === 0) {
       return hanging(
@@ -160,8 +193,8 @@ function changeParagraphs(cells: readonly CellResult[]): string[][] {
     const texts = findings.slice(0, mostChanges).map(({ text }) => oneLine(text, 3 * longestText));
     return [
       ...hanging("", `What the framework saw differently in ${here} than in ${there}:`),
-      ...[...texts, ...(more === 0 ? [] : [`and ${more} more, which the full report names`])].flatMap((text) =>
-        hanging("  ", text, 4),
+      ...[...texts, ...(more === 0 ? [] : [`and ${more} more, which the full report names`])].flatMap(
+        (text) => hanging("  ", text, 4),
       ),
     ];
   });

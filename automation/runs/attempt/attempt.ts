@@ -5,10 +5,11 @@ import * as path from "node:path";
 import { aborted } from "../../../engine/aborted";
 import { errorMessage } from "../../../engine/error-message";
 import { failureMessage } from "../../../engine/failure";
-import type { ClusterSpec, TestSpec } from "../../../config/spec";
+import type { TestSpec } from "../../../config/spec";
 import { upgradedCluster } from "../../../config/test-upgrade";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import type { Ownership } from "../../../plan/inputs";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { LABEL } from "../../../plan/labels";
 import { planChange } from "../../clusters/change/change";
 import { removeCluster } from "../../clusters/removal/remove";
@@ -142,7 +143,7 @@ async function jobOf(
     ...{ kind: "cell", change, test, out: attempt.folder, key: run.key, policy: policyOf(run) },
     ...{ testImage: images.testImage, libmesos: images.libmesos.get(source), recorder: images.recorder },
     ...{ drill: cell.drill, isBaseline: cell.isBaseline, expected: cell.expected },
-    ...(test.upgrade && { upgrade: await upgradeOf(change.after.spec, test.upgrade, signal) }),
+    ...(test.upgrade && { upgrade: await upgradeOf(change.after, test.upgrade, signal) }),
     names: [about.name, about.displayName],
     keep: { passed: options.keep === "always", failed: options.keep !== "never" && isLast },
     warm: checkout && { leader: checkout.leader },
@@ -241,11 +242,12 @@ function ownershipOf({ run, cell, turn }: Attempt): Ownership {
 
 /** Plans the cell's upgrade. The required images were already fetched with the cell's own. */
 async function upgradeOf(
-  cluster: ClusterSpec,
-  { to, after }: NonNullable<TestSpec["upgrade"]>,
+  { spec: cluster, plan }: PreparedCluster,
+  upgrade: NonNullable<TestSpec["upgrade"]>,
   signal: AbortSignal,
 ): Promise<ClusterUpgrade> {
-  const spec = upgradedCluster(cluster, to);
+  const spec = upgradedCluster(cluster, upgrade);
   const platform = await targetPlatform(spec, signal);
-  return { spec, after, images: await resolveImages(spec, { say: () => undefined, signal, platform }) };
+  const images = await resolveImages(spec, { say: () => undefined, signal, platform, kept: plan.images });
+  return { spec, to: upgrade.to, after: upgrade.after, images };
 }

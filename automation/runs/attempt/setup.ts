@@ -45,7 +45,8 @@ function ownPartsOf({ spec, plan }: PreparedCluster): Setup["ownParts"] {
   const used: Record<Setup["ownParts"][number], boolean> = {
     simulator: [spec.masters, ...spec.agents].some(({ image }) => image.kind === "simulator"),
     executors: spec.agents.some(runsOurExecutors),
-    "java-binding": spec.libmesos !== undefined || spec.agents.some((one, g) => one.java && runsOurExecutors(one, g)),
+    "java-binding":
+      spec.libmesos !== undefined || spec.agents.some((one, g) => one.java && runsOurExecutors(one, g)),
     "cgroup-view": plan.containers.some(hasCgroupView),
     marathon: spec.marathon?.image.kind === "simulator",
   };

@@ -1,3 +1,4 @@
+import { ownerName } from "../../../plan/changes/owners";
 import type { PlanInputs } from "../../../plan/inputs";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { askEach, askNode } from "../../../readiness/ask";
@@ -18,7 +19,7 @@ interface ReportedBuilds {
 
 /**
  * Asks one master and one agent of each image which build of Mesos they run. Never rejects.
- * @param upgrade the images that the nodes have changed to in place, if they have
+ * @param upgrade the images that the nodes have changed to, if they have
  */
 export async function reportedBuilds(
   plan: ClusterPlan,
@@ -26,7 +27,7 @@ export async function reportedBuilds(
 ): Promise<ReportedBuilds> {
   const { readiness, containers } = located(plan);
   const imageOf = ({ key, role }: ReadinessNode): string =>
-    upgrade?.[role === "master" ? "masters" : "agents[0]"]?.id ??
+    upgrade?.[ownerName({ key, role })]?.id ??
     containers.find((container) => container.key === key)?.image ??
     "";
   const mesos = readiness.nodes.filter(({ role }) => role === "master" || role === "agent");

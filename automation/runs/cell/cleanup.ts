@@ -12,6 +12,8 @@ interface CleanupContext extends JobContext, Pick<BringUpResult, "up" | "stack">
   readonly judged: Judged;
   readonly engineStop: EngineStop | undefined;
   readonly recorder: AsyncDisposable;
+  /** Whether the cell's upgrade has replaced containers. */
+  readonly replaced?: boolean | undefined;
 }
 
 /** Keeps a judged cell's cluster for the user, leaves it for the next run, or removes it. */
@@ -26,7 +28,12 @@ export async function cleanUp(job: CellJob, context: CleanupContext): Promise<Cl
     await keepCluster(name, Object.fromEntries(plain));
     return { kept: true, left: [] };
   }
-  if (job.warm === undefined || up.kind !== "ready" || engineStop !== undefined) {
+  if (
+    job.warm === undefined ||
+    up.kind !== "ready" ||
+    engineStop !== undefined ||
+    context.replaced === true
+  ) {
     context.endTurn(judged);
     return remove(job, context);
   }

@@ -72,7 +72,8 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
       : await collectEvidence(job, tested, facts, secrets, stopContainers);
   if (evidence === undefined) await stopContainers?.();
   const unfiltered = hideInFolder(job.out, secrets, job.test.junit);
-  const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder });
+  const { replaced } = facts.upgrade ?? {};
+  const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder, replaced });
   // If the engine stopped, that explains the gaps already.
   const warnings = [
     ...(engineStop === undefined ? [...gaps, ...tested.warnings] : []),

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import {
   locatedImage,
   locatedMounts,
+  locatedUpgrade,
   locatedValues,
   locatorFor,
   withLocatedFiles,
@@ -48,6 +49,7 @@ export function namedPaths(matrixFile: string, folder: string): NamedPaths | und
   const { env, mounts = [], command, image, build = [] } = matrix.test;
   if (typeof image === "object") locatedImage(image, locate);
   locatedValues(env, locate);
+  locatedUpgrade(matrix.test, locate);
   const testWrites = writable(locatedMounts(mounts, locate));
   const clusterWrites = writable(clusters.flatMap(localMounts));
   // A missing mount stays, because creating it fixes an error.

@@ -116,6 +116,11 @@ describe("custom image config", () => {
         { kind: "build", context: "images/1.9.0", dockerfile: "D.1.9.0", args: { V: "=1.9.0" } },
       ],
       ["{ build: { context: . } }", { kind: "build", context: ".", dockerfile: undefined, args: {} }],
+      ['{ deb: "mesos_{version}.deb" }', { kind: "deb", file: "mesos_1.9.0.deb", base: undefined }],
+      [
+        '{ deb: { file: mesos.deb, base: "ubuntu:24.04" } }',
+        { kind: "deb", file: "mesos.deb", base: "ubuntu:24.04" },
+      ],
       [
         '{ installTree: "builds/{version}" }',
         { kind: "installTree", folder: "builds/1.9.0", base: undefined },

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import * as path from "node:path";
+import { readTarget } from "../../../automation/cli/cluster/upgrade-to";
 import { parseCluster } from "../../../config/cluster-file";
 import { nodesLeft } from "../../../config/upgrade-target";
+import { matrixNotes } from "../../../plan/notes";
 import { assertRefused, clusterFile, matrix, matrixFile } from "./problems";
 
 const upgraded = (text: string, version = "1.11.0") =>
@@ -34,6 +37,62 @@ describe("the target of upgrade --to", () => {
       message: /reconfiguration_policy/,
       cure: /./,
     });
+  });
+});
+
+describe("a target with its own source", () => {
+  const file = (to: string, keys = "mesos: { image: apache }"): string =>
+    matrixFile(keys, `axes: { mesos: ["1.11.0"] }\ntest: { command: ["true"], upgrade: { to: ${to} } }`);
+  const warnings = (image: string, keys?: string): string =>
+    matrixNotes(matrix(file(`{ version: "1.12.0-rc1", image: ${image} }`, keys)))
+      .filter((note) => note.startsWith("warning: test.upgrade"))
+      .join("\n");
+
+  it("replaces the source of masters and agents that have their own", () => {
+    const build = readTarget("{ commit: 1234567, base: 1.12.0-rc1, image: { deb: rc.deb } }");
+    assert.ok(typeof build === "object");
+    const text = clusterFile(`${apache}\nagents: [{ version: "1.9.0", image: apache }]`);
+    const overrides = { version: "1.12.0-rc1", isUpgrade: true, build };
+    const { masters, agents } = parseCluster(text, "cluster.yaml", { defaultName: "c", overrides });
+    const wanted = ["1.12.0-rc1", "1234567", { kind: "deb", file: path.resolve("rc.deb"), base: undefined }];
+    assert.deepEqual(
+      [masters, ...agents].map(({ version, commit, image }) => [version, commit, image]),
+      [wanted, wanted],
+    );
+  });
+
+  it("is refused on the command line if it is malformed or incomplete", () => {
+    assert.throws(() => readTarget("{ version: 1.12.0"), /neither a version nor a YAML mapping/);
+    assert.throws(() => readTarget("{ version: 1.12.0 }"), /--to.*has no image/s);
+    assert.throws(() => readTarget("{ image: { deb: rc.deb } }"), /has no version/);
+    assert.throws(() => readTarget("{ version: 1.12.0, image: { dep: rc.deb } }"), /did you mean deb/);
+  });
+
+  it("is refused in a matrix if it lacks a version", () => {
+    assertRefused(matrix, file("«{ image: { deb: rc.deb } }"), {
+      message: /has no version/,
+      cure: /add version/,
+    });
+  });
+
+  it("gets no warning if the agents keep their tasks", () => {
+    for (const image of ["{ deb: rc.deb }", "{ installTree: rc }"]) assert.equal(warnings(image), "");
+    const secured = "mesos: { image: apache }\ntls: true\nauthentication: true";
+    assert.equal(warnings("{ deb: rc.deb }", secured), "");
+  });
+
+  it("gets a warning that names the agents whose tasks end", () => {
+    const ends = /replaces agent-1, which ends the tasks there\n {2}tasks survive only/;
+    assert.match(warnings("{ archive: rc.tar }"), ends);
+    assert.match(warnings('{ deb: { file: rc.deb, base: "ubuntu:24.04" } }'), ends);
+    assert.match(warnings("{ deb: rc.deb }", "mesos: { image: { archive: old.tar } }"), ends);
+    const groups = 'mesos: { image: apache }\nagents: [{}, { install: "true" }]';
+    assert.match(warnings("{ deb: rc.deb }", groups), /replaces agent-2-1, which/);
+  });
+
+  it("gets a warning about Docker tasks on cgroup v2 only", () => {
+    const keys = 'mesos: { image: apache }\nagents: [{ containerizers: "docker,mesos" }]';
+    assert.match(warnings("{ installTree: rc }", keys), /^[^\n]* if their host has only cgroup v2[^\n]*$/);
   });
 });
 

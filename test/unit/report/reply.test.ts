@@ -37,7 +37,9 @@ const flowing = (cells: readonly CellResult[]): string => replyReport(runReport(
 describe("the reply to a vote", () => {
   it("says what passed, on which commits, with which of our parts, and what changed", () => {
     const findings = [{ text: "GET /state also had activated_agents" }];
-    const candidate = cell("1.12.0-rc1", "b", { changes: { against, outcome: "minor", findings, notes: [] } });
+    const candidate = cell("1.12.0-rc1", "b", {
+      changes: { against, outcome: "minor", findings, notes: [] },
+    });
     assert.deepEqual(replyReport(runReport([release, candidate])).split("\n"), [
       "Test results of 2026-01-31 (UTC): 2 of 2 cells passed.",
       "",
@@ -73,7 +75,10 @@ describe("the reply to a vote", () => {
       }),
       cell("1.12.0-rc2", "d", { untested: true }),
     ]);
-    assert.match(text, /failed mesos=1\.12\.0-rc1 \(.*?\) the test ended with exit code 1 lead: Mesos sent TASK_ERROR/);
+    assert.match(
+      text,
+      /failed mesos=1\.12\.0-rc1 \(.*?\) the test ended with exit code 1 lead: Mesos sent TASK_ERROR/,
+    );
     assert.match(text, /0 of 2 cells passed.* untested mesos=1\.12\.0-rc2/);
   });
 

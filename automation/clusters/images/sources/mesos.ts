@@ -4,6 +4,7 @@ import { MissingImageError } from "../registry/failures";
 import { installTreeImage } from "./install-tree/install-tree";
 import { apacheImage } from "./apache/apache";
 import { clusterdImage } from "./clusterd";
+import { debImage } from "./deb";
 import type { Answer, Found, ImageOptions } from "../registry/look-up";
 import { ownImage, prefersTwin } from "./user-image";
 import { simulatorImage } from "./simulator";
@@ -48,6 +49,8 @@ function realImage(
       return apacheImage(version, options);
     case "clusterd":
       return clusterdImage(source, version, options);
+    case "deb":
+      return debImage(source, options);
     case "installTree":
       return installTreeImage(source, role, version, options);
     case "mesosphere":

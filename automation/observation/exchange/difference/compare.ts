@@ -62,7 +62,11 @@ export function listChanges(one: Attempt, other: Attempt): Comparison {
   const racy = steady.length < all.length ? ["differences that timing alone can cause are left out"] : [];
   // Only the first sentence is about the field that the known change accounts for.
   const named = steady.flatMap((found) =>
-    (found.listing ?? [found.text]).map((text, i) => ({ ...found, text, ...(i > 0 && { change: undefined }) })),
+    (found.listing ?? [found.text]).map((text, i) => ({
+      ...found,
+      text,
+      ...(i > 0 && { change: undefined }),
+    })),
   );
   const notes = [...racy, ...(records ? limits(records) : [])];
   return listed([], named, shortcomings(one, other), notes, mostChanges);
@@ -90,7 +94,13 @@ function differencesOf(records: Matched, failure = ""): Difference[] {
   return [...byIdentity.values()].sort((a, b) => a.position - b.position);
 }
 
-function listed(tied: Finding[], others: Difference[], lacks: string[], notes: string[], most = mostFindings): Comparison {
+function listed(
+  tied: Finding[],
+  others: Difference[],
+  lacks: string[],
+  notes: string[],
+  most = mostFindings,
+): Comparison {
   const ifNone = lacks.length > 0 ? "unknown" : "none";
   return {
     outcome: tied.length > 0 ? "found" : others.length > 0 ? "minor" : ifNone,

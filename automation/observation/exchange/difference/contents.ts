@@ -7,7 +7,10 @@ import type { Difference } from "./result";
 import { mismatches, type Mismatch } from "./shape";
 import { actionText, replyName } from "./wording";
 
-type Content = Pick<Difference, "kind" | "identity" | "text" | "listing" | "change" | "names" | "words" | "racy">;
+type Content = Pick<
+  Difference,
+  "kind" | "identity" | "text" | "listing" | "change" | "names" | "words" | "racy"
+>;
 
 /** How many fields a sentence names. If an answer differs for more reasons, stopping at it singles out none. */
 const few = 3;

@@ -137,7 +137,9 @@ describe("looking backwards from a failure", () => {
 
   it("names every changed field if both cells passed, instead of counting some", () => {
     const fields = (prefix: string, length: number): Json =>
-      Object.fromEntries(Array.from({ length }, (_, i) => [prefix + "x".repeat(i % 20) + "y".repeat(i / 20), 1]));
+      Object.fromEntries(
+        Array.from({ length }, (_, i) => [prefix + "x".repeat(i % 20) + "y".repeat(i / 20), 1]),
+      );
     const [added, removed] = [fields("added_", 200), fields("removed_", 5)];
     const { findings, omitted } = listChanges(
       { exchange: recent().get("/custom", 200, added).end() },

@@ -30,7 +30,7 @@ export async function installTreeImage(
   const tree = await readTree(source.folder, [role === "master" ? masterProgram : agentProgram(version)]);
   const libraries = await librariesOf(tree, options);
   await refuseOtherProcessor(tree, options);
-  const base = source.base === undefined ? await baseImage(options) : await givenBase(source.base, options);
+  const base = await chosenBase("installTree", source.base, options);
   const own = path.join(packageRoot, "images", "install-tree");
   const packed = [
     ...tree.files.map((file) => ({ name: inImage(tree, file), file: path.join(tree.folder, file) })),
@@ -100,8 +100,17 @@ async function refuseOtherProcessor(
   );
 }
 
-async function givenBase(reference: string, options: ImageOptions): Promise<string> {
+/**
+ * Returns the id of the base image that the user named, or else of our Debian.
+ * @param source the key of the image source, for the error message
+ */
+export async function chosenBase(
+  source: string,
+  reference: string | undefined,
+  options: ImageOptions,
+): Promise<string> {
+  if (reference === undefined) return baseImage(options);
   const answer = await lookUp(referencesFor(reference, options.registry), options);
   if (!isFailed(answer)) return answer.id;
-  throw await unavailable(answer, options, "", "installTree: base: ");
+  throw await unavailable(answer, options, "", `${source}: base: `);
 }
