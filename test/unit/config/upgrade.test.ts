@@ -43,8 +43,8 @@ describe("the target of upgrade --to", () => {
 describe("a target with its own source", () => {
   const file = (to: string, keys = "mesos: { image: apache }"): string =>
     matrixFile(keys, `axes: { mesos: ["1.11.0"] }\ntest: { command: ["true"], upgrade: { to: ${to} } }`);
-  const warnings = (image: string, keys?: string): string =>
-    matrixNotes(matrix(file(`{ version: "1.12.0-rc1", image: ${image} }`, keys)))
+  const warnings = (image: string, keys?: string, version = "1.12.0-rc1"): string =>
+    matrixNotes(matrix(file(`{ version: "${version}", image: ${image} }`, keys)))
       .filter((note) => note.startsWith("warning: test.upgrade"))
       .join("\n");
 
@@ -92,7 +92,11 @@ describe("a target with its own source", () => {
 
   it("gets a warning about Docker tasks on cgroup v2 only", () => {
     const keys = 'mesos: { image: apache }\nagents: [{ containerizers: "docker,mesos" }]';
-    assert.match(warnings("{ installTree: rc }", keys), /^[^\n]* if their host has only cgroup v2[^\n]*$/);
+    assert.equal(warnings("{ installTree: rc }", keys), "");
+    assert.match(
+      warnings("{ installTree: rc }", keys, "1.11.0-0.10.0"),
+      /^[^\n]* if their host has only cgroup v2[^\n]*$/,
+    );
   });
 });
 

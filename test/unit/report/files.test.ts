@@ -150,6 +150,7 @@ describe("report file reading and writing", () => {
       "difference",
       "builds",
       "project",
+      "setup",
       "unreadJunit",
       "unverified",
       "reached",
