@@ -8,7 +8,9 @@ import { skopeoImage } from "../../automation/clusters/images/registry/schema-1/
 import { withSoftware } from "../../automation/clusters/images/sources/agent-software";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { preloadLibrary } from "../../automation/clusters/images/sources/preload";
+import { carrierImage } from "../../automation/clusters/images/sources/carrier";
 import { clusterdImage } from "../../automation/clusters/images/sources/clusterd";
+import { debImage } from "../../automation/clusters/images/sources/deb";
 import { dockerProxyImage } from "../../automation/clusters/images/sources/docker-proxy";
 import { drillToolsImage } from "../../automation/clusters/images/sources/drill-tools";
 import { installTreeImage } from "../../automation/clusters/images/sources/install-tree/install-tree";
@@ -22,6 +24,8 @@ import { userBuild } from "../../automation/clusters/images/sources/user-build";
 import { packagedZookeeper } from "../../automation/clusters/images/sources/zookeeper";
 import { docker } from "../../engine/docker";
 import { dockerStream } from "../../engine/docker-stream";
+import { releaseLink } from "../../plan/containers/keeper";
+import { derivedDeb } from "../e2e/derived-candidate";
 import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
 import { clusterdPackage, PackageRepository } from "../integration/package-repository";
 
@@ -189,6 +193,25 @@ describe("the local image builder", function () {
     );
     createdImages.push(image.reference);
     assert.match(await shell(image, master), /"version":"1\.11\.0"/);
+  });
+
+  it("installs a Debian package, and carries its Mesos into an image for upgrades in place", async () => {
+    using scratch = new Scratch();
+    const release = await apache();
+    const file = await derivedDeb(release.id, scratch);
+    const installed = await debImage({ kind: "deb", file, base: undefined }, options);
+    createdImages.push(installed.reference);
+    assert.match(
+      await shell(installed, `curl --version; docker --version; ${master}`),
+      /"version":"1\.11\.0"/,
+    );
+    const carrier = await carrierImage(
+      { ...installed, env: {} },
+      { ...release, env: {}, asked: "" },
+      options,
+    );
+    createdImages.push(carrier.reference);
+    assert.match(await shell(carrier, `${releaseLink}/bin/${master}`), /"version":"1\.11\.0"/);
   });
 
   it("passes build arguments to a user's Dockerfile", async () => {

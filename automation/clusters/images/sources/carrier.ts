@@ -3,6 +3,7 @@ import type { ResolvedImage } from "../../../../plan/inputs";
 import { packageRoot } from "../../../system/paths";
 import { packageFunctions } from "../build/package-functions";
 import { buildOnce, findImage } from "../engine-images";
+import { samePlatform } from "../platform";
 import { found, type Answer, type ImageOptions } from "../registry/look-up";
 import { programsImage } from "./apache/apache";
 
@@ -18,6 +19,8 @@ export async function carrierImage(
   current: ResolvedImage,
   options: ImageOptions,
 ): Promise<Answer> {
+  // On an engine that emulates the current image, the build may be for the engine's own processor.
+  if (!samePlatform(build.platform, current.platform)) return build;
   // An update of mesos-matrix changes the image's other layers, which must not restart a running Mesos.
   if (current.carries === build.id && (await findImage(current.id)) !== undefined) {
     const { asked: _asked, ...same } = current;
