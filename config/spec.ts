@@ -402,7 +402,7 @@ export interface TestSpec {
   readonly upgrade?: UpgradeTarget & { readonly after: number };
 }
 
-/** What `test.upgrade` changes a cluster to. */
+/** The release or build that `test.upgrade` changes a cluster to. */
 export interface UpgradeTarget {
   /** A release of `image: apache`, or the name that `build` would have on an axis. */
   readonly to: string;

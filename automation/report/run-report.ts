@@ -351,7 +351,7 @@ export type Contact = NonNullable<CellResult["contact"]>;
 export type CellDifference = NonNullable<CellResult["difference"]>;
 /** A build of Mesos that some of a cell's nodes ran. */
 export type Build = NonNullable<CellResult["builds"]>[number];
-/** What a cell's test ran with. */
+/** The command, cluster and machine of a cell's test. */
 export type Setup = NonNullable<CellResult["setup"]>;
 /** A measured phase of a cell. */
 export type PhaseSpan = CellResult["phases"][number];

@@ -20,7 +20,7 @@ export interface HeldBack {
   readonly restored?: readonly string[];
 }
 
-/** What is known about the running nodes. */
+/** The facts about the running nodes that decide their order. */
 export interface StageOrder {
   readonly leader?: string | undefined;
   /** Nodes that are down or half changed. They go first and together, because no stage could become ready before. */

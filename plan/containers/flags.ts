@@ -61,8 +61,8 @@ export function masterArgv(
     // /redirect in mesos/api/endpoints.ts).
     ["hostname", address],
     ["work_dir", workDir],
-    ...carriedFolder(image, "webui_dir", "share/mesos/webui"),
     ...masterSecurityFlags(spec),
+    ...carriedFolder(image, "webui_dir", "share/mesos/webui"),
     ...(spec.timings === "fast" ? fastMaster : []),
   ]);
 }
