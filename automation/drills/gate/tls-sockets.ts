@@ -4,8 +4,9 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { connect, createServer, type SecureVersion, type TLSSocket } from "node:tls";
 import { fileText } from "../../../engine/container-log";
 import { requiresClientCertificates, sslSetting } from "../../../mesos/flags/ssl";
+import { ownServerName } from "../../../plan/own-requests";
 import type { ContainerPlan } from "../../../plan/types";
-import { recordTypes } from "../../observation/exchange/capture/tls/handshake";
+import { isClientHello } from "../../observation/exchange/capture/tls/handshake";
 import type { SocketEvents, Sockets } from "./wire";
 
 /** A master's TLS settings, with the contents of its files. */
@@ -31,7 +32,7 @@ export async function identityOf({ name, env }: ContainerPlan): Promise<Identity
 interface Link {
   readonly address: string;
   readonly isOutgoing: boolean;
-  /** The encrypted streams of its two sockets. `plain` is a connection without TLS, which passes as it is. */
+  /** The encrypted streams of its two sockets. `plain` is a connection that passes as it is. */
   streams: readonly [Duplex, Duplex] | "plain" | undefined;
 }
 
@@ -60,7 +61,9 @@ export class TlsSockets implements Sockets, SocketEvents {
   }
 
   received(socket: number, bytes: Buffer): void {
-    const streams = this.#streamsOf(socket, socket % 2 === 0 && bytes[0] === recordTypes.handshake);
+    // Our own queries are never held, and a scheduler's timeouts run while a drill makes them. So they pass unread.
+    const isHandshake = socket % 2 === 0 && isClientHello(bytes) && !bytes.includes(ownServerName);
+    const streams = this.#streamsOf(socket, isHandshake);
     if (streams === "plain") this.events?.received(socket, bytes);
     else streams?.[socket % 2]?.push(bytes);
   }
