@@ -296,7 +296,7 @@ const bySubject = {
   "framework-drills": [19, "the claims, or the services in examples/frameworks"],
   drills: [47, "how a drill causes or undoes its fault"],
   tls: [14, "how TLS is recorded or held, or leader.mesos"],
-  sweeps: [102, "faults at a message, baselines, or the claim outcome"],
+  sweeps: [116, "faults at a message, baselines, or the claim outcome"],
   "framework-sweeps": [25, "the steps of a sweep, or the services in examples/frameworks"],
   warm: [53, "how warm clusters are kept and reset"],
   "build-tools": [12, "what init writes, or how JUnit files are read"],
