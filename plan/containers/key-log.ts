@@ -22,7 +22,7 @@ export function sectionsWithTls({ tls, masters, agents }: ClusterSpec): string[]
   );
 }
 
-/** Makes a master or an agent send its TLS session keys past the recorder, if its section is to. */
+/** Makes a master or an agent send its TLS session keys to the recorder, if `keyLogs` has its section. */
 export function withKeyLog(node: Planned, section: string, { keyLogs, subnet }: PlanInputs): Planned {
   const inputs = keyLogs?.[section];
   if (inputs === undefined) return node;

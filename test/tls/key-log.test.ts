@@ -13,7 +13,7 @@ import { quietOptions, Scratch } from "../e2e/harness";
 import { needsRoot } from "../needs-root";
 import { ownCertificate } from "../unit/own-certificates";
 
-/** No Mesos with the older releases of OpenSSL can be had. This server stands in, and sets up its context the same way. */
+/** A stand-in for Mesos, of which we have no build with an older OpenSSL. It sets up its context the same way. */
 const serverSource = `
 #include <openssl/ssl.h>
 int main(int count, char** files) {

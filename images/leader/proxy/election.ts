@@ -9,7 +9,7 @@ import type { Settings } from "./settings";
 export interface Master {
   readonly host: string;
   readonly port: number;
-  /** What its redirects call it. Undefined before Mesos 0.24, whose entries are not JSON. */
+  /** Its name in redirects. Undefined before Mesos 0.24, whose entries are not JSON. */
   readonly hostname: string | undefined;
 }
 
@@ -18,7 +18,7 @@ const retryMilliseconds = 200;
 
 /**
  * Picks the leader from the masters' entries in ZooKeeper, the oldest first. A master that has restarted has a second
- * entry until its old session expires, and nobody leads while the first is such a leftover.
+ * entry until its old session expires, and no master leads while the first is such a leftover.
  */
 export function leaderAmong(entries: readonly string[]): Master | undefined {
   const [first, ...others] = entries.map((entry) => /master@([\d.]+):(\d+)/.exec(entry));
@@ -30,7 +30,7 @@ export function leaderAmong(entries: readonly string[]): Master | undefined {
 /** Follows the masters' election in ZooKeeper, as a scheduler's driver does. Emits `change`. */
 export class Election extends EventEmitter {
   readonly #settings: Settings;
-  /** Counts the looks at ZooKeeper, so that an outdated one changes nothing. */
+  /** Counts the reads of ZooKeeper, so that an outdated one changes nothing. */
   #looks = 0;
   leader: Master | undefined;
 
@@ -80,7 +80,7 @@ export class Election extends EventEmitter {
     }
   }
 
-  /** A master learns of its election when we do, and redirects until then. One that cannot be asked is believed to. */
+  /** A master learns of its election when we do, and redirects until then. If it cannot be queried, ZooKeeper decides. */
   #knowsThatItLeads({ host, port, hostname }: Master): Promise<boolean> {
     const { tls, userAgent, serverName } = this.#settings;
     const read = (file: string | undefined): Buffer | undefined =>

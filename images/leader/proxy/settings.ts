@@ -6,7 +6,7 @@ export interface Settings {
   readonly zookeeper: string;
   /** Set if the masters speak only TLS. It has the paths of a client certificate if they require one. */
   readonly tls?: { readonly certificate?: string; readonly key?: string };
-  /** What marks our own requests, which the record of an exchange leaves out. */
+  /** These two mark our own requests, which the record of an exchange leaves out. */
   readonly userAgent: string;
   readonly serverName: string;
   /** The path of the one request that the proxy answers itself: with 200 if it knows the leading master. */

@@ -22,7 +22,7 @@ const turns = [
 ] as const;
 const whole = ["request POST /first", "response POST /first", "request GET /second", "response GET /second"];
 
-/** What one end wrote, or a line of the server's key log. */
+/** The bytes that one end wrote, or a line of the server's key log. */
 type Sent = { readonly by: "client" | "server"; readonly bytes: Buffer } | { readonly key: string };
 
 let identity: { key: string; cert: string };

@@ -11,7 +11,7 @@ export interface Suite {
   readonly mac?: Hash;
 }
 
-/** What the two hellos agreed on. */
+/** The parameters that a handshake has negotiated. */
 export interface Agreement {
   readonly suite: Suite;
   readonly clientRandom: Buffer;

@@ -19,7 +19,7 @@ export interface FailedHandshake {
   readonly alert?: string;
 }
 
-/** The plain side of a connection, and what to tell if there is none. */
+/** Receives the decrypted bytes of a connection, or the reason why there are none. */
 export interface PlainConnection {
   /** The readers of the client's and the server's bytes. */
   readonly readers: readonly [Reader, Reader];
