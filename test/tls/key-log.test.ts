@@ -61,9 +61,9 @@ describe("the library that logs TLS keys", function () {
         const client = connect({ socket, maxVersion: "TLSv1.2", rejectUnauthorized: false });
         const lines: string[] = [];
         client.on("keylog", (line) => lines.push(String(line).trim()));
-        const [[actual]] = await Promise.all([logged, once(client, "secureConnect")]);
+        const [actual] = await Promise.all([logged, once(client, "secureConnect")]);
         client.on("error", () => undefined);
-        assert.equal(String(actual), lines.at(-1));
+        assert.equal(String(actual[0]), lines.at(-1));
       },
     );
 });

@@ -75,7 +75,7 @@ export class TlsSockets implements Sockets, SocketEvents {
   }
 
   write(socket: number, bytes: Buffer): void {
-    if (this.#links.get(socket & ~1)?.streams === "plain") return this.#wire.write(socket, bytes);
+    if (this.#links.get(socket & ~1)?.streams === "plain") this.#wire.write(socket, bytes);
     const secure = this.#secure.get(socket);
     if (secure?.writable !== true) return;
     const written = new Promise<void>((resolve) => secure.write(bytes, () => resolve()));

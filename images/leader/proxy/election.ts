@@ -109,7 +109,9 @@ export class Election extends EventEmitter {
   #set(leader: Master | undefined): void {
     if (leader?.host === this.leader?.host && leader?.port === this.leader?.port) return;
     this.leader = leader;
-    console.log(leader === undefined ? "no master leads" : `${leader.host}:${leader.port} leads`);
+    process.stdout.write(
+      leader === undefined ? "no master leads\n" : `${leader.host}:${leader.port} leads\n`,
+    );
     this.emit("change");
   }
 }

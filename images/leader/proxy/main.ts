@@ -21,6 +21,7 @@ createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
 }).listen(settings.port, settings.address);
 
 // Process 1 ignores a signal that it has no handler for.
+// eslint-disable-next-line no-restricted-properties -- the connections that are open would hold it up
 process.once("SIGTERM", () => process.exit(143));
 
 async function serve(client: Socket): Promise<void> {

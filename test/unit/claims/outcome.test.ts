@@ -148,7 +148,7 @@ describe("the claim about the outcome", () => {
   });
 
   it("ignores the tasks of Marathon", () => {
-    const marathon = subscribe(0, "marathon", { protocol: "libmesos", framework: "f0" });
+    const marathon = subscribe(0, "marathon", { protocol: "libmesos", framework: "f0", peer: "marathon-1" });
     const tasks = [task("web-1"), task("web-9", "RUNNING", undefined, "f0")];
     assert.match(judged(plain, [...marathon, ...plain], tasks), /^passed/);
   });

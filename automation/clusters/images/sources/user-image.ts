@@ -56,4 +56,4 @@ export function prefersTwin(source: Source | undefined, twin: Source | undefined
 /** Alternatives to suggest when an image is unavailable. */
 export const otherSources =
   "other sources: custom: {repository, tag}, archive: a saved image, build: a Dockerfile, " +
-  "deb: a package, installTree: a make install, registry: a mirror, or image: simulator (a stand-in, not a real Mesos)";
+  "deb: a package, installTree: a make install, registry: a mirror, or image: simulator (not a real Mesos)";

@@ -111,9 +111,9 @@ export class Decoder {
     const streams = new TcpStreams(accept);
     const add = (packet: Buffer, at: number): void => {
       const line = hasTls ? keyLineIn(packet) : undefined;
-      if (line === undefined) return streams.add(packet, at);
-      logsKeys = true;
-      this.#keys.add(line);
+      logsKeys ||= line !== undefined;
+      if (line === undefined) streams.add(packet, at);
+      else this.#keys.add(line);
     };
     return {
       add: (packet, at) => this.#guarded(() => add(packet, at)),

@@ -62,6 +62,9 @@ const files: Readonly<Record<string, Written>> = {
   "tls-verification-stays-on": {
     keys: `${real("1.11.0")}\ntls: true\nagents: [{ env: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false" } }]`,
   },
+  "tls-setting-ignored": {
+    keys: `${real("1.11.0")}\ntls: true\nmasters: { env: { LIBPROCESS_SSL_REQUIRE_CLIENT_CERTS: "true" } }`,
+  },
   "marathon-not-secured": {
     keys: `${simulated("1.11.0")}\n${marathon("1.8.222", "simulator")}\nauthentication: true`,
   },

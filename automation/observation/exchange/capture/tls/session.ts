@@ -96,8 +96,9 @@ export class TlsSession implements Waiter {
   giveUp(time: number): boolean {
     if (this.#state !== "tls") return true;
     const hasRequest = this.#queue.some(({ record }) => record?.[0] === recordTypes.data);
-    if (hasRequest && this.#due !== undefined && this.#due <= time) this.#fail(undefined);
-    return this.#state !== "tls" || this.#queue.filter(({ record }) => record === undefined).length === 2;
+    const isOverdue = hasRequest && this.#due !== undefined && this.#due <= time;
+    if (isOverdue) this.#fail(undefined);
+    return isOverdue || this.#queue.filter(({ record }) => record === undefined).length === 2;
   }
 
   #data(side: Side, bytes: Buffer, at: number): void {
