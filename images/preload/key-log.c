@@ -7,7 +7,7 @@
 typedef unsigned long Size;
 typedef unsigned char Byte;
 
-// The layouts and constants are those of Linux on x86-64 and arm64.
+// The layouts and constants are those of Linux on x86-64 and arm64. The last three are RTLD_LAZY, _NOLOAD and _NEXT.
 struct SocketAddress {
   unsigned short family;
   Byte port[2];
@@ -18,8 +18,8 @@ struct Origin {
   const char* file;
   void* unused[3];
 };
-enum { AF_INET = 2, SOCK_DGRAM = 2, SOCK_CLOEXEC = 02000000, MSG_DONTWAIT = 64, RTLD_LAZY = 1, RTLD_NOLOAD = 4 };
-#define RTLD_NEXT ((void*)-1)
+enum { AF_INET = 2, SOCK_DGRAM = 2, SOCK_CLOEXEC = 02000000, MSG_DONTWAIT = 64, LAZY = 1, IF_LOADED = 4 };
+#define NEXT_LIBRARY ((void*)-1)
 
 void* dlopen(const char*, int);
 void* dlsym(void*, const char*);
@@ -74,12 +74,12 @@ static void on_message(int isSent, int version, int type, const Byte* message, S
 
 static void* library_at(const void* address) {
   struct Origin origin;
-  return dladdr(address, &origin) ? dlopen(origin.file, RTLD_LAZY | RTLD_NOLOAD) : 0;
+  return dladdr(address, &origin) ? dlopen(origin.file, LAZY | IF_LOADED) : 0;
 }
 
 static void start_log(void* context, void* openssl) {
   // The adapter of image: apache has only the functions that Mesos calls, and forwards them to OpenSSL 3.
-  if (openssl && !dlsym(openssl, "SSL_get_session")) openssl = dlopen("libssl.so.3", RTLD_LAZY | RTLD_NOLOAD);
+  if (openssl && !dlsym(openssl, "SSL_get_session")) openssl = dlopen("libssl.so.3", LAZY | IF_LOADED);
   if (!openssl) return;
   void (*set_callback)(void*, void*) = dlsym(openssl, "SSL_CTX_set_keylog_callback");
   if (set_callback) {
@@ -100,7 +100,7 @@ int SSL_CTX_set_session_id_context(void* context, const Byte* id, unsigned size)
   // A process may have two releases of OpenSSL, or one outside the global scope, so look in the caller's first.
   void* caller = library_at(__builtin_return_address(0));
   int (*original)(void*, const Byte*, unsigned) = caller ? dlsym(caller, name) : 0;
-  if (!original || original == SSL_CTX_set_session_id_context) original = dlsym(RTLD_NEXT, name);
+  if (!original || original == SSL_CTX_set_session_id_context) original = dlsym(NEXT_LIBRARY, name);
   if (!original) return 0;
   int result = original(context, id, size);
   const char* address = getenv("MESOS_MATRIX_KEY_LOG");
