@@ -18,6 +18,7 @@ const { toilPrograms } = require("../../packages/toolchain/toil");
  * @property {Record<string, string>} coordinates
  * @property {string} verdict
  * @property {string} reason
+ * @property {string[]} warningIds
  * @property {{claims: {id: string, outcome: string}[]}} [drill]
  */
 
@@ -72,7 +73,8 @@ const suites = {
     file: "secured.yaml",
     axis: "mesos",
     frameworks: ["sample", "mesos-go", "java"],
-    isExpected: passes,
+    // Any gap in the record is a warning.
+    isExpected: (cell) => passes(cell) && !cell.warningIds.some((id) => id.endsWith("-exchange")),
   },
   "frameworks-twice": { file: "matrix.yaml", axis: "mesos", run: runTwice, isExpected: passes },
   "framework-drills": {
@@ -192,7 +194,7 @@ function runTwice(
     ? differencesIn(runs, only)
     : [`its runs ended as ${verdicts.join(" and ")}`];
   const verdict = problems.length === 0 ? "passed" : "failed";
-  return [{ name: "two runs", coordinates: { mesos }, verdict, reason: problems.join("\n") }];
+  return [{ name: "two runs", coordinates: { mesos }, verdict, reason: problems.join("\n"), warningIds: [] }];
 }
 
 /** @param {string} runs a folder with two runs @param {string} cell @returns {string[]} what `compare` printed */
