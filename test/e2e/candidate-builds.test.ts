@@ -32,8 +32,9 @@ describe("a package and an install tree, derived from real Mesos 1.11.0", functi
     deb = await derivedDeb(reference, scratch);
   });
   after(async () => {
+    // A carried build is known by its id, and has a tag for each run that has built the same files.
     for (const image of [...built, reference])
-      await docker(["rmi", image], { ignoreError: /no such image/i });
+      await docker(["rmi", "--force", image], { ignoreError: /no such image/i });
     scratch[Symbol.dispose]();
   });
 
