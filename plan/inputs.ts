@@ -20,8 +20,8 @@ export interface ResolvedImage {
   /** Set if containers of this image can switch to another Mesos release without being replaced. */
   readonly keeper?: true;
   /**
-   * Set if the image is ours, but its Mesos was copied from the user's build for an upgrade in place. The value is the id
-   * of that build's own image.
+   * The id of the user's image from which Mesos was copied into this one, for an upgrade in place. Absent if nothing
+   * was copied.
    */
   readonly carries?: string;
   /** The Mesos tag that the image was built for. Set only if it differs from the requested tag (on the same commit). */
