@@ -1,16 +1,16 @@
 import { joinRemedy } from "../../../config/problems/wording";
 import { createHash } from "node:crypto";
-import { cellSections } from "./html-cell";
-import type { Records } from "./html-exchange";
-import { script } from "./html-script";
-import { hasPackedSteps } from "./html-sequence";
-import { matrixOverview } from "./html-matrix";
-import { changesSection, testedSection } from "./html-tested";
-import { timeline } from "./html-timeline";
+import { cellSections } from "./page/cell";
+import type { Records } from "./page/exchange";
+import { script } from "./page/script";
+import { hasPackedSteps } from "./page/sequence";
+import { matrixOverview } from "./page/matrix";
+import { changesSection, testedSection } from "./page/tested";
+import { timeline } from "./page/timeline";
 import { markup, type Markup } from "./markup";
 import { marks, headline, overall, remarks, verdictCounts } from "../summary";
 import type { RunReport } from "../run-report";
-import { stylesheet } from "./stylesheet";
+import { stylesheet } from "./page/stylesheet";
 import { duration, oneLine } from "../text";
 
 const longestText = 500;

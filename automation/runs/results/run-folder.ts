@@ -15,7 +15,7 @@ import { printable, show } from "../../../config/problems/wording";
 import { PreconditionError } from "../../../engine/precondition";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { htmlReport } from "../../report/formats/html";
-import type { Records } from "../../report/formats/html-exchange";
+import type { Records } from "../../report/formats/page/exchange";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { markdownReport } from "../../report/formats/markdown";

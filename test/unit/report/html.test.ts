@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { htmlReport } from "../../../automation/report/formats/html";
-import { stylesheet } from "../../../automation/report/formats/stylesheet";
+import { stylesheet } from "../../../automation/report/formats/page/stylesheet";
 import { cellResult, placedCell, runReport, sampleReport } from "./fixtures";
 import { hostileReports } from "./hostile";
 

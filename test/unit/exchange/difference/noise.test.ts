@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { alignExchanges } from "../../../../automation/report/formats/html-rows";
+import { alignExchanges } from "../../../../automation/report/formats/page/rows";
 import { listChanges } from "../../../../automation/observation/exchange/difference/compare";
 import type { Exchange, Json } from "../../../../automation/observation/exchange/message";
 import { compareExchanges, Script } from "./script";

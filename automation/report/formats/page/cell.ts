@@ -1,11 +1,11 @@
-import { claimList } from "./html-drill";
-import { exchangeSections, type Records } from "./html-exchange";
-import { joinRemedy } from "../../../config/problems/wording";
-import { anchor, verdictWord } from "./html-matrix";
-import { phaseSummary } from "./html-timeline";
-import { markup, type Markup } from "./markup";
-import type { CellResult, RunReport, TestCase } from "../run-report";
-import { causeLabel, confirmLine, findingLabel, tiedFindings } from "../explanation";
+import { claimList } from "./drill";
+import { exchangeSections, type Records } from "./exchange";
+import { joinRemedy } from "../../../../config/problems/wording";
+import { anchor, verdictWord } from "./matrix";
+import { phaseSummary } from "./timeline";
+import { markup, type Markup } from "../markup";
+import type { CellResult, RunReport, TestCase } from "../../run-report";
+import { causeLabel, confirmLine, findingLabel, tiedFindings } from "../../explanation";
 import {
   badCases,
   marks,
@@ -15,8 +15,8 @@ import {
   testsLine,
   troubleHeading,
   unknownCause,
-} from "../summary";
-import { capitalized, clip, duration, oneLine, readable, readableLine } from "../text";
+} from "../../summary";
+import { capitalized, clip, duration, oneLine, readable, readableLine } from "../../text";
 
 const longestName = 200;
 const longestLine = 1000;

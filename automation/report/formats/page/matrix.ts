@@ -1,8 +1,8 @@
-import { gridsOf, type Grid } from "./grid";
-import { markup, type Markup } from "./markup";
-import type { CellResult } from "../run-report";
-import { marks, reuseMark, standingOf } from "../summary";
-import { duration, oneLine } from "../text";
+import { gridsOf, type Grid } from "../grid";
+import { markup, type Markup } from "../markup";
+import type { CellResult } from "../../run-report";
+import { marks, reuseMark, standingOf } from "../../summary";
+import { duration, oneLine } from "../../text";
 
 const longestName = 120;
 

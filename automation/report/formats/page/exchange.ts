@@ -1,15 +1,15 @@
-import { activityOf } from "../../observation/exchange/difference/actions";
-import { alignExchanges } from "./html-rows";
-import { timedCases, type TimedCase } from "../../observation/exchange/difference/cases";
-import type { Exchange } from "../../observation/exchange/message";
-import { casesOf, findingLabel, testStart, tiedFindings } from "../explanation";
-import type { CellResult } from "../run-report";
-import { capitalized, oneLine } from "../text";
-import { differenceBox } from "./html-difference";
-import { anchor } from "./html-matrix";
-import { type Column, count, hasPackedSteps, type Room, type Sequence, sequence } from "./html-sequence";
-import { type Mark, stepsOf } from "./html-steps";
-import { markup, type Markup } from "./markup";
+import { activityOf } from "../../../observation/exchange/difference/actions";
+import { alignExchanges } from "./rows";
+import { timedCases, type TimedCase } from "../../../observation/exchange/difference/cases";
+import type { Exchange } from "../../../observation/exchange/message";
+import { casesOf, findingLabel, testStart, tiedFindings } from "../../explanation";
+import type { CellResult } from "../../run-report";
+import { capitalized, oneLine } from "../../text";
+import { differenceBox } from "./difference";
+import { anchor } from "./matrix";
+import { type Column, count, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";
+import { type Mark, stepsOf } from "./steps";
+import { markup, type Markup } from "../markup";
 
 /** Returns the record of the cell with this name, if it has one. */
 export type Records = (cell: string) => Exchange | undefined;

@@ -1,8 +1,8 @@
-import { printable } from "../../../config/problems/wording";
-import { deepest } from "../../observation/exchange/json";
-import { withoutIds } from "../../observation/exchange/mask";
-import type { Json, JsonObject, Message } from "../../observation/exchange/message";
-import { elementText, markup, type Markup } from "./markup";
+import { printable } from "../../../../config/problems/wording";
+import { deepest } from "../../../observation/exchange/json";
+import { withoutIds } from "../../../observation/exchange/mask";
+import type { Json, JsonObject, Message } from "../../../observation/exchange/message";
+import { elementText, markup, type Markup } from "../markup";
 
 /** One line of a printed body. */
 interface Line {

@@ -1,11 +1,11 @@
-import { drillCharts } from "./html-drill";
-import { anchor } from "./html-matrix";
-import { place, type Span, timeScale } from "./html-scale";
-import { markup, type Markup } from "./markup";
-import type { CellResult, PhaseSpan, RunReport } from "../run-report";
-import { drillSummary } from "../claims";
-import { marks, standingOf } from "../summary";
-import { duration, oneLine } from "../text";
+import { drillCharts } from "./drill";
+import { anchor } from "./matrix";
+import { place, type Span, timeScale } from "./scale";
+import { markup, type Markup } from "../markup";
+import type { CellResult, PhaseSpan, RunReport } from "../../run-report";
+import { drillSummary } from "../../claims";
+import { marks, standingOf } from "../../summary";
+import { duration, oneLine } from "../../text";
 
 const longestName = 120;
 

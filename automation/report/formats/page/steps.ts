@@ -1,7 +1,7 @@
-import type { Row } from "./html-rows";
-import type { TimedCase } from "../../observation/exchange/difference/cases";
-import type { Comparison } from "../../observation/exchange/difference/result";
-import type { Exchange, Gap, Message } from "../../observation/exchange/message";
+import type { Row } from "./rows";
+import type { TimedCase } from "../../../observation/exchange/difference/cases";
+import type { Comparison } from "../../../observation/exchange/difference/result";
+import type { Exchange, Gap, Message } from "../../../observation/exchange/message";
 
 export type Side = keyof Row;
 

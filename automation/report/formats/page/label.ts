@@ -1,5 +1,5 @@
-import { listAt, textAt, valueAt } from "../../observation/exchange/json";
-import type { Json, Message } from "../../observation/exchange/message";
+import { listAt, textAt, valueAt } from "../../../observation/exchange/json";
+import type { Json, Message } from "../../../observation/exchange/message";
 
 /** The label of a message's arrow. */
 export interface Label {

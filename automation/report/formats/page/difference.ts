@@ -7,10 +7,10 @@ import {
   tieText,
   unexplainedHeading,
   untiedHeading,
-} from "../explanation";
-import type { CellDifference, CellResult } from "../run-report";
-import { capitalized, oneLine } from "../text";
-import { markup, type Markup } from "./markup";
+} from "../../explanation";
+import type { CellDifference, CellResult } from "../../run-report";
+import { capitalized, oneLine } from "../../text";
+import { markup, type Markup } from "../markup";
 
 const longestLine = 1000;
 

@@ -1,10 +1,10 @@
-import type { CellResult } from "../run-report";
-import { changeLines, omittedLines } from "../explanation";
-import { testedGroups } from "../tested";
-import { oneLine } from "../text";
-import { knownChange } from "./html-difference";
-import { anchor } from "./html-matrix";
-import { markup, type Markup } from "./markup";
+import type { CellResult } from "../../run-report";
+import { changeLines, omittedLines } from "../../explanation";
+import { testedGroups } from "../../tested";
+import { oneLine } from "../../text";
+import { knownChange } from "./difference";
+import { anchor } from "./matrix";
+import { markup, type Markup } from "../markup";
 
 const longestName = 120;
 const longestLine = 1000;

@@ -1,8 +1,8 @@
 import { gzipSync } from "node:zlib";
-import type { Exchange, Message } from "../../observation/exchange/message";
-import { oneLine } from "../text";
-import { messageContent } from "./html-content";
-import { labeller, type Label } from "./html-label";
+import type { Exchange, Message } from "../../../observation/exchange/message";
+import { oneLine } from "../../text";
+import { messageContent } from "./content";
+import { labeller, type Label } from "./label";
 import {
   foldedAroundMarks,
   type Mark,
@@ -11,8 +11,8 @@ import {
   type Step,
   type Stretch,
   stretchesOf,
-} from "./html-steps";
-import { markup, Markup } from "./markup";
+} from "./steps";
+import { markup, Markup } from "../markup";
 
 /** One cell's column of a sequence. */
 export interface Column {

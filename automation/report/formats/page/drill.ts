@@ -1,10 +1,10 @@
-import { claimCounts, claimMark, drillSummary, outcomeWord } from "../claims";
-import type { CellResult, DrillResult, Lane } from "../run-report";
-import { marks, needsReason, standingOf } from "../summary";
-import { duration, oneLine } from "../text";
-import { anchor } from "./html-matrix";
-import { place, type Span, timeScale } from "./html-scale";
-import { markup, type Markup } from "./markup";
+import { claimCounts, claimMark, drillSummary, outcomeWord } from "../../claims";
+import type { CellResult, DrillResult, Lane } from "../../run-report";
+import { marks, needsReason, standingOf } from "../../summary";
+import { duration, oneLine } from "../../text";
+import { anchor } from "./matrix";
+import { place, type Span, timeScale } from "./scale";
+import { markup, type Markup } from "../markup";
 
 const longestName = 120;
 const longestMessage = 500;
