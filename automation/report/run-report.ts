@@ -156,7 +156,7 @@ const claim = z.strictObject({
   id: z.enum(claimIds),
   title: verbatim,
   outcome: z.enum(["passed", "failed", "skipped"]),
-  message: sentence.describe("one sentence: what was observed and, after a failure, what to do"),
+  message: sentence.describe("what was observed and, after a failure, what to do; it may have several lines"),
   blame: z
     .literal("cluster")
     .optional()
@@ -176,6 +176,31 @@ const lane = z.strictObject({
     .describe("a master's key or none; subscribed, disconnected or removed; a task state or unknown"),
 });
 
+const heldMessage = z.strictObject({
+  kind: z.enum(["call", "event", "request", "response"]),
+  type: verbatim,
+  at: time.describe("when it reached the drill's proxy"),
+  status: z.int().optional().describe("of a response"),
+  state: verbatim.optional().describe("of an update"),
+  task: quote.optional().describe("the id of the task that it is about"),
+  key: quote.optional().describe("the id of its first offer, or the uuid of its update"),
+});
+
+const moment = z.strictObject({
+  name: verbatim.describe("such as: after ACCEPT"),
+  delivery: z.enum(["before", "after"]),
+  message: heldMessage,
+  lost: z
+    .array(heldMessage)
+    .describe("the first messages that the fault kept from arriving; exchange.jsonl has only the calls"),
+});
+
+const baseline = z.strictObject({
+  folder: file.describe("the folder of one of its runs, relative to the folder of this run"),
+  started: time,
+  seconds: seconds.describe("until its last run had ended"),
+});
+
 const drill = z.strictObject({
   name: verbatim,
   targets: z.array(verbatim).describe("the nodes that the fault hit"),
@@ -185,6 +210,8 @@ const drill = z.strictObject({
   claims: z.array(claim),
   lanes: z.array(lane).describe("what the leading master reported over time"),
   omittedLanes: z.int().min(0).describe("frameworks and tasks that are left out of lanes"),
+  moment: moment.optional().describe("present if the fault came at a message"),
+  baseline: baseline.optional().describe("present if the test also ran without the fault"),
 });
 
 const messageId = z.int().min(0).optional();
@@ -364,6 +391,9 @@ export type UnreadFile = NonNullable<CellResult["unreadJunit"]>[number];
 /** The result of a drill (a fault injection), with its recovery checks and its timeline. */
 export type DrillResult = NonNullable<CellResult["drill"]>;
 export type Claim = DrillResult["claims"][number];
+/** The message at which a drill paused the exchange, and the messages that its fault lost. */
+export type FaultMoment = NonNullable<DrillResult["moment"]>;
+export type HeldMessage = FaultMoment["message"];
 export type Lane = DrillResult["lanes"][number];
 
 /** The JSON Schema of `report.json`. */
