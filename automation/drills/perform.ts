@@ -11,6 +11,8 @@ import { monitorCluster } from "../observation/claims/monitor";
 import { requireFullView } from "../observation/claims/visibility";
 import type { Witness } from "../observation/claims/witness";
 import type { DrillOutcome } from "../observation/evidence/facts";
+import { faultMoment } from "../report/fault-moment";
+import type { DrillResult } from "../report/run-report";
 import { awaitMessage, awaitMoment } from "./await-moment";
 import { readEarlier } from "./earlier";
 import { type Effect, effectiveSeconds, effectOf } from "./effects";
@@ -131,7 +133,21 @@ export async function performDrill(
   const cutShort = testEnded.aborted;
   // A hidden framework or task may have appeared only after the fault began.
   await requireFullView(plan.readiness, links, signal);
-  return { name, result, cutShort, ...(ineffective === undefined ? {} : { ineffective }) };
+  return {
+    name,
+    result: withMoment(result, drill, cell?.gate),
+    cutShort,
+    ...(ineffective === undefined ? {} : { ineffective }),
+  };
+}
+
+function withMoment(result: DrillResult, { name, when }: DrillSpec, open: OpenGate | undefined): DrillResult {
+  if (!isAtMessage(when) || open?.gate.message === undefined) return result;
+  // The gate dies with its master, and so does all that it holds.
+  const lost = open.gate.withheld.flatMap(({ message, link }) =>
+    link.isCut === true || name === "leader-dies" ? message : [],
+  );
+  return { ...result, moment: faultMoment(when, open.gate.message, lost) };
 }
 
 /** Waits for the drill's trigger. Returns the cluster's state at that time, or the reason why it never occurred. */

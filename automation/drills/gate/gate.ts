@@ -4,6 +4,7 @@ import { StepReader } from "../../observation/claims/steps";
 import { Connection, type Part, type Request } from "../../observation/exchange/capture/connection";
 import type { Definitions } from "../../observation/exchange/capture/protobuf";
 import { Translator } from "../../observation/exchange/capture/translate";
+import type { Message } from "../../observation/exchange/message";
 import type { SocketEvents, Sockets } from "./wire";
 
 /** A connection through the gate. */
@@ -18,6 +19,7 @@ interface Link extends Passage {
   /** Which of its two sockets leads to the scheduler. */
   readonly outerSide: 0 | 1;
   hasMoment: boolean;
+  isCut?: true;
   /** Whether it has carried a scheduler's message. Other connections, such as our own queries, are never held. */
   isScheduler: boolean;
   /** The data that is held back, in order. Null is the end of the stream. */
@@ -60,6 +62,10 @@ export class Gate implements SocketEvents {
   hasGivenUp = false;
   /** Whether the message of the moment is one that Mesos answers. */
   isAnswered = false;
+  /** The message of the moment. */
+  message: Message | undefined;
+  /** The messages that were held back, in order. */
+  readonly withheld: { readonly message: Message; readonly link: Pick<Link, "isCut"> }[] = [];
 
   /** @param definitions the definitions of the protobuf messages, or why there are none */
   constructor(moment: MessageMoment, sockets: Sockets, definitions: Definitions | string) {
@@ -125,6 +131,7 @@ export class Gate implements SocketEvents {
     this.#state = "open";
     for (const [client, link] of this.#links) {
       if (!link.isScheduler || !isCut(link)) continue;
+      link.isCut = true;
       this.#links.delete(client);
       this.#sockets.reset(client);
     }
@@ -146,6 +153,7 @@ export class Gate implements SocketEvents {
       return;
     }
     [this.#state, link.hasMoment] = ["passing", false];
+    this.withheld.length = 0;
     this.#matches--;
     this.#flush();
   }
@@ -154,8 +162,11 @@ export class Gate implements SocketEvents {
     if (part.request.api !== "scheduler" && part.request.wire === undefined) return;
     link.isScheduler = true;
     if (part.role === "response" && part.request === this.#unanswered) this.#answered(part, link);
-    if (this.#state !== "passing") return;
     const { message } = this.#translator.translate(part);
+    if (this.#state !== "passing") {
+      this.withheld.push({ message, link });
+      return;
+    }
     const step = this.#steps.stepOf(message);
     if (step === undefined) return;
     const { kind, type, state = step.state, occurrence, delivery } = this.#moment;
@@ -169,6 +180,8 @@ export class Gate implements SocketEvents {
       return;
     }
     [this.#state, link.hasMoment] = ["holding", true];
+    this.message = message;
+    if (delivery === "before") this.withheld.push({ message, link });
     this.isAnswered = kind === "call" && message.protocol !== "libmesos";
     // Only its answer shows that Mesos has a call. Without one, it counts as delivered once it has been sent on.
     if (this.isAnswered && delivery === "after") this.#unanswered = part.request;

@@ -59,6 +59,23 @@ describe("a drill's gate", () => {
     assert.deepEqual([got(0), got(2)], [streamHead + subscribed, ""]);
   });
 
+  it("knows which of the messages that it held were lost with their connection", async () => {
+    const { gate, send, subscribe } = gateAt({});
+    subscribe();
+    send(2, call("ACCEPT"));
+    send(1, event("UPDATE", status("TASK_STARTING", "a")));
+    send(3, accepted);
+    await gate.release(({ hasMoment }) => hasMoment);
+    assert.equal(gate.message?.type, "ACCEPT");
+    assert.deepEqual(
+      gate.withheld.map(({ message, link }) => [message.kind, link.isCut]),
+      [
+        ["event", undefined],
+        ["response", true],
+      ],
+    );
+  });
+
   it("reaches the moment after a large call", async () => {
     const { send, isReached } = gateAt({});
     send(2, call("ACCEPT", { data: "x".repeat(200_000) }));
