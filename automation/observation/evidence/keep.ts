@@ -14,7 +14,7 @@ import { taskFile, type Evidence, type TestEvidence } from "./evidence";
 import { filesOf, tail } from "./files";
 import { gather, type EvidenceSource, type Gathered } from "./gather";
 import { hideInEvidence } from "./hide";
-import { shortened, storyOf } from "./story";
+import { mergeByTime, shortened, storyOf } from "./story";
 
 /**
  * The maximum length of the "likely cause" text in a report. A limit is needed because the text may quote a log
@@ -32,12 +32,14 @@ const maxEvents = 150;
 /**
  * Gathers evidence about a failed cell and returns the likely cause. The evidence is saved in the cell's folder
  * with secrets redacted. Never throws: evidence that cannot be collected results in a warning.
+ * @param steps what a drill or an upgrade did. They go only into story.txt, because a cell's events have them anyway.
  */
 export async function keepEvidence(
   cell: EvidenceSource,
   up: UpOutcome,
   test: TestEvidence | undefined,
   secrets: Secrets,
+  steps: readonly CellEvent[] = [],
 ): Promise<KeptEvidence> {
   const filter = filterOf(secrets);
   const found = await gather(cell, up, test);
@@ -54,7 +56,7 @@ export async function keepEvidence(
     return file.endsWith(".log") ? filter.text(text) : filter.sentence(text);
   };
   const warnings = [...gathered.warnings];
-  for (const [file, text] of evidenceFiles(shared, cause, story)) {
+  for (const [file, text] of evidenceFiles(shared, cause, mergeByTime(story, steps))) {
     try {
       const target = path.join(cell.out, file);
       mkdirSync(path.dirname(target), { recursive: true });

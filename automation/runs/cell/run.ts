@@ -121,10 +121,17 @@ async function clusterFor(
 async function collectEvidence(
   { change, out }: CellJob,
   { evidence }: Tested,
-  { up, engineStop }: AttemptFacts,
+  { up, engineStop, drill, upgrade }: AttemptFacts,
   secrets: SecretFilter,
   stopContainers: (() => Promise<void>) | undefined,
 ): Promise<KeptEvidence> {
   const { keepEvidence } = await import("../../observation/evidence/keep.js");
-  return keepEvidence({ plan: change.after.plan, out, engineStop, stopContainers }, up, evidence, secrets);
+  const steps = (drill ?? upgrade)?.steps;
+  return keepEvidence(
+    { plan: change.after.plan, out, engineStop, stopContainers },
+    up,
+    evidence,
+    secrets,
+    steps,
+  );
 }
