@@ -19,7 +19,7 @@ import type { PlannedCells } from "./planned-cells";
 import { openRun } from "./run-context";
 import type { RunOptions } from "./run-options";
 import { scheduleCells, testSlots, type Work } from "./scheduling/schedule";
-import { forBaselines, readBaselines, withBaselineEvidence } from "./baselines/baseline-runs";
+import { forBaselines, readBaselines, withBaseline } from "./baselines/baseline-runs";
 import { baselineCells, planCells, type Baselines } from "./baselines/cells";
 import { hideInRun } from "./hide-secrets";
 
@@ -97,7 +97,7 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
     },
     attempt: (cell, number, turn) => attemptCell(run, cell, number, turn),
     onResult: (result, { cell }) => {
-      const { judged, untested } = record.add(withBaselineEvidence(result, cell.obstacle, record.out));
+      const { judged, untested } = record.add(withBaseline(result, cell, run));
       if (result.started !== null) endSparedProcesses(record.finishedClusters());
       run.emit({ kind: "finished", result: judged });
       noteUntested(untested);

@@ -1,7 +1,13 @@
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError } from "../../../config/problems/problem";
-import { beginReports, copyCell, readReport, writeReports } from "../../runs/results/run-folder";
+import {
+  baselineFolder,
+  beginReports,
+  copyCell,
+  readReport,
+  writeReports,
+} from "../../runs/results/run-folder";
 import { withDifferences } from "../../runs/results/differences";
 import { mergeReports } from "../../runs/results/merge";
 import { printReport } from "./report";
@@ -24,6 +30,9 @@ export function mergeCommand(folders: readonly string[], options: MergeCommandOp
   for (const { folder, report } of shards)
     for (const { name, evidence } of report.cells)
       if (evidence.length > 0) copyCell(path.join(folder, name), path.join(out, name));
+  // Each shard's baselines are in a subfolder with the id of its run.
+  for (const { folder } of shards)
+    copyCell(path.join(folder, baselineFolder), path.join(out, baselineFolder));
   // The nearest passing cell may have been in another shard.
   const report = withDifferences(merged);
   writeReports(report, out);

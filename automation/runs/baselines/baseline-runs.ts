@@ -4,14 +4,13 @@ import { removeCluster } from "../../clusters/removal/remove";
 import { runReportSchema, type CellResult } from "../../report/run-report";
 import type { RunEvent } from "../events";
 import type { PreparedRun } from "../prepare-run";
-import { copyCell } from "../results/run-folder";
+import { baselineName } from "../results/cell-basics";
+import { baselineFolder, copyCell } from "../results/run-folder";
 import { RunRecord } from "../results/run-record";
-import type { Obstacle, PlannedCells } from "../planned-cells";
+import { isoTime, secondsBetween } from "../results/timeline";
+import type { Obstacle, PlannedCells, RunCell } from "../planned-cells";
 import { familyOf, type Baselines } from "./cells";
 import { baselineOf, type Baseline } from "./learn";
-
-/** The folder for the baselines' reports, inside the folder of their run. */
-const baselineFolder = "without-fault";
 
 /** Returns the context in which a run's baselines run. They have a report of their own, and all of them must finish. */
 export function forBaselines(run: PreparedRun): PreparedRun {
@@ -53,15 +52,30 @@ export async function readBaselines(
   return baselines;
 }
 
+/** Adds what the reports show of a cell's baseline to the cell's result. */
+export function withBaseline(
+  result: CellResult,
+  cell: RunCell,
+  { record, records }: Pick<PreparedRun, "record" | "records">,
+): CellResult {
+  if (result.drill === undefined) return withBaselineEvidence(result, cell.obstacle, record.out);
+  const runs = records
+    .flatMap((one) => (one === record ? [] : one.results()))
+    .filter(({ coordinates }) => familyOf({ ...cell, coordinates }) === familyOf(cell));
+  const phases = runs.flatMap((run) => run.phases);
+  if (cell.expected === undefined || runs[0] === undefined || phases.length === 0) return result;
+  const from = Math.min(...phases.map(({ started }) => Date.parse(started)));
+  const to = Math.max(...phases.map(({ started, seconds }) => Date.parse(started) + seconds * 1000));
+  const folder = path.posix.join(baselineFolder, record.about.run, runs[0].name);
+  const baseline = { folder, started: isoTime(from), seconds: secondsBetween(from, to) };
+  return { ...result, drill: { ...result.drill, baseline } };
+}
+
 /**
  * Gives a cell that its baseline kept from starting that baseline's logs, cause and test cases.
  * @param out the folder of the cell's run
  */
-export function withBaselineEvidence(
-  result: CellResult,
-  obstacle: Obstacle | undefined,
-  out: string,
-): CellResult {
+function withBaselineEvidence(result: CellResult, obstacle: Obstacle | undefined, out: string): CellResult {
   if (obstacle?.evidence === undefined) return result;
   const { cell, out: from } = obstacle.evidence;
   if (cell.started === null) return result;
@@ -87,10 +101,12 @@ export function withBaselineEvidence(
 function asBaselineEvent(event: RunEvent): RunEvent | undefined {
   if (event.kind === "started") return { kind: "baseline", text: "running the test twice without a fault" };
   if (event.kind === "phase") {
-    const { cell, phase, text } = event;
+    const { phase, text } = event;
+    const cell = baselineName(event.cell);
     return text === "" ? { kind: "baseline", text: `${cell}: ${phase}`, cell, isOver: false } : undefined;
   }
-  if (event.kind !== "finished") return event.kind === "note" ? event : undefined;
+  if (event.kind === "note") return { ...event, text: baselineName(event.text) };
+  if (event.kind !== "finished") return undefined;
   const { displayName: cell, verdict } = event.result;
   return { kind: "baseline", text: `${cell}: ${verdict}`, cell, isOver: true };
 }

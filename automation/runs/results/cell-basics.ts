@@ -1,6 +1,7 @@
 import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { createHash } from "node:crypto";
+import { stepAxis } from "../../../config/axes/axis-names";
 import type { CellSpec, MatrixSpec, TestSpec } from "../../../config/spec";
 import { cellName } from "../../system/names";
 import { isSweep, type ChosenCell } from "../selection";
@@ -24,7 +25,8 @@ export function basicsOf(
   matrix: Pick<MatrixSpec, "name" | "test">,
   { id, project }: { readonly id: string; readonly project: CellResult["project"] },
 ): CellBasics {
-  const { displayName, coordinates, cluster } = cell;
+  const { cluster } = cell;
+  const { displayName, coordinates } = cell.isBaseline === true ? asBaseline(cell) : cell;
   return {
     index,
     name: cellName(matrix.name, displayName, id),
@@ -36,6 +38,16 @@ export function basicsOf(
     images: [],
     ...(project === undefined ? {} : { project }),
   };
+}
+
+/** Rewords a baseline's name for people. MESOS_MATRIX_CELL keeps `when=never`, by which a test may recognise a baseline. */
+export function baselineName(text: string): string {
+  return text.replace(`${stepAxis}=never again`, "baseline 2").replace(`${stepAxis}=never`, "baseline 1");
+}
+
+function asBaseline({ displayName, coordinates }: CellSpec): Pick<CellSpec, "displayName" | "coordinates"> {
+  const step = baselineName(`${stepAxis}=${coordinates[stepAxis] ?? ""}`);
+  return { displayName: baselineName(displayName), coordinates: { ...coordinates, [stepAxis]: step } };
 }
 
 /** The result of a cell that never started. */

@@ -27,6 +27,9 @@ import { replaceFile } from "../../system/replace-file";
 /** The file from which all other reports are generated. */
 export const dataFile = "report.json";
 
+/** The folder for the baselines' reports, inside the folder of their run. */
+export const baselineFolder = "without-fault";
+
 /** The size limit for `report.json` in bytes. No real run comes close. */
 const largest = 256 * 1024 * 1024;
 const maxProblems = 20;
