@@ -1,7 +1,7 @@
 import { claimList } from "./drill";
-import { exchangeSections, type Records } from "./exchange";
+import { exchangeSections, type ExchangeParts, type Records } from "./exchange";
 import { joinRemedy } from "../../../../config/problems/wording";
-import { anchor, verdictWord } from "./matrix";
+import { address, anchor, verdictWord } from "./matrix";
 import { phaseSummary } from "./timeline";
 import { markup, type Markup } from "../markup";
 import type { CellResult, RunReport, TestCase } from "../../run-report";
@@ -43,7 +43,7 @@ ${cells.map((cell) => card(cell, report, exchangeOf(cell), needsReason(cell) && 
 }
 
 /** Renders one cell's details as a collapsible card, headed by its verdict and reason. */
-function card(cell: CellResult, report: RunReport, exchange: Markup, open: boolean): Markup {
+function card(cell: CellResult, report: RunReport, exchange: ExchangeParts, open: boolean): Markup {
   const time =
     cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${reuseMark(cell)}</small>`;
   const why =
@@ -64,7 +64,7 @@ function card(cell: CellResult, report: RunReport, exchange: Markup, open: boole
 <div>${failureDetails(cell)}</div>
 <div>${logs(cell)}</div>
 </div>
-${exchange}${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p>
+${exchange.difference}${exchange.diagrams}${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p>
 </div>
 </details>
 `;
@@ -209,16 +209,4 @@ function files(cell: CellResult): Markup {
       markup`<li><a href="${address(file)}">${oneLine(file.slice(cell.name.length + 1), longestName)}</a></li>\n`,
   );
   return markup`<h4>Files</h4><ul class="files">${links}</ul>\n`;
-}
-
-/**
- * Builds a file's URL relative to the run's folder. The URL always starts with the cell's name, so a browser cannot
- * mistake a file name for a URL scheme.
- */
-function address(file: string): string {
-  return file
-    .replace(/\p{Cs}/gu, "\ufffd")
-    .split("/")
-    .map((segment) => encodeURIComponent(segment))
-    .join("/");
 }

@@ -1,5 +1,6 @@
 import { listAt, textAt, valueAt } from "../../../observation/exchange/json";
 import type { Json, Message } from "../../../observation/exchange/message";
+import { groupBy } from "../../../system/group-by";
 
 /** The label of a message's arrow. */
 export interface Label {
@@ -12,17 +13,16 @@ export interface Label {
 const routine = new Set(["HEARTBEAT", "ACKNOWLEDGE", "DECLINE"]);
 const maxListed = 4;
 
-/** Returns a function that labels the messages of one record. It calls a task by its name, if no other has that name. */
+/** Returns a function that labels the messages of one record. It calls a task by its name, and adds the id if several share it. */
 export function labeller(messages: readonly Message[]): (message: Message) => Label {
-  const owners = new Map<string, string | undefined>();
-  for (const task of messages.flatMap(operationsOf).flatMap(tasksOf)) {
-    const [id, name] = [textAt(task, "task_id", "value"), textAt(task, "name")];
-    owners.set(name, name === "" || (owners.has(name) && owners.get(name) !== id) ? undefined : id);
-  }
-  const names = new Map([...owners].map(([name, id]) => [id, name]));
+  const tasks = messages.flatMap(operationsOf).flatMap(tasksOf);
+  const names = new Map(tasks.map((task) => [textAt(task, "task_id", "value"), textAt(task, "name")]));
+  const namesakes = groupBy([...names.values()], (name) => name);
   const taskIn = (holder: Json | undefined): string => {
     const id = textAt(holder, "task_id", "value");
-    return names.get(id) ?? id;
+    const name = names.get(id) ?? "";
+    if (name !== "" && namesakes.get(name)?.length === 1) return name;
+    return id.includes(name) ? id : `${name} (${id})`;
   };
   return (message) => labelOf(message, taskIn);
 }

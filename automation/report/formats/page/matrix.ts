@@ -18,6 +18,18 @@ export function anchor(cell: CellResult): string {
   return `cell-${cell.name}`;
 }
 
+/**
+ * Builds a file's URL relative to the run's folder. The URL always starts with a folder's name, so a browser cannot
+ * mistake a file name for a URL scheme.
+ */
+export function address(file: string): string {
+  return file
+    .replace(/\p{Cs}/gu, "\ufffd")
+    .split("/")
+    .map((segment) => encodeURIComponent(segment))
+    .join("/");
+}
+
 function table(title: string, { rowAxis, columnAxis, columns, rows }: Grid): Markup {
   const heading = title === "" ? markup`` : markup`<h3>${name(title)}</h3>\n`;
   const label = `${title} ${rowAxis} and ${columnAxis}`;

@@ -1,5 +1,6 @@
 import { gzipSync } from "node:zlib";
 import type { Exchange, Message } from "../../../observation/exchange/message";
+import { isPlaceholder } from "../../fault-moment";
 import { oneLine } from "../../text";
 import { messageContent } from "./content";
 import { labeller, type Label } from "./label";
@@ -135,7 +136,9 @@ function drawerOf(column: Column): Drawer {
 }
 
 function line(step: Step, drawers: readonly Drawer[], { caption }: Sequence): Markup {
-  const { gap, mark, testCase } = step;
+  const { gap, mark, testCase, fault } = step;
+  if (fault !== undefined)
+    return markup`<p class="fault"><b>${oneLine(fault.title, longestLabel)}</b> ${oneLine(fault.detail, 500)}</p>\n`;
   if (testCase !== undefined) {
     const failed = testCase.failure === undefined ? "" : markup` <span class="bad">failed</span>`;
     return markup`<p class="case">Test case <b>${oneLine(testCase.name, longestLabel)}</b> begins about here${failed}</p>\n`;
@@ -147,6 +150,8 @@ function line(step: Step, drawers: readonly Drawer[], { caption }: Sequence): Ma
   const contents = drawers.map(({ side }) => {
     const [message, accepted] = [step[side], step.accepted?.[side]];
     if (message === undefined) return markup`<div></div>`;
+    if (isPlaceholder(message))
+      return markup`<div><p>This message never arrived, so its contents were not recorded.</p></div>`;
     const other = mark === undefined ? undefined : step[side === "failed" ? "passed" : "failed"];
     return markup`<div>${messageContent(message, other)}${accepted === undefined ? "" : messageContent(accepted)}</div>`;
   });
@@ -162,6 +167,9 @@ function arrow(step: Step, { side, name, label, time, hasSeveralMasters }: Drawe
   if (message === undefined) return markup`<span class="half"><time></time><span class="lane"></span></span>`;
   const { title, detail, tone } = label(message);
   const isSent = message.kind === "call" || message.kind === "request";
+  const isLost = step.isLost === true && side === "failed";
+  const verb = isSent ? "sent" : isLost ? "did not receive" : "received";
+  const lost = isLost ? markup`<strong>lost</strong> ` : "";
   const notes = [
     ...(hasSeveralMasters || message.agent !== undefined
       ? [oneLine(message.agent ?? message.master, 40)]
@@ -169,14 +177,14 @@ function arrow(step: Step, { side, name, label, time, hasSeveralMasters }: Drawe
     ...(step.accepted?.[side] === undefined ? [] : ["202"]),
   ];
   const note = notes.length === 0 ? "" : markup` <small>${notes.join(" · ")}</small>`;
-  return markup`<span class="half"><time>${time(message)}</time><span class="lane ${isSent ? "sent" : message.kind} ${tone}"><span class="spoken">${name} ${isSent ? "sent" : "received"}</span><span class="label"><b>${oneLine(title, longestLabel)}</b> ${oneLine(detail, longestLabel)}</span>${note}</span></span>`;
+  return markup`<span class="half"><time>${time(message)}</time><span class="lane ${isSent ? "sent" : message.kind} ${isLost ? "lost" : tone}"><span class="spoken">${name} ${verb}</span><span class="label">${lost}<b>${oneLine(title, longestLabel)}</b> ${oneLine(detail, longestLabel)}</span>${note}</span></span>`;
 }
 
 /** Describes a folded stretch, so that failures and gaps in it can be found without opening it. */
 function overview({ from, to }: Stretch, steps: readonly Step[], drawers: readonly Drawer[]): Markup {
   const troubles = new Map<string, number>();
   const times: string[] = [];
-  const [first] = drawers;
+  const [first, other] = drawers;
   for (const step of steps.slice(from, to)) {
     if (step.gap !== undefined) troubles.set("gap", (troubles.get("gap") ?? 0) + 1);
     if (step.testCase?.failure !== undefined)
@@ -188,5 +196,9 @@ function overview({ from, to }: Stretch, steps: readonly Step[], drawers: readon
     if (tone === "bad") troubles.set(title, (troubles.get(title) ?? 0) + 1);
   }
   const bad = [...troubles].slice(0, 4).map(([title, n]) => `${count(n)} × ${oneLine(title, 40)}`);
-  return markup`Lines ${count(from + 1)} to ${count(to)} <small>${times.join(" to ")}</small> <span class="bad">${bad.join(", ")}</span>`;
+  const idle = steps.slice(from, to).every(({ isIdle }) => isIdle)
+    ? ": only declined offers and heartbeats"
+    : "";
+  const when = times.length === 0 && other !== undefined ? `all in ${other.name}` : times.join(" to ");
+  return markup`Lines ${count(from + 1)} to ${count(to)}${idle} <small>${when}</small> <span class="bad">${bad.join(", ")}</span>`;
 }

@@ -1,3 +1,5 @@
+import type { PlacedFault } from "../../fault-moment";
+import { idleMessages } from "./idle";
 import type { Row } from "./rows";
 import type { TimedCase } from "../../../observation/exchange/difference/cases";
 import type { Comparison } from "../../../observation/exchange/difference/result";
@@ -5,13 +7,23 @@ import type { Exchange, Gap, Message } from "../../../observation/exchange/messa
 
 export type Side = keyof Row;
 
-/** One line of the sequence: a message of one cell or both, a gap in a record, or the start of a test case. */
+/** One line of the sequence: a message of one cell or both, a gap in a record, the start of a test case, or a fault. */
 export interface Step extends Row {
   /** The empty `202 Accepted` responses to these calls, which get no line of their own. */
   readonly accepted?: Row;
   readonly gap?: { readonly side: Side; readonly text: string };
   readonly testCase?: TimedCase;
   readonly mark?: Mark;
+  readonly fault?: Fault;
+  /** Set if the cell's own message never arrived. */
+  readonly isLost?: true;
+  readonly isIdle?: true;
+}
+
+/** A drill's fault, with the text of its line. */
+export interface Fault extends PlacedFault {
+  readonly title: string;
+  readonly detail: string;
 }
 
 /** Ties a step to the finding with this index. */
@@ -31,6 +43,10 @@ export interface Stretch {
 const short = 30;
 const stepsBefore = 6;
 const stepsAfter = 5;
+/** A framework subscribes again and reconciles before it makes its mistake. */
+const stepsAfterFault = 40;
+/** Folding fewer steps would save no room. */
+const shortestFold = 3;
 
 /** Turns aligned records into the lines of a sequence. */
 export function stepsOf(
@@ -38,7 +54,10 @@ export function stepsOf(
   records: Partial<Record<Side, Exchange>>,
   findings: Comparison["findings"],
   cases: readonly TimedCase[] = [],
+  fault?: Fault,
 ): Step[] {
+  const idle = new Set(Object.values(records).flatMap(({ messages }) => idleMessages(messages, fault?.lost)));
+  if (fault?.held !== undefined) idle.delete(fault.held);
   const toBegin = cases.toReversed();
   const marks = marksOf(findings);
   const steps: Step[] = [];
@@ -66,13 +85,15 @@ export function stepsOf(
     while (row.failed !== undefined && (toBegin.at(-1)?.from ?? Infinity) <= Date.parse(row.failed.at))
       testCase = toBegin.pop();
     if (testCase !== undefined) steps.push({ testCase });
+    if (row.failed !== undefined && row.failed === fault?.next) steps.push({ fault });
+    const isLost = row.failed !== undefined && fault?.lost.has(row.failed) === true;
     const mark = present.map(([side, { id }]) => marks.get(`${side} ${id}`)).find((one) => one !== undefined);
     const calls = present.map(([side, message]) =>
       isAccepted(message) ? places[side].get(message.inReplyTo) : undefined,
     );
     const [place = -1] = calls;
     const call = steps[place];
-    if (call !== undefined && mark === undefined && calls.every((one) => one === place)) {
+    if (call !== undefined && mark === undefined && !isLost && calls.every((one) => one === place)) {
       steps[place] = { ...call, accepted: { ...call.accepted, ...row } };
       continue;
     }
@@ -80,28 +101,41 @@ export function stepsOf(
     const instead =
       row.passed === undefined && isLoneCounterpart(steps.at(-1), counterpart) ? steps.pop() : undefined;
     for (const [side, { id }] of present) places[side].set(id, steps.length);
-    steps.push(mark === undefined ? row : { ...instead, ...row, mark });
+    const isIdle = present.every(([, message]) => idle.has(message));
+    steps.push(
+      mark === undefined
+        ? { ...row, ...(isLost && { isLost }), ...(isIdle && { isIdle }) }
+        : { ...instead, ...row, mark },
+    );
   }
+  if (fault !== undefined && fault.next === undefined)
+    steps.splice(steps.findLastIndex(({ failed }) => failed !== undefined) + 1, 0, { fault });
   for (const side of ["failed", "passed"] as const) addGaps(side, Infinity);
   return steps;
 }
 
-/** Decides which steps are visible at first: those around the marks or, if there are none, the last ones. */
+/**
+ * Decides which steps are visible at first: those around the marks and the fault or, if there are none, the last ones.
+ * Idle steps are folded, and do not count.
+ */
 export function stretchesOf(steps: readonly Step[]): Stretch[] {
-  const marked = steps.flatMap(({ mark }, i) => (mark === undefined ? [] : [i]));
-  const windows =
-    steps.length <= short || marked.length === 0
-      ? [[Math.max(0, steps.length - short), steps.length] as const]
-      : marked.map((i) => [windowStart(steps, i), Math.min(steps.length, i + 1 + stepsAfter)] as const);
-  const stretches: Stretch[] = [];
-  let done = 0;
-  for (const [from, to] of [...windows, [steps.length, steps.length] as const]) {
-    // Folding one or two steps would save no room.
-    if (from > done) stretches.push({ from: done, to: from, folded: from - done > 2 });
-    if (to > Math.max(from, done)) stretches.push({ from: Math.max(from, done), to, folded: false });
-    done = to;
-  }
-  return stretches;
+  const busy = steps.filter((step) => step.isIdle !== true || isMarked(step));
+  const around = busy.flatMap((step, i) =>
+    isMarked(step)
+      ? busy.slice(windowStart(busy, i), i + 1 + (step.fault ? stepsAfterFault : stepsAfter))
+      : [],
+  );
+  const isShort = busy.length <= short && !busy.some(({ fault }) => fault);
+  const visible = new Set(isShort || around.length === 0 ? busy.slice(-short) : around);
+  return foldedExcept((step) => visible.has(step), 0, steps).map(({ from, to, folded }) => ({
+    from,
+    to,
+    folded: folded && to - from >= shortestFold,
+  }));
+}
+
+function isMarked({ mark, fault }: Step): boolean {
+  return mark !== undefined || fault !== undefined;
 }
 
 /** Includes the start of the mark's test case, if that is close. */
@@ -113,9 +147,14 @@ function windowStart(steps: readonly Step[], mark: number): number {
 
 /** Folds all of a stretch except its marked steps. */
 export function foldedAroundMarks({ from, to }: Stretch, steps: readonly Step[]): Stretch[] {
+  return foldedExcept(isMarked, from, steps.slice(from, to));
+}
+
+/** @param first the index of the first of these steps in their sequence */
+function foldedExcept(isVisible: (step: Step) => boolean, first: number, steps: readonly Step[]): Stretch[] {
   const stretches: Stretch[] = [];
-  for (let i = from; i < to; i++) {
-    const folded = steps[i]?.mark === undefined;
+  for (const [offset, step] of steps.entries()) {
+    const [i, folded] = [first + offset, !isVisible(step)];
     const start = stretches.at(-1)?.folded === folded ? stretches.pop()?.from : undefined;
     stretches.push({ from: start ?? i, to: i + 1, folded });
   }

@@ -107,6 +107,11 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 .lane:has(.label)::before { content: ""; position: absolute; inset: auto 0 .3rem; border-top: 1px solid var(--wire); } .lane.response:has(.label)::before { border-top-style: dashed; }
 .lane:has(.label)::after { content: ""; position: absolute; left: 0; bottom: calc(.3rem - 3.5px); border: 4px solid transparent; border-left: 0; border-right: 8px solid var(--wire); }
 .lane.sent:has(.label)::after { left: auto; right: 0; scale: -1; }
+.lane.lost { --wire: var(--bad); background: var(--bad-soft); } .lost b { text-decoration: line-through; } .lost strong { color: var(--bad); text-transform: uppercase; margin-right: .3rem; }
+.lane.lost:has(.label)::before { left: 30%; border-top-style: dotted; } .lane.lost.sent:has(.label)::before { left: 0; right: 30%; }
+.lane.lost:has(.label)::after { content: "✕" / ""; left: calc(30% - .6rem); bottom: -.2rem; border: 0; color: var(--bad); font: 700 1rem/1 system-ui, sans-serif; }
+.lane.lost.sent:has(.label)::after { left: auto; right: calc(30% - .6rem); }
+.fault { margin: .25rem 0; padding: .3rem .75rem; background: var(--bad); color: var(--ground); } .fault b { margin-right: .5rem; } .paired .fault { width: calc(50% - .75rem); }
 .step.first > summary, .step.marked > summary { box-shadow: inset .25rem 0 var(--warn); } .step.first > summary { background: var(--warn-soft); }
 .caption { grid-column: 1 / -1; padding: .2rem .75rem 0; color: var(--warn); font-size: .75rem; font-weight: 700; }
 .contents { padding: .25rem .5rem .5rem; background: var(--soft); border-bottom: 1px solid var(--line); } .contents p { margin: .25rem; color: var(--quiet); font-size: .75rem; }

@@ -29,7 +29,7 @@ export function timeline(report: RunReport): Markup {
 <ul class="legend">${legend.map(([phase, text]) => markup`<li><span class="swatch p-${phase}" aria-hidden="true"></span>${text}</li>`)}</ul>
 <ol class="timeline">
 ${scale}
-${prepared(report, run, lines)}${report.cells.map((cell) => row(cell, run, lines))}</ol>${drillCharts(report.cells)}</section>`;
+${prepared(report, run, lines)}${baselines(report, run, lines)}${report.cells.map((cell) => row(cell, run, lines))}</ol>${drillCharts(report.cells)}</section>`;
 }
 
 function row(cell: CellResult, run: Span, lines: readonly Markup[]): Markup {
@@ -44,6 +44,16 @@ function prepared({ images }: RunReport, run: Span, lines: readonly Markup[]): M
   const span = { phase: "images" as const, ...images };
   return markup`<li><span>images of all cells</span>${bar([span], run, lines)}<span class="time">${duration(images.seconds)}</span></li>
 `;
+}
+
+/** Renders one row for all baselines, which run before the cells. */
+function baselines({ cells }: RunReport, run: Span, lines: readonly Markup[]): Markup {
+  const byFolder = new Map(cells.map(({ drill }) => [drill?.baseline?.folder, drill?.baseline]));
+  const spans = [...byFolder.values()].flatMap((one) => (one ? { phase: "test" as const, ...one } : []));
+  if (spans.length === 0) return markup``;
+  const from = Math.min(...spans.map(({ started }) => Date.parse(started)));
+  const to = Math.max(...spans.map(({ started, seconds }) => Date.parse(started) + seconds * 1000));
+  return markup`<li><span>baseline</span>${bar(spans, run, lines)}<span class="time">${duration((to - from) / 1000)}</span></li>\n`;
 }
 
 /** A cell's phases on one line: `create 4.0 s, ready 7.0 s`. */
