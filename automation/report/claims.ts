@@ -1,3 +1,4 @@
+import { joinRemedy } from "../../config/problems/wording";
 import type { CellResult, Claim, DrillResult, TestCase } from "./run-report";
 import { duration } from "./text";
 
@@ -75,7 +76,7 @@ export function claimCases({ name, claims }: DrillResult): TestCase[] {
     // In JUnit reports, a failure points to the framework and an error to its environment.
     outcome: claim.outcome === "failed" && isAboutCluster(claim) ? "error" : claim.outcome,
     seconds: 0,
-    message: claim.message,
+    message: joinRemedy(claim.message),
     detail: claim.message,
   }));
 }

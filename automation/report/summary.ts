@@ -1,6 +1,7 @@
 import { count } from "../../plan/changes/wording";
 import { waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
+import { oneLine } from "./text";
 import { warningTexts } from "./warnings";
 
 /** How a cell is labelled in a report: by its verdict, unless it passed without the evidence that a pass needs. */
@@ -40,7 +41,7 @@ export function headline({ cells, total }: RunReport): string {
   const stopped = cells.filter((cell) => cell.verdict === "interrupted").length;
   const rest = stopped === 0 ? "" : `, ${stopped} ${stopped === 1 ? "was" : "were"} interrupted`;
   const doubted = doubts.map((doubt) => {
-    const { length } = cells.filter((cell) => cell[doubt]);
+    const { length } = cells.filter((cell) => standingOf(cell) === doubt);
     return length === 0 ? "" : `, ${length} ${doubt}`;
   });
   return `${passed} of ${counted(cells.length)} passed${doubted.join("")}${rest}`;
@@ -133,7 +134,11 @@ export const noFramework = "no framework registered with Mesos while the test ra
 function doubtNotes({ cells }: RunReport): string[] {
   const texts = {
     untested: (which: string, fails: boolean): string =>
-      `${which}: untested, although the test exited with code 0\n  ${fails ? "" : "--strict or test.untested: fail makes that a failure\n  "}if the test needs no cluster, set test.framework: false`,
+      [
+        `${which}: untested, although the test exited with code 0`,
+        ...untestedHint(cells),
+        ...(fails ? [] : ["--strict or test.untested: fail makes that a failure"]),
+      ].join("\n  "),
     unverified: (which: string): string =>
       `${which}: unverified, because some evidence for a pass is missing\n  see docs/matrix.md#untested-cells`,
   };
@@ -142,6 +147,19 @@ function doubtNotes({ cells }: RunReport): string[] {
     const fails = marked.some(({ verdict }) => verdict === "failed");
     return marked.length === 0 ? [] : texts[doubt](named(marked), fails);
   });
+}
+
+/** A test that skipped itself, or had a framework elsewhere, does need a cluster. Turning the check off would hide that. */
+function untestedHint(cells: readonly CellResult[]): string[] {
+  const untested = cells.filter((cell) => cell.untested);
+  const skipped = untested.flatMap(({ tests }) => skippedCases(tests));
+  const why = skipped.find(({ message, detail }) => message + detail !== "");
+  if (why !== undefined) return [`it skipped ${oneLine(caseLine(why), 200)}`];
+  const needsCluster =
+    skipped.length > 0 ||
+    untested.some(({ tests, testTail }) => tests === null && testTail.some((line) => /\bskip/i.test(line))) ||
+    cells.some(({ contact, reached }) => contact === "framework" || reached === true);
+  return needsCluster ? [] : ["if the test needs no cluster, set test.framework: false"];
 }
 
 function strictlyFlaky(cells: readonly CellResult[]): string[] {
@@ -185,7 +203,9 @@ function unused(cells: readonly CellResult[]): string[] {
     return [`${which}: ${noFramework}${some}`];
   return [
     `${which}: ${noFramework}${some}\n  check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
-    "  if the test is not meant to register one, write framework: false under test:",
+    ...(skipped > 0
+      ? []
+      : ["  if the test is not meant to register one, write framework: false under test:"]),
   ];
 }
 
@@ -266,6 +286,13 @@ export function testsLine({ tests }: CellResult): string | undefined {
 /** Counts the test cases that did not run. Their tools count expected failures as skipped too. */
 export function unrunCases(tests: CellResult["tests"] | undefined): number {
   return (tests?.skipped ?? 0) - (tests?.expectedFailures ?? 0);
+}
+
+/** Test cases that did not run. */
+export function skippedCases(tests: CellResult["tests"]): TestCase[] {
+  return (tests?.cases ?? []).filter(
+    ({ outcome, expectedFailure }) => outcome === "skipped" && expectedFailure !== true,
+  );
 }
 
 /** Test cases that failed or ended with an error. */

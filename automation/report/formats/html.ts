@@ -1,6 +1,6 @@
 import { joinRemedy } from "../../../config/problems/wording";
 import { createHash } from "node:crypto";
-import { cellSections } from "./page/cell";
+import { answers, cellSections } from "./page/cell";
 import type { Records } from "./page/exchange";
 import { script } from "./page/script";
 import { hasPackedSteps } from "./page/sequence";
@@ -48,7 +48,7 @@ ${shares(report)}
     ({ verdict, count }) =>
       markup`<li class="v-${verdict}"><span aria-hidden="true">${marks[verdict]}</span> ${count} ${verdict}</li>`,
   )}</ul>
-<p class="about">Run ${oneLine(report.run, longestText)}, <time datetime="${report.started}">${readableTime(report.started)}</time>, ${duration(Math.max(0, took))}, exit code ${report.exitCode}</p>
+${answers(report)}<p class="about">Run ${oneLine(report.run, longestText)}, <time datetime="${report.started}">${readableTime(report.started)}</time>, ${duration(Math.max(0, took))}, exit code ${report.exitCode}</p>
 ${remarks(report).map((remark, i) => markup`<p class="${simulated && i === 0 ? "remark simulated" : "remark"}">${oneLine(joinRemedy(remark.trim()), longestText)}</p>\n`)}</header>
 <main id="main">
 ${matrixOverview(report.cells)}

@@ -62,11 +62,10 @@ describe("HTML report", () => {
       order,
       [...order].sort((a, b) => a - b),
     );
-    const pair =
-      /<div id="cell-cell-9" class="body">\n<div class="pair">\n<div>(.*?)<\/div>\n<div>(.*?)<\/pre>/s;
-    const [, summaryHtml = "", log = ""] = pair.exec(page) ?? [];
-    assert.match(summaryHtml, /exit code 3: no offers within 30 s/);
-    assert.match(log, /registered at 10\.1\.0\.2:5050/);
+    assert.match(
+      page,
+      /id="cell-cell-9".*exit code 3: no offers within 30 s.*registered at 10\.1\.0\.2:5050.*id="cell-cell-14"/s,
+    );
   });
 
   it("includes each cell's failure reason, test output, logs, events and files", () => {

@@ -106,7 +106,7 @@ describe("a cell that passes without a framework", () => {
     assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [5, "failed"]);
     assert.match(
       verdictTable(report),
-      /^✗ .* failed .* may not have been tested$[^]*^1 of 2 cells passed, 1 untested/m,
+      /^✗ .* failed .* may not have been tested$[^]*^1 of 2 cells passed in [^]*: untested, although/m,
     );
     assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
     assert.deepEqual(bisectStep("m.yaml", report.cells), []);

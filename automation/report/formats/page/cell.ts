@@ -5,12 +5,15 @@ import { address, anchor, verdictWord } from "./matrix";
 import { phaseSummary } from "./timeline";
 import { markup, type Markup } from "../markup";
 import type { CellResult, RunReport, TestCase } from "../../run-report";
-import { causeLabel, confirmLine, findingLabel, tiedFindings } from "../../explanation";
+import { failedClaims } from "../../claims";
+import { causeLabel, causeLines, confirmLine, findingLabel, tiedFindings } from "../../explanation";
 import {
   badCases,
+  caseLine,
   marks,
   needsReason,
   reuseMark,
+  skippedCases,
   standingOf,
   testsLine,
   troubleHeading,
@@ -24,6 +27,23 @@ const longestReason = 10_000;
 const maxTests = 200;
 /** If more than this many cells did not pass, their details are collapsed by default. */
 const maxExpanded = 5;
+/** A larger matrix pushes the first card off the screen. */
+const smallMatrix = 6;
+
+/** Renders the first causes and failed claims above a large matrix, each with a link to its card. */
+export function answers({ cells }: RunReport): Markup {
+  const items = (cells.length > smallMatrix ? cells : []).filter(needsReason).flatMap((cell) => {
+    const [claim] = cell.drill === undefined ? [] : failedClaims(cell.drill);
+    const [text = ""] = (causeLine(cell) || (claim?.message ?? "")).split("\n", 1);
+    return text === ""
+      ? []
+      : markup`<li><a href="#${anchor(cell)}">${oneLine(cell.displayName, longestName)}</a>: ${oneLine(text, longestName)}</li>\n`;
+  });
+  const rest = items.length > maxExpanded ? markup`<li>and ${items.length - maxExpanded} more</li>` : "";
+  return items.length === 0
+    ? markup``
+    : markup`<ul class="answers">${items.slice(0, maxExpanded)}${rest}</ul>\n`;
+}
 
 /** Renders the cells' details in two sections: cells that did not pass, and cells that passed. */
 export function cellSections(
@@ -46,51 +66,79 @@ ${cells.map((cell) => card(cell, report, exchangeOf(cell), needsReason(cell) && 
 function card(cell: CellResult, report: RunReport, exchange: ExchangeParts, open: boolean): Markup {
   const time =
     cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${reuseMark(cell)}</small>`;
-  const why =
-    cell.reason === ""
-      ? markup``
-      : markup`\n<span class="short">${oneLine(joinRemedy(cell.reason), longestName)}</span>`;
-  const [first] = cell.difference === undefined ? [] : tiedFindings(cell.difference);
-  const differs =
-    first === undefined
-      ? ""
-      : markup`\n<span class="short">${oneLine(capitalized(`${findingLabel(first)}: ${first.text}`), longestName)}</span>`;
+  const short = [causeLine(cell), cell.reason]
+    .filter((text) => text !== "")
+    .map((text) => markup`\n<span class="short">${oneLine(joinRemedy(text), longestName)}</span>`);
+  const { difference, diagrams } = exchange;
+  const isExplained = cell.difference?.outcome === "found";
+  const parts = isExplained ? [difference, failureDetails(cell)] : [failureDetails(cell), difference];
   // Put the anchor inside the details element, so that the browser expands the element when the user follows a link
   // to it.
   return markup`<details class="cell v-${standingOf(cell)}"${open ? markup` open` : markup``}>
-<summary><h3>${verdictWord(cell)} ${oneLine(cell.displayName, longestName)}${time}</h3>${why}${differs}</summary>
+<summary><h3>${verdictWord(cell)} ${oneLine(cell.displayName, longestName)}${time}</h3>${short}</summary>
 <div id="${anchor(cell)}" class="body">
-<div class="pair">
-<div>${failureDetails(cell)}</div>
-<div>${logs(cell)}</div>
-</div>
-${exchange.difference}${exchange.diagrams}${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p>
+${parts}${diagrams}${notes(cell)}${logs(cell)}${pointers(cell)}${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p>
 </div>
 </details>
 `;
 }
 
-/** Renders the explanation of a cell's failure. */
-function failureDetails(cell: CellResult): Markup {
-  const text = readable(clip(cell.reason, longestReason), longestLine);
-  const reason =
-    cell.reason === ""
-      ? markup``
-      : markup`<h4>Reason</h4>\n<div class="reason">${block(text, "Reason")}</div>\n`;
-  const warnings = cell.warnings.map(
-    (warning) => markup`<p class="remark">${oneLine(joinRemedy(warning), longestLine)}</p>\n`,
+/** Returns a cell's cause or lead, or an empty string if it has neither. */
+function causeLine(cell: CellResult): string {
+  const [first] = cell.difference === undefined ? [] : tiedFindings(cell.difference);
+  return capitalized(
+    first === undefined ? (causeLines(cell)[0] ?? "") : `${findingLabel(first)}: ${first.text}`,
   );
-  return markup`${reason}${cause(cell)}${claimList(cell)}${tests(cell)}${warnings}${attempts(cell)}`;
 }
 
-/** Renders the likely cause of a failure. If the cause is unknown, renders links to the most useful files. */
+/** Renders the explanation of a cell's failure, with the cause first. */
+function failureDetails(cell: CellResult): Markup {
+  const rest = restOfReason(cell);
+  const text = readable(clip(rest, longestReason), longestLine);
+  const reason = rest === "" ? "" : markup`<div class="reason">${block(text, "Reason")}</div>\n`;
+  const parts = hasFailedClaim(cell)
+    ? markup`${claimList(cell)}${reason}`
+    : markup`${reason}${claimList(cell)}`;
+  // The output repeats a failure that the card already shows.
+  const isQuoted =
+    badCases(cell.tests).length > 0 || /the test (?:ended with|was ended by)[^:\n]*: /.test(cell.reason);
+  const output = lastLines("Last lines of the test", cell.testTail, !isQuoted && !hasFailedClaim(cell));
+  return markup`${cause(cell)}${parts}${tests(cell)}${output}${attempts(cell)}`;
+}
+
+function hasFailedClaim({ drill }: CellResult): boolean {
+  return drill !== undefined && failedClaims(drill).length > 0;
+}
+
+/** Returns a cell's reason without the attempts, claims and test case that have a place of their own on the card. */
+function restOfReason(cell: CellResult): string {
+  const { reason, drill, verdict } = cell;
+  const [last = ""] =
+    verdict === "flaky" || cell.attempts.length === 0 ? [reason] : reason.split("\nattempt 1: ", 1);
+  const claims = drill === undefined ? [] : failedClaims(drill).map(({ message }) => `${message}\n`);
+  const cases = badCases(cell.tests).slice(0, 1).map(caseLine);
+  const more = ` (and ${badCases(cell.tests).length - 1} more)`;
+  return [...claims, ...cases.flatMap((line) => [`: ${line}${more}`, `: ${line}`, `\n${line}`])]
+    .reduce((rest, shown) => rest.replace(shown, ""), `${last.replace(/^attempt \d+: /, "")}\n`)
+    .replace(/\n$/, "");
+}
+
 function cause(cell: CellResult): Markup {
-  if (cell.cause === null) return markup``;
-  if (cell.cause.id !== unknownCause) {
-    const label = causeLabel(cell);
-    const text = label === "lead" ? `${cell.cause.text}\n  ${confirmLine(cell)}` : cell.cause.text;
-    return markup`<p class="cause"><strong>${capitalized(label)}</strong> ${oneLine(joinRemedy(text), longestReason)}</p>\n`;
-  }
+  if (cell.cause === null || cell.cause.id === unknownCause) return markup``;
+  const label = causeLabel(cell);
+  const text = label === "lead" ? `${cell.cause.text}\n  ${confirmLine(cell)}` : cell.cause.text;
+  return markup`<p class="cause"><strong>${capitalized(label)}</strong> ${oneLine(joinRemedy(text), longestReason)}</p>\n`;
+}
+
+function notes({ warnings }: CellResult): Markup[] {
+  return warnings.map(
+    (warning) => markup`<p class="remark">${oneLine(joinRemedy(warning), longestLine)}</p>\n`,
+  );
+}
+
+/** If the cause is unknown, renders links to the most useful files. */
+function pointers(cell: CellResult): Markup {
+  if (cell.cause?.id !== unknownCause) return markup``;
   const links = Object.entries(usefulFiles)
     .filter(([name]) => cell.evidence.includes(`${cell.name}/${name}`))
     .map(
@@ -107,7 +155,11 @@ const usefulFiles = {
 function tests(cell: CellResult): Markup {
   const line = testsLine(cell);
   if (line === undefined) return markup``;
-  const bad = [...badCases(cell.tests), ...(cell.tests?.cases.filter(({ flaky }) => flaky) ?? [])];
+  const bad = [
+    ...badCases(cell.tests),
+    ...(cell.tests?.cases.filter(({ flaky }) => flaky) ?? []),
+    ...(cell.untested ? skippedCases(cell.tests) : []),
+  ];
   const more =
     bad.length > maxTests ? markup`<p class="remark">… and ${bad.length - maxTests} more</p>` : markup``;
   return markup`<p class="about">${line}</p>\n${bad.slice(0, maxTests).map(testCase)}${more}`;
@@ -115,9 +167,12 @@ function tests(cell: CellResult): Markup {
 
 function testCase({ suite, classname, name, outcome, flaky, message, detail }: TestCase): Markup {
   const place = classname === "" ? suite : classname;
-  const text = detail === "" ? markup`` : block(readable(detail, longestLine), "What the test case says");
+  const text =
+    detail === ""
+      ? ""
+      : folded("Full text", block(readable(detail, longestLine), "What the test case says"), message === "");
   return markup`<div class="case"><h4><span class="word">${flaky ? "flaky" : outcome}</span> ${oneLine(place, longestName)} <span aria-hidden="true">›</span> ${oneLine(name, longestName)}</h4>
-<p class="message">${oneLine(message, longestLine)}</p>
+<p class="message">${readable(clip(message, longestLine), longestLine)}</p>
 ${text}</div>
 `;
 }
@@ -131,20 +186,22 @@ function attempts(cell: CellResult): Markup {
 ${block(readable(clip(reason, longestReason), longestLine), `Attempt ${i + 1}, reason`)}${lines}</li>
 `;
   });
-  return markup`<h4>Attempts before the last one</h4>\n<ol class="attempts">${items}</ol>\n`;
+  return folded("Attempts before the last one", markup`<ol class="attempts">${items}</ol>\n`);
 }
 
-/** Renders the last lines of the test's output, followed by each container's log in a collapsed section. */
+/** Renders the end of each log. The first is open if the test printed nothing and no claim explains the failure. */
 function logs(cell: CellResult): Markup {
-  const others = cell.logs
+  const isNeeded = cell.testTail.length === 0 && !hasFailedClaim(cell);
+  const all = cell.logs
     .filter(({ tail }) => tail.length > 0)
-    .map(
-      ({ file, tail }, i) =>
-        markup`<details class="log"${cell.testTail.length === 0 && i === 0 ? markup` open` : markup``}><summary>${oneLine(shortName(file, cell), longestName)}</summary>
-${block(joined(tail), oneLine(file, longestName))}</details>
-`,
+    .map(({ file, tail }, i) =>
+      folded(
+        oneLine(shortName(file, cell), longestName),
+        block(joined(tail), oneLine(file, longestName)),
+        isNeeded && i === 0,
+      ),
     );
-  return markup`${lastLines("Last lines of the test", cell.testTail)}${others.length === 0 ? markup`` : markup`<h4>Last lines of other logs</h4>\n${others}`}`;
+  return all.length === 0 ? markup`` : markup`<h4>Last lines of other logs</h4>\n${all}`;
 }
 
 /** Shortens `cell/cell-agent-1.log` to `agent-1.log`. */
@@ -153,10 +210,14 @@ function shortName(file: string, { name }: CellResult): string {
   return inFolder.startsWith(`${name}-`) ? inFolder.slice(name.length + 1) : inFolder;
 }
 
-function lastLines(title: string, lines: readonly string[]): Markup {
+function lastLines(title: string, lines: readonly string[], open = false): Markup {
   return lines.length === 0
     ? markup``
-    : markup`<h4>${title}</h4>\n<div class="tail">${block(joined(lines), title)}</div>`;
+    : folded(title, markup`<div class="tail">${block(joined(lines), title)}</div>`, open);
+}
+
+function folded(title: string, content: Markup, open = false): Markup {
+  return markup`<details class="log"${open ? markup` open` : ""}><summary>${title}</summary>\n${content}</details>\n`;
 }
 
 function joined(lines: readonly string[]): string {

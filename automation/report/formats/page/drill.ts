@@ -1,30 +1,34 @@
-import { claimCounts, claimMark, drillSummary, outcomeWord } from "../../claims";
-import type { CellResult, DrillResult, Lane } from "../../run-report";
+import { claimCounts, claimMark, drillSummary, failedClaims, outcomeWord } from "../../claims";
+import type { CellResult, Claim, DrillResult, Lane } from "../../run-report";
 import { marks, needsReason, standingOf } from "../../summary";
-import { duration, oneLine } from "../../text";
+import { clip, duration, oneLine, readable } from "../../text";
 import { anchor } from "./matrix";
 import { place, type Span, timeScale } from "./scale";
 import { markup, type Markup } from "../markup";
 
 const longestName = 120;
-const longestMessage = 500;
+const longestMessage = 5000;
 /** If a run has more than this many drills, the charts of successful drills are collapsed by default. */
 const maxExpanded = 7;
 /** How much time the chart shows before the fault, as a fraction of the time that it shows after the fault. */
 const leadIn = 0.12;
 
-/** Renders a drill's recovery checks in the same style as the cell's test cases. */
+/** Renders a drill's claims. If the cell failed, only the failed claims are open. */
 export function claimList(cell: CellResult): Markup {
   const { drill } = cell;
   if (drill === undefined) return markup``;
-  const items = drill.claims.map(
-    (claim) =>
-      markup`<li class="v-${claim.unverified ? "unverified" : claim.outcome}"><span class="word"><span aria-hidden="true">${claimMark(claim)}</span> ${outcomeWord(claim)}</span><span>${oneLine(claim.title, longestName)}<span class="seen">${oneLine(claim.message, longestMessage)}</span></span></li>\n`,
-  );
-  return markup`<h4>Drill</h4>
-<p class="message">${oneLine(drillSummary(drill), longestName)}: ${claimCounts(drill)} (<a href="#drill-${anchor(cell)}">timeline</a>)</p>
-<ul class="claims">${items}</ul>
+  const failed = failedClaims(drill);
+  return markup`${failed.length === 0 ? "" : claimItems(failed)}<details class="log"${failed.length === 0 && cell.verdict !== "failed" ? markup` open` : ""}><summary>${oneLine(drillSummary(drill), longestName)}: ${claimCounts(drill)}</summary>
+${claimItems(drill.claims.filter((claim) => !failed.includes(claim)))}<p class="message"><a href="#drill-${anchor(cell)}">Timeline of the drill</a></p></details>
 `;
+}
+
+function claimItems(claims: readonly Claim[]): Markup {
+  const items = claims.map(
+    (claim) =>
+      markup`<li class="v-${claim.unverified ? "unverified" : claim.outcome}"><span class="word"><span aria-hidden="true">${claimMark(claim)}</span> ${outcomeWord(claim)}</span><span>${oneLine(claim.title, longestName)}<span class="seen">${readable(clip(claim.message, longestMessage), longestMessage)}</span></span></li>\n`,
+  );
+  return markup`<ul class="claims">${items}</ul>\n`;
 }
 
 /**

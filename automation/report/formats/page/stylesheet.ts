@@ -63,20 +63,19 @@ rect[class^="v-"] { fill: var(--ink); } .word { color: var(--ink); font-weight: 
 .s-away { --ink: var(--warn); --paper: var(--warn-soft); } .s-lost { --ink: var(--bad); --paper: var(--bad-soft); }
 .bar svg rect { fill: var(--paper); stroke: var(--ink); } .bar .s-fault rect { stroke: none; } .bar svg text { fill: var(--ink); }
 ul.claims { list-style: none; padding: 0; margin: .25rem 0; } .claims li { display: grid; grid-template-columns: 7.5rem 1fr; margin: .3rem 0; }
-.seen { display: block; color: var(--quiet); font-size: .9rem; } .claims .v-failed .seen { color: var(--bad); }
+.seen { display: block; color: var(--quiet); font-size: .9rem; } .claims .seen { white-space: pre-wrap; } .claims .v-failed .seen { color: var(--bad); font-size: 1rem; }
 
 details.cell { border: 1px solid var(--line); border-left: .35rem solid var(--ink); border-radius: .4rem; margin: .6rem 0; } details.v-passed { margin: .25rem 0; }
 details.cell:has(:target) { outline: 2px solid var(--ink); }
 summary { cursor: pointer; } .cell > summary { padding: .6rem .9rem; } .cell h3 { display: inline; font-weight: 400; } .cell h3 .word { margin-right: .4rem; }
 .short { display: block; color: var(--quiet); font-size: .9rem; } [open] > summary .short { display: none; }
 .body { padding: 0 .9rem .5rem; scroll-margin-top: 4rem; }
-.pair { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); gap: 0 1.5rem; } .pair > :empty { display: none; } .pair > :empty + *, .pair > :has(+ :empty) { grid-column: 1 / -1; }
 pre { background: var(--soft); border-radius: .4rem; padding: .6rem .75rem; margin: .25rem 0; overflow: auto; max-height: 24rem;
   font: .8rem/1.5 ui-monospace, monospace; white-space: pre-wrap; }
 .tail { display: flex; flex-direction: column-reverse; max-height: 24rem; overflow: auto; } .tail pre { max-height: none; flex: none; }
 .reason pre { background: var(--paper); color: var(--ink); font-size: .9rem; }
 .cause { border-left: .25rem solid var(--link); padding: .1rem .75rem; } .cause strong { display: block; font-size: .85rem; color: var(--quiet); }
-.message { margin: .25rem 0; } .log, .more { margin: .4rem 0; } .log summary, .more summary { font-size: .9rem; color: var(--link); }
+.message { margin: .25rem 0; white-space: pre-wrap; } .log, .more { margin: .4rem 0; } .log summary, .more summary { font-size: .9rem; color: var(--link); }
 .back { text-align: right; font-size: .85rem; margin: .25rem 0; }
 dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; margin: .25rem 0; } dd { margin: 0; }
 .events { border-collapse: collapse; font-size: .85rem; } .events th, .events td { padding: .2rem .8rem .2rem 0; text-align: left; vertical-align: top; }
@@ -123,7 +122,7 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 
 @media (max-width: 60rem) { .exchange { --clock: 3.6rem; font-size: .8rem; } .step time { font-size: .7rem; padding-right: .3rem; } .paired .end span small { display: none; } }
 @media (max-width: 40rem) { .paired { --clock: .9rem; } .paired time { visibility: hidden; } }
-@media (max-width: 48rem) { body { padding: 1rem; } .verdict { font-size: 1.6rem; } .pair { grid-template-columns: minmax(0, 1fr); }
+@media (max-width: 48rem) { body { padding: 1rem; } .verdict { font-size: 1.6rem; }
   .tiles { grid-template-columns: repeat(auto-fill, minmax(10rem, 1fr)); }
   .grid td { min-width: 5.5rem; } .grid th, .grid thead td, .grid td a, .grid td.none { padding: .35rem .5rem; font-size: .9rem; }
   .timeline li { grid-template-columns: 1fr auto; padding: .3rem 0; } .bar { grid-column: 1 / -1; grid-row: 2; height: .9rem; } }
