@@ -50,8 +50,10 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
     const [own, usual] = timed.map((list) => list.find((one) => one.name === name));
     if (own === undefined) return { case: name, message, records, endsThere: name === cases.at(-1)?.name };
     // A very short case may have run before its estimate. What is found there may also be its predecessor's.
-    const endsThere = during(records.here, own, 0).actions.length > 0;
-    const margin = endsThere ? 0 : slack.formatting;
+    const isOnTime = during(records.here, own, 0).actions.length > 0;
+    const early = isOnTime ? undefined : timeSinceQuotedRefusal(records.here, own);
+    const endsThere = isOnTime || early !== undefined;
+    const margin = isOnTime ? 0 : slack.formatting + (early ?? 0);
     const other = usual === undefined ? records.there : during(records.there, usual, margin);
     return {
       case: name,
@@ -60,6 +62,17 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
       endsThere,
     };
   });
+}
+
+/**
+ * A refusal just before a case's estimated start is the case's own if it was the last reply, and the failure quotes
+ * its status. Returns the milliseconds from that request to the estimate.
+ */
+function timeSinceQuotedRefusal(record: Activity, one: TimedCase): number | undefined {
+  const last = during(record, one, slack.timestamps).actions.at(-1);
+  const status = last?.replies.at(-1)?.message.status ?? 0;
+  const isQuoted = status >= 400 && new RegExp(`\\b${status}\\b`).test(one.failure ?? "");
+  return last !== undefined && isQuoted ? one.from - last.opening.time : undefined;
 }
 
 /** Places test cases in a record, in their order. Returns none if their times are unknown, or if they overlap. */

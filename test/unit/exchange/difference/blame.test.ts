@@ -240,6 +240,22 @@ describe("a suite", () => {
       assert.deepEqual(comparison.notes, ["no difference explains the failure of own fault"]);
     });
 
+  it("ties a short case to the refusal before its estimate only if its failure quotes the status", () => {
+    const quick = (version: string, status: number, late: number, failure?: string): Attempt => {
+      const script = new Script(version);
+      const cases = [
+        script.testCase("health", () => script.get("/health", 200)),
+        script.testCase("agents", () => script.get("/state.json", status), failure),
+      ].map((one) => ({ ...one, started: new Date(Date.parse(one.started!) + late).toISOString() }));
+      return { exchange: script.end(), cases };
+    };
+    const leads = (late: number, failure: string): string =>
+      ties(explainFailure(quick("1.11.0", 404, late, failure), quick("1.4.3", 200, 100))).join();
+    for (const late of [100, 600])
+      assert.match(leads(late, "HTTP Error 404: Not Found"), /^agents: stopped: .*GET \/state\.json/);
+    assert.equal(leads(100, "assert 1 == 2"), "");
+  });
+
   it("says how many failed cases it did not examine", () => {
     const cases = Array.from({ length: 22 }, (_, i) => ({ name: `${i}`, seconds: 0, failure: "no" }));
     assert.match(
