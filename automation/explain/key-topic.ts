@@ -24,7 +24,7 @@ export const keySubject: Subject = {
     const facts: Fact[] = [
       ...first.facts,
       ...(others.length === 0 ? [] : [{ label: "also", text: others.join(", ") }]),
-      { label: "more", text: "docs/configuration.md; mesos-matrix init writes a file with every key" },
+      { label: "more", text: "docs/configuration.md; mesos-matrix init writes a starter file" },
     ];
     return { ...first, facts };
   },

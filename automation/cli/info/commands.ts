@@ -29,7 +29,7 @@ export function addInfoCommands(root: Command, act: Act): void {
     );
   root
     .command("init")
-    .description("write a starter file, with every default and a comment on each key")
+    .description("write a starter file, with the common keys, their defaults and comments")
     .argument("[file]", "new file, such as matrix.yaml (default: cluster.yaml)")
     .addOption(
       new Option("--kind <kind>", "what it describes (default: taken from the file name)").choices([
