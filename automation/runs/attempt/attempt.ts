@@ -144,7 +144,7 @@ async function jobOf(
     ...{ testImage: images.testImage, libmesos: images.libmesos.get(source), recorder: images.recorder },
     ...{ drill: cell.drill, isBaseline: cell.isBaseline, expected: cell.expected },
     ...(test.upgrade && { upgrade: await upgradeOf(change.after, test.upgrade, signal) }),
-    names: [about.name, about.displayName],
+    names: [about.name, cell.displayName],
     keep: { passed: options.keep === "always", failed: options.keep !== "never" && isLast },
     warm: checkout && { leader: checkout.leader },
     isAhead: attempt.turn.isAhead,
