@@ -4,12 +4,12 @@ import type { Case } from "../observation/exchange/difference/cases";
 import { withoutIds } from "../observation/exchange/mask";
 import { groupBy } from "../system/group-by";
 import type { CellDifference, CellResult } from "./run-report";
-import { unknownCause } from "./summary";
+import { badCases, unknownCause } from "./summary";
 
 type Finding = CellDifference["findings"][number];
 type Compared = Omit<CellDifference, "against">;
 type Explained = Partial<
-  Pick<CellResult, "reason" | "cause" | "attempts" | "difference" | "refusals" | "confirm">
+  Pick<CellResult, "reason" | "cause" | "attempts" | "difference" | "refusals" | "confirm" | "tests">
 >;
 
 const mostRefusals = 3;
@@ -61,10 +61,16 @@ export function evidenceLines(cell: Explained): string[] {
   const other = `${difference?.against.displayName ?? ""}, which passed`;
   const rest = difference === undefined ? 0 : untiedCount(difference);
   return [
-    ...(difference === undefined ? [] : comparisonLines(difference, other, cell)),
+    ...(difference === undefined ? [] : comparisonLines(withoutOnlyCase(difference, cell), other, cell)),
     ...(difference === undefined || rest === 0 ? [] : [`  ${untiedHeading(difference)}; see report.html`]),
     ...refusalLines(cell),
   ];
+}
+
+/** If only one test case failed, the cell's reason has named it already. */
+function withoutOnlyCase(compared: Compared, { tests }: Explained): Compared {
+  if (badCases(tests).length !== 1) return compared;
+  return { ...compared, findings: compared.findings.map(({ case: _, ...rest }) => rest) };
 }
 
 /** Formats a comparison, without the differences that are not tied to the failure. */
