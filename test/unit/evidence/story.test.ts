@@ -1,15 +1,30 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { readEngineEvents } from "../../../automation/observation/evidence/engine-events";
 import { withoutSecretValues } from "../../../automation/observation/evidence/hide";
+import { keepEvidence } from "../../../automation/observation/evidence/keep";
+import { Scratch } from "../../e2e/harness";
 import { shortened, storyOf } from "../../../automation/observation/evidence/story";
 import { SecretFilter } from "../../../plan/hidden/filter";
 import { TestLines } from "../../../automation/observation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
 
 describe("the timeline of a matrix cell", () => {
+  it("has a drill's fault in story.txt, at its time", async () => {
+    using scratch = new Scratch();
+    const { plan, up } = evidence();
+    const test = { started: at(10), ended: at(20), outcome: undefined, lines: [] };
+    const steps = [{ at: at(15), source: "drill", text: "ACCEPT is lost" }];
+    // Without hosts, no engine is queried.
+    await keepEvidence({ plan: { ...plan, hosts: [] }, out: scratch.path }, up, test, [], steps);
+    assert.match(
+      readFileSync(path.join(scratch.path, "story.txt"), "utf8"),
+      /test starts\n.* drill +ACCEPT is lost\n.* test /,
+    );
+  });
+
   it("merges log lines, Docker events and test events in chronological order", () => {
     const scene = evidence({
       nodes: {
