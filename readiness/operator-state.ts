@@ -9,6 +9,8 @@ export interface OperatorTask {
     readonly source?: string;
     readonly reason?: string;
     readonly message?: string;
+    /** In epoch seconds. */
+    readonly timestamp?: number;
   }[];
 }
 
@@ -25,6 +27,19 @@ export interface OperatorFramework {
   /** Absent or zero if the framework has never subscribed to this master. */
   readonly registered_time?: Time;
   readonly reregistered_time?: Time;
+  readonly offers?: readonly { readonly id: Id }[];
+}
+
+/** A resource in the operator API. Source: apache/mesos include/mesos/v1/mesos.proto. */
+export interface OperatorResource {
+  readonly name: string;
+  readonly scalar?: { readonly value: number };
+  readonly ranges?: { readonly range?: readonly { readonly begin: number; readonly end: number }[] };
+  readonly set?: { readonly item?: readonly string[] };
+  /** Marks a dynamic reservation before 1.4. */
+  readonly reservation?: object;
+  readonly reservations?: readonly { readonly type?: string }[];
+  readonly disk?: { readonly persistence?: { readonly id: string } };
 }
 
 /** The part of a master's or an agent's GET_STATE response that we read. */
@@ -34,7 +49,11 @@ export interface OperatorState {
     Partial<Record<"frameworks" | "completed_frameworks", readonly OperatorFramework[]>>
   >;
   readonly get_agents?: {
-    readonly agents?: readonly { readonly agent_info: { readonly id?: Id }; readonly pid?: string }[];
+    readonly agents?: readonly {
+      readonly agent_info: { readonly id?: Id };
+      readonly pid?: string;
+      readonly total_resources?: readonly OperatorResource[];
+    }[];
   };
 }
 
@@ -50,7 +69,7 @@ interface Time {
 }
 
 /** Whether Mesos lost the task. A task that finished, failed on its own or was killed on request does not count. */
-export function isLost({ state, statuses }: OperatorTask): boolean {
+export function isLost({ state, statuses }: Pick<OperatorTask, "state" | "statuses">): boolean {
   if (/^TASK_(?:LOST|GONE|DROPPED|UNREACHABLE|UNKNOWN)$/.test(state)) return true;
   const { source, reason = "" } = statuses?.at(-1) ?? {};
   // An agent reports a task as failed if its executor died or if it exceeded its resource limits. The task counts

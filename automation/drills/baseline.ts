@@ -1,43 +1,55 @@
-import { stepText } from "../../config/drills/message-moment";
-import { StepReader } from "../observation/claims/steps";
-import { TaskBook } from "../observation/claims/task-book";
-import type { Recording } from "../observation/exchange/recording";
+// Runs beside a test that gets no fault, in place of its drill.
+import type { DrillSpec } from "../../config/drills/drill-spec";
+import { lingerSeconds } from "../../plan/drills/linger";
+import { type BaselineFacts, stepsIn } from "../observation/claims/baseline-facts";
+import { activityOf } from "../observation/claims/outcome/rest";
+import type { Observer } from "../observation/claims/outcome/observer";
+import type { Message } from "../observation/exchange/message";
 import { poll } from "./poll";
 
-/** A test counts as idle after this many seconds without a change. The limit is longer until it launches a task. */
-const quietSeconds = { withTasks: 3, without: 15 };
-
-/** Follows the exchange of a test that runs without its fault. */
-export interface BaselineWatch extends Disposable {
-  /**
-   * Waits until a framework has tasks that have started, and no new kind of step or task state has come for a while.
-   * A test that only waits for its drill would otherwise end before it has done anything.
-   */
-  readonly untilAtRest: (seconds: number, signal: AbortSignal) => Promise<void>;
+export interface BaselineContext {
+  /** Aborts when the test has ended, or the run is interrupted. */
+  readonly stopped: AbortSignal;
+  /** When the user's containers, or else the test, began to start, in epoch milliseconds. */
+  readonly started: number;
+  /** The test's timeout in seconds. */
+  readonly timeout: number;
+  readonly say: (text: string) => void;
+  /** Tells the test that the drill is over, and waits for its end. */
+  readonly finish: () => Promise<void>;
 }
 
-export function followBaseline(recording: Recording): BaselineWatch {
-  const [reader, book, steps] = [new StepReader(), new TaskBook(), new Set<string>()];
-  const listening = recording.listen((line) => {
-    if (line.kind === "gap") return;
-    book.add(line);
-    const step = reader.stepOf(line);
-    if (step !== undefined) steps.add(stepText(step));
-  });
-  let last = { news: "", since: 0 };
-  const isAtRest = async (): Promise<true | undefined> => {
-    await recording.catchUp();
-    const states = book.all().map(({ state }) => state);
-    const news = `${steps.size} ${states.join()}`;
-    if (news !== last.news) last = { news, since: performance.now() };
-    const quiet = states.length > 0 ? quietSeconds.withTasks : quietSeconds.without;
-    const isBusy = steps.size === 0 || states.some((state) => /^TASK_(?:STAGING|STARTING)$/.test(state));
-    return !isBusy && performance.now() - last.since >= quiet * 1000 ? true : undefined;
+/** Waits until the framework has come to rest and stayed there, lets the test end, and sums up what it did. */
+export async function observeBaseline(
+  observer: Observer,
+  drill: DrillSpec,
+  { stopped, started, timeout, say, finish }: BaselineContext,
+): Promise<BaselineFacts> {
+  // The test needs some of its time for what it does after the drill.
+  const deadline = Date.now() + Math.max(drill.recovery, timeout / 2) * 1000;
+  const until = async (holds: (messages: readonly Message[]) => boolean, limit: number): Promise<void> => {
+    const look = async (): Promise<true | undefined> => (holds(await observer.messages()) ? true : undefined);
+    await poll(look, (Math.min(limit, deadline) - Date.now()) / 1000, stopped, { isGentle: true });
   };
+  await until((messages) => messages.length > 0, deadline);
+  // A step includes another start of the scheduler.
+  const linger = Math.min(Date.now() - started, drill.recovery * 1000) + lingerSeconds(drill) * 1000;
+  const workEnds = Date.now() + drill.recovery * 1000;
+  await until((messages) => Date.now() >= activityOf(messages).rests, workEnds);
+  const atRest = await observer.footprint();
+  say("watching what else the framework does without a fault");
+  await until((messages) => {
+    const { changed, rests } = activityOf(messages);
+    return Date.now() >= Math.max(rests, changed + linger);
+  }, workEnds + linger);
+  // A test that does not wait for the file "drilled" has shut down by now.
+  const drilled = stopped.aborted ? atRest : await observer.footprint();
+  const told = drilled?.taken ?? Date.now();
+  await finish();
+  const ended = await observer.footprint(told);
   return {
-    untilAtRest: async (seconds, signal) => {
-      await poll(isAtRest, seconds, signal, { isGentle: true });
-    },
-    [Symbol.dispose]: () => listening[Symbol.dispose](),
+    ...stepsIn(await observer.messages(), told),
+    gap: observer.gap(),
+    footprints: drilled && ended && { drilled, ended },
   };
 }

@@ -6,7 +6,6 @@ import { leaderProxyOf } from "../../plan/containers/leader-proxy";
 import { faultsOf, schedulerOf } from "../../plan/drills/faults";
 import { faultText, undoText } from "../../plan/drills/wording";
 import type { ClusterPlan } from "../../plan/types";
-import type { ExpectedTasks } from "../observation/claims/facts";
 import { monitorCluster } from "../observation/claims/monitor";
 import { requireFullView } from "../observation/claims/visibility";
 import type { Witness } from "../observation/claims/witness";
@@ -23,6 +22,7 @@ import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
 import { killScheduler } from "./scheduler-process";
 import type { Sightings } from "./sightings";
+import type { StepOutcome } from "./step-outcome";
 import { asPrecondition, withFaults } from "./with-faults";
 
 export interface PerformOptions extends Pick<Subject, "needsFramework"> {
@@ -45,7 +45,7 @@ export interface PerformOptions extends Pick<Subject, "needsFramework"> {
     readonly gate: OpenGate | undefined;
     readonly sightings: Sightings | undefined;
     /** Set if the drill has a baseline. */
-    readonly expected: ExpectedTasks | undefined;
+    readonly outcome: StepOutcome | undefined;
     /** Called when the fault is about to begin, with a promise for its end. */
     readonly onFault: (undone: Promise<unknown>) => void;
     /** Called before an agent is erased, because only its state may have the tasks' values that must be hidden. */
@@ -71,7 +71,7 @@ export async function performDrill(
   const moment = await momentOf(plan, drill, site, { ...options, signal: stop });
   signal.throwIfAborted();
   if (typeof moment === "string") return { name, missed: moment };
-  const { view, subject } = moment;
+  const { view, subject, unsaved } = moment;
   const agent = busiestAgent(view, subject);
   if (agent === undefined) throw new Error("a drill's moment has come without an agent");
   // While the exchange is held, the scheduler's own timeouts are running.
@@ -81,7 +81,7 @@ export async function performDrill(
   await using monitor = await monitorCluster(
     plan.readiness,
     links,
-    { ...subject, waive: drill.waive ?? [], witness: options.witness, expected: cell?.expected },
+    { ...subject, waive: drill.waive ?? [], witness: options.witness, unsaved },
     signal,
   );
   // Prefer the state on which the claims are based, because the framework may have left since the moment.
@@ -110,13 +110,14 @@ export async function performDrill(
   const undone = withFaults(faults, { ...site, hosts: plan.hosts }, async () => {
     const injected = performance.now();
     for (const fault of faults) onStep(faultText(fault));
+    const released = Date.now();
     await completeFault(drill, scheduler && [scheduler.address, leaderProxyOf(plan)?.address], options);
     const effect = effectOf(name, { plan, links, leader, agent, resubscribed: monitor.resubscribed });
     const ineffective = await hold(drill, effect, { ...options, signal: stop });
-    return { ineffective, seconds: (performance.now() - injected) / 1000 };
+    return { ineffective, released, seconds: (performance.now() - injected) / 1000 };
   });
   cell?.onFault(undone);
-  const { ineffective, seconds } = await undone;
+  const { ineffective, released, seconds } = await undone;
   const performed = {
     name,
     targets: faults.map(({ node }) => node.key),
@@ -127,7 +128,21 @@ export async function performDrill(
   for (const fault of faults) onStep(undoText(fault));
   signal.throwIfAborted();
 
-  const result = await monitor.judge(performed, { within: drill.recovery, testEnded, onProgress: onWaiting });
+  const { outcome, gate } = cell ?? {};
+  if (outcome !== undefined && isAtMessage(drill.when))
+    outcome.fault = {
+      name,
+      when: drill.when,
+      message: gate?.gate.message,
+      started: released,
+      ended: Date.now(),
+    };
+  const result = await monitor.judge(performed, {
+    within: drill.recovery,
+    testEnded,
+    onProgress: onWaiting,
+    outcome,
+  });
   // Mark the drill as cut short if the test has already exited, because the recovery checks are meaningless
   // once the framework is gone.
   const cutShort = testEnded.aborted;
@@ -153,25 +168,25 @@ function withMoment(result: DrillResult, { name, when }: DrillSpec, open: OpenGa
 /** Waits for the drill's trigger. Returns the cluster's state at that time, or the reason why it never occurred. */
 async function momentOf(
   { cluster, readiness }: ClusterPlan,
-  { when, after }: DrillSpec,
+  { name, when, after }: DrillSpec,
   { links }: FaultSite,
   options: PerformOptions,
-): Promise<{ readonly view: LeaderView; readonly subject: Subject } | string> {
+): Promise<
+  { readonly view: LeaderView; readonly subject: Subject; readonly unsaved?: readonly string[] } | string
+> {
   const { needsFramework, cell, onStep } = options;
   const waiting = { ...options, readiness, links };
+  const subject = (): Subject => ({ earlier: readEarlier(cluster), needsFramework });
   if (!isAtMessage(when) || cell?.gate === undefined) {
-    const subject = { earlier: readEarlier(cluster), needsFramework };
-    const view = await awaitMoment({ when: when as DrillMoment, after }, subject, cell?.sightings, waiting);
-    return typeof view === "string" ? view : { view, subject };
+    const view = await awaitMoment({ when: when as DrillMoment, after }, subject(), cell?.sightings, waiting);
+    return typeof view === "string" ? view : { view, subject: subject() };
   }
   const view = await awaitMessage(when, cell.gate, waiting);
   if (typeof view === "string") return view;
   onStep(`traffic is paused ${momentText(when)}`);
-  // A scheduler cannot come back with an id that it never got, so the claims ignore such a framework.
-  const { knownIds } = cell.gate.gate;
-  const earlier = readEarlier(cluster);
-  const frameworks = [...earlier.frameworks, ...view.present.frameworks.filter((id) => !knownIds.has(id))];
-  return { view, subject: { earlier: { ...earlier, frameworks }, needsFramework } };
+  // A scheduler cannot come back with an id that it never got. Until its first call, it may also still be saving the id.
+  const safe = name === "scheduler-dies" ? cell.gate.gate.usedIds : cell.gate.gate.knownIds;
+  return { view, subject: subject(), unsaved: view.present.frameworks.filter((id) => !safe.has(id)) };
 }
 
 /**

@@ -148,7 +148,7 @@ function hideInFacts(facts: AttemptFacts, filter: SecretFilter): AttemptFacts {
   };
 }
 
-/** A claim quotes the names of frameworks and the ids of tasks, which are also those of the drill's lanes. */
+/** A claim quotes the names of frameworks and tasks either in quotation marks, or as the drill's lanes have them. */
 function inClaims(drill: DrillResult, filter: SecretFilter): DrillResult {
   const words = /[\w.-]+/g;
   const names = drill.lanes.flatMap(({ kind, name }) =>
@@ -156,7 +156,9 @@ function inClaims(drill: DrillResult, filter: SecretFilter): DrillResult {
   );
   const quoted = new Set(names.join(" ").match(words));
   const inMessage = (text: string): string =>
-    filter.sentence(text).replace(words, (word) => (quoted.has(word) ? filter.known(word) : word));
+    filter
+      .sentence(text.replace(/"[^"\n]*"/g, (name) => filter.quote(name)))
+      .replace(words, (word) => (quoted.has(word) ? filter.known(word) : word));
   return { ...drill, claims: drill.claims.map((claim) => ({ ...claim, message: inMessage(claim.message) })) };
 }
 

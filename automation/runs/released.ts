@@ -2,9 +2,14 @@
 // types and functions translate it, for the library and for `--log-format json`.
 import type { DrillSpec } from "../../config/drills/drill-spec";
 import type { CellSpec, MatrixSpec } from "../../config/spec";
-import type { TaskTally } from "../observation/claims/task-book";
+import type { ExpectedOutcome } from "../observation/claims/outcome/claim";
+import type { Footprint } from "../observation/claims/outcome/footprint";
+import type { Launch } from "../observation/claims/outcome/launches";
 import type { RunEvent } from "./events";
 import type { RunCell } from "./planned-cells";
+
+/** Counts of tasks at the end of a test, by their name without its numbers and ids. */
+type TaskTally = Readonly<Record<string, Readonly<Record<"live" | "finished" | "killed", number>>>>;
 
 interface ReleasedDrill extends Omit<DrillSpec, "when"> {
   /** With `never`, the test runs without the fault. */
@@ -74,10 +79,34 @@ function runCellOf({ drill, ...cell }: ReleasedCell): RunCell {
   const reason = `the drill ${drill.name} never began: ${obstacle ?? ""}`;
   return {
     ...own,
-    expected: { tasks: typeof outcome === "string" ? { unknown: outcome } : { tally: outcome }, seconds },
+    expected: { outcome: typeof outcome === "string" ? { unknown: outcome } : outcomeOf(outcome), seconds },
     omittedSteps: leftOut,
     ...(when === "never" && obstacle !== undefined
       ? { obstacle: { judged: { verdict: "failed", reason, exitCode: 5 } } }
       : {}),
   };
+}
+
+/** A tally has no times, so it stands for baselines that lasted for ever. Its kills were usually the test's shutdown. */
+function outcomeOf(tally: TaskTally): ExpectedOutcome {
+  const launches = Object.entries(tally).flatMap(([name, { live, finished, killed }]) =>
+    Array.from({ length: finished + live + killed }, (_, i): Launch => ({
+      id: name,
+      name,
+      command: "",
+      at: 0,
+      fate: i < finished ? "finished" : "running",
+    })),
+  );
+  const footprint: Footprint = {
+    ...{
+      began: 0,
+      taken: Number.MAX_SAFE_INTEGER,
+      launches,
+      heldOffers: [],
+      slowestAnswer: Number.MAX_SAFE_INTEGER,
+    },
+    ...{ reserved: {}, volumes: 0, erasedVolumes: 0, lastOperation: 0 },
+  };
+  return { drilled: [footprint, footprint], ended: [footprint, footprint] };
 }

@@ -5,8 +5,7 @@ import type { ClusterChange } from "../../plan/cluster-change";
 import type { Learned } from "../../plan/hidden/filter";
 import type { PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
-import type { BaselineFacts } from "../observation/claims/baseline-facts";
-import type { ExpectedTasks } from "../observation/claims/facts";
+import type { ExpectedOutcome } from "../observation/claims/outcome/claim";
 import type { DownOptions } from "../clusters/removal/down";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
@@ -48,7 +47,9 @@ export interface CellJob {
 
 /** The part of a baseline's result that a drill at a message is compared with. */
 export interface Expectation {
-  readonly tasks: ExpectedTasks;
+  readonly outcome: ExpectedOutcome;
+  /** Set if a sweep chose the message, and not the user. */
+  readonly isSwept?: true;
   /** How long the test took. */
   readonly seconds?: number | undefined;
 }
@@ -145,8 +146,6 @@ export interface CellOutcome extends Cleanup {
   readonly judged: Judged;
   /** The builds of Mesos that the masters and agents reported. */
   readonly builds: readonly Build[];
-  /** Set for a baseline whose exchange was recorded. */
-  readonly baseline?: BaselineFacts | undefined;
   /** The evidence that was collected to diagnose a failure. Undefined if the cell passed. */
   readonly evidence: KeptEvidence | undefined;
   /** Problems that do not affect the verdict, such as a log that could not be saved. */

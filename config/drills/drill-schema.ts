@@ -6,6 +6,8 @@ import type { Finding, Rule } from "../problems/fault";
 import { field, withRule } from "../problems/hints";
 import {
   claimIds,
+  differenceKinds,
+  guarantees,
   drillMoments,
   drillNames,
   type DrillMoment,
@@ -29,22 +31,22 @@ const nameSchema = field(
   { wanted: "the name of a drill", example: "leader-dies", editor: { enum: drillNames } },
 );
 
-/** Checks that `id` is the id of a claim. */
-export const claimIdRule: Rule<string> = choiceRule(claimIds, "the id of a claim");
+const waivers = [...claimIds, ...differenceKinds];
+const waiverRule = choiceRule(waivers, "the id of a claim or a kind of difference");
 
 const waiveSchema = field(
   z.array(
-    field(withRule(z.string(), claimIdRule), {
-      wanted: "the id of a claim",
+    field(withRule(z.string(), waiverRule), {
+      wanted: "the id of a claim, or a kind of difference",
       example: "strays",
-      editor: { enum: claimIds },
+      editor: { enum: waivers },
     }),
   ),
   {
-    wanted: "a list of claims that must not fail the drill",
+    wanted: "a list of claims or differences that must not fail the drill",
     example: "[strays]",
     remedyFor: (value) =>
-      typeof value === "string" && claimIdRule(value) === undefined ? `[${value}]` : undefined,
+      typeof value === "string" && waiverRule(value) === undefined ? `[${value}]` : undefined,
   },
 );
 
@@ -73,6 +75,11 @@ export const drillSchema = field(
       for: durationSchema("20s").optional(),
       recovery: durationSchema("90s").optional(),
       waive: waiveSchema.optional(),
+      guarantee: field(withRule(z.string(), choiceRule(guarantees, "a guarantee")), {
+        wanted: "how often the scheduler runs its work: exactly-once, at-least-once or at-most-once",
+        example: "at-least-once",
+        editor: { enum: guarantees },
+      }).optional(),
       container: field(z.string(), {
         wanted: "the name of the container that scheduler-dies kills",
         example: "scheduler",
@@ -97,6 +104,8 @@ export function drillInput(written: z.output<typeof drillSchema> | undefined): D
 /** Fills in the default settings of a validated drill. */
 export function buildDrill(name: string, input: DrillInput): DrillSpec {
   const waive = claimIds.filter((id) => input.waive?.includes(id));
+  const waivedDifferences = differenceKinds.filter((kind) => input.waive?.includes(kind));
+  const guarantee = guarantees.find((one) => one === input.guarantee && one !== "exactly-once");
   const { when = "task", container } = input;
   return {
     name: name as DrillName,
@@ -105,6 +114,8 @@ export function buildDrill(name: string, input: DrillInput): DrillSpec {
     for: parseDuration(input.for ?? ""),
     recovery: parseDuration(input.recovery ?? "") ?? defaultRecovery,
     ...(waive.length === 0 ? {} : { waive }),
+    ...(waivedDifferences.length === 0 ? {} : { waivedDifferences }),
+    ...(guarantee === undefined ? {} : { guarantee }),
     ...(container === undefined || name !== "scheduler-dies" ? {} : { container }),
   };
 }

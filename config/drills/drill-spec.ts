@@ -44,6 +44,24 @@ export const claimIds = ["leader", "subscription", "tasks", "updates", "strays",
 
 export type ClaimId = (typeof claimIds)[number];
 
+/** The ways in which a step can differ from its baselines. Each can be waived without the rest of the claim `outcome`. */
+export const differenceKinds = [
+  "repeats",
+  "omissions",
+  "kills",
+  "leftovers",
+  "reservations",
+  "volumes",
+  "offers",
+] as const;
+
+export type DifferenceKind = (typeof differenceKinds)[number];
+
+/** How often a scheduler promises to run each piece of work. */
+export const guarantees = ["exactly-once", "at-least-once", "at-most-once"] as const;
+
+export type Guarantee = (typeof guarantees)[number];
+
 /** The validated settings of a drill, which injects a fault while a test runs. All times are in seconds. */
 export interface DrillSpec {
   readonly name: DrillName;
@@ -57,6 +75,10 @@ export interface DrillSpec {
   readonly recovery: number;
   /** The claims that cannot fail the drill. Absent if there are none, so that older fingerprints still match. */
   readonly waive?: readonly ClaimId[];
+  /** The kinds of difference that the user has listed under `waive`. Absent if there are none. */
+  readonly waivedDifferences?: readonly DifferenceKind[];
+  /** Absent for the default, `exactly-once`. */
+  readonly guarantee?: Guarantee;
   /** The container that `scheduler-dies` kills, if the user named one. */
   readonly container?: string;
 }

@@ -31,7 +31,7 @@ describe("a drill at a message", function () {
     );
     assert.match(
       dies!.reason,
-      /^Mesos runs 2 tasks named like com\[secret:\w+\]# .* but 1 without the fault/,
+      /^"com\[secret:\w+\]1" has 2 running tasks, but 1 without the fault\n[^]*the fault: a crash after ACCEPT for "task-1"/,
     );
     assert.match(dies!.reason, /write when: \{ call: ACCEPT, delivery: after \}$/);
     assertDiedAfterAccept(messagesOf(report, dies!));
@@ -42,7 +42,10 @@ describe("a drill at a message", function () {
     assert.ok(
       !messages.some(({ kind, body }) => kind === "event" && JSON.stringify(body).includes('"task-1"')),
     );
-    assert.equal(lost!.drill?.claims.at(-1)?.message, "1 live task, as without the fault");
+    assert.equal(
+      lost!.drill?.claims.at(-1)?.message,
+      "nothing differs from the baselines: 2 tasks launched, 1 running",
+    );
   });
 
   it("loses a call over TLS, and records it and the one that replaces it", async () => {

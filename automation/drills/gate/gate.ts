@@ -58,6 +58,8 @@ export class Gate implements SocketEvents {
   readonly seen = new Map<string, number>();
   /** The framework ids that a scheduler knew at the moment. */
   readonly knownIds = new Set<string>();
+  /** The framework ids that a scheduler had used in a call by then. */
+  readonly usedIds = new Set<string>();
   /** Whether a scheduler has closed a connection on which something was held. */
   hasGivenUp = false;
   /** Whether the message of the moment is one that Mesos answers. */
@@ -175,6 +177,7 @@ export class Gate implements SocketEvents {
     // A call shows what its sender knows, but an event must arrive first.
     if (message.framework !== undefined && (step.kind === "call" || !isMoment || delivery === "after"))
       this.knownIds.add(message.framework);
+    if (message.framework !== undefined && step.kind === "call") this.usedIds.add(message.framework);
     if (!isMoment) {
       this.seen.set(stepText(step), (this.seen.get(stepText(step)) ?? 0) + 1);
       return;

@@ -3,12 +3,11 @@ import { isVersion } from "../../../mesos/versions";
 import { type Earlier, isOwnFramework } from "../../../plan/drills/earlier";
 import type { PerformedDrill } from "../../../plan/drills/performed";
 import type { ReadinessNode } from "../../../plan/types";
-import type { OperatorState, OperatorTask } from "../../../readiness/operator-state";
+import type { OperatorTask } from "../../../readiness/operator-state";
 import { outcomeWord } from "../../report/claims";
 import type { Claim } from "../../report/run-report";
 import { oneLine } from "../../report/text";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
-import type { TaskTally } from "./task-book";
 import type { Testimony } from "./witness";
 
 /** The state of the cluster at the end of a drill (a fault injection), when recovery is checked. */
@@ -42,14 +41,7 @@ export interface Facts {
   /** The frameworks and tasks that the claims ignore, because they are not the test's. */
   readonly earlier: Earlier;
   readonly waive: readonly ClaimId[];
-  /** Only a drill at a message has this: the tasks without the fault, and the leading master's latest state. */
-  readonly outcome?:
-    | { readonly expected: ExpectedTasks; readonly state: OperatorState | undefined }
-    | undefined;
 }
-
-/** The tasks at the end of the test without a fault, or why they are not known. */
-export type ExpectedTasks = { readonly tally: TaskTally } | { readonly unknown: string };
 
 /** The result of one recovery check (a claim), either overall or for a single framework or task. */
 export type Finding = Pick<Claim, "outcome" | "message" | "blame" | "unverified">;

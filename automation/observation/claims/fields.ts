@@ -1,5 +1,5 @@
 import { listAt, textAt, valueAt } from "../exchange/json";
-import type { Message } from "../exchange/message";
+import type { Json, Message } from "../exchange/message";
 
 export interface TaskStatus {
   readonly task: string;
@@ -25,13 +25,43 @@ export function statusIn({ kind, type, body }: Message): TaskStatus | undefined 
   };
 }
 
+/** Returns the operations of an ACCEPT call. */
+export function operationsIn({ kind, type, body }: Message): readonly Json[] {
+  return kind === "call" && type === "ACCEPT" ? listAt(body, "accept", "operations") : [];
+}
+
 /** Returns the tasks that an ACCEPT call launches, alone or in groups. */
-export function launchedIn({ kind, type, body }: Message): { readonly id: string; readonly name: string }[] {
-  if (kind !== "call" || type !== "ACCEPT") return [];
-  return listAt(body, "accept", "operations")
+export function launchedIn(
+  message: Message,
+): { readonly id: string; readonly name: string; readonly info: Json }[] {
+  return operationsIn(message)
     .flatMap((one) => [
       ...listAt(one, "launch", "task_infos"),
       ...listAt(one, "launch_group", "task_group", "tasks"),
     ])
-    .map((task) => ({ id: textAt(task, "task_id", "value"), name: textAt(task, "name") }));
+    .map((info) => ({ id: textAt(info, "task_id", "value"), name: textAt(info, "name"), info }));
+}
+
+/** Returns the ids of the tasks that a call or an event names. */
+export function tasksIn(message: Message): string[] {
+  const details = detailsOf(message);
+  const named = [details, valueAt(details, "status"), ...listAt(details, "tasks")];
+  return [
+    ...launchedIn(message).map(({ id }) => id),
+    ...named.map((one) => textAt(one, "task_id", "value")).filter((id) => id !== ""),
+  ];
+}
+
+/** Returns the ids of the offers that an OFFERS event makes, or that an ACCEPT, a DECLINE or a RESCIND ends. */
+export function offersIn(message: Message): string[] {
+  const details = detailsOf(message);
+  const made = listAt(details, "offers").map((offer) => valueAt(offer, "id"));
+  return [...made, ...listAt(details, "offer_ids"), valueAt(details, "offer_id")]
+    .map((id) => textAt(id, "value"))
+    .filter((id) => id !== "");
+}
+
+/** The v1 API puts the contents of a call or an event in a field named after its type. */
+export function detailsOf({ type, body }: Message): Json | undefined {
+  return valueAt(body, type.toLowerCase());
 }

@@ -12,7 +12,6 @@ import {
   passed,
   sinceFault,
 } from "./facts";
-import { outcomeClaim, type OutcomeFacts, outcomeTitle } from "./outcome";
 import { straysClaim } from "./strays";
 import { subscriptionClaim } from "./subscription";
 import { tasksClaim } from "./tasks";
@@ -20,7 +19,7 @@ import { updatesClaim } from "./updates";
 
 /** Checks the claims of a drill. A claim is an assertion about recovery, such as "no task was lost". */
 export function judgeClaims(facts: Facts): Claim[] {
-  const { nodes, outcome, testimony, waive } = facts;
+  const { nodes, waive } = facts;
   const fromState = (judge: (facts: Facts) => Finding): Finding =>
     reportsRecovery(nodes) ? judge(facts) : tooOld;
   const claims: Claim[] = [
@@ -35,20 +34,17 @@ export function judgeClaims(facts: Facts): Claim[] {
     { id: "strays", title: "no task runs without an owner", ...fromState(straysClaim) },
     { id: "whole", title: "the cluster is ready again", ...wholeClaim(facts) },
   ];
-  return [
-    ...claims.map((claim) => (waive.includes(claim.id) ? waived(claim) : claim)),
-    ...(outcome === undefined ? [] : [judgeOutcome({ ...outcome, testimony, stage: "recovering" }, facts)]),
-  ];
+  return claims.map((claim) => (waive.includes(claim.id) ? waived(claim) : claim));
 }
 
 const tooOld = notChecked("masters before Mesos 1.2 report too little");
 
-/** Checks the one claim that is judged again after the drill. */
-export function judgeOutcome(facts: OutcomeFacts, { nodes, waive }: Pick<Facts, "nodes" | "waive">): Claim {
+/** Completes the one claim that is judged only after the test. */
+export function judgeOutcome(finding: Finding, { nodes, waive }: Pick<Facts, "nodes" | "waive">): Claim {
   const claim: Claim = {
     id: "outcome",
-    title: outcomeTitle,
-    ...(reportsRecovery(nodes) ? outcomeClaim(facts) : tooOld),
+    title: "the framework has the same tasks as without the fault",
+    ...(reportsRecovery(nodes) ? finding : tooOld),
   };
   return waive.includes(claim.id) ? waived(claim) : claim;
 }

@@ -4,13 +4,13 @@ import { withRemedy } from "../../../config/problems/wording";
 import type { Asked } from "../../../engine/authorized-get";
 import type { HostLinks } from "../../../engine/hosts";
 import { PreconditionError } from "../../../engine/precondition";
+import type { Earlier } from "../../../plan/drills/earlier";
 import type { PerformedDrill } from "../../../plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../../plan/types";
-import type { OperatorState } from "../../../readiness/operator-state";
 import { gentlePause, waitFor } from "../../../readiness/wait";
 import type { DrillResult } from "../../report/run-report";
-import { drilledFrameworks, type ExpectedTasks, type Facts } from "./facts";
-import { noHistory, withObservation, withNoResponse } from "./history";
+import { drilledFrameworks, type Facts, isSubscribed } from "./facts";
+import { type History, noHistory, withObservation, withNoResponse } from "./history";
 import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
 import { drillResult } from "./result";
@@ -39,12 +39,14 @@ export interface JudgeOptions {
    */
   readonly testEnded?: AbortSignal | undefined;
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** The claim `outcome`, which gets the time for the framework's work on top of `within`. */
+  readonly outcome?: { readonly isPending: () => Promise<boolean>; readonly workSeconds: number } | undefined;
 }
 
 interface MonitorOptions extends Pick<Facts, "earlier" | "waive"> {
   readonly witness: Witness;
-  /** The tasks without the fault, for the claim `outcome`. */
-  readonly expected?: ExpectedTasks | undefined;
+  /** The frameworks whose scheduler may not have its id after the fault. They count only if they subscribe again. */
+  readonly unsaved?: readonly string[] | undefined;
 }
 
 const pollMilliseconds = 250;
@@ -59,13 +61,12 @@ const stableMilliseconds = acknowledgeMilliseconds + 1000;
 export async function monitorCluster(
   plan: ReadinessPlan,
   links: HostLinks,
-  { earlier, waive, witness, expected }: MonitorOptions,
+  { earlier, waive, witness, unsaved = [] }: MonitorOptions,
   signal: AbortSignal,
 ): Promise<Monitor> {
   const stop = new AbortController();
   const stopped = AbortSignal.any([signal, stop.signal]);
   let history = noHistory;
-  let latest: OperatorState | undefined;
   let drivers: ReadonlySet<string> | undefined;
 
   // Poll each master in its own loop, because requests to a paused master hang.
@@ -82,7 +83,6 @@ export async function monitorCluster(
         else {
           drivers ??= await driverFrameworks(master);
           history = withObservation(history, { at: Date.now(), master: node.key, term, state });
-          if (history.leaders.at(-1)?.term === term) latest = state;
         }
       } catch {
         // Ignore the error, because requests are expected to fail during a drill.
@@ -111,12 +111,18 @@ export async function monitorCluster(
     );
   }
   const before = history;
+  const ignored = (known: History): Earlier => {
+    const isGone = (id: string): boolean =>
+      !isSubscribed(known.frameworks.get(id)) ||
+      known.frameworks.get(id)?.changes.length === before.frameworks.get(id)?.changes.length;
+    return { ...earlier, frameworks: [...earlier.frameworks, ...unsaved.filter(isGone)] };
+  };
 
   return {
     hasFramework:
       masters.length === 0 ? undefined : drilledFrameworks({ before, history, earlier }).length > 0,
     resubscribed: () => {
-      const frameworks = drilledFrameworks({ before, history, earlier }).filter(
+      const frameworks = drilledFrameworks({ before, history, earlier: ignored(history) }).filter(
         ({ id }) => drivers?.has(id) !== true,
       );
       return frameworks.every((one) => hasReacted(one, before, history));
@@ -125,7 +131,7 @@ export async function monitorCluster(
       const collectFacts = async (): Promise<Facts> => {
         const after = await observeAftermath(plan, links);
         // Keep the history as it is now, so that the record explains all of it.
-        const [known, state] = [history, latest];
+        const known = history;
         const testimony = await witness.testify();
         return {
           drill,
@@ -135,9 +141,8 @@ export async function monitorCluster(
           testimony,
           drivers: drivers ?? new Set(),
           after,
-          earlier,
+          earlier: ignored(known),
           waive,
-          outcome: expected === undefined ? undefined : { expected, state },
         };
       };
       return settle(collectFacts, options, signal);
@@ -151,9 +156,10 @@ export async function monitorCluster(
 
 async function settle(
   collectFacts: () => Promise<Facts>,
-  { within, testEnded, onProgress }: JudgeOptions,
+  { within, testEnded, onProgress, outcome }: JudgeOptions,
   signal: AbortSignal,
 ): Promise<DrillResult> {
+  const deadline = Date.now() + within * 1000;
   let stableSince: number | undefined;
   let reported: string | undefined;
   let doubtedSince = new Map<ClaimId, number>();
@@ -161,8 +167,6 @@ async function settle(
     async () => {
       const facts = await collectFacts();
       const open = awaitedClaim(facts, testEnded?.aborted === true);
-      if (open !== undefined && open.title !== reported) onProgress?.(`waiting until ${open.title}`);
-      reported = open?.title;
       stableSince = open === undefined ? (stableSince ?? facts.after.at) : undefined;
       const end = (stableSince ?? Infinity) + stableMilliseconds;
       // An update that was sent shortly before the end gets its full time, after which it is either answered or overdue.
@@ -174,9 +178,15 @@ async function settle(
       doubtedSince = new Map(doubted.map(({ id }) => [id, doubtedSince.get(id) ?? facts.after.at]));
       const isSettled =
         facts.after.at >= Math.max(end, Math.max(...doubtedSince.values()) + stableMilliseconds);
-      return { state: isSettled && !undecided ? "ready" : "waiting", value: facts };
+      const isOver = (isSettled && !undecided) || Date.now() >= deadline;
+      const isWorking =
+        isOver && open === undefined && testEnded?.aborted !== true && (await outcome?.isPending()) === true;
+      const awaited = isWorking ? "the framework has done what it does without the fault" : open?.title;
+      if (awaited !== undefined && awaited !== reported) onProgress?.(`waiting until ${awaited}`);
+      reported = awaited;
+      return { state: isOver && !isWorking ? "ready" : "waiting", value: facts };
     },
-    { timeoutSeconds: within, pauseMilliseconds: 500, isGentle: true, signal },
+    { timeoutSeconds: within + (outcome?.workSeconds ?? 0), pauseMilliseconds: 500, isGentle: true, signal },
   );
   return drillResult(value);
 }

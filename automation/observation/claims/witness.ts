@@ -1,11 +1,8 @@
 import type { Recording } from "../exchange/recording";
 import { type Duties, Ledger } from "./ledger";
-import { TaskBook } from "./task-book";
 
 /** The frameworks' recorded activity up to a time, or the reason why it is unknown. */
-export type Testimony =
-  | (Duties & { readonly until: number; readonly book: TaskBook })
-  | { readonly missing: string };
+export type Testimony = (Duties & { readonly until: number }) | { readonly missing: string };
 
 /** Follows a recording for a drill's claims. */
 export interface Witness extends Disposable {
@@ -23,13 +20,10 @@ export function witnessOf(
   whyOff = "test.record is false",
 ): Witness {
   const ledger = new Ledger();
-  const book = new TaskBook();
   let ended = Infinity;
   testEnded.addEventListener("abort", () => (ended = Date.now()), { once: true });
   const listening = recording?.listen((line) => {
-    if (line.kind === "gap") return;
-    ledger.add(line);
-    book.add(line);
+    if (line.kind !== "gap") ledger.add(line);
   });
   return {
     testify: async () => {
@@ -37,7 +31,7 @@ export function witnessOf(
       const until = Math.min(Date.now(), ended);
       await recording.catchUp();
       const gap = recording.gaps.find(({ minor }) => minor !== true);
-      return gap === undefined ? { ...ledger.duties(), until, book } : { missing: gap.text };
+      return gap === undefined ? { ...ledger.duties(), until } : { missing: gap.text };
     },
     [Symbol.dispose]: () => listening?.[Symbol.dispose](),
   };

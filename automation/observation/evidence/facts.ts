@@ -1,4 +1,5 @@
 // The facts of an attempt at a cell, as plain values for the judge and the known causes.
+import type { BaselineFacts } from "../claims/baseline-facts";
 import type { DrillName } from "../../../config/drills/drill-spec";
 import type { Reach } from "../exchange/recording";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
@@ -54,6 +55,10 @@ export interface DrillOutcome {
   readonly result?: DrillResult;
   /** Why the drill was never triggered. */
   readonly missed?: string;
+  /** Like `missed`, for a message that a sweep chose. Timing may decide whether it comes, so no one is to blame. */
+  readonly absent?: string;
+  /** What a run without the fault has shown. No secret is hidden in it. */
+  readonly baseline?: BaselineFacts | undefined;
   /** Why the fault could not be injected or undone. */
   readonly error?: string;
   /** Whether the test ended before the drill's recovery checks were complete. */

@@ -79,7 +79,8 @@ export async function attemptCell(
   const first = await startCell(attempt);
   const ended = turn.isAhead && !timeline.has("test") ? await startInTurn(attempt, first) : first;
   restoreEarlier();
-  if (queued.cell.isBaseline === true) run.baselineFacts.set(queued.about.name, ended.outcome.baseline);
+  if (queued.cell.isBaseline === true)
+    run.baselineFacts.set(queued.about.name, ended.outcome.facts.drill?.baseline);
   return hideInResult(resultOf(attempt, ended), run.filter);
 }
 

@@ -1,12 +1,15 @@
 // The baselines that a drill at a message needs before it, and the cells that a sweep turns into. Pure.
+import { crc32 } from "node:zlib";
 import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
 import { isAtMessage, type MessageMoment } from "../../../config/drills/drill-spec";
 import { momentText } from "../../../config/drills/message-moment";
 import type { CellSpec, MatrixSpec } from "../../../config/spec";
+import { lingerSeconds } from "../../../plan/drills/linger";
+import { groupBy } from "../../system/group-by";
 import { aboutSweep } from "../../report/summary";
 import type { PlannedCells, RunCell } from "../planned-cells";
 import { chooseCells, type ChosenCell, type Selection } from "../selection";
-import { isInShard } from "../shard";
+import { isInShard, isLaterStep } from "../shard";
 import type { Baseline } from "./learn";
 
 /** The baselines of a run, by the family of cells that shares each. */
@@ -25,10 +28,14 @@ export function familyOf({ coordinates }: CellSpec): string {
 
 /** Returns two cells without a fault for each family that needs a baseline. */
 export function baselineCells(chosen: readonly ChosenCell[]): PlannedCells {
-  const families = new Map(
-    chosen.filter(({ cell }) => needsBaseline(cell)).map((one) => [familyOf(one.cell), one]),
+  const lingers = ({ cell: { drill } }: ChosenCell): number =>
+    drill === undefined ? 0 : lingerSeconds(drill);
+  const needy = chosen.filter(({ cell }) => needsBaseline(cell));
+  // A baseline must last as long as the slowest of its drills needs.
+  const families = [...groupBy(needy, ({ cell }) => familyOf(cell))].map(
+    ([family, all]) => [family, all.reduce((a, b) => (lingers(a) > lingers(b) ? a : b))] as const,
   );
-  const cells = [...families].flatMap(([family, { cell, index: source }]) =>
+  const cells = families.flatMap(([family, { cell, index: source }]) =>
     ["never", "never again"].map((value) => {
       const coordinates = { ...cell.coordinates, [stepAxis]: value };
       const displayName = family.replace(/\*$/, value);
@@ -58,16 +65,23 @@ export function planCells(
     const baseline = needsBaseline(cell) ? baselines.get(familyOf(cell)) : undefined;
     derived.set(cell.displayName, baseline === undefined ? [cell] : cellsAfter(cell, baseline));
   }
+  // Later occurrences often depend on timing, so a shard counts only its own, and picks them by their names.
   const all = matrix.cells.flatMap((cell) => derived.get(cell.displayName) ?? cell);
-  const { cells, total } = chooseCells({ cells: all }, filters);
+  const selected = chooseCells({ cells: all }, filters).cells;
+  const cells = selected
+    .filter(({ cell }) => !isLaterStep(cell) || isInShard(crc32(cell.displayName), shard))
+    .map((one, index) => ({ ...one, index }));
   // Only the selected steps are divided. Otherwise `--only` could pick those of a single shard.
   const own = chosen.flatMap(({ cell: { displayName }, index: source }) =>
     cells
       .filter(({ cell }) => derived.get(displayName)?.includes(cell))
-      .filter(({ cell }, step) => cell.displayName === displayName || isInShard(source + step, shard))
+      .filter(
+        ({ cell }, step) =>
+          cell.displayName === displayName || isLaterStep(cell) || isInShard(source + step, shard),
+      )
       .map((one) => ({ ...one, source })),
   );
-  return { cells: own, total };
+  return { cells: own, total: cells.length };
 }
 
 /** Gives a cell what its baseline has shown, and turns a sweep into one cell for each step. */
@@ -83,16 +97,17 @@ export function cellsAfter(cell: RunCell, baseline: Baseline): RunCell[] {
   const ready = { ...cell, ...sharing(cell), expected: baseline.expected };
   if (baseline.kind === "incomplete") return drill.when === "every" ? impossible(baseline.why) : [ready];
   if (baseline.steps.length === 0) return impossible(noCall);
-  if (drill.when !== "every") return [ready];
+  if (drill.when !== "every") return [{ ...ready, omittedSteps: baseline.uncompared }];
   const hasAfter = baseline.hasAnswers || drill.name !== "message-lost";
   // After an event, the scheduler goes on until its next call, and the moment before that call covers it.
   const moments = baseline.steps.flatMap((step) =>
     (step.kind === "call" && hasAfter ? (["before", "after"] as const) : (["before"] as const)).map(
-      (delivery): MessageMoment => ({ ...step, occurrence: 1, delivery }),
+      (delivery): MessageMoment => ({ ...step, delivery }),
     ),
   );
   const beyond = moments.slice(maxSteps).map(momentText).join(", ");
   const omittedSteps = [
+    ...baseline.uncompared,
     ...baseline.leftOut,
     ...(hasAfter ? [] : [`${aboutSweep} the steps after a call, because libmesos gets no answer to lose`]),
     ...(beyond === "" ? [] : [`${aboutSweep} what exceeds its ${maxSteps} cells: ${beyond}`]),
@@ -100,6 +115,7 @@ export function cellsAfter(cell: RunCell, baseline: Baseline): RunCell[] {
   return moments.slice(0, maxSteps).map((when) => ({
     ...ready,
     drill: { ...drill, when },
+    expected: { ...baseline.expected, isSwept: true },
     omittedSteps,
     coordinates: { ...cell.coordinates, [stepAxis]: momentText(when) },
     displayName: `${cell.displayName} ${stepAxis}=${momentText(when)}`,

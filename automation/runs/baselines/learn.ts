@@ -1,12 +1,12 @@
 // Derives a test's steps and outcome from two runs without a fault. Pure.
-import { isDeepStrictEqual } from "node:util";
-import type { Step } from "../../../config/drills/drill-spec";
 import type { BaselineFacts } from "../../observation/claims/baseline-facts";
+import { disagreements } from "../../observation/claims/outcome/compare";
+import type { ExpectedOutcome } from "../../observation/claims/outcome/claim";
 import type { CellResult } from "../../report/run-report";
-import { aboutSweep } from "../../report/summary";
 import type { Expectation, Judged } from "../../worker/protocol";
 import type { StoredCell } from "../results/differences";
 import { isPass } from "../results/verdicts";
+import { type SweptStep, sweptSteps } from "./steps";
 
 /** One run of the test without a fault. */
 export interface BaselineRun extends StoredCell {
@@ -21,12 +21,15 @@ export type Baseline = { readonly evidence: StoredCell } & (
   | {
       readonly kind: "known";
       readonly expected: Expectation;
-      /** The steps that both runs took before they shut down. */
-      readonly steps: readonly Step[];
+      readonly steps: readonly SweptStep[];
+      /** Notes on the messages that are no steps, and on the work that cannot be compared. */
       readonly leftOut: readonly string[];
+      readonly uncompared: readonly string[];
       readonly hasAnswers: boolean;
     }
 );
+
+const mostNotes = 5;
 
 /** @param strict whether a run that passed only on a retry counts as failed */
 export function baselineOf(runs: readonly BaselineRun[], strict: boolean): Baseline {
@@ -38,39 +41,37 @@ export function baselineOf(runs: readonly BaselineRun[], strict: boolean): Basel
     const gap = run.facts === undefined ? "it is missing" : run.facts.gap;
     if (gap === undefined) continue;
     const why = `the record of a run without a fault is incomplete: ${gap}`;
-    return { kind: "incomplete", why, expected: { tasks: { unknown: why }, seconds }, evidence: stored(run) };
+    return {
+      kind: "incomplete",
+      why,
+      expected: { outcome: { unknown: why }, seconds },
+      evidence: stored(run),
+    };
   }
-  const taken = runs.flatMap(({ facts }) => facts ?? []);
-  const [tally = {}, ...others] = taken.map((facts) => facts.tally);
-  const steps = Object.entries(taken[0]?.working ?? {}).filter(([name]) =>
-    taken.every(({ working }) => name in working),
-  );
-  const swept = new Set(steps.map(([name]) => name));
-  const unsteady = new Set(
-    taken.flatMap(({ working }) => Object.keys(working)).filter((name) => !swept.has(name)),
-  );
-  const onlyIn = (part: "shutdown" | "reconciled"): string[] =>
-    taken.flatMap((one) => one[part]).filter((name) => !swept.has(name) && !unsteady.has(name));
-  const leaves = (names: Iterable<string>, why: string): string[] => {
-    const list = [...new Set(names)].sort().join(", ");
-    return list === "" ? [] : [`${aboutSweep} what ${why}: ${list}`];
-  };
-  const tasks = others.every((other) => isDeepStrictEqual(other, tally))
-    ? { tally }
-    : { unknown: "two runs of the test without a fault did not end with the same tasks" };
+  const [one, other = one] = runs.flatMap(({ facts }) => facts ?? []);
+  if (one === undefined || other === undefined) throw new Error("a baseline has no run");
+  const outcome = expectedOf(one, other);
+  const uncompared = "unknown" in outcome ? [] : disagreements(outcome.drilled);
+  const more = uncompared.length > mostNotes ? [`${uncompared.length - mostNotes} more of that kind`] : [];
   return {
     kind: "known",
     evidence: stored(runs[0]),
-    expected: { tasks, seconds },
-    // Shards must agree on the order, and that of the messages varies.
-    steps: steps.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, step]) => step),
-    hasAnswers: taken.some((facts) => facts.hasAnswers),
-    leftOut: [
-      ...leaves(unsteady, "came in only one of two runs without a fault"),
-      ...leaves(onlyIn("shutdown"), "came only as the test shut down"),
-      ...leaves(onlyIn("reconciled"), "came only in answer to reconciliation"),
-    ],
+    expected: { outcome, seconds },
+    ...sweptSteps([one, other]),
+    uncompared: [...uncompared.slice(0, mostNotes), ...more].map(
+      (what) => `the claim outcome leaves out ${what}`,
+    ),
+    hasAnswers: one.hasAnswers || other.hasAnswers,
   };
+}
+
+function expectedOf(
+  { footprints: one }: BaselineFacts,
+  { footprints: other }: BaselineFacts,
+): ExpectedOutcome {
+  if (one === undefined || other === undefined)
+    return { unknown: "no leading master answered GET_STATE in a run without a fault" };
+  return { drilled: [one.drilled, other.drilled], ended: [one.ended, other.ended] };
 }
 
 /** Returns the verdict of the cells that depend on a baseline which did not pass. */

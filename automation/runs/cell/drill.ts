@@ -2,21 +2,20 @@ import { aborted } from "../../../engine/aborted";
 import { type DrillSpec, isAtMessage } from "../../../config/drills/drill-spec";
 import { momentYaml } from "../../../config/drills/message-moment";
 import { failureMessage } from "../../../engine/failure";
-import { withHosts } from "../../../engine/hosts";
 import { judgeOutcome } from "../../observation/claims/judge";
-import type { OutcomeFacts } from "../../observation/claims/outcome";
-import { findLeader, leaderState } from "../../../readiness/ask";
+import { findLeader } from "../../../readiness/ask";
+import { observerOf } from "../../observation/claims/outcome/observer";
 import { witnessOf } from "../../observation/claims/witness";
 import { openGate, type OpenGate } from "../../drills/gate/open";
 import { clusterNotReady } from "../../drills/moment";
 import { performDrill } from "../../drills/perform";
-import { followBaseline } from "../../drills/baseline";
+import { observeBaseline } from "../../drills/baseline";
 import { withSite } from "../../drills/running-cluster";
 import { sightingsIn } from "../../drills/sightings";
+import { StepOutcome } from "../../drills/step-outcome";
 import type { Recording } from "../../observation/exchange/recording";
 import { registryOf } from "../../clusters/images/registry/look-up";
 import { located } from "../../clusters/inventory/host-addresses";
-import type { Claim, DrillResult } from "../../report/run-report";
 import type { CellJob } from "../../worker/protocol";
 import type { DrillOutcome } from "../../observation/evidence/facts";
 import { meanwhile, type Meanwhile, type MeanwhileContext } from "./meanwhile";
@@ -88,15 +87,22 @@ async function runDrill(
 ): Promise<DrillOutcome> {
   const { signal, say, recording, testEnded, step, writeMarkerFile, onFault } = context;
   const { name, when } = drill;
+  const plan = located(change.after.plan);
+  const isCompared = isBaseline === true || expected !== undefined;
+  using observer = isCompared && recording ? observerOf(recording, plan.readiness, signal) : undefined;
+  const stopped = AbortSignal.any([signal, testEnded]);
+  const finish = async (): Promise<void> => {
+    if (!stopped.aborted) writeMarkerFile("drilled", name);
+    await aborted(testEnded);
+  };
   if (isBaseline === true) {
-    using baseline = recording && followBaseline(recording);
+    const how = { stopped, started: Date.now(), timeout: test.timeout, say, finish };
     context.onPrepared();
     await aborted(AbortSignal.any([context.begun, testEnded]));
-    await baseline?.untilAtRest(drill.recovery, AbortSignal.any([signal, testEnded]));
-    if (!testEnded.aborted && !signal.aborted) writeMarkerFile("drilled", name);
-    return { name };
+    if (observer === undefined) await finish();
+    return { name, baseline: observer && (await observeBaseline(observer, drill, how)) };
   }
-  const plan = located(change.after.plan);
+  const compared = observer && expected && new StepOutcome(observer, drill, expected.outcome);
   using witness = witnessOf(recording, testEnded);
   using sightings = recording && sightingsIn(recording);
   let gate: OpenGate | undefined;
@@ -115,43 +121,24 @@ async function runDrill(
       ...{ signal, testEnded, witness, needsFramework, onStep: step, onWaiting: say },
       // Otherwise only the test's timeout limits the wait.
       momentSeconds: (expected?.seconds ?? Infinity) + drill.recovery,
-      cell: { out, gate, sightings, expected: expected?.tasks, onFault, beforeErase: context.learn },
+      cell: { out, gate, sightings, outcome: compared, onFault, beforeErase: context.learn },
     });
   }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
   await gate?.gate.release();
-  // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
-  const finish = async (): Promise<void> => {
-    if (!testEnded.aborted && !signal.aborted) writeMarkerFile("drilled", name);
-    await aborted(testEnded);
-  };
-  const { result } = outcome;
-  if (result === undefined || expected === undefined || signal.aborted) {
+  const { result, missed } = outcome;
+  if (result === undefined || compared === undefined || signal.aborted) {
+    // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
+    const isAbsent =
+      missed !== undefined &&
+      !stopped.aborted &&
+      gate?.gate.message === undefined &&
+      (gate?.gate.seen.size ?? 0) > 0;
     await finish();
-    return outcome;
+    return isAbsent && expected?.isSwept === true ? { name, absent: missed } : outcome;
   }
-  const judge = async (stage: OutcomeFacts["stage"]): Promise<Claim> => {
-    const { value: state } = await withHosts(plan.hosts, (links) =>
-      leaderState(plan.readiness, links, signal),
-    );
-    const facts = { expected: expected.tasks, state, testimony: await witness.testify(), stage };
-    return judgeOutcome(facts, { nodes: plan.readiness.nodes, waive: drill.waive ?? [] });
-  };
-  return { ...outcome, result: await withFinalOutcome(result, judge, finish) };
-}
-
-/**
- * The runs without a fault were counted at the end of the test, so that is where the comparison counts too. A test may
- * kill all its tasks at its end, though, which must not hide what was wrong when the recovery time was up.
- */
-async function withFinalOutcome(
-  result: DrillResult,
-  judge: (stage: OutcomeFacts["stage"]) => Promise<Claim>,
-  finishTest: () => Promise<void>,
-): Promise<DrillResult> {
-  const during = result.claims.find(({ id, outcome }) => id === "outcome" && outcome === "failed");
-  const overdue = during && (await judge("overdue"));
-  await finishTest();
-  const ended = overdue?.outcome === "failed" ? overdue : await judge("ended");
-  const final = ended.outcome === "skipped" ? (during ?? ended) : ended;
-  return { ...result, claims: result.claims.map((claim) => (claim.id === final.id ? final : claim)) };
+  const claim = judgeOutcome(await compared.judge(finish), {
+    nodes: plan.readiness.nodes,
+    waive: drill.waive ?? [],
+  });
+  return { ...outcome, result: { ...result, claims: [...result.claims, claim] } };
 }

@@ -125,6 +125,8 @@ function failedCases(test: TestOutcome, { strict }: VerdictPolicy): Doubt[] {
 
 /** A claim that could not be checked may hide a failure. One that does not apply, or is waived, cannot. */
 function unverifiedClaims(drill: DrillOutcome | undefined, { strict }: VerdictPolicy): Doubt[] {
+  if (drill?.absent !== undefined)
+    return [{ mark: "unverified", text: `this step had no fault, because ${drill.absent}`, fails: false }];
   const text = drillDoubt(drill?.result);
   return text === undefined ? [] : [{ mark: "unverified", text, fails: strict }];
 }

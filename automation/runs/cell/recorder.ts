@@ -1,6 +1,5 @@
 import * as path from "node:path";
 import type { SecretFilter } from "../../../plan/hidden/filter";
-import { type BaselineFacts, observeBaseline } from "../../observation/claims/baseline-facts";
 import { recordExchange } from "../../observation/recorder/recording";
 import { exchangeFile, type Gap, noKeyLog } from "../../observation/exchange/message";
 import type { Recording } from "../../observation/exchange/recording";
@@ -14,8 +13,6 @@ export class CellRecorder implements AsyncDisposable {
   readonly #signal: AbortSignal;
   readonly #filter: SecretFilter;
   #recording: Recording | undefined;
-  /** For a baseline, returns what the exchange has shown so far. */
-  baseline: (() => BaselineFacts) | undefined;
 
   constructor(job: CellJob, filter: SecretFilter, signal: AbortSignal) {
     this.#filter = filter;
@@ -25,7 +22,7 @@ export class CellRecorder implements AsyncDisposable {
 
   /** Starts the capture, or returns the one that has been started. */
   start(): Recording | undefined {
-    const { recorder, change, test, out, isBaseline } = this.#job;
+    const { recorder, change, test, out } = this.#job;
     if (recorder === undefined || this.#recording !== undefined) return this.#recording;
     this.#recording = recordExchange(change.after.plan, {
       recorder,
@@ -34,7 +31,6 @@ export class CellRecorder implements AsyncDisposable {
       watchesContact: true,
       signal: this.#signal,
     });
-    if (isBaseline === true) this.baseline = observeBaseline(this.#recording);
     return this.#recording;
   }
 

@@ -83,7 +83,6 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
     facts,
     judged,
     builds: tested.builds,
-    baseline: recorder.baseline?.(),
     evidence,
     warnings,
     ...cleanup,

@@ -2,6 +2,7 @@ import { ConfigError } from "../../../config/problems/problem";
 import { printable } from "../../../config/problems/wording";
 import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
+import { isLaterStep } from "../shard";
 
 /** A report and the folder that it was read from. */
 export interface Shard {
@@ -22,9 +23,10 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   // A sweep whose baseline failed is one cell, and may have many in another shard, so the numbering differs.
   const sweeps = shards.flatMap(({ report }) => report.cells.filter(({ sweep }) => sweep));
   const isRenumbered = sweeps.some(({ verdict }) => verdict !== "refused");
+  const later = shards.flatMap(({ report }) => report.cells.filter(isLaterStep)).length;
   const problems = [
     ...others.flatMap((other) => foreign(first, other, isRenumbered)),
-    ...twice(shards, isRenumbered),
+    ...twice(shards, isRenumbered || later > 0),
   ];
   if (problems.length > 0) throw new ConfigError(problems);
   const reports = shards.map(({ report }) => report);
@@ -37,8 +39,8 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   const all = reports
     .flatMap((report) => report.cells.map((cell) => judgeContact(cell, frameworkSeen, failsUntested(policy))))
     .sort((a, b) => a.index - b.index);
-  const cells = sweeps.length > 0 ? withEachSweepOnce(all) : all;
-  const total = Math.max(cells.length, ...reports.map((report) => report.total));
+  const cells = sweeps.length + later > 0 ? withEachSweepOnce(all) : all;
+  const total = Math.max(cells.length, ...reports.map((report) => commonTotal(report) + later));
   const exitCode = runExitCode(cells, total);
   const warnings = distinct(reports.flatMap((report) => report.warnings));
   const whole = cells.length === total && warnings.length === 0;
@@ -78,6 +80,11 @@ function withEachSweepOnce(cells: readonly CellResult[]): CellResult[] {
   return [...best.values()].map((cell, index) => ({ ...cell, index }));
 }
 
+/** Counts the cells that all shards of a run agree on. */
+function commonTotal({ total, cells }: RunReport): number {
+  return total - cells.filter(isLaterStep).length;
+}
+
 function foreign(first: Shard, other: Shard, isRenumbered: boolean): ConfigError["problems"] {
   const { folder } = other;
   const { matrix, total } = other.report;
@@ -85,7 +92,7 @@ function foreign(first: Shard, other: Shard, isRenumbered: boolean): ConfigError
   const differs =
     matrix !== report.matrix
       ? `is from the matrix ${printable(matrix)}, and ${first.folder} is from ${printable(report.matrix)}`
-      : total !== report.total && !isRenumbered
+      : commonTotal(other.report) !== commonTotal(report) && !isRenumbered
         ? `is from a run of ${total} cells, and ${first.folder} is from one of ${report.total}`
         : undefined;
   return differs === undefined ? [] : [problem(folder, differs, "merge the shards of one run")];

@@ -1,183 +1,422 @@
 import assert from "node:assert/strict";
-import { outcomeClaim, type OutcomeFacts } from "../../../automation/observation/claims/outcome";
-import { TaskBook } from "../../../automation/observation/claims/task-book";
-import type { OperatorTask } from "../../../readiness/operator-state";
-import { call, exchangeOf, launch, response, type Sent, subscribe, update } from "./wire";
+import * as fc from "fast-check";
+import {
+  isOutcomePending,
+  outcomeClaim,
+  type StepFacts,
+} from "../../../automation/observation/claims/outcome/claim";
+import { activityOf } from "../../../automation/observation/claims/outcome/rest";
+import { outcomeWord } from "../../../automation/report/claims";
+import { observed, type Run } from "./footprints";
+import { acknowledge, call, event, exchangeOf, type Sent, subscribe, update } from "./wire";
 
-function bookOf(wire: readonly Sent[]): TaskBook {
-  const book = new TaskBook();
-  for (const message of exchangeOf(0, wire).messages) book.add(message);
-  return book;
+/** A task's name is the part of its id before the dot. */
+const launch = (second: number, id: string, command = "work", more = {}): Sent => {
+  const task = { name: id.split(".")[0]!, task_id: { value: id }, command: { value: command }, ...more };
+  return call(second, "ACCEPT", { operations: [{ type: "LAUNCH", launch: { task_infos: [task] } }] });
+};
+const told = (second: number, id: string, state: string) => [
+  update(second, id, state),
+  acknowledge(second, id, state),
+];
+const runs = (second: number, id: string, command?: string) => [
+  launch(second, id, command),
+  ...told(second, id, "RUNNING"),
+];
+const finishes = (second: number, id: string, command?: string) => [
+  ...runs(second, id, command),
+  ...told(second, id, "FINISHED"),
+];
+const kill = (second: number, id: string) => call(second, "KILL", { task_id: { value: id } });
+const kills = (second: number, id: string) => [kill(second, id), ...told(second, id, "KILLED")];
+const calledLost = (second: number, id: string) => [
+  call(second, "RECONCILE", { tasks: [{ task_id: { value: id } }] }),
+  update(second, id, "LOST", { uuid: "" }),
+];
+const offer = (second: number, id: string) => event(second, "OFFERS", { offers: [{ id: { value: id } }] });
+const decline = (second: number, id: string, refuse_seconds = 1) =>
+  call(second, "DECLINE", { offer_ids: [{ value: id }], filters: { refuse_seconds } });
+
+type Given = Run | Sent[];
+interface Options extends Pick<StepFacts, "guarantee" | "waivedDifferences" | "waive"> {
+  /** The second baseline, if it differs from the first. */
+  readonly other?: Given;
+  readonly name?: StepFacts["fault"]["name"];
+  /** The second at which the scheduler is back. */
+  readonly back?: number;
 }
 
-const task = (id: string, state = "RUNNING", reason?: string, framework = "f1"): OperatorTask => ({
-  ...{ task_id: { value: id }, name: id, framework_id: { value: framework }, state: `TASK_${state}` },
-  statuses: reason === undefined ? [] : [{ reason }],
-});
-const runs = (id: string): Sent[] => [launch(0, id), update(0, id, "RUNNING")];
-const finishes = (id: string): Sent[] => [...runs(id), update(0, id, "FINISHED")];
-const kill = (id: string): Sent => call(0, "KILL", { task_id: { value: id } });
-const reconcile = (id: string): Sent => call(0, "RECONCILE", { tasks: [{ task_id: { value: id } }] });
-const plain = [...subscribe(0), ...runs("web-1")];
-
-function judged(
-  without: readonly Sent[],
-  wire: readonly Sent[],
-  tasks: OperatorTask[],
-  stage: OutcomeFacts["stage"] = "ended",
-  until = 0,
-): string {
-  const { outcome, message } = outcomeClaim({
-    expected: { tally: bookOf(without).tally() },
-    state: {
-      get_tasks: {
-        tasks: tasks.filter(({ state }) => state === "TASK_RUNNING"),
-        completed_tasks: tasks.filter(({ state }) => state !== "TASK_RUNNING"),
-      },
-    },
-    testimony: { open: [], acknowledged: new Map(), tornDown: new Set(), until, book: bookOf(wire) },
-    stage,
-  });
-  return `${outcome}: ${message}`;
+/** The fault comes at second 2, just before the last earlier message reaches Mesos. */
+function factsOf(
+  baseline: Given,
+  step: Given,
+  { other = baseline, name = "scheduler-dies", back = 3, ...drill }: Options,
+) {
+  const of = (given: Given, more: Sent[] = []) => {
+    const run = Array.isArray(given) ? { wire: given } : given;
+    return observed({ ...run, wire: [...subscribe(0), ...more, ...run.wire] });
+  };
+  const [a, b, { messages, drilled, ended }] = [
+    of(baseline),
+    of(other),
+    of(step, name === "scheduler-dies" ? subscribe(back) : []),
+  ];
+  const message = messages.findLast(({ at }) => Date.parse(at) < 2000)!;
+  const when = { kind: "call", type: message.type, occurrence: 1, delivery: "before" } as const;
+  const facts: StepFacts = {
+    ...drill,
+    expected: { drilled: [a.drilled, b.drilled], ended: [a.ended, b.ended] },
+    fault: { name, when, message, started: 2000, ended: 2000 },
+    messages: messages.filter(({ kind }) => kind !== "response"),
+  };
+  return { facts, drilled, ended };
 }
+
+function judged(baseline: Given, step: Given, options: Options = {}): string {
+  const { facts, drilled, ended } = factsOf(baseline, step, options);
+  const finding = outcomeClaim(facts, drilled, ended);
+  return `${outcomeWord(finding)}: ${finding.message}`;
+}
+
+const holds = (...given: Parameters<typeof judged>) => assert.match(judged(...given), /^passed/);
+const [service, job] = [runs(1, "web.1"), finishes(1, "load.1")];
 
 describe("the claim about the outcome", () => {
-  it("holds for a replacement that has another number", () => {
-    const wire = [...subscribe(0), launch(0, "web-1"), update(0, "web-1", "LOST"), ...runs("web-2")];
-    assert.equal(judged(plain, wire, [task("web-2")]), "passed: 1 live task, as without the fault");
-  });
-
-  it("fails if a task runs twice", () => {
-    assert.match(
-      judged(plain, [...plain, ...runs("web-2")], [task("web-1"), task("web-2")]),
-      /^failed: Mesos runs 2 tasks named like web-# \(web-1, web-2\), but 1 without the fault; save a task before/,
+  it("holds if a launch that was lost is replaced", () => {
+    assert.equal(
+      judged(service, [launch(1, "web.1"), ...calledLost(4, "web.1"), ...runs(5, "web.2")]),
+      "passed: nothing differs from the baselines: 1 task launched, 1 running",
     );
   });
 
-  it("fails if Mesos never got a launch that the framework believes in", () => {
-    assert.match(
-      judged(plain, [...subscribe(0), launch(0, "web-1")], []),
-      /^failed: Mesos runs 0 tasks named like web-#, but 1 without the fault; reconcile/,
-    );
-  });
-
-  it("does not take one kind of task for another", () => {
-    const without = [...plain, ...runs("db-1")];
-    assert.match(judged(without, [...plain, ...runs("web-2")], [task("web-1"), task("web-2")]), /and 1 more/);
-  });
-
-  it("holds if a task has finished that still ran at the end of the shorter run", () => {
-    assert.match(judged(plain, [...subscribe(0), ...finishes("web-1")], []), /^passed/);
-  });
-
-  it("fails if the framework has not heard of a running task since it subscribed again", () => {
-    const again = [...plain, ...subscribe(1)];
-    assert.match(
-      judged(plain, again, [task("web-1")]),
-      /^failed: Mesos runs task web-1, but .*send RECONCILE/,
-    );
-    for (const news of [reconcile("web-1"), update(1, "web-1", "RUNNING")])
-      assert.match(judged(plain, [...again, news], [task("web-1")]), /^passed/);
-  });
-
-  it("fails if the framework forgot that a task had finished, and ran it again", () => {
-    const without = [...subscribe(0), ...finishes("job-1")];
-    const forgets = [...without, reconcile("job-1"), update(0, "job-1", "LOST", { uuid: "" })];
-    assert.match(judged(without, [...forgets, ...finishes("job-2")], []), /^failed: task job-1 had finished/);
-    assert.match(judged(without, forgets, []), /^passed/);
-  });
-
-  it("holds for a periodic job that had time to finish more often", () => {
-    const without = [...subscribe(0), ...finishes("job-1")];
-    assert.match(judged(without, [...without, ...finishes("job-2")], []), /^passed/);
-  });
-
-  it("counts a task that was killed along with its framework as live", () => {
-    assert.match(
-      judged(plain, plain, [task("web-1", "KILLED", "REASON_FRAMEWORK_REMOVED")]),
-      /^passed: 1 live/,
-    );
-    assert.match(judged(plain, plain, [task("web-1", "KILLED")]), /^failed/);
-  });
-
-  it("lets a task that the test kills at its end run until then", () => {
-    const kills = [...plain, kill("web-1"), response(0, "KILL", 202)];
-    assert.match(judged(kills, plain, [task("web-1")], "recovering"), /^passed/);
-    assert.match(judged(kills, kills, [task("web-1")]), /^passed: 0 live/);
-    assert.match(judged(kills, [...plain, kill("web-1")], [task("web-1")]), /^failed/, "the KILL was lost");
-  });
-
-  it("counts a task that runs on long after Mesos accepted its KILL", () => {
-    const wire = [...plain, ...runs("web-2"), kill("web-2"), response(0, "KILL", 202)];
-    const after = (milliseconds: number) =>
-      judged(plain, wire, [task("web-1"), task("web-2")], "ended", milliseconds);
-    assert.match(after(1000), /^passed/);
-    assert.match(after(20_000), /^failed: Mesos runs 2 tasks/);
-  });
-
-  it("misses a task that never started, although the test kills its tasks at the end", () => {
-    const kills = [kill("web-1"), response(0, "KILL", 202)];
-    const wire = [...subscribe(0), launch(0, "web-1"), ...kills, update(0, "web-1", "LOST")];
-    assert.match(
-      judged([...plain, ...kills], wire, []),
-      /^failed: Mesos runs 0 tasks named like web-#, but 1/,
-    );
-  });
-
-  it("fails an unfinished test only for more tasks than it ever has without the fault", () => {
-    const without = [...plain, ...finishes("web-2")];
-    const overdue = (...ids: string[]) =>
-      judged(
-        without,
-        [...subscribe(0), ...ids.flatMap(runs)],
-        ids.map((id) => task(id)),
-        "overdue",
-      );
-    assert.match(overdue(), /^passed/);
-    assert.match(overdue("web-1", "web-2"), /^passed/);
-    assert.match(overdue("web-1", "web-2", "web-3"), /^failed/);
-  });
-
-  it("does not count the tasks that went with a framework whose successor has the same name", () => {
-    const again = [...subscribe(1), ...runs("web-1")].map((one) => ({ ...one, framework: "f2" }));
-    const tasks = [
-      task("web-1", "KILLED", "REASON_FRAMEWORK_REMOVED"),
-      task("web-1", "RUNNING", undefined, "f2"),
-    ];
-    assert.match(judged(plain, [...plain, ...again], tasks), /^passed: 1 live/);
-  });
-
-  it("ignores the tasks of Marathon", () => {
-    const marathon = subscribe(0, "marathon", { protocol: "libmesos", framework: "f0", peer: "marathon-1" });
-    const tasks = [task("web-1"), task("web-9", "RUNNING", undefined, "f0")];
-    assert.match(judged(plain, [...marathon, ...plain], tasks), /^passed/);
-  });
-
-  it("is skipped if the result without the fault, the record or Mesos' state is not known", () => {
-    const testimony = { missing: "some packets were lost" };
-    const facts = { expected: { tally: {} }, state: {}, testimony, stage: "ended" as const };
-    const book = {
-      open: [],
-      acknowledged: new Map(),
-      tornDown: new Set<string>(),
-      until: 0,
-      book: bookOf([]),
-    };
+  it("says what differs, what happened, which mistake the record shows, and what to write", () => {
     assert.deepEqual(
+      judged(job, [...job, ...calledLost(4, "load.1"), ...finishes(5, "load.2")]).split("\n"),
       [
-        { ...facts, expected: { unknown: "they differ" } },
-        facts,
-        { ...facts, testimony: book, state: undefined },
-      ].map(outcomeClaim),
-      [
-        { outcome: "skipped", message: "could not be checked: they differ", unverified: true },
-        { outcome: "skipped", message: "could not be checked: some packets were lost", unverified: true },
-        {
-          outcome: "skipped",
-          message: "could not be checked: no leading master answered GET_STATE",
-          unverified: true,
-        },
+        'failed: "load" finished twice, but once without the fault',
+        'the fault: a crash before ACKNOWLEDGE for "load.1" reached Mesos',
+        'then: SUBSCRIBE, RECONCILE for "load.1", Mesos sent TASK_LOST for "load.1", ACCEPT for "load.2", Mesos sent TASK_FINISHED for "load.2"',
+        'the framework asked about "load.1" after acknowledging its end; save an update before acknowledging it',
+        "if that is intended, write guarantee: at-least-once in the drill",
       ],
+    );
+  });
+
+  it("gives no advice for a mistake that the record does not show", () => {
+    for (const step of [
+      [...job, ...finishes(5, "load.2")],
+      [launch(1, "load.1"), ...calledLost(4, "load.1")],
+    ])
+      assert.match(judged(job, step), /^failed: .*\nthe fault: .*\nthen: .*\nif that is intended.*$/);
+  });
+
+  const disk = (value: number, more = {}) => ({
+    name: "disk",
+    scalar: { value },
+    reservations: [{ type: "DYNAMIC" }],
+    ...more,
+  });
+  const volume = (id: string) => disk(50, { disk: { persistence: { id } } });
+  const onVolume = [launch(1, "db.1", "work", { resources: [volume("a")] }), ...told(1, "db.1", "RUNNING")];
+  const destroy = call(5, "ACCEPT", {
+    operations: [{ type: "DESTROY", destroy: { volumes: [volume("a")] } }],
+  });
+  const upgrade = [...runs(1, "old.1"), ...runs(1, "new.1")];
+  const declined = [offer(1, "o1"), decline(1, "o1")];
+  const differences: [string, Given, Given, RegExp, Options][] = [
+    [
+      "a job that runs twice",
+      job,
+      [...job, ...finishes(5, "load.2")],
+      /finished twice/,
+      { guarantee: "at-least-once" },
+    ],
+    [
+      "a job that never runs",
+      job,
+      [launch(1, "load.1")],
+      /"load" never ran, but ran once[^]*never asked about "load.1"/,
+      { guarantee: "at-most-once" },
+    ],
+    [
+      "a task that the framework never hears of",
+      service,
+      { wire: [launch(1, "web.1"), ...runs(5, "web.2")], tasks: { "web.1": "RUNNING" } },
+      /"web" has 2 running tasks, but 1 without/,
+      { waivedDifferences: ["leftovers"] },
+    ],
+    [
+      "a healthy task that is replaced",
+      service,
+      [...service, ...kills(4, "web.1"), ...runs(5, "web.2")],
+      /"web" was killed once, but never without/,
+      { waivedDifferences: ["kills"] },
+    ],
+    [
+      "a doubtful launch that is killed and replaced",
+      service,
+      [launch(1, "web.1"), ...kills(4, "web.1"), ...runs(5, "web.2")],
+      /was killed once/,
+      { guarantee: "at-least-once" },
+    ],
+    [
+      "a lost KILL",
+      [...upgrade, ...kills(1, "old.1")],
+      [...upgrade, kill(1, "old.1")],
+      /"old" has 1 running task, but none[^]*KILL for "old.1" was not repeated/,
+      { waivedDifferences: ["leftovers"] },
+    ],
+    [
+      "work that the baselines lack",
+      service,
+      [...service, ...runs(5, "repair.1")],
+      /running task/,
+      { waivedDifferences: ["leftovers"] },
+    ],
+    [
+      "a leaked reservation",
+      { wire: [], resources: [disk(100)] },
+      { wire: [], resources: [disk(100), disk(100)] },
+      /reserved amount of disk is 200, but 100/,
+      { waivedDifferences: ["reservations"] },
+    ],
+    [
+      "a second volume",
+      { wire: [], resources: [volume("a"), disk(50)] },
+      { wire: [], resources: [volume("b"), volume("c")] },
+      /persistent volumes is 2, but 1/,
+      { waivedDifferences: ["volumes"] },
+    ],
+    [
+      "a volume that loses its data",
+      onVolume,
+      [...onVolume, destroy],
+      /destroyed after use is 1, but 0[^]*ACCEPT with DESTROY/,
+      { waivedDifferences: ["volumes"] },
+    ],
+    [
+      "an offer whose answer was lost",
+      declined,
+      { wire: declined, offers: ["o1"] },
+      /1 offer stayed open for 19 s[^]*decline the offer again/,
+      { waivedDifferences: ["offers"] },
+    ],
+    [
+      "an offer that is ignored",
+      declined,
+      { wire: [offer(4, "o2")], offers: ["o2"] },
+      /1 offer stayed open for 16 s/,
+      { waivedDifferences: ["offers"] },
+    ],
+  ];
+  for (const [what, baseline, step, text, allowing] of differences)
+    it(`fails for ${what}, unless the drill has the line that it names`, () => {
+      const { guarantee, waivedDifferences } = allowing;
+      const line = guarantee ? `guarantee: ${guarantee}` : `waive: [${waivedDifferences?.join()}]`;
+      const message = judged(baseline, step);
+      assert.match(message, text);
+      assert.ok(message.startsWith("failed") && message.endsWith(`write ${line} in the drill`), message);
+      assert.match(judged(baseline, step, allowing), /^passed: the drill allows what differs/);
+      for (const other of ["at-least-once", "at-most-once"] as const)
+        if (other !== guarantee) assert.match(judged(baseline, step, { guarantee: other }), /^failed/);
+    });
+
+  it("counts each use of a task id, but not a repeated update or a refused launch", () => {
+    const again = [launch(5, "load.1"), update(5, "load.1", "FINISHED", { uuid: "again" })];
+    assert.match(judged(job, [...job, ...again]), /finished twice/);
+    holds(job, [...job, ...told(5, "load.1", "FINISHED")]);
+    holds(service, [...service, launch(5, "web.1"), update(5, "web.1", "ERROR", { uuid: "" })]);
+  });
+
+  it("takes a task's end from Mesos' state or from its update, whichever has it", () => {
+    holds([...service, ...kills(1, "web.1")], {
+      wire: [...service, kill(1, "web.1")],
+      tasks: { "web.1": "KILLED" },
+    });
+    holds(job, { wire: job, tasks: { "load.1": null } });
+  });
+
+  it("excuses what the fault had to cause", () => {
+    const givenUp = (id: string) => update(4, id, "UNREACHABLE", { uuid: "" });
+    holds(service, [...service, givenUp("web.1"), ...runs(5, "web.2"), ...kills(6, "web.1")]);
+    holds(job, [
+      ...runs(1, "load.1"),
+      givenUp("load.1"),
+      ...finishes(5, "load.2"),
+      ...told(6, "load.1", "FINISHED"),
+    ]);
+    holds({ wire: [], resources: [disk(100)] }, [], { name: "agent-lost" });
+    assert.match(judged(service, [...service, givenUp("web.1"), ...runs(5, "web.2")]), /has 2 running tasks/);
+  });
+
+  it("lets a scheduler keep offers if it does so without the fault", () => {
+    const hoards = { wire: [offer(1, "o1")], offers: ["o1"] };
+    holds(hoards, hoards);
+    assert.match(judged(hoards, { wire: declined, offers: ["o1"] }), /^failed: 1 offer/);
+  });
+
+  it("does not hold against a step what comes later than the baselines lasted", () => {
+    for (const later of [
+      runs(25, "cache.1", "other"),
+      runs(25, "web.2"),
+      kills(25, "web.1"),
+      told(25, "web.1", "FINISHED"),
+    ])
+      holds(service, { wire: [...service, ...later], drilled: 30 });
+  });
+
+  it("is unverified if only the outage has moved a repetition past that time", () => {
+    const step = { wire: [...job, ...finishes(25, "load.2")], drilled: 30 };
+    assert.match(
+      judged(job, step, { back: 24 }),
+      /^unverified: .*finished twice.*after the time that the baselines cover/,
+    );
+  });
+
+  it("asks of recurring work only that it goes on, and still compares the rest", () => {
+    const ticks = (...seconds: number[]) =>
+      seconds.flatMap((second, i) => finishes(second, `tick-${i}`, "true"));
+    const baseline = [...service, ...ticks(1, 6, 11, 16)];
+    holds(baseline, [...service, ...ticks(1, 4, 8, 12, 16)]);
+    holds(baseline, [...service, ...ticks(1, 9)]);
+    assert.match(
+      judged(baseline, [...service, ...ticks(1)]),
+      /^failed: .*has not been launched since the fault/,
+    );
+    assert.match(judged(baseline, [...baseline, ...runs(5, "web.2")]), /^failed: "web" has 2/);
+  });
+
+  it("compares what the baselines agree on, and is unverified if that is nothing", () => {
+    const twice = [...job, ...finishes(1, "load.2")];
+    const other = [...service, ...twice];
+    holds([...service, ...job], other, { other });
+    assert.match(judged([...service, ...job], job, { other }), /^failed: "web" has 0 running tasks/);
+    assert.match(
+      judged(job, job, { other: twice }),
+      /^unverified: .*"load", which ran twice in one baseline, but once in the other/,
+    );
+  });
+
+  it("does not take one replica for another if their numbers are fixed", () => {
+    const shards = (...ids: string[]) => ids.flatMap((id) => runs(1, id));
+    assert.match(
+      judged(shards("part-1.1", "part-2.2"), shards("part-1.1", "part-1.2")),
+      /"part-1" has 2 .*\n"part-2" has 0/,
+    );
+  });
+
+  describe("at the end of the test", () => {
+    const shutsDown = [...service, ...kills(21, "web.1")];
+
+    it("does not depend on how far the shutdown has got", () => {
+      holds(shutsDown, [...service, kill(21, "web.1")]);
+      const removed = { wire: service, atEnd: { tasks: { "web.1": "KILLED REASON_FRAMEWORK_REMOVED" } } };
+      holds(service, removed);
+      holds(removed, service);
+    });
+
+    it("still fails for what the shutdown has cleared away", () => {
+      assert.match(
+        judged(shutsDown, [...shutsDown, ...runs(5, "web.2"), ...kills(21, "web.2")]),
+        /has 2 running/,
+      );
+      assert.match(judged(shutsDown, [launch(1, "web.1"), kill(21, "web.1")]), /has 0 running/);
+    });
+
+    it("fails for a task that the shutdown has forgotten", () => {
+      assert.match(judged(shutsDown, service), /^failed: "web" has 1 running task, but none/);
+    });
+
+    it("accepts missing work that the test has waited for", () => holds(job, finishes(22, "load.1")));
+  });
+
+  it("passes a replacement and fails a duplicate, however tasks are named", () => {
+    const letters = fc.infiniteStream(fc.stringMatching(/^[a-c1-3]{1,6}$/));
+    const work = fc.record({ kind: fc.constantFrom("api", "cache", "load"), isJob: fc.boolean() });
+    const given = fc.record({
+      works: fc.array(work, { minLength: 1, maxLength: 5 }),
+      naming: fc.constantFrom("KIND", "KIND-COUNT", "taskCOUNT", "KIND-RANDOM", "RANDOM", "KIND-SLOT"),
+      command: fc.constantFrom("run", "run KIND", "run KIND --id NAME"),
+      pick: fc.nat(),
+      letters,
+    });
+    fc.assert(
+      fc.property(given, ({ works, naming, command, pick, letters: random }) => {
+        const used = new Set<string>();
+        const fresh = (): string => {
+          const word = random.next().value as string;
+          return used.has(word) ? fresh() : (used.add(word), word);
+        };
+        const slots = works.map((_, slot) => slot);
+        const hit = pick % works.length;
+        const run = (order: number[], lost?: number): Sent[] =>
+          order.flatMap((slot, count) => {
+            const { kind, isJob } = works[slot]!;
+            const name = naming
+              .replace("KIND", kind)
+              .replace("COUNT", `${count}`)
+              .replace("SLOT", `${slot}`)
+              .replace("RANDOM", fresh);
+            const rest = [`${name}.${count}`, command.replace("KIND", kind).replace("NAME", name)] as const;
+            return count === lost ? launch(1, ...rest) : (isJob ? finishes : runs)(1, ...rest);
+          });
+        const [baseline, other] = [run(slots), run(slots)];
+        holds(baseline, run(slots.toSpliced(hit, 0, hit), hit), { other });
+        holds(baseline, run([...slots, hit], hit), { other });
+        assert.match(judged(baseline, run([...slots, hit]), { other }), /^failed/);
+        assert.match(judged(baseline, run(slots, hit), { other }), /^failed/);
+      }),
+      { numRuns: 100 },
+    );
+  });
+});
+
+describe("a step's wait for its outcome", () => {
+  const waits = (baseline: Sent[], wire: Sent[], second: number, options: Options = {}) => {
+    const { facts, drilled } = factsOf(baseline, { wire, drilled: second }, options);
+    return isOutcomePending(facts, drilled);
+  };
+
+  it("lasts while work is missing, but not once work has been repeated", () => {
+    assert.deepEqual(
+      [waits(job, [], 15), waits(job, job, 15), waits(job, [...job, ...finishes(5, "load.2")], 15)],
+      [true, false, false],
+    );
+  });
+
+  it("lasts as long as the baselines if the scheduler has not heard of its task since its restart", () => {
+    const heard = [...service, update(4, "web.1", "RUNNING", { uuid: "" })];
+    assert.deepEqual(
+      [waits(service, service, 15), waits(service, service, 19), waits(service, heard, 15)],
+      [true, false, false],
+    );
+  });
+
+  it("lasts until an update whose acknowledgement was lost has come again", () => {
+    const options = { name: "message-lost" } as const;
+    assert.deepEqual(
+      [waits(job, job, 10, options), waits(job, [...job, ...told(11, "load.1", "FINISHED")], 20, options)],
+      [true, false],
+    );
+  });
+});
+
+describe("a framework", () => {
+  const rests = (...wire: Sent[]) =>
+    activityOf(exchangeOf(0, [...subscribe(0), ...wire]).messages).rests / 1000;
+
+  it("is not at rest while a task starts, or a filter delays its next offer", () => {
+    assert.deepEqual(
+      [rests(launch(1, "web.1")), rests(...service), rests(decline(1, "o1", 10))],
+      [Infinity, 9, 14],
+    );
+  });
+
+  it("is at rest once it has passed up an offer, or wants none", () => {
+    const wishes = [[offer(2, "o1"), decline(2, "o1", 10)], [call(2, "SUPPRESS")], [decline(1, "o1", 3600)]];
+    assert.deepEqual(
+      wishes.map((wish) => rests(...service, ...wish)),
+      [4, 4, 4],
     );
   });
 });

@@ -7,7 +7,6 @@ import {
 } from "../../../automation/observation/claims/history";
 import { judgeClaims } from "../../../automation/observation/claims/judge";
 import { Ledger } from "../../../automation/observation/claims/ledger";
-import { TaskBook } from "../../../automation/observation/claims/task-book";
 import type { Claim } from "../../../automation/report/run-report";
 import type { DrillName } from "../../../config/drills/drill-spec";
 import { nothingEarlier } from "../../../plan/drills/earlier";
@@ -90,7 +89,7 @@ export function scene(name: DrillName, steps: readonly Step[], options: Options 
   const now = options.after?.at ?? at(Math.max(seconds, last?.second ?? 0) + 1);
   const { missing, until = now } = options;
   return {
-    testimony: missing === undefined ? { ...ledger.duties(), until, book: new TaskBook() } : { missing },
+    testimony: missing === undefined ? { ...ledger.duties(), until } : { missing },
     drill: {
       name,
       targets: [name.startsWith("agent") ? "agent-1" : "master-1"],

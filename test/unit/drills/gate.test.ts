@@ -267,6 +267,14 @@ describe("a drill's gate", () => {
     assert.deepEqual(known({ kind: "event", type: "SUBSCRIBED" }), ["f1"]);
   });
 
+  it("takes an id for saved only once the scheduler has used it", () => {
+    const { gate, subscribe, send } = gateAt({});
+    subscribe();
+    assert.deepEqual([...gate.usedIds], []);
+    send(2, post(JSON.stringify({ type: "REVIVE", framework_id: { value: "f1" } })));
+    assert.deepEqual([...gate.usedIds], ["f1"]);
+  });
+
   it("counts the steps that came instead of its message", () => {
     const { gate, send, subscribe } = gateAt({ type: "KILL" });
     subscribe();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, utimesSync } from "node:fs";
 import * as path from "node:path";
-import { baselineFacts } from "../../../automation/observation/claims/baseline-facts";
+import { mergeReports } from "../../../automation/runs/results/merge";
 import { previousReport } from "../../../automation/runs/results/previous-runs";
 import { chooseCells, type Selection } from "../../../automation/runs/selection";
 import {
@@ -18,17 +18,8 @@ import type { CellResult, RunReport } from "../../../automation/report/run-repor
 import { momentYaml } from "../../../config/drills/message-moment";
 import type { MessageMoment } from "../../../config/drills/drill-spec";
 import type { CellSpec } from "../../../config/spec";
-import {
-  acknowledge,
-  call,
-  event,
-  exchangeOf,
-  gap,
-  launch,
-  type Sent,
-  subscribe,
-  update,
-} from "../claims/wire";
+import { acknowledge, call, event, gap, launch, type Sent, subscribe, update } from "../claims/wire";
+import { baselineFacts } from "../claims/footprints";
 import { Scratch } from "../../e2e/harness";
 import { matrix, matrixFile } from "../config/problems";
 import { cellResult, runReport } from "../report/fixtures";
@@ -44,7 +35,7 @@ const [sweep] = withDrill("{ when: every }").cells as [CellSpec];
 const run = (wire: readonly Sent[], result: Partial<CellResult> = {}) => ({
   cell: cellResult(result),
   out: "without-fault",
-  facts: baselineFacts(exchangeOf(0, wire)),
+  facts: baselineFacts(wire),
 });
 const failure = { verdict: "failed", reason: "it exited with 1", exitCode: 5 } as const;
 const baselinesOf = (cells: readonly CellSpec[]) =>
@@ -54,7 +45,7 @@ const starts = (id: string): Sent[] => [
   update(0, id, "RUNNING"),
   acknowledge(0, id, "RUNNING"),
 ];
-const usual = [...subscribe(0), ...starts("a-1"), ...starts("a-2")];
+const usual = [...subscribe(0), ...starts("a-1")];
 const lesson = (first: readonly Sent[], second = first) => baselineOf([run(first), run(second)], false);
 const stepsIn = (cells: readonly CellSpec[]) => cells.map(({ coordinates }) => coordinates.when);
 
@@ -106,8 +97,8 @@ describe("a sweep", () => {
     assert.deepEqual(stepsIn(one!), stepsIn(other!));
   });
 
-  it("says what came in only one run, or only as the test shut down", () => {
-    const shutdown = [call(0, "KILL"), update(0, "a-1", "KILLED"), call(0, "TEARDOWN")];
+  it("says what came in only one run, or only after the drill", () => {
+    const shutdown = [launch(21, "b"), call(21, "KILL"), update(21, "a-1", "KILLED"), call(21, "TEARDOWN")];
     const cells = cellsAfter(
       sweep,
       lesson([...usual, ...shutdown], [call(0, "DECLINE"), ...usual, ...shutdown]),
@@ -115,7 +106,7 @@ describe("a sweep", () => {
     assert.equal(cells.length, 8);
     assert.deepEqual(cells[0]?.omittedSteps, [
       "the sweep leaves out what came in only one of two runs without a fault: DECLINE",
-      "the sweep leaves out what came only as the test shut down: KILL, TEARDOWN, UPDATE TASK_KILLED",
+      'the sweep leaves out what came only after the file "drilled": KILL, TEARDOWN, UPDATE TASK_KILLED, a further ACCEPT',
     ]);
   });
 
@@ -130,8 +121,29 @@ describe("a sweep", () => {
     ]);
   });
 
-  it("keeps a KILL that a launch follows", () => {
-    assert.ok(stepsIn(cellsAfter(sweep, lesson([call(0, "KILL"), ...usual]))).includes("after KILL"));
+  it("keeps a KILL before the drill's end, whether or not a launch follows", () => {
+    for (const wire of [
+      [call(0, "KILL"), ...usual],
+      [...usual, call(0, "KILL")],
+    ])
+      assert.ok(stepsIn(cellsAfter(sweep, lesson(wire))).includes("after KILL"));
+  });
+
+  it("adds the later messages that do something else, and names the other repetitions", () => {
+    const idle = [call(0, "DECLINE"), call(0, "DECLINE")];
+    const cells = cellsAfter(sweep, lesson([...usual, ...["a-2", "a-3", "b"].flatMap(starts), ...idle]));
+    assert.deepEqual(
+      stepsIn(cells).filter((step) => /^before .*number/.test(step ?? "")),
+      [
+        "ACCEPT number 2",
+        "ACCEPT number 4",
+        "ACKNOWLEDGE TASK_RUNNING number 4",
+        "UPDATE TASK_RUNNING number 4",
+      ].map((step) => `before ${step}`),
+    );
+    assert.deepEqual(cells[0]?.omittedSteps, [
+      "the sweep leaves out repetitions that do nothing new: ACCEPT, ACKNOWLEDGE TASK_RUNNING, DECLINE, UPDATE TASK_RUNNING",
+    ]);
   });
 
   it("stops at its limit, and names the rest", () => {
@@ -143,15 +155,10 @@ describe("a sweep", () => {
     ]);
   });
 
-  it("expects an outcome only if the test gave the same one twice", () => {
-    assert.deepEqual(
-      [lesson(usual), lesson(usual, [...usual, ...starts("a-3")])].map(
-        (one) => cellsAfter(sweep, one)[0]?.expected?.tasks,
-      ),
-      [
-        { tally: { "a-#": { live: 2, finished: 0, killed: 0 } } },
-        { unknown: "two runs of the test without a fault did not end with the same tasks" },
-      ],
+  it("says in what its baselines disagree", () => {
+    assert.equal(
+      cellsAfter(sweep, lesson(usual, [...usual, ...starts("b")]))[0]?.omittedSteps?.[0],
+      'the claim outcome leaves out "b", which ran once in one baseline, but never in the other',
     );
   });
 
@@ -159,7 +166,7 @@ describe("a sweep", () => {
     const ofTask = usual.map((one) => ({ ...one, peer: "agent-1" }));
     const obstacles = [
       baselineOf([run(usual), run(usual, failure)], false),
-      baselineOf([run(usual), { ...run(usual), facts: baselineFacts(exchangeOf(0, usual, [gap])) }], false),
+      baselineOf([run(usual), { ...run(usual), facts: { ...baselineFacts(usual), gap: gap.text } }], false),
       lesson(ofTask),
     ].flatMap((one) => cellsAfter(sweep, one).map(({ obstacle }) => obstacle?.judged.reason));
     assert.deepEqual(obstacles, [
@@ -209,14 +216,14 @@ describe("a sweep", () => {
   });
 
   it("appears in the summary as its steps under one heading, with one note on what it left out", () => {
-    const cells = cellsAfter(sweep, lesson([...usual, call(0, "TEARDOWN")])).map(
+    const cells = cellsAfter(sweep, lesson([...usual, call(21, "TEARDOWN")])).map(
       ({ displayName, coordinates, omittedSteps }) =>
         cellResult({ displayName, coordinates, reused: true, warnings: omittedSteps ?? [] }),
     );
     const lines = verdictTable(runReport(cells), 80, () => false).split("\n");
     assert.equal(lines[0], "drill=message-lost:");
     assert.match(lines[4] ?? "", /^✓ {2}after ACKNOWLEDGE TASK_RUNNING +passed/);
-    assert.equal(lines.filter((line) => line.endsWith("shut down: TEARDOWN")).length, 1);
+    assert.equal(lines.filter((line) => line.endsWith('"drilled": TEARDOWN')).length, 1);
   });
 
   describe("after its baseline", () => {
@@ -266,6 +273,25 @@ describe("a sweep", () => {
               .sort((a, b) => a.index - b.index),
             planned(drill),
           );
+    });
+
+    it("merges shards whose baselines differ in their later messages, and still misses a shard", () => {
+      const whole = withDrill("{ when: every }");
+      const parts = shards(2).map((shard) => {
+        const wire = [...usual, ...["b", "c"].slice(0, shard.index).flatMap(starts)];
+        const chosen = chooseCells(whole, { shard }).cells;
+        const { cells, total } = planCells(whole, chosen, new Map([[familyOf(sweep), lesson(wire)]]), {
+          shard,
+        });
+        const results = cells.map(({ index, cell: { displayName, coordinates } }) =>
+          cellResult({ index, displayName, coordinates }),
+        );
+        return { folder: `${shard.index}`, report: runReport(results, { total }) };
+      });
+      const { cells, exitCode } = mergeReports(parts, "out");
+      assert.deepEqual([exitCode, mergeReports(parts.slice(1), "out").exitCode], [0, 1]);
+      for (const step of stepsIn(cellsAfter(sweep, lesson([...usual, ...starts("b")]))))
+        assert.equal(cells.filter(({ coordinates }) => coordinates.when === step).length, 1, step);
     });
 
     it("divides the steps that --only selects evenly among the shards", () => {

@@ -25,7 +25,7 @@ describe("a run's state, as 0.5.0 showed it to programs", () => {
     );
     assert.deepEqual(
       [expected, omittedSteps, family],
-      [{ tasks: { unknown: "not known" }, seconds: 7 }, ["KILL"], "mine"],
+      [{ outcome: { unknown: "not known" }, seconds: 7 }, ["KILL"], "mine"],
     );
   });
 

@@ -2,9 +2,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import * as fc from "fast-check";
-import { type BaselineFacts, observeBaseline } from "../../../automation/observation/claims/baseline-facts";
+import { judgeOutcome } from "../../../automation/observation/claims/judge";
+import { outcomeClaim } from "../../../automation/observation/claims/outcome/claim";
+import { footprintOf } from "../../../automation/observation/claims/outcome/footprint";
+import { observerOf } from "../../../automation/observation/claims/outcome/observer";
+import type { ReadinessPlan } from "../../../plan/types";
+import { stateAfter } from "../claims/footprints";
 import { drillResult } from "../../../automation/observation/claims/result";
-import { type Testimony, witnessOf } from "../../../automation/observation/claims/witness";
+import { witnessOf } from "../../../automation/observation/claims/witness";
 import { Decoder } from "../../../automation/observation/exchange/capture/decoder";
 import { ExchangeRecord } from "../../../automation/observation/exchange/capture/record";
 import type { Recording } from "../../../automation/observation/exchange/recording";
@@ -37,7 +42,7 @@ async function recorded(
   wire: readonly Sent[],
   file: string,
   secrets: SecretFilter,
-): Promise<{ baseline: BaselineFacts; testimony: Testimony }> {
+) {
   const record = new ExchangeRecord({ file, secrets });
   record.begin({ masters: "1.11.0", agents: [] });
   const decoder = new Decoder({
@@ -47,7 +52,11 @@ async function recorded(
   });
   decoder.isOpen = true;
   const recording = Object.assign(record, { catchUp: () => decoder.drain() });
-  const baseline = observeBaseline(recording);
+  using observer = observerOf(
+    recording as unknown as Recording,
+    {} as ReadinessPlan,
+    new AbortController().signal,
+  );
   using witness = witnessOf(recording as unknown as Recording, new AbortController().signal);
   const [stream, calls] = [new TcpPackets("10.0.0.9:1", master), new TcpPackets("10.0.0.9:2", master)];
   const framework_id = { value: id };
@@ -70,7 +79,8 @@ async function recorded(
   for (const packet of packets) sink.add(packet, at(-1));
   const testimony = await witness.testify();
   record.end(new Date(at(9)).toISOString());
-  return { baseline: baseline(), testimony };
+  const messages = await observer.messages();
+  return { messages, footprint: footprintOf(messages, stateAfter(messages), at(9)), testimony };
 }
 
 function resultOf(facts: AttemptFacts, filter: SecretFilter): CellResult {
@@ -94,13 +104,13 @@ async function cellOf(story: Story, secrets: string[]): Promise<{ result: CellRe
   const usual = [`${names.task}-1`, `${names.other}-1`];
   const ids = [...usual, ...(story.launchesTwice ? [`${names.task}-2`] : [])];
   const files = ["baseline", "drill"].map((name) => path.join(scratch.path, name));
-  const { baseline } = await recorded(
+  const { footprint: baseline } = await recorded(
     names,
     usual.flatMap((id) => runs(id)),
     files[0]!,
     filter,
   );
-  const { testimony } = await recorded(
+  const { testimony, messages, footprint } = await recorded(
     names,
     ids.flatMap((id) => runs(id, story.acknowledges)),
     files[1]!,
@@ -108,14 +118,21 @@ async function cellOf(story: Story, secrets: string[]): Promise<{ result: CellRe
   );
   const tasks = ids.map((id) => task(id, "RUNNING", 1, { framework_id: { value: names.id } }));
   const frameworks = [framework({ id: names.id, name: names.framework })];
-  const drill = drillResult({
+  const recovery = drillResult({
     ...scene(
       "message-lost",
       [-1, 1].map((second) => ({ second, frameworks, tasks })),
     ),
     testimony: { ...testimony, until: at(9) },
-    outcome: { expected: { tally: baseline.tally }, state: { get_tasks: { tasks } } },
   });
+  const when = { kind: "call", type: "ACCEPT", occurrence: 1, delivery: "after" } as const;
+  const fault = { name: "message-lost", when, message: messages[2], started: at(-2), ended: at(0) } as const;
+  const expected = { drilled: [baseline, baseline], ended: [baseline, baseline] } as const;
+  const outcome = outcomeClaim({ expected, fault, messages }, footprint, footprint);
+  const drill = {
+    ...recovery,
+    claims: [...recovery.claims, judgeOutcome(outcome, { nodes: [], waive: [] })],
+  };
   const failure = `<failure message="no ${names.other}"/>`;
   const second = `<testcase name="${names.other}">${story.casePasses ? "" : failure}</testcase>`;
   scratch.file(

@@ -1,0 +1,57 @@
+// Follows the claim `outcome` through a drill at a message, and on to the end of its test.
+import type { DrillSpec } from "../../config/drills/drill-spec";
+import { type Finding, notChecked } from "../observation/claims/facts";
+import type { Fault } from "../observation/claims/outcome/account";
+import {
+  type ExpectedOutcome,
+  isOutcomePending,
+  outcomeClaim,
+  type StepFacts,
+} from "../observation/claims/outcome/claim";
+import type { Observer } from "../observation/claims/outcome/observer";
+
+export class StepOutcome {
+  readonly #observer: Observer;
+  readonly #drill: DrillSpec;
+  readonly #expected: ExpectedOutcome;
+  /** Set once the fault has been undone. */
+  fault: Fault | undefined;
+
+  constructor(observer: Observer, drill: DrillSpec, expected: ExpectedOutcome) {
+    [this.#observer, this.#drill, this.#expected] = [observer, drill, expected];
+  }
+
+  /** How long the baselines' work took. After an early fault, all of it remains to be done on top of the recovery. */
+  get workSeconds(): number {
+    if ("unknown" in this.#expected) return 0;
+    const times = this.#expected.drilled.flatMap(({ began, launches, lastOperation }) =>
+      [lastOperation, ...launches.map(({ at, ended = at }) => ended)].map((time) => time - began),
+    );
+    return times.reduce((most, time) => Math.max(most, time), 0) / 1000;
+  }
+
+  async isPending(): Promise<boolean> {
+    if (this.#drill.waive?.includes("outcome") === true) return false;
+    const [step, facts] = await Promise.all([this.#observer.footprint(), this.#facts()]);
+    return typeof facts !== "string" && (step === undefined || isOutcomePending(facts, step));
+  }
+
+  /** @param finish tells the test that the drill is over, and waits for its end */
+  async judge(finish: () => Promise<void>): Promise<Finding> {
+    const drilled = await this.#observer.footprint();
+    await finish();
+    if (drilled === undefined) return notChecked("no leading master answered GET_STATE");
+    const ended = await this.#observer.footprint(drilled.taken);
+    const facts = await this.#facts();
+    return typeof facts === "string" ? notChecked(facts) : outcomeClaim(facts, drilled, ended);
+  }
+
+  /** Returns the facts, or why some are missing. */
+  async #facts(): Promise<StepFacts | string> {
+    const [expected, { fault }] = [this.#expected, this];
+    if ("unknown" in expected) return expected.unknown;
+    if (fault === undefined) return "the fault was not at a message";
+    const messages = await this.#observer.messages();
+    return this.#observer.gap() ?? { ...this.#drill, expected, fault, messages };
+  }
+}

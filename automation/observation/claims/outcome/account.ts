@@ -1,0 +1,119 @@
+// Tells what happened between a fault and a difference, from the record alone. Pure.
+import type { DrillName, MessageMoment } from "../../../../config/drills/drill-spec";
+import { stepText } from "../../../../config/drills/message-moment";
+import { textAt } from "../../exchange/json";
+import type { Message } from "../../exchange/message";
+import { detailsOf, offersIn, operationsIn, statusIn, tasksIn } from "../fields";
+import { isActive } from "../history";
+import type { Difference } from "./compare";
+import { quoted } from "./work";
+
+/** A fault at a message. Times are in epoch milliseconds. */
+export interface Fault {
+  readonly name: DrillName;
+  readonly when: MessageMoment;
+  readonly message: Message | undefined;
+  readonly started: number;
+  readonly ended: number;
+}
+
+const mostMessages = 6;
+
+/** Returns a line for the fault, one for what followed, and advice if the record shows a known mistake. */
+export function accountOf(difference: Difference, fault: Fault, messages: readonly Message[]): string[] {
+  const tasks = new Set(difference.launches?.map(({ id }) => id));
+  const before = messages.filter(({ at }) => Date.parse(at) <= fault.started);
+  const after = messages.filter(({ at }) => Date.parse(at) > fault.started);
+  const told = after.filter((one) => bearsOn(difference, tasks, one)).map((one) => lineOf(one, tasks));
+  const distinct = [...new Set(told)];
+  const sequel = [...distinct.slice(0, mostMessages), ...(distinct.length > mostMessages ? ["..."] : [])];
+  return [
+    `the fault: ${faultText(fault)}`,
+    `then: ${sequel.length === 0 ? "the framework sent nothing about it" : sequel.join(", ")}`,
+    ...adviceOn(difference, before, after).slice(0, 1),
+  ];
+}
+
+function faultText({ name, when, message }: Fault): string {
+  const step = `${stepText(when)}${message === undefined ? "" : objectOf(message)}`;
+  if (name === "message-lost")
+    return when.delivery === "before" ? `${step} was lost` : `the answer to ${step} was lost`;
+  const arrival = `${when.delivery} ${step} reached ${when.kind === "call" ? "Mesos" : "the scheduler"}`;
+  return `${name === "scheduler-dies" ? "a crash" : name} ${arrival}`;
+}
+
+function bearsOn({ launches, offers }: Difference, tasks: ReadonlySet<string>, message: Message): boolean {
+  const { kind, type } = message;
+  if (type === "SUBSCRIBE" || type === "ERROR" || type === "TEARDOWN") return true;
+  if (offers !== undefined) return offersIn(message).some((id) => offers.includes(id));
+  if (launches === undefined) return otherOperations(message).length > 0;
+  const named = tasksIn(message);
+  if (named.length === 0) return type === "RECONCILE" || type === "SUPPRESS" || type === "REVIVE";
+  const isRoutine = kind === "event" ? isActive(statusIn(message)?.state ?? "") : type === "ACKNOWLEDGE";
+  return !isRoutine && named.some((id) => tasks.has(id));
+}
+
+function lineOf(message: Message, tasks: ReadonlySet<string>): string {
+  const text = `${statusIn(message)?.state ?? message.type}${objectOf(message, tasks)}`;
+  return message.kind === "event" ? `Mesos sent ${text}` : text;
+}
+
+function objectOf(message: Message, among?: ReadonlySet<string>): string {
+  const [first, ...others] = tasksIn(message).filter((id) => among?.has(id) ?? true);
+  const operations = otherOperations(message);
+  if (first !== undefined)
+    return ` for ${quoted(first)}${others.length === 0 ? "" : ` and ${others.length} more`}`;
+  if (operations.length > 0) return ` with ${operations.join(" and ")}`;
+  return message.type === "RECONCILE" ? " without task ids" : "";
+}
+
+function otherOperations(message: Message): string[] {
+  const types = new Set(operationsIn(message).map((one) => textAt(one, "type")));
+  return [...types].filter((type) => /^(?!LAUNCH)[A-Z_]+$/.test(type));
+}
+
+function adviceOn(
+  { kind, launches = [], offers = [] }: Difference,
+  before: readonly Message[],
+  after: readonly Message[],
+): string[] {
+  const isAnswered = (one: Message): boolean =>
+    one.kind === "call" && offersIn(one).some((id) => offers.includes(id));
+  if (before.some(isAnswered) && !after.some(isAnswered))
+    return [
+      "Mesos never got the answer to that offer; if an ACCEPT or a DECLINE may be lost, decline the offer again",
+    ];
+  const named = (part: readonly Message[], type: string): Set<string> =>
+    new Set(part.filter((one) => one.type === type).flatMap(tasksIn));
+  const ids = (fate: string): string[] => launches.flatMap((one) => (one.fate === fate ? one.id : []));
+  const asked = named(after, "RECONCILE");
+  if (kind === "omissions") {
+    const [sent, told] = [named(before, "ACCEPT"), named(after, "UPDATE")];
+    return ids("dropped")
+      .filter((id) => sent.has(id) && !asked.has(id) && !told.has(id))
+      .map(
+        (id) =>
+          `the framework never asked about ${quoted(id)}; reconcile an unconfirmed launch by its task id`,
+      );
+  }
+  if (kind === "leftovers") {
+    const [sent, repeated] = [named(before, "KILL"), named(after, "KILL")];
+    return ids("running")
+      .filter((id) => sent.has(id) && !repeated.has(id))
+      .map((id) => `the KILL for ${quoted(id)} was not repeated; send it until the task has ended`);
+  }
+  if (kind !== "repeats") return [];
+  const acknowledged = new Set(before.map((one) => textAt(detailsOf(one), "uuid")));
+  const [finished, lost] = [new Set(ids("finished")), /^TASK_(?:LOST|GONE|UNKNOWN)$/];
+  const forgotten = new Set(
+    after.flatMap((one) => (lost.test(statusIn(one)?.state ?? "") ? tasksIn(one) : [])),
+  );
+  return before
+    .flatMap((one) => statusIn(one) ?? [])
+    .filter(({ state, uuid }) => state === "TASK_FINISHED" && uuid !== "" && acknowledged.has(uuid))
+    .filter(({ task }) => finished.has(task) && asked.has(task) && forgotten.has(task))
+    .map(
+      ({ task }) =>
+        `the framework asked about ${quoted(task)} after acknowledging its end; save an update before acknowledging it`,
+    );
+}

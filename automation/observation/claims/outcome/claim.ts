@@ -1,0 +1,176 @@
+// The claim `outcome`: Mesos did the same for the framework as without the fault. Pure.
+import type { DrillSpec } from "../../../../config/drills/drill-spec";
+import { count } from "../../../../plan/changes/wording";
+import { textAt } from "../../exchange/json";
+import type { Message } from "../../exchange/message";
+import { failed, type Finding, notChecked, passed } from "../facts";
+import { detailsOf } from "../fields";
+import { accountOf, type Fault } from "./account";
+import { compare, type Comparison, type Difference, tallyOf } from "./compare";
+import type { Footprint } from "./footprint";
+import { activityOf, quiet } from "./rest";
+import type { Pair } from "./work";
+
+/** A run is compared twice, because a test's shutdown can both hide a difference and reveal one. */
+export interface Checkpoints<T> {
+  /** Just before the test is told that the drill is over. */
+  readonly drilled: T;
+  readonly ended: T;
+}
+
+/** The footprints of the two baselines, or why they are not known. */
+export type ExpectedOutcome = Checkpoints<Pair<Footprint>> | { readonly unknown: string };
+
+export interface StepFacts extends Pick<DrillSpec, "waive" | "waivedDifferences" | "guarantee"> {
+  readonly expected: Checkpoints<Pair<Footprint>>;
+  readonly fault: Fault;
+  /** The calls and events of the test's frameworks. */
+  readonly messages: readonly Message[];
+}
+
+/** In milliseconds. A shorter delay is worth waiting for, and only a longer one is a failure. */
+const offerGrace = { awaited: 2000, failed: 5000 };
+/** A timer that had just not fired when a baseline ended may fire slightly earlier in a step. */
+const horizonMargin = 2000;
+/** A framework with recurring work may never come to rest. */
+const longestUnrest = 30_000;
+const mostDifferences = 4;
+
+/** Whether more time could change the claim, for better or worse. */
+export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
+  const { expected, fault, messages } = facts;
+  const open = compared(facts, "drilled", step, 0, offerGrace.awaited).differences.filter(
+    (one) => !isAllowed(one, facts),
+  );
+  if (open.length > 0 && !open.some(({ nature }) => nature === "final")) return true;
+  const { rests, hasUnheardTask } = activityOf(messages);
+  const back = recoveredAt(facts);
+  if (step.taken > back + longestUnrest) return false;
+  // A scheduler that has lost sight of a task may yet time out and replace it.
+  if (open.length === 0 && hasUnheardTask && step.taken < horizonOf(expected.drilled, step)) return true;
+  return step.taken < Math.max(rests, back + quiet) || awaitsRepetition(fault, messages);
+}
+
+/** @param ended undefined if Mesos could not be asked after the test */
+export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footprint | undefined): Finding {
+  const overall = (outage: number): Comparison => {
+    const first = compared(facts, "drilled", drilled, outage);
+    return ended === undefined ? first : combined(first, compared(facts, "ended", ended, outage));
+  };
+  const { differences, leftOut, isVoid } = overall(0);
+  const wrong = differences.filter((one) => !isAllowed(one, facts));
+  if (wrong[0] !== undefined)
+    return failed(
+      [...listed(wrong), ...accountOf(wrong[0], facts.fault, facts.messages), remedyFor(wrong, facts)].join(
+        "\n",
+      ),
+    );
+  if (isVoid) return notChecked(`the baselines leave nothing to compare: ${leftOut[0] ?? ""}`);
+  if (ended === undefined) return notChecked("no leading master answered GET_STATE after the test");
+  // The outage may have pushed a mistake past the horizon, where it looks just like work that was due anyway.
+  const outage = Math.min(recoveredAt(facts), drilled.taken) - facts.fault.started;
+  const late = overall(outage).differences.find((one) => !isAllowed(one, facts) && isKnownWork(one, facts));
+  if (late !== undefined)
+    return notChecked(`${late.text}, though only after the time that the baselines cover`);
+  if (differences.length > 0)
+    return passed(`the drill allows what differs: ${listed(differences).join("; ")}`);
+  const { ran, running } = tallyOf(drilled.launches);
+  return passed(`nothing differs from the baselines: ${count(ran, "task")} launched, ${running} running`);
+}
+
+function compared(
+  { expected, fault }: StepFacts,
+  checkpoint: keyof Checkpoints<unknown>,
+  step: Footprint,
+  outage: number,
+  grace = offerGrace.failed,
+): Comparison {
+  return compare(expected[checkpoint], step, {
+    fault: fault.started,
+    horizon: horizonOf(expected[checkpoint], step) + outage,
+    erasesAgent: fault.name === "agent-lost",
+    offerGrace: grace,
+  });
+}
+
+function horizonOf(baselines: Pair<Footprint>, step: Footprint): number {
+  return step.began + Math.min(...baselines.map(({ began, taken }) => taken - began)) - horizonMargin;
+}
+
+/**
+ * A test may wait for work that was still missing at the end of the drill, and need not wait for work that it starts
+ * afterwards. So a shortfall counts only if both checkpoints have it. Offers do not outlive a test.
+ */
+function combined(first: Comparison, last: Comparison): Comparison {
+  const isStillShort = (kind: string): boolean =>
+    last.leftOut.length > first.leftOut.length ||
+    last.differences.some((one) => one.kind === kind && one.nature === "shortfall");
+  const kept = first.differences.filter(({ kind, nature }) => nature !== "shortfall" || isStillShort(kind));
+  const settled = new Set([
+    ...first.uncounted,
+    ...kept.flatMap(({ kind, launches }) => launches?.map(({ id }) => id) ?? kind),
+  ]);
+  const added = last.differences.filter(
+    ({ kind, nature, launches }) =>
+      nature !== "shortfall" &&
+      kind !== "offers" &&
+      !(launches?.some(({ id }) => settled.has(id)) ?? settled.has(kind)),
+  );
+  return { ...first, differences: [...kept, ...added] };
+}
+
+function isAllowed(
+  difference: Difference,
+  { waivedDifferences = [], guarantee = "exactly-once" }: StepFacts,
+): boolean {
+  return difference.guarantee === guarantee || waivedDifferences.includes(difference.kind);
+}
+
+/** Whether a difference is about a resource, or about a command that the baselines ran too. */
+function isKnownWork({ launches = [] }: Difference, { expected }: StepFacts): boolean {
+  const known = expected.drilled[0].launches;
+  const [names, commands] = [
+    new Set(known.map(({ name }) => name)),
+    new Set(known.map(({ command }) => command)),
+  ];
+  return launches.every(({ name, command }) => names.has(name) || commands.has(command));
+}
+
+/** When the fault was over and the scheduler back. Infinite while a scheduler that was killed is not. */
+function recoveredAt({ fault, messages }: StepFacts): number {
+  const again = messages.find(({ type, at }) => type === "SUBSCRIBED" && Date.parse(at) > fault.started);
+  if (again === undefined) return fault.name === "scheduler-dies" ? Infinity : fault.ended;
+  return Math.max(fault.ended, Date.parse(again.at));
+}
+
+/** After a lost acknowledgement, Mesos repeats the update, and the scheduler may then act on it a second time. */
+function awaitsRepetition({ name, when, message, started }: Fault, messages: readonly Message[]): boolean {
+  if (name !== "message-lost" || message?.type !== "ACKNOWLEDGE" || when.delivery !== "before") return false;
+  const uuid = textAt(detailsOf(message), "uuid");
+  return !messages.some((one) => Date.parse(one.at) > started && textAt(detailsOf(one), "uuid") === uuid);
+}
+
+function listed(differences: readonly Difference[]): string[] {
+  const more = differences.length - mostDifferences;
+  return [
+    ...differences.slice(0, mostDifferences).map(({ text }) => text),
+    ...(more > 0 ? [`and ${count(more, "more difference")}`] : []),
+  ];
+}
+
+function remedyFor(
+  wrong: readonly Difference[],
+  { waive = [], waivedDifferences = [], guarantee = "exactly-once" }: StepFacts,
+): string {
+  const weaker = guarantee === "exactly-once" ? wrong.find((one) => one.guarantee)?.guarantee : undefined;
+  const kinds = wrong
+    .filter((one) => weaker === undefined || one.guarantee !== weaker)
+    .map(({ kind }) => kind);
+  const lines = [
+    ...(weaker === undefined ? [] : [`guarantee: ${weaker}`]),
+    ...(kinds.length === 0
+      ? []
+      : [`waive: [${[...new Set([...waive, ...waivedDifferences, ...kinds])].join(", ")}]`]),
+  ];
+  return `if that is intended, write ${lines.join(" and ")} in the drill`;
+}

@@ -1,0 +1,149 @@
+// What became of each task that the test's frameworks launched. Only Mesos' own words count: its updates and its state.
+import { isLost, type OperatorState, type OperatorTask } from "../../../../readiness/operator-state";
+import { groupBy } from "../../../system/group-by";
+import { listAt, textAt, valueAt } from "../../exchange/json";
+import type { Json, Message } from "../../exchange/message";
+import { detailsOf, launchedIn, statusIn, tasksIn } from "../fields";
+import { isActive } from "../history";
+
+/** One attempt to run a task. Times are in epoch milliseconds. */
+export interface Launch {
+  readonly id: string;
+  readonly name: string;
+  /** Its image, command and arguments. */
+  readonly command: string;
+  readonly at: number;
+  /** `dropped`: it never started. `lost`: it started, and the cluster lost it. */
+  readonly fate: "dropped" | "lost" | "running" | "finished" | "failed" | "killed";
+  /** When it ended, or was first asked to. */
+  readonly ended?: number;
+  /** When the framework first acknowledged that it runs. */
+  readonly confirmed?: number;
+  /** Set if Mesos reported it as lost before its end, which entitles the framework to replace it. */
+  readonly wasGivenUp?: true;
+  /** Set if it was stopped after the drill, by a KILL or with its framework. It then counts as running. */
+  readonly shutdown?: "killed" | "removed";
+}
+
+type Draft = { -readonly [Key in keyof Launch]: Launch[Key] } & { killed?: number; isRemoved?: boolean };
+
+/** @param drilled when the test was told that the drill is over */
+export function launchesOf(messages: readonly Message[], state: OperatorState, drilled: number): Launch[] {
+  const drafts = fromRecord(messages);
+  const { tasks = [], unreachable_tasks = [], completed_tasks = [] } = state.get_tasks ?? {};
+  const listed = groupBy([...completed_tasks, ...unreachable_tasks, ...tasks], (task) =>
+    keyOf(task.framework_id.value, task.task_id.value),
+  );
+  for (const [key, same] of drafts) addState(same, listed.get(key) ?? []);
+  return [...drafts.values()]
+    .flat()
+    .map((draft) => finished(draft, drilled))
+    .sort((a, b) => a.at - b.at);
+}
+
+/** Whether Mesos ran the task, and did not lose it. */
+export function hasRun({ fate }: Launch): boolean {
+  return fate !== "dropped" && fate !== "lost";
+}
+
+/** A master forgets completed tasks when it fails over or has too many, but their last updates are in the record. */
+function fromRecord(messages: readonly Message[]): Map<string, Draft[]> {
+  const drafts = new Map<string, Draft[]>();
+  const stateByUuid = new Map<string, string>();
+  for (const message of messages) {
+    const { type, framework = "" } = message;
+    const at = Date.parse(message.at);
+    for (const { id, name, info } of launchedIn(message)) {
+      const key = keyOf(framework, id);
+      drafts.set(key, [
+        ...(drafts.get(key) ?? []),
+        { id, name, command: commandOf(info), at, fate: "dropped" },
+      ]);
+    }
+    const draft = current(drafts.get(keyOf(framework, tasksIn(message)[0] ?? "")) ?? []);
+    if (draft === undefined) continue;
+    if (type === "KILL") draft.killed ??= at;
+    if (type === "ACKNOWLEDGE" && stateByUuid.get(textAt(detailsOf(message), "uuid")) === "TASK_RUNNING")
+      draft.confirmed ??= at;
+    const status = statusIn(message);
+    if (status === undefined || stateByUuid.has(status.uuid)) continue;
+    const source = textAt(detailsOf(message), "status", "source");
+    const task = { state: status.state, statuses: [{ source, reason: status.reason, timestamp: at / 1000 }] };
+    if (isLost(task)) draft.wasGivenUp = true;
+    // Without a uuid, the master speaks for itself: it refuses a launch, or repeats what its state says.
+    if (status.uuid === "") continue;
+    stateByUuid.set(status.uuid, status.state);
+    apply(draft, task);
+  }
+  return drafts;
+}
+
+/** Adds what the framework has not been told yet, and may never be. */
+function addState(same: readonly Draft[], listed: readonly OperatorTask[]): void {
+  const told = same.filter(hasEnded).map(({ fate }) => fate);
+  const open = same.filter((draft) => !hasEnded(draft));
+  for (const task of listed.filter((one) => !isLost(one))) {
+    const known = told.indexOf(fateOf(task));
+    const draft = current(open);
+    if (known >= 0) told.splice(known, 1);
+    else if (draft !== undefined) {
+      open.splice(open.indexOf(draft), 1);
+      apply(draft, task);
+    }
+  }
+  for (const draft of open) if (draft.fate === "running") draft.fate = "lost";
+}
+
+/** Finds the launch that an id stands for. Mesos refuses an id that is in use, so a later launch may have been void. */
+function current(same: readonly Draft[]): Draft | undefined {
+  const open = same.filter((draft) => !hasEnded(draft));
+  const running = open.find(({ fate, wasGivenUp }) => fate === "running" && wasGivenUp !== true);
+  return running ?? open.at(-1);
+}
+
+function hasEnded({ fate }: Draft): boolean {
+  return fate !== "dropped" && fate !== "running";
+}
+
+function apply(draft: Draft, task: Pick<OperatorTask, "state" | "statuses">): void {
+  const { reason, timestamp } = task.statuses?.at(-1) ?? {};
+  draft.fate = fateOf(task);
+  draft.isRemoved = reason === "REASON_FRAMEWORK_REMOVED";
+  if (hasEnded(draft) && timestamp !== undefined) draft.ended = timestamp * 1000;
+}
+
+function fateOf(task: Pick<OperatorTask, "state" | "statuses">): Launch["fate"] {
+  if (isLost(task) || task.state === "TASK_GONE_BY_OPERATOR") return "lost";
+  if (isActive(task.state)) return "running";
+  return task.state === "TASK_FINISHED" ? "finished" : task.state === "TASK_KILLED" ? "killed" : "failed";
+}
+
+/** A test rarely waits for its shutdown, so how far Mesos has got with that must not matter. */
+function finished({ killed, isRemoved, ended, ...launch }: Draft, drilled: number): Launch {
+  const end = killed ?? ended ?? (isRemoved === true ? drilled : undefined);
+  if (end === undefined || !hasRun(launch)) return launch;
+  if (end >= drilled && drilled < Infinity && (killed !== undefined || launch.fate === "killed"))
+    return {
+      ...launch,
+      fate: "running",
+      shutdown: isRemoved === true && killed === undefined ? "removed" : "killed",
+    };
+  return launch.fate === "running" || end === Infinity ? launch : { ...launch, ended: end };
+}
+
+function commandOf(info: Json): string {
+  return [info, valueAt(info, "executor")]
+    .flatMap((one) => [
+      textAt(one, "container", "docker", "image"),
+      textAt(one, "container", "mesos", "image", "docker", "name"),
+      textAt(one, "command", "value"),
+      ...listAt(one, "command", "arguments").map((argument) => textAt(argument)),
+    ])
+    .join(" ")
+    .trim()
+    .slice(0, 1000);
+}
+
+function keyOf(framework: string, task: string): string {
+  return `${framework}/${task}`;
+}

@@ -1,0 +1,69 @@
+// Decides from the exchange when a framework has done all that it is going to do for now. Pure.
+import { valueAt } from "../../exchange/json";
+import type { Message } from "../../exchange/message";
+import { detailsOf, launchedIn, offersIn, operationsIn, statusIn } from "../fields";
+
+/** A framework counts as idle after this many milliseconds without a change. */
+export const quiet = 3000;
+/** Source: apache/mesos include/mesos/v1/mesos.proto, `Filters`. */
+const defaultFilterSeconds = 5;
+/** A framework that refuses offers for longer is not waiting for one. */
+const longestAwaitedFilterSeconds = 30;
+
+/** Times are in epoch milliseconds. */
+export interface Activity {
+  /** When a framework last subscribed, changed something, or got news of a task. */
+  readonly changed: number;
+  /** When it is at rest if nothing else happens. Infinite before it has subscribed, and while a task starts. */
+  readonly rests: number;
+  /** Whether a task was running when its framework last subscribed, and no update has mentioned that task since. */
+  readonly hasUnheardTask: boolean;
+}
+
+export function activityOf(messages: readonly Message[]): Activity {
+  const states = new Map<string, string>();
+  let unheard = new Set<string>();
+  /** The offers since the last change. */
+  const offers = new Set<string>();
+  let [changed, nextOffer, filterEnd] = [Infinity, 0, 0];
+  let [isSuppressed, hasPassed] = [false, false];
+  for (const message of messages) {
+    const [{ type }, at, status] = [message, Date.parse(message.at), statusIn(message)];
+    // An update with a uuid is news even if it is a repetition, because the scheduler may act on it again.
+    const isNews = status !== undefined && (status.uuid !== "" || status.state !== states.get(status.task));
+    if (isNews || type === "SUBSCRIBED" || type === "KILL" || operationsIn(message).length > 0) {
+      [changed, nextOffer, hasPassed] = [at, 0, false];
+      offers.clear();
+    }
+    for (const { id } of launchedIn(message)) states.set(id, "TASK_STAGING");
+    if (status !== undefined) {
+      states.set(status.task, status.state);
+      unheard.delete(status.task);
+    } else if (type === "SUBSCRIBED") {
+      unheard = new Set([...states].flatMap(([id, state]) => (state === "TASK_RUNNING" ? id : [])));
+      isSuppressed = false;
+    } else if (type === "OFFERS") {
+      nextOffer ||= at;
+      for (const id of offersIn(message)) offers.add(id);
+    } else if (type === "ACCEPT" || type === "DECLINE") {
+      hasPassed ||= offersIn(message).some((id) => offers.has(id));
+      filterEnd = at + filterSeconds(message) * 1000;
+    } else if (type === "SUPPRESS" || type === "REVIVE")
+      [isSuppressed, filterEnd] = [type === "SUPPRESS", at];
+  }
+  const isStarting = [...states.values()].some(
+    (state) => state === "TASK_STAGING" || state === "TASK_STARTING",
+  );
+  // Its next launch needs an offer, so it is idle only once it has passed one up, or no filter delays one.
+  const chance = hasPassed || isSuppressed ? 0 : nextOffer || filterEnd;
+  return {
+    changed,
+    rests: isStarting ? Infinity : Math.max(changed, chance) + quiet,
+    hasUnheardTask: unheard.size > 0,
+  };
+}
+
+function filterSeconds(message: Message): number {
+  const seconds = Number(valueAt(detailsOf(message), "filters", "refuse_seconds") ?? defaultFilterSeconds);
+  return seconds <= longestAwaitedFilterSeconds ? seconds : 0;
+}

@@ -1,0 +1,131 @@
+// Decides which tasks of two baselines and a step are the same piece of work. Pure.
+import { groupBy } from "../../../system/group-by";
+import { shown } from "../facts";
+import type { Footprint } from "./footprint";
+import { hasRun, type Launch } from "./launches";
+
+export type Pair<T> = readonly [T, T];
+
+/** The launches of one piece of work, or of several that cannot be told apart. */
+export interface Work {
+  readonly baselines: Pair<readonly Launch[]>;
+  readonly step: readonly Launch[];
+  /** Whether a baseline kept running it again, so that its count depends on how long a run lasts. */
+  readonly isRecurring: boolean;
+}
+
+interface Matching {
+  /** Whether a launch of the step may be work that the baselines ended too early to see. */
+  readonly mayBeNew?: (launch: Launch) => boolean;
+  /** Whether tasks that differ only in a number, as replicas do, count as the same work. */
+  readonly joinsReplicas?: boolean;
+}
+
+/** A launch, with the words of its command, name and id by their positions. */
+interface Item {
+  readonly launch: Launch;
+  readonly run: 0 | 1 | typeof theStep;
+  readonly words: ReadonlyMap<string, string>;
+}
+
+const theStep = 2;
+const mostWords = 40;
+
+/**
+ * Splits the launches by each word that has proved to identify work: both baselines have the same values in its place,
+ * and the step has no others. A random suffix fails the first test, and a counter the second once a task is replaced.
+ * If no word is left, the tasks are compared together, which can hide a difference but cannot invent one.
+ */
+export function matchWork(
+  baselines: Pair<Footprint>,
+  step: readonly Launch[],
+  { mayBeNew = () => false, joinsReplicas = false }: Matching = {},
+): Work[] {
+  const divide = (items: readonly Item[]): Work[] => {
+    const of = (run: Item["run"]): Launch[] => items.flatMap((item) => (item.run === run ? item.launch : []));
+    const [first, second] = [of(0), of(1)];
+    const isRecurring = recurs(first, baselines[0].taken) || recurs(second, baselines[1].taken);
+    const usesNumbers = !isRecurring && !joinsReplicas;
+    const parts = first.length + second.length > 2 ? bestSplit(items, usesNumbers, mayBeNew) : undefined;
+    return parts?.flatMap(divide) ?? [{ baselines: [first, second], step: of(theStep), isRecurring }];
+  };
+  const all = [baselines[0].launches.filter(hasRun), baselines[1].launches.filter(hasRun), step].flatMap(
+    (launches, run) =>
+      launches.map((launch) => ({ launch, run: run as Item["run"], words: wordsOf(launch) })),
+  );
+  return all.length === 0 ? [] : divide(all);
+}
+
+/** Names a piece of work in a sentence. */
+export function workName({ baselines, step }: Work): string {
+  const [first = "", ...others] = new Set([...baselines.flat(), ...step].map(({ name }) => name));
+  return others.length === 0 ? quoted(first) : `work like ${quoted(step[0]?.name ?? first)}`;
+}
+
+/** The quotation marks tell the filter of secrets that these words are not ours. */
+export function quoted(name: string): string {
+  return `"${shown(name)}"`;
+}
+
+function bestSplit(
+  items: readonly Item[],
+  usesNumbers: boolean,
+  mayBeNew: (launch: Launch) => boolean,
+): Item[][] | undefined {
+  const places = new Set(items.flatMap(({ run, words }) => (run === theStep ? [] : [...words.keys()])));
+  const splits = [...places].flatMap((place) => {
+    const groups = [...groupBy(items, ({ words }) => words.get(place) ?? "")];
+    const isCommon = (group: readonly Item[]): boolean => has(group, 0) && has(group, 1);
+    const common = groups.filter(([, group]) => isCommon(group));
+    const others = groups.flatMap(([, group]) => (isCommon(group) ? [] : group));
+    const varies = others.some(({ run }) => run !== theStep);
+    if (common.length < (varies ? 1 : 2)) return [];
+    const isNumber = common.some(([word]) => /\d/.test(word));
+    // A number in an id only keeps it unique.
+    if (isNumber && (!usesNumbers || place.startsWith("id"))) return [];
+    // A task with another word may stand in for one that the step lacks.
+    const lacksOne = common.some(([, group]) => runsIn(group, theStep) < runsIn(group, 0));
+    const strangers = others.filter(({ run, launch }) => run === theStep && hasRun(launch));
+    const isExplained = varies || !isNumber || strangers.every(({ launch }) => mayBeNew(launch));
+    if (strangers.length > 0 && (lacksOne || !isExplained)) return [];
+    const parts = [...common.map(([, group]) => group), ...(others.length > 0 ? [others] : [])];
+    // Baselines that did the same amount of work differ here only because the word is a matter of chance.
+    if (isBalanced(items) && !parts.every(isBalanced)) return [];
+    // Numbers come last, because they may only reflect the order of the launches.
+    return { parts, rank: (isNumber ? 2 : 0) + (others.length > 0 ? 1 : 0) };
+  });
+  return splits.sort((a, b) => a.rank - b.rank)[0]?.parts;
+}
+
+function isBalanced(items: readonly Item[]): boolean {
+  return runsIn(items, 0) === runsIn(items, 1);
+}
+
+function has(items: readonly Item[], run: Item["run"]): boolean {
+  return items.some((item) => item.run === run);
+}
+
+function runsIn(items: readonly Item[], run: Item["run"]): number {
+  return items.filter((item) => item.run === run && hasRun(item.launch)).length;
+}
+
+function wordsOf({ command, name, id }: Launch): Map<string, string> {
+  return new Map(
+    Object.entries({ command, name, id }).flatMap(([field, text]) =>
+      (text.match(/[\p{L}\p{N}]+/gu) ?? [])
+        .slice(0, mostWords)
+        .map((word, i) => [`${field} ${i}`, word] as const),
+    ),
+  );
+}
+
+/** Whether the work ended and was launched again, and the run was over too soon to show that this had stopped. */
+function recurs(launches: readonly Launch[], until: number): boolean {
+  const last = launches.at(-1)?.at ?? 0;
+  const longestPause = launches.reduce(
+    (most, { at }, i) => Math.max(most, at - (launches[i - 1]?.at ?? at)),
+    0,
+  );
+  const isRepeated = launches.some(({ ended = Infinity }) => ended <= last);
+  return isRepeated && until - last < 1.25 * longestPause + 2000;
+}
