@@ -80,7 +80,7 @@ export async function lendCluster<Result>(
   const events =
     evidence === undefined || !isLocal
       ? undefined
-      : listenToEngine(`${LABEL.cluster}=${name}`, path.dirname(out), path.basename(out));
+      : listenToEngine(`${LABEL.cluster}=${name}`, path.dirname(out), () => path.basename(out));
   const end = { warm: false };
   try {
     const { cluster, leader } = await readyCluster(held, out, options);

@@ -31,9 +31,13 @@ export interface Listening {
  * events. Each event is written to its cluster's folder.
  * @param label the label that selects the containers, such as `mesos-matrix.run=1f2e3d4c`
  * @param folder the run's folder, which has a subfolder for each cluster
- * @param subfolder overrides the subfolder's name. Use it only if the label selects a single cluster.
+ * @param subfolderOf names a cluster's subfolder, or returns undefined to drop the event
  */
-export function listenToEngine(label: string, folder: string, subfolder?: string): Listening {
+export function listenToEngine(
+  label: string,
+  folder: string,
+  subfolderOf: (cluster: string) => string | undefined = (cluster) => cluster,
+): Listening {
   const args = [
     "events",
     "--filter",
@@ -50,13 +54,14 @@ export function listenToEngine(label: string, folder: string, subfolder?: string
   const written = new Map<string, number>();
   createInterface({ input: stdout }).on("line", (line) => {
     const cluster = clusterOf(line);
-    if (cluster === undefined) return;
-    const bytes = (written.get(cluster) ?? 0) + Buffer.byteLength(line) + 1;
+    const subfolder = cluster === undefined ? undefined : subfolderOf(cluster);
+    if (subfolder === undefined) return;
+    const bytes = (written.get(subfolder) ?? 0) + Buffer.byteLength(line) + 1;
     if (bytes > maxBytes) return;
-    written.set(cluster, bytes);
+    written.set(subfolder, bytes);
     try {
-      mkdirSync(path.join(folder, subfolder ?? cluster), { recursive: true });
-      appendFileSync(path.join(folder, subfolder ?? cluster, engineEventsFile), `${line}\n`);
+      mkdirSync(path.join(folder, subfolder), { recursive: true });
+      appendFileSync(path.join(folder, subfolder, engineEventsFile), `${line}\n`);
     } catch {
       // Ignore write errors, so that a full disk does not end the run. The logs can still be used for diagnosis.
     }

@@ -114,7 +114,7 @@ async function startCell(attempt: Attempt): Promise<Ended> {
     // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
     // because a warm cluster is labelled with a different run id.
     if (checkout !== undefined)
-      engine = listenToEngine(`${LABEL.cluster}=${spec.name}`, run.record.out, about.name);
+      engine = listenToEngine(`${LABEL.cluster}=${spec.name}`, run.record.out, () => about.name);
     found = cellImages(change.after);
     setup = cellSetup(change.after, run.test);
     outcome = await runInWorker(attempt, await jobOf(attempt, change, checkout));
