@@ -8,8 +8,8 @@ import { cli, progress, row, text } from "./common";
 import { timed } from "./samples";
 
 /**
- * Times a sweep of 20 steps of the sample framework, with one task, on clusters that an earlier sweep left warm, and the same cells on
- * new clusters. Both include their runs without a fault. An argument sets the concurrency of both.
+ * Times a sweep of 20 steps of the sample framework, with one task, on clusters that an earlier sweep left warm, and the same cells
+ * without `--reuse`. Both include their runs without a fault. An argument sets the concurrency of both.
  */
 // Each side runs as many cells as keep the processors busy. More would only slow the cold side down.
 const [coldSlots, warmSlots] = [2, 3].map((each) => process.argv[2] ?? each * os.availableParallelism());
@@ -62,7 +62,7 @@ async function main(): Promise<void> {
     return { seconds, cpu };
   };
   try {
-    progress("the sweep on new clusters");
+    progress("the sweep without --reuse");
     const cold = await sweep(0);
     progress("a sweep that leaves its clusters warm");
     await sweep(0, "--reuse");

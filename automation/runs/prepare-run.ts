@@ -16,6 +16,9 @@ import { testSlots } from "./scheduling/schedule";
 import type { ChosenCell } from "./selection";
 import { buildTest } from "./test/test-build";
 import { WarmClusters } from "../clusters/warm/warm-clusters";
+import { SharedClusters, type Family } from "../clusters/warm/shared-clusters";
+import { removeInWorker } from "./attempt/removal";
+import { sharingFamilies } from "./scheduling/sharing";
 
 /** A run whose first cell can start. Its `cells` have been read again after the build, and checked against the engine. */
 export interface PreparedRun extends Run {
@@ -23,6 +26,9 @@ export interface PreparedRun extends Run {
   /** The images and libraries of the cells, by their index in `cells`. */
   readonly images: Preparation;
   readonly warm: WarmClusters | undefined;
+  /** The families of the cells that take turns on the `shared` clusters, by their index in `cells`. */
+  readonly families: ReadonlyMap<number, Family>;
+  readonly shared: SharedClusters;
   /** The cloud machines that the cells share. */
   readonly pools: readonly Pool[];
   readonly room: Room;
@@ -78,7 +84,27 @@ export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
   const room = { ...machine, memory, slots, clusters, machineSlots: machine.slots };
   const program = options.hostsProgram ?? hostsProgram;
   const pools = await makePools(startable, { matrix: matrix.name, run: id, program, say, signal, giveUp });
-  return { ...run, cells, test, images, warm, pools, room, [Symbol.dispose]: () => warm?.close() };
+  const families = sharingFamilies(cells, options);
+  const shared = new SharedClusters({
+    run: id,
+    matrix: matrix.name,
+    testSeconds: test.timeout,
+    // The error of a failed reset quotes a container's log.
+    onNote: (text) => note(filter.sentence(text)),
+    remove: (name) => removeInWorker(run, name),
+  });
+  return {
+    ...run,
+    cells,
+    test,
+    images,
+    warm,
+    families,
+    shared,
+    pools,
+    room,
+    [Symbol.dispose]: () => warm?.close(),
+  };
 }
 
 async function openWarmClusters(

@@ -29,7 +29,7 @@ export interface RunOptions {
   readonly timings?: Timings;
   /** The display names of cells that start before all others. */
   readonly first?: ReadonlySet<string>;
-  /** How many times a cell that did not pass is retried, on a new cluster. Defaults to 0. */
+  /** How many times a cell that did not pass is retried, on a new or reset cluster. Defaults to 0. */
   readonly retries?: number;
   /** Which clusters to keep after their cells finish. Defaults to `never`. */
   readonly keep?: "never" | "on-failure" | "always";

@@ -26,7 +26,7 @@ import { hideInRun } from "./hide-secrets";
 export type { RunOptions };
 
 /**
- * Runs the cells of a matrix, each in its own stack. A worker process runs one cell at a time. Reports are always
+ * Runs the cells of a matrix, each on a new or reset cluster. A worker process runs one cell at a time. Reports are always
  * written to `<out>/<run>/`, even if the run fails or is interrupted.
  * @throws ConfigError if no cell is selected, or a file is missing or invalid after `test.build`
  * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
@@ -72,7 +72,7 @@ function cellsToRun({ matrix, cells, options, record }: PreparedRun, baselines: 
 
 /** Gives every cell a result, and adds it to the run's record. */
 async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> {
-  const { record, images, warm, room, options } = run;
+  const { record, images, shared, room, options } = run;
   const cells = queueCells(run, planned);
   record.expect(
     cells.map(({ about }) => about),
@@ -98,21 +98,33 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
     attempt: (cell, number, turn) => attemptCell(run, cell, number, turn),
     onResult: (result, { cell }) => {
       const { judged, untested } = record.add(withBaseline(result, cell, run));
-      if (result.started !== null) endSparedProcesses(record.finishedClusters());
+      if (result.started !== null)
+        endSparedProcesses(record.finishedClusters().filter((name) => !shared.isTaken(name)));
       run.emit({ kind: "finished", result: judged });
       noteUntested(untested);
     },
     failedSince: () => record.results().find(({ verdict }) => verdict === "failed")?.displayName,
-    choose: warm && ((waiting) => soonestReady(waiting, warm.waits(), options.first)),
+    choose: chooserOf(run),
     watchLoad: (onLoad) => watchLoad(options.lookAhead, room.processors, onLoad),
     clock: steadyClock,
   };
-  const engine = listenToEngine(`${LABEL.run}=${run.id}`, record.out);
+  const engine = listenToEngine(`${LABEL.run}=${run.id}`, record.out, (name) => shared.cellOf(name));
   await scheduleCells(cells, { ...options, room }, work).finally(() => engine.stop());
 }
 
-/** Hides the values that later cells have revealed in what earlier ones wrote, and removes the run's machines. */
+/** Prefers the cells that would get a cluster soonest, if the run has warm or shared ones. */
+function chooserOf({ warm, shared, families, options }: PreparedRun): Work<QueuedMatrixCell>["choose"] {
+  if (warm !== undefined) return (waiting) => soonestReady(waiting, warm.waits(), options.first);
+  if (families.size === 0) return undefined;
+  return (waiting) => {
+    const needNew = waiting.filter(({ source }) => !shared.hasIdle(families.get(source)));
+    return soonestReady(waiting, new Map(needNew.map(({ displayName }) => [displayName, 1])), options.first);
+  };
+}
+
+/** Removes the run's shared clusters and machines, and hides the values that later cells have revealed in earlier files. */
 async function tidyUp(run: PreparedRun): Promise<void> {
+  run.record.leave(await run.shared.close());
   await run.images.close();
   const hadBaselines = run.records.length > 1;
   for (const record of run.records) {

@@ -61,13 +61,16 @@ export function workerOf(cluster: string): number | undefined {
  * Kills a cluster's leftover processes, but spares a daemon that another cell's test may be using. The run calls
  * `endSparedProcesses` for those later.
  */
-export function endLeftoverProcesses(cluster: string): void {
+export function endLeftoverProcesses(cluster: string): { readonly hasSpared: boolean } {
   const all = markedProcesses();
   const busy = runsWithTests(all.filter((one) => one.cluster !== cluster));
   // A process that is connected to its cell's masters is a framework. It would join the next cluster at that address.
   const mayBeShared = ({ pid, test }: MarkedProcess): boolean =>
     test !== undefined && busy.has(test.run) && !isConnectedTo(pid, test.masters);
-  end(all.filter((one) => one.cluster === cluster && !mayBeShared(one)));
+  const own = all.filter((one) => one.cluster === cluster);
+  const unshared = own.filter((one) => !mayBeShared(one));
+  end(unshared);
+  return { hasSpared: unshared.length < own.length };
 }
 
 /** Kills what the tests of these finished cells left behind, unless a test of their run is still running. */

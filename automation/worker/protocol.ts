@@ -35,7 +35,7 @@ export interface CellJob {
   readonly keep: Keep;
   /** Whether the cell starts ahead of its turn. Its test then waits for the message `turn`. */
   readonly isAhead?: boolean;
-  /** Set only if the run uses `--reuse`. If `leader` is defined, the cluster already exists and is ready. */
+  /** Set for a warm or shared cluster. If `leader` is defined, the cluster already exists and is ready. */
   readonly warm?: { readonly leader: string | undefined } | undefined;
   /** The upgrade to perform while the test runs, if any. */
   readonly upgrade?: ClusterUpgrade;
@@ -156,7 +156,7 @@ export interface CellOutcome extends Cleanup {
 export interface Cleanup {
   /** Whether the cluster was left running on purpose. */
   readonly kept: boolean;
-  /** Set if the cluster was left running for the next run to reuse. */
+  /** Set if the cluster was left running for the next cell or run to reuse. */
   readonly warm?: true;
   /** Descriptions of what could not be removed. */
   readonly left: readonly string[];

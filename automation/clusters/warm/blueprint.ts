@@ -60,14 +60,14 @@ export function readBlueprint(cluster: string): Blueprint {
 }
 
 /**
- * Refuses to update a cluster that was created for `--reuse`, even if the user later kept it with `--keep`. The
+ * Refuses to update a cluster that was created to be reset, even if the user later kept it with `--keep`. The
  * update would fail, because after a reset Pulumi's state refers to containers that no longer exist.
  * @throws PreconditionError
  */
 export function requireNeverWarm(cluster: string): void {
   if (!existsSync(fileOf(cluster))) return;
   throw new PreconditionError(
-    `${cluster} was created by run --reuse, and such a cluster cannot be changed\ncreate a cluster of your own with mesos-matrix up`,
+    `${cluster} was created by run --reuse or by a sweep, and such a cluster cannot be changed\ncreate a cluster of your own with mesos-matrix up`,
   );
 }
 

@@ -59,7 +59,7 @@ async function runDueMaintenance(name: string): Promise<void> {
     // process held it.
     if (pendingMaintenance(name) !== chore) return;
     if (chore === "reset") {
-      await resetCluster(name, { onProgress: () => undefined, inAdvance: true });
+      await resetCluster(name, { onProgress: () => undefined, signsAtOnce: true });
       return;
     }
     const left = await removeWarm(name);

@@ -16,8 +16,8 @@ import { secretVariables, uploadArchives } from "./uploads";
 export interface ResetOptions {
   readonly onProgress: (line: string) => void;
   readonly signal?: AbortSignal;
-  /** Set if the cluster's signature will be checked again before its next test. */
-  readonly inAdvance?: true;
+  /** Takes the signature as soon as the cluster is ready, which gives a leftover scheduler less time to show itself. */
+  readonly signsAtOnce?: true;
 }
 
 /**
@@ -38,7 +38,7 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
   const proof = await proveReady(plan.readiness, { ...options, starts: "before-apps" });
   if (!("ready" in proof)) throw new Error(proof.message);
   // Mesos answers only two requests for its metrics per second, so another observation would take half a second.
-  const isCurrent = options.inAdvance === true && plan.apps.length === 0 && plan.readiness.task !== true;
+  const isCurrent = options.signsAtOnce === true && plan.apps.length === 0 && plan.readiness.task !== true;
   const known = isCurrent ? await signatureFrom(proof.seen, plan, mounted) : undefined;
   const sign = async (): Promise<ClusterSignature> => {
     const signed = known ?? (await awaitSignature(plan, options.signal, mounted));

@@ -26,10 +26,7 @@ export async function matchingChange(
   seconds: number,
 ): Promise<ClusterChange | undefined> {
   const ownership = readRecord(name)?.ownership;
-  // Do not reuse a cluster that could expire before the test ends, because `gc` on any machine that shares the
-  // engine could then remove it.
-  if (ownership?.expires === undefined || Date.parse(ownership.expires) <= Date.now() + seconds * 1000)
-    return undefined;
+  if (ownership === undefined || !outlasts(ownership, seconds)) return undefined;
   try {
     const change = await planAs(name, ownership);
     return same(change.after.plan, localPlan(name)) ? change : undefined;
@@ -62,4 +59,33 @@ export async function readyForTest(cluster: PreparedCluster, progress: Progress)
   if (problem !== undefined) throw new Error(problem);
   await readyWithApps(cluster, leader, progress);
   return leader;
+}
+
+/**
+ * Resets a cluster that this process has planned and still holds.
+ * @param seconds the longest time for which the next cell may need the cluster
+ * @returns the key of the leading master, or undefined if the cluster is out of date
+ * @throws Error if the reset fails
+ */
+export async function resetIfCurrent(
+  cluster: PreparedCluster,
+  seconds: number,
+  progress: Progress,
+): Promise<string | undefined> {
+  const { plan, ownership } = cluster;
+  const { signal, onProgress } = progress;
+  // The plan differs if the cluster lost its subnet while it was created.
+  if (!outlasts(ownership, seconds) || !same(plan, localPlan(plan.cluster))) return undefined;
+  if (!(await hasCurrentContents(cluster))) return undefined;
+  const say = (line: string): void => onProgress("ready", line);
+  say("");
+  say(`resetting ${plan.cluster}`);
+  const leader = await resetCluster(plan.cluster, { onProgress: say, signal, signsAtOnce: true });
+  await readyWithApps(cluster, leader, progress);
+  return leader;
+}
+
+/** A cluster must not expire during a test, because `gc` on any machine that shares the engine could then remove it. */
+function outlasts({ expires }: Ownership, seconds: number): boolean {
+  return expires !== undefined && Date.parse(expires) > Date.now() + seconds * 1000;
 }

@@ -30,11 +30,13 @@ import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 /** Cells with the same `family` share their warm clusters. */
 type WarmCell = CellSpec & { readonly family?: string };
 
-/** Gives one cell exclusive use of a warm cluster until the cell calls `end`. */
+/** Gives one cell exclusive use of a warm or shared cluster until the cell calls `end`. */
 export interface Checkout {
   readonly change: ClusterChange;
   /** The key of the leading master of a reused cluster. Undefined if the cluster has yet to be created. */
   readonly leader: string | undefined;
+  /** Set if the cluster ends with its run (shared-clusters.ts). */
+  readonly isShared?: true;
   end(outcome: { readonly warm?: true; readonly kept: boolean }): void;
 }
 

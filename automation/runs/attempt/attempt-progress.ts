@@ -24,7 +24,7 @@ const stages: Readonly<Record<Phase, Stage>> = {
 /** Passes an attempt's progress on to the scheduler and the run's observers. Its phase decides what may stop it. */
 export function followAttempt(
   run: PreparedRun,
-  { displayName, overlap }: QueuedMatrixCell,
+  { displayName, overlap, source }: QueuedMatrixCell,
   turn: Turn,
 ): AttemptProgress {
   const { warm, options } = run;
@@ -49,7 +49,8 @@ export function followAttempt(
         isTesting = true;
         stopOn(options.superseded);
         // Otherwise, the next cell may well find this worker idle.
-        const needsSpare = overlap !== "none" && warm === undefined && options.keep !== "always";
+        const removesCluster = warm === undefined && !run.families.has(source) && options.keep !== "always";
+        const needsSpare = overlap !== "none" && removesCluster;
         if (needsSpare && !options.signal.aborted) run.workers.addSpare(turn.queued(), run.room.slots);
       }
       const shown = hideInProgress(news, run.filter);

@@ -42,9 +42,10 @@ export function resultOf(
     exitCode,
     cause: verdict === "interrupted" ? null : (evidence?.cause ?? null),
     kept: outcome.kept,
-    ...(checkout === undefined
+    ...(checkout && { cluster: checkout.change.after.spec.name }),
+    ...(checkout === undefined || checkout.isShared === true
       ? {}
-      : { cluster: checkout.change.after.spec.name, reused: checkout.leader !== undefined }),
+      : { reused: checkout.leader !== undefined }),
     attempts: [],
     ...times,
     events: mergeByTime(times.events, [

@@ -41,6 +41,7 @@ import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import { CellTimeline, steadyClock } from "../results/timeline";
 import type { Turn } from "../scheduling/schedule";
 import { hideInResult, hideInFolder } from "../hide-secrets";
+import type { ClusterPlanner } from "../../clusters/warm/reuse";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
 import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
@@ -84,7 +85,7 @@ export async function attemptCell(
   return hideInResult(resultOf(attempt, ended), run.filter);
 }
 
-/** Plans the cell's cluster, or checks out a warm one, and has a worker run the cell. */
+/** Plans the cell's cluster, or checks out a warm or shared one, and has a worker run the cell. */
 async function startCell(attempt: Attempt): Promise<Ended> {
   const { run, cell, about, signal } = attempt;
   const images = run.images.images.get(attempt.source);
@@ -102,10 +103,7 @@ async function startCell(attempt: Attempt): Promise<Ended> {
     const isRecorded = run.images.recorder !== undefined;
     const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
       planChange({ ...cell.cluster, name }, { deployed, ownership, images, isRecorded, say, signal });
-    checkout = await run.warm?.checkOut(cell, planAs, {
-      signal,
-      onProgress: (phase, text) => report(attempt, phase, text),
-    });
+    checkout = await checkOut(attempt, planAs);
     // A cell's name is unique to its run, so any existing cluster of that name is from an earlier attempt.
     const deployed = readRecord(about.name) === undefined ? undefined : await readDeployed(about.name);
     const change = checkout?.change ?? (await planAs(about.name, ownership, deployed));
@@ -113,7 +111,7 @@ async function startCell(attempt: Attempt): Promise<Ended> {
     run.filter.declare(generatedSecrets(spec));
     // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
     // because a warm cluster is labelled with a different run id.
-    if (checkout !== undefined)
+    if (run.warm !== undefined)
       engine = listenToEngine(`${LABEL.cluster}=${spec.name}`, run.record.out, () => about.name);
     found = cellImages(change.after);
     setup = cellSetup(change.after, run.test);
@@ -129,6 +127,14 @@ async function startCell(attempt: Attempt): Promise<Ended> {
   }
   checkout?.end(outcome);
   return { outcome, checkout, images: found, setup };
+}
+
+/** Returns undefined if the cell gets a cluster of its own. */
+function checkOut(attempt: Attempt, planAs: ClusterPlanner): Promise<Checkout | undefined> {
+  const { run, cell, about, source, signal } = attempt;
+  const progress = { signal, onProgress: (phase: Phase, text: string) => report(attempt, phase, text) };
+  if (run.warm !== undefined) return run.warm.checkOut(cell, planAs, progress);
+  return run.shared.checkOut({ name: about.name, family: run.families.get(source) }, planAs, progress);
 }
 
 async function jobOf(
@@ -169,7 +175,8 @@ async function runInWorker(attempt: Attempt, job: CellJob): Promise<CellOutcome>
     turn: turn.given,
     onJudged: (judged) => {
       // The next test may start at once, and must not meet a daemon of this one.
-      if (run.warm === undefined) endSparedProcesses([...run.record.finishedClusters(), spec.name]);
+      const finished = run.record.finishedClusters().filter((name) => !run.shared.isTaken(name));
+      if (run.warm === undefined) endSparedProcesses([...finished, spec.name]);
       turn.end(judged);
     },
   });

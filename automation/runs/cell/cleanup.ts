@@ -16,7 +16,7 @@ interface CleanupContext extends JobContext, Pick<BringUpResult, "up" | "stack">
   readonly replaced?: boolean | undefined;
 }
 
-/** Keeps a judged cell's cluster for the user, leaves it for the next run, or removes it. */
+/** Keeps a judged cell's cluster for the user, leaves it for the next cell or run, or removes it. */
 export async function cleanUp(job: CellJob, context: CleanupContext): Promise<Cleanup> {
   const { signal, judged, engineStop, up } = context;
   const { name } = job.change.after.spec;

@@ -21,7 +21,7 @@ import { waitForTurn } from "./wait-for-turn";
 
 /**
  * Runs one attempt at a cell: creates the cluster, runs the test, judges it, collects evidence of a failure, and
- * destroys the cluster. With `--reuse`, the cluster may exist already, and is left running.
+ * destroys the cluster. A warm or shared cluster may exist already, and is left running.
  */
 export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutcome> {
   const { spec, plan } = job.change.after;
