@@ -286,7 +286,7 @@ const cell = z.strictObject({
     .string()
     .regex(/^[a-z0-9-]{1,40}$/)
     .optional()
-    .describe("with --reuse: the name of its stack and containers, which differs from that of its folder"),
+    .describe("with --reuse, or in a sweep: the name of its stack and containers, if not that of its folder"),
   reused: z.boolean().optional().describe("with --reuse: whether its cluster existed before the cell began"),
   attempts: z.array(attempt).describe("attempts before the last one, in their order"),
   started: time.nullable().describe("null: it was never started"),
