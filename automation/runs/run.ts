@@ -117,8 +117,8 @@ function chooserOf({ warm, shared, families, options }: PreparedRun): Work<Queue
   if (warm !== undefined) return (waiting) => soonestReady(waiting, warm.waits(), options.first);
   if (families.size === 0) return undefined;
   return (waiting) => {
-    const needNew = waiting.filter(({ source }) => !shared.hasIdle(families.get(source)));
-    return soonestReady(waiting, new Map(needNew.map(({ displayName }) => [displayName, 1])), options.first);
+    const ranks = new Map(waiting.map((one) => [one.displayName, shared.rank(families.get(one.source))]));
+    return soonestReady(waiting, ranks, options.first);
   };
 }
 

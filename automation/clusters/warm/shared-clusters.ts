@@ -45,6 +45,8 @@ export class SharedClusters {
   readonly #users = new Map<string, string | undefined>();
   /** The families with a failed reset. Another try could cost each cell its `readyTimeout`. */
   readonly #unshared = new Set<Family>();
+  /** The families that have a cluster, or are about to get one. */
+  readonly #served = new Set<Family>();
   readonly #removals: Promise<unknown>[] = [];
   readonly #unremoved: string[] = [];
 
@@ -54,8 +56,13 @@ export class SharedClusters {
     private readonly reset = resetIfCurrent,
   ) {}
 
-  hasIdle(family: Family | undefined): boolean {
-    return this.#idleOf(family) !== undefined;
+  /**
+   * Ranks a waiting cell so that the run creates few clusters; lower goes first. A family gets a second cluster only if
+   * no other cell could use the slot.
+   */
+  rank(family: Family | undefined): number {
+    if (this.#idleOf(family) !== undefined) return 0;
+    return family !== undefined && this.#served.has(family) ? 2 : 1;
   }
 
   /** Whether a cell is using this shared cluster, or has kept it. */
@@ -85,6 +92,7 @@ export class SharedClusters {
       if (leader !== undefined) return this.#checkedOut(idle, cell, leader);
       this.#remove(idle);
     }
+    if (family !== undefined) this.#served.add(family);
     await this.#removeIdle();
     if (family === undefined) return undefined;
     progress.signal.throwIfAborted();
@@ -153,7 +161,8 @@ export class SharedClusters {
     await Promise.all(this.#removals);
   }
 
-  #remove({ name, hold }: Shared): void {
+  #remove({ name, family, hold }: Shared): void {
+    this.#served.delete(family);
     const removal = this.#tryRemoval(name).then((left) => {
       if (left.length > 0) this.#unremoved.push(name);
       hold.release();

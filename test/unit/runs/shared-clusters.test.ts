@@ -118,6 +118,18 @@ describe("a run's shared clusters", () => {
     assert.deepEqual(log, ["planned 0", "removed 0", "planned 1", "planned 2", "removed 1", "removed 2"]);
   });
 
+  it("put a cell with an idle cluster first, and one that needs a second cluster last", async () => {
+    const { shared, use } = open();
+    const ranks = () => [older, newer, undefined].map((family) => shared.rank(family));
+    const running = use(older);
+    assert.deepEqual(ranks(), [2, 1, 1]);
+    await running;
+    assert.deepEqual(ranks(), [0, 1, 1]);
+    await use(newer);
+    assert.deepEqual(ranks(), [1, 0, 1]);
+    await shared.close();
+  });
+
   it("leave a kept cluster to the user", async () => {
     const { shared, use, take, log, names } = open();
     (await take(older))?.end({ kept: true });
