@@ -79,7 +79,9 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
     planned.total,
   );
   noteLimits(run, cells.length);
-  new Set(cells.flatMap(({ cell }) => cell.omittedSteps ?? [])).forEach((text) => run.note(text));
+  new Set(cells.flatMap(({ cell }) => cell.omittedSteps ?? [])).forEach((text) =>
+    run.note(run.filter.sentence(text)),
+  );
   run.emit({ kind: "started", run: run.id, total: cells.length, slots: room.slots });
   const noteUntested = (untested: readonly CellResult[]): void => {
     for (const { displayName } of untested)
