@@ -70,7 +70,7 @@ export function evidenceLines(cell: Explained): string[] {
 /** If only one test case failed, the cell's reason has named it already. */
 function withoutOnlyCase(compared: Compared, { tests }: Explained): Compared {
   if (badCases(tests).length !== 1) return compared;
-  return { ...compared, findings: compared.findings.map(({ case: _, ...rest }) => rest) };
+  return { ...compared, findings: compared.findings.map((one) => ({ ...one, case: undefined })) };
 }
 
 /** Formats a comparison, without the differences that are not tied to the failure. */
