@@ -26,22 +26,25 @@ export async function observeBaseline(
   { stopped, started, timeout, say, finish }: BaselineContext,
 ): Promise<BaselineFacts> {
   // The test needs some of its time for what it does after the drill.
-  const deadline = Date.now() + Math.max(drill.recovery, timeout / 2) * 1000;
+  const halfTime = Date.now() + (timeout / 2) * 1000;
   const until = async (holds: (messages: readonly Message[]) => boolean, limit: number): Promise<void> => {
     const look = async (): Promise<true | undefined> => (holds(await observer.messages()) ? true : undefined);
-    await poll(look, (Math.min(limit, deadline) - Date.now()) / 1000, stopped, { isGentle: true });
+    await poll(look, (limit - Date.now()) / 1000, stopped, { isGentle: true, pauseMilliseconds: 500 });
   };
-  await until((messages) => messages.length > 0, deadline);
+  await until((messages) => messages.length > 0, Math.max(halfTime, Date.now() + drill.recovery * 1000));
   // A step includes another start of the scheduler.
   const linger = Math.min(Date.now() - started, drill.recovery * 1000) + lingerSeconds(drill) * 1000;
-  const workEnds = Date.now() + drill.recovery * 1000;
+  const workEnds = Date.now() + Math.min(drill.recovery, timeout / 2) * 1000;
   await until((messages) => Date.now() >= activityOf(messages).rests, workEnds);
   const atRest = await observer.footprint();
   say("watching what else the framework does without a fault");
-  await until((messages) => {
-    const { changed, rests } = activityOf(messages);
-    return Date.now() >= Math.max(rests, changed + linger);
-  }, workEnds + linger);
+  await until(
+    (messages) => {
+      const { changed, rests } = activityOf(messages);
+      return Date.now() >= Math.max(rests, changed + linger);
+    },
+    Math.min(workEnds + linger, halfTime),
+  );
   // A test that does not wait for the file "drilled" has shut down by now.
   const drilled = stopped.aborted ? atRest : await observer.footprint();
   const told = drilled?.taken ?? Date.now();

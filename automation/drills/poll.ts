@@ -5,14 +5,14 @@ export async function poll<T>(
   look: () => Promise<T | undefined>,
   seconds: number,
   signal: AbortSignal,
-  { isGentle = false } = {},
+  { isGentle = false, pauseMilliseconds = 150 } = {},
 ): Promise<T | undefined> {
   const { value } = await waitFor(
     async () => {
       const found = signal.aborted ? undefined : await look();
       return { state: found !== undefined ? "ready" : signal.aborted ? "hopeless" : "waiting", value: found };
     },
-    { timeoutSeconds: seconds, pauseMilliseconds: 150, isGentle },
+    { timeoutSeconds: seconds, pauseMilliseconds, isGentle },
   );
   return value;
 }

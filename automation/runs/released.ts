@@ -93,7 +93,7 @@ function outcomeOf(tally: TaskTally): ExpectedOutcome {
     Array.from({ length: finished + live + killed }, (_, i): Launch => ({
       id: name,
       name,
-      command: "",
+      traits: { command: "", name, id: "", settings: "" },
       at: 0,
       fate: i < finished ? "finished" : "running",
     })),

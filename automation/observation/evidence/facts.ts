@@ -55,7 +55,7 @@ export interface DrillOutcome {
   readonly result?: DrillResult;
   /** Why the drill was never triggered. */
   readonly missed?: string;
-  /** Like `missed`, for a message that a sweep chose. Timing may decide whether it comes, so no one is to blame. */
+  /** Like `missed`, for a message that a sweep chose. Whether it comes may depend on timing, so the framework is not to blame. */
   readonly absent?: string;
   /** What a run without the fault has shown. No secret is hidden in it. */
   readonly baseline?: BaselineFacts | undefined;

@@ -1,5 +1,6 @@
 import { count } from "../../../plan/changes/wording";
 import { drillDoubt, drillProblem } from "../../drills/problem";
+import { outcomeWord } from "../../report/claims";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
 import { clip } from "../../report/text";
@@ -101,6 +102,7 @@ function judgeSuccess(
     ...failedCases(test, policy),
     ...crashedContainers(containers, policy),
     ...unverifiedClaims(drill, policy),
+    ...badTiming(drill),
     ...missingEvidence(test, policy),
     ...missingResults(test, policy),
   ];
@@ -125,10 +127,15 @@ function failedCases(test: TestOutcome, { strict }: VerdictPolicy): Doubt[] {
 
 /** A claim that could not be checked may hide a failure. One that does not apply, or is waived, cannot. */
 function unverifiedClaims(drill: DrillOutcome | undefined, { strict }: VerdictPolicy): Doubt[] {
-  if (drill?.absent !== undefined)
-    return [{ mark: "unverified", text: `this step had no fault, because ${drill.absent}`, fails: false }];
   const text = drillDoubt(drill?.result);
   return text === undefined ? [] : [{ mark: "unverified", text, fails: strict }];
+}
+
+/** Timing can keep a step from showing anything. Such a step is not green, but a correct scheduler must never fail for it. */
+function badTiming({ absent, result }: Partial<DrillOutcome> = {}): Doubt[] {
+  const late = result?.claims.find((claim) => claim.id === "outcome" && outcomeWord(claim) === "skipped");
+  const text = absent === undefined ? late?.message : `this step had no fault, because ${absent}`;
+  return text === undefined ? [] : [{ mark: "unverified", text, fails: false }];
 }
 
 /** A test need not notice that the scheduler or its database has crashed. */

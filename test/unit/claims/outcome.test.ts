@@ -42,15 +42,13 @@ interface Options extends Pick<StepFacts, "guarantee" | "waivedDifferences" | "w
   /** The second baseline, if it differs from the first. */
   readonly other?: Given;
   readonly name?: StepFacts["fault"]["name"];
-  /** The second at which the scheduler is back. */
-  readonly back?: number;
 }
 
 /** The fault comes at second 2, just before the last earlier message reaches Mesos. */
 function factsOf(
   baseline: Given,
   step: Given,
-  { other = baseline, name = "scheduler-dies", back = 3, ...drill }: Options,
+  { other = baseline, name = "scheduler-dies", ...drill }: Options,
 ) {
   const of = (given: Given, more: Sent[] = []) => {
     const run = Array.isArray(given) ? { wire: given } : given;
@@ -59,7 +57,7 @@ function factsOf(
   const [a, b, { messages, drilled, ended }] = [
     of(baseline),
     of(other),
-    of(step, name === "scheduler-dies" ? subscribe(back) : []),
+    of(step, name === "scheduler-dies" ? subscribe(3) : []),
   ];
   const message = messages.findLast(({ at }) => Date.parse(at) < 2000)!;
   const when = { kind: "call", type: message.type, occurrence: 1, delivery: "before" } as const;
@@ -160,6 +158,13 @@ describe("the claim about the outcome", () => {
       { guarantee: "at-least-once" },
     ],
     [
+      "a service that is never launched",
+      service,
+      [],
+      /has 0 running tasks/,
+      { waivedDifferences: ["omissions"] },
+    ],
+    [
       "a lost KILL",
       [...upgrade, ...kills(1, "old.1")],
       [...upgrade, kill(1, "old.1")],
@@ -170,7 +175,7 @@ describe("the claim about the outcome", () => {
       "work that the baselines lack",
       service,
       [...service, ...runs(5, "repair.1")],
-      /running task/,
+      /"repair" has 1 running task, but none/,
       { waivedDifferences: ["leftovers"] },
     ],
     [
@@ -256,21 +261,43 @@ describe("the claim about the outcome", () => {
   });
 
   it("does not hold against a step what comes later than the baselines lasted", () => {
-    for (const later of [
-      runs(25, "cache.1", "other"),
-      runs(25, "web.2"),
-      kills(25, "web.1"),
-      told(25, "web.1", "FINISHED"),
-    ])
-      holds(service, { wire: [...service, ...later], drilled: 30 });
+    const after = (later: Sent[]) => judged(service, { wire: [...service, ...later], drilled: 30 });
+    for (const later of [runs(25, "cache.1"), told(25, "web.1", "FINISHED")])
+      assert.match(after(later), /^passed/);
+    for (const later of [runs(25, "web.2"), kills(25, "web.1")])
+      assert.match(after(later), /^skipped: "web" .*the baselines ended too early/);
   });
 
-  it("is unverified if only the outage has moved a repetition past that time", () => {
-    const step = { wire: [...job, ...finishes(25, "load.2")], drilled: 30 };
-    assert.match(
-      judged(job, step, { back: 24 }),
-      /^unverified: .*finished twice.*after the time that the baselines cover/,
-    );
+  it("does not tell work apart by its port, its host, or which replica is killed", () => {
+    const placed = (...places: number[]) =>
+      places.flatMap((place, i) => {
+        const agent_id = { value: `S${place}` };
+        const resources = [
+          { name: "ports", ranges: { range: [{ begin: 31000 + place, end: 31000 + place }] } },
+        ];
+        return [
+          event(1, "OFFERS", { offers: [{ agent_id, hostname: `agent-${place}` }] }),
+          launch(1, `web.${i}`, `serve agent-${place}:${31000 + place}`, { agent_id, resources }),
+          ...told(1, `web.${i}`, "FINISHED"),
+        ];
+      });
+    holds(placed(1, 2), placed(1, 1));
+    const replicas = [...runs(1, "web-1"), ...runs(1, "web-2")];
+    holds([...replicas, ...kills(1, "web-2")], [...replicas, ...kills(5, "web-1")]);
+  });
+
+  it("tells work apart by its data, and offers no guarantee for both a repeat and an omission", () => {
+    const jobs = (...all: string[]) =>
+      all.flatMap((data, i) => [
+        launch(1, `job.${i}`, "work", { data: btoa(data) }),
+        ...told(1, `job.${i}`, "FINISHED"),
+      ]);
+    assert.match(judged(jobs("a", "b"), jobs("a", "a")), /write waive: \[repeats, omissions\] in/);
+  });
+
+  it("takes a task that finishes on request for killed", () => {
+    const asked = [...service, kill(1, "web.1")];
+    assert.match(judged([...asked, ...told(1, "web.1", "FINISHED")], asked), /has 1 running task, but none/);
   });
 
   it("asks of recurring work only that it goes on, and still compares the rest", () => {
@@ -310,6 +337,7 @@ describe("the claim about the outcome", () => {
 
     it("does not depend on how far the shutdown has got", () => {
       holds(shutsDown, [...service, kill(21, "web.1")]);
+      holds(shutsDown, service, { other: [...service, kill(21, "web.1")] });
       const removed = { wire: service, atEnd: { tasks: { "web.1": "KILLED REASON_FRAMEWORK_REMOVED" } } };
       holds(service, removed);
       holds(removed, service);
@@ -327,7 +355,8 @@ describe("the claim about the outcome", () => {
       assert.match(judged(shutsDown, service), /^failed: "web" has 1 running task, but none/);
     });
 
-    it("accepts missing work that the test has waited for", () => holds(job, finishes(22, "load.1")));
+    it("accepts missing work that the test has waited for", () =>
+      holds([...job, ...finishes(22, "smoke.1")], [...finishes(22, "load.1"), ...runs(23, "smoke.1")]));
   });
 
   it("passes a replacement and fails a duplicate, however tasks are named", () => {

@@ -3,7 +3,7 @@ import type { DrillSpec } from "../../../../config/drills/drill-spec";
 import { count } from "../../../../plan/changes/wording";
 import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
-import { failed, type Finding, notChecked, passed } from "../facts";
+import { failed, type Finding, notChecked, passed, skipped } from "../facts";
 import { detailsOf } from "../fields";
 import { accountOf, type Fault } from "./account";
 import { compare, type Comparison, type Difference, tallyOf } from "./compare";
@@ -53,9 +53,9 @@ export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
 
 /** @param ended undefined if Mesos could not be asked after the test */
 export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footprint | undefined): Finding {
-  const overall = (outage: number): Comparison => {
-    const first = compared(facts, "drilled", drilled, outage);
-    return ended === undefined ? first : combined(first, compared(facts, "ended", ended, outage));
+  const overall = (extension: number): Comparison => {
+    const first = compared(facts, "drilled", drilled, extension);
+    return ended === undefined ? first : combined(first, compared(facts, "ended", ended, extension));
   };
   const { differences, leftOut, isVoid } = overall(0);
   const wrong = differences.filter((one) => !isAllowed(one, facts));
@@ -67,27 +67,28 @@ export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footpr
     );
   if (isVoid) return notChecked(`the baselines leave nothing to compare: ${leftOut[0] ?? ""}`);
   if (ended === undefined) return notChecked("no leading master answered GET_STATE after the test");
-  // The outage may have pushed a mistake past the horizon, where it looks just like work that was due anyway.
-  const outage = Math.min(recoveredAt(facts), drilled.taken) - facts.fault.started;
-  const late = overall(outage).differences.find((one) => !isAllowed(one, facts) && isKnownWork(one, facts));
+  // A slow recovery can push a mistake past the horizon, where it looks just like work that was due anyway.
+  const late = overall(Infinity).differences.find((one) => !isAllowed(one, facts) && one.isNewWork !== true);
   if (late !== undefined)
-    return notChecked(`${late.text}, though only after the time that the baselines cover`);
+    return skipped(`${late.text}; the baselines ended too early to show whether the fault is to blame`);
   if (differences.length > 0)
     return passed(`the drill allows what differs: ${listed(differences).join("; ")}`);
   const { ran, running } = tallyOf(drilled.launches);
-  return passed(`nothing differs from the baselines: ${count(ran, "task")} launched, ${running} running`);
+  return passed(
+    `nothing ${leftOut.length === 0 ? "" : "comparable "}differs from the baselines: ${count(ran, "task")} launched, ${running} running`,
+  );
 }
 
 function compared(
   { expected, fault }: StepFacts,
   checkpoint: keyof Checkpoints<unknown>,
   step: Footprint,
-  outage: number,
+  extension: number,
   grace = offerGrace.failed,
 ): Comparison {
   return compare(expected[checkpoint], step, {
     fault: fault.started,
-    horizon: horizonOf(expected[checkpoint], step) + outage,
+    horizon: horizonOf(expected[checkpoint], step) + extension,
     erasesAgent: fault.name === "agent-lost",
     offerGrace: grace,
   });
@@ -102,19 +103,19 @@ function horizonOf(baselines: Pair<Footprint>, step: Footprint): number {
  * afterwards. So a shortfall counts only if both checkpoints have it. Offers do not outlive a test.
  */
 function combined(first: Comparison, last: Comparison): Comparison {
-  const isStillShort = (kind: string): boolean =>
-    last.leftOut.length > first.leftOut.length ||
-    last.differences.some((one) => one.kind === kind && one.nature === "shortfall");
-  const kept = first.differences.filter(({ kind, nature }) => nature !== "shortfall" || isStillShort(kind));
-  const settled = new Set([
-    ...first.uncounted,
-    ...kept.flatMap(({ kind, launches }) => launches?.map(({ id }) => id) ?? kind),
-  ]);
+  const among = (
+    uncounted: readonly string[],
+    differences: readonly Difference[],
+  ): ((one: Difference) => boolean) => {
+    const all = new Set([...uncounted, ...differences.flatMap(({ subjects = [] }) => subjects)]);
+    return ({ subjects = [] }) => subjects.some((subject) => all.has(subject));
+  };
+  const isShortfall = ({ nature }: Difference): boolean => nature === "shortfall";
+  const isStillShort = among(last.uncounted, last.differences.filter(isShortfall));
+  const kept = first.differences.filter((one) => !isShortfall(one) || isStillShort(one));
+  const isSettled = among(first.uncounted, kept);
   const added = last.differences.filter(
-    ({ kind, nature, launches }) =>
-      nature !== "shortfall" &&
-      kind !== "offers" &&
-      !(launches?.some(({ id }) => settled.has(id)) ?? settled.has(kind)),
+    (one) => !isShortfall(one) && one.kind !== "offers" && !isSettled(one),
   );
   return { ...first, differences: [...kept, ...added] };
 }
@@ -124,16 +125,6 @@ function isAllowed(
   { waivedDifferences = [], guarantee = "exactly-once" }: StepFacts,
 ): boolean {
   return difference.guarantee === guarantee || waivedDifferences.includes(difference.kind);
-}
-
-/** Whether a difference is about a resource, or about a command that the baselines ran too. */
-function isKnownWork({ launches = [] }: Difference, { expected }: StepFacts): boolean {
-  const known = expected.drilled[0].launches;
-  const [names, commands] = [
-    new Set(known.map(({ name }) => name)),
-    new Set(known.map(({ command }) => command)),
-  ];
-  return launches.every(({ name, command }) => names.has(name) || commands.has(command));
 }
 
 /** When the fault was over and the scheduler back. Infinite while a scheduler that was killed is not. */
@@ -162,7 +153,8 @@ function remedyFor(
   wrong: readonly Difference[],
   { waive = [], waivedDifferences = [], guarantee = "exactly-once" }: StepFacts,
 ): string {
-  const weaker = guarantee === "exactly-once" ? wrong.find((one) => one.guarantee)?.guarantee : undefined;
+  const [needed, opposite] = new Set(wrong.flatMap((one) => one.guarantee ?? []));
+  const weaker = guarantee === "exactly-once" && opposite === undefined ? needed : undefined;
   const kinds = wrong
     .filter((one) => weaker === undefined || one.guarantee !== weaker)
     .map(({ kind }) => kind);

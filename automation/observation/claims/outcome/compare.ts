@@ -12,6 +12,10 @@ export interface Difference {
   readonly guarantee?: Guarantee | undefined;
   /** `shortfall`: something has not happened yet. `surplus`: something has not gone yet. `final`: time will not help. */
   readonly nature: "shortfall" | "surplus" | "final";
+  /** Identifies its work or resource, so that the same one can be found in another comparison of the same runs. */
+  readonly subjects?: readonly string[];
+  /** Set if it is about work that the baselines lack. */
+  readonly isNewWork?: boolean;
   /** The step's launches and offers that it is about. */
   readonly launches?: readonly Launch[];
   readonly offers?: readonly string[];
@@ -21,7 +25,7 @@ export interface Comparison {
   readonly differences: readonly Difference[];
   /** What the baselines cannot vouch for. Each continues a sentence like "the comparison leaves out". */
   readonly leftOut: readonly string[];
-  /** The ids of the step's tasks that belong to such work. */
+  /** The subjects of what is left out. */
   readonly uncounted: readonly string[];
   /** Whether the baselines disagree about all that the framework did. */
   readonly isVoid: boolean;
@@ -40,22 +44,26 @@ export interface Circumstances {
 
 /** The result for one piece of work, one resource, or the volumes. */
 interface Part {
+  readonly subjects?: readonly string[];
   readonly differences?: readonly Difference[];
   readonly leftOut?: string;
 }
 
 export function compare(baselines: Pair<Footprint>, step: Footprint, about: Circumstances): Comparison {
   const works = matchWork(baselines, step.launches, { mayBeNew: ({ at }) => at > about.horizon });
-  const parts = [...works.map((work) => ofWork(work, about)), ...ofResources(baselines, step, about)];
+  const parts = [
+    ...works.map((work) => ({ ...ofWork(work, about), subjects: subjectsOf(work) })),
+    ...ofResources(baselines, step, about),
+  ];
   return {
     differences: [
-      ...parts.flatMap(({ differences = [] }) => differences),
+      ...parts.flatMap(({ differences = [], subjects = [] }) =>
+        differences.map((one) => ({ ...one, subjects })),
+      ),
       ...ofOffers(baselines, step, about),
     ],
     leftOut: parts.flatMap(({ leftOut }) => leftOut ?? []),
-    uncounted: works.flatMap((work, i) =>
-      parts[i]?.leftOut === undefined ? [] : work.step.map(({ id }) => id),
-    ),
+    uncounted: parts.flatMap(({ leftOut, subjects = [] }) => (leftOut === undefined ? [] : subjects)),
     isVoid: parts.length > 0 && parts.every(({ differences }) => differences === undefined),
   };
 }
@@ -80,6 +88,10 @@ export function tallyOf(launches: readonly Launch[]): Tally {
   };
 }
 
+function subjectsOf({ baselines, step }: Work): string[] {
+  return [...baselines, step].flatMap((launches, run) => launches.map(({ id, at }) => `${run} ${at} ${id}`));
+}
+
 function ofWork(work: Work, about: Circumstances): Part {
   const name = workName(work);
   if (work.isRecurring)
@@ -93,12 +105,17 @@ function ofWork(work: Work, about: Circumstances): Part {
     return {
       leftOut: `${name}, which ${happened(unequal, Math.max(one[unequal], other[unequal]))} in one baseline, but ${times(Math.min(one[unequal], other[unequal]))} in the other`,
     };
-  // A task may have finished just as the baselines ended.
-  const usual = work.baselines[one.finished <= other.finished ? 0 : 1];
+  // A task may have ended just as the baselines did. The one that saw less of that asks less of the step.
+  const [first, second] = work.baselines;
+  const usual = lasting(first) >= lasting(second) ? first : second;
   const found = [...tooMuch(usual, work.step, about), ...tooLittle(usual, work.step, about)];
-  return {
-    differences: found.map((each) => ({ ...each, text: `${name} ${each.text}`, launches: work.step })),
-  };
+  const shared = { launches: work.step, isNewWork: usual.length === 0 };
+  return { differences: found.map((each) => ({ ...each, ...shared, text: `${name} ${each.text}` })) };
+}
+
+/** Counts the tasks of a baseline that were not seen to end. */
+function lasting(launches: readonly Launch[]): number {
+  return launches.filter(({ fate, shutdown }) => fate === "running" && shutdown !== "awaited").length;
 }
 
 function tooMuch(baseline: readonly Launch[], all: readonly Launch[], about: Circumstances): Difference[] {
@@ -109,7 +126,7 @@ function tooMuch(baseline: readonly Launch[], all: readonly Launch[], about: Cir
   const excused = step.filter(({ wasGivenUp }) => wasGivenUp).length;
   const killed = step.filter(({ fate, ended = 0 }) => fate === "killed" && ended <= about.horizon);
   const kills = Math.max(0, killed.length - usual.killed);
-  const mayRun = baseline.filter(({ fate, shutdown }) => fate === "running" && shutdown !== "killed").length;
+  const mayRun = lasting(baseline);
   const stillRun = step.filter(({ fate, shutdown }) => fate === "running" && shutdown === undefined).length;
   const unfinished = Math.max(0, usual.finished + usual.failed - now.finished - now.failed);
   const isJob = usual.running + usual.killed === 0 && usual.ran > 0;
@@ -154,8 +171,10 @@ function tooLittle(
   ).length;
   // Work that was going to be killed need not be launched again after a loss.
   const spared = Math.min(usual.killed, step.length - now.ran);
+  // At most once is no excuse for a service that the scheduler has not even tried to launch.
+  const guarantee = usual.running === 0 || step.length >= usual.ran ? "at-most-once" : undefined;
   const missing = (text: string): Difference[] => [
-    { kind: "omissions", nature: "shortfall", guarantee: "at-most-once", text },
+    { kind: "omissions", nature: "shortfall", guarantee, text },
   ];
   if (now.finished < usual.finished) return missing(versus(now.ran === 0 ? "ran" : "finished", now, usual));
   if (lasted < usual.finished + usual.running)
@@ -176,11 +195,18 @@ function ofResources([one, other]: Pair<Footprint>, step: Footprint, about: Circ
   const part = (kind: DifferenceKind, what: string, amountIn: (footprint: Footprint) => number): Part[] => {
     const [usual, second, now] = [amountIn(one), amountIn(other), amountIn(step)];
     if (usual !== second)
-      return [{ leftOut: `${what}, which is ${usual} in one baseline, but ${second} in the other` }];
+      return [
+        {
+          subjects: [what],
+          leftOut: `${what}, which is ${usual} in one baseline, but ${second} in the other`,
+        },
+      ];
     if (now === usual) return usual === 0 ? [] : [{ differences: [] }];
     if (step.lastOperation > about.horizon || (about.erasesAgent && now < usual)) return [];
     const text = `${what} is ${now}, but ${usual} without the fault`;
-    return [{ differences: [{ kind, text, nature: now < usual ? "shortfall" : "surplus" }] }];
+    return [
+      { subjects: [what], differences: [{ kind, text, nature: now < usual ? "shortfall" : "surplus" }] },
+    ];
   };
   const names = new Set([one, other, step].flatMap(({ reserved }) => Object.keys(reserved)));
   return [

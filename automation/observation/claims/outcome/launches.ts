@@ -1,17 +1,17 @@
 // What became of each task that the test's frameworks launched. Only Mesos' own words count: its updates and its state.
 import { isLost, type OperatorState, type OperatorTask } from "../../../../readiness/operator-state";
 import { groupBy } from "../../../system/group-by";
-import { listAt, textAt, valueAt } from "../../exchange/json";
-import type { Json, Message } from "../../exchange/message";
+import { listAt, textAt } from "../../exchange/json";
+import type { Message } from "../../exchange/message";
 import { detailsOf, launchedIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
+import { type Traits, traitsOf } from "./traits";
 
 /** One attempt to run a task. Times are in epoch milliseconds. */
 export interface Launch {
   readonly id: string;
   readonly name: string;
-  /** Its image, command and arguments. */
-  readonly command: string;
+  readonly traits: Traits;
   readonly at: number;
   /** `dropped`: it never started. `lost`: it started, and the cluster lost it. */
   readonly fate: "dropped" | "lost" | "running" | "finished" | "failed" | "killed";
@@ -21,11 +21,18 @@ export interface Launch {
   readonly confirmed?: number;
   /** Set if Mesos reported it as lost before its end, which entitles the framework to replace it. */
   readonly wasGivenUp?: true;
-  /** Set if it was stopped after the drill, by a KILL or with its framework. It then counts as running. */
-  readonly shutdown?: "killed" | "removed";
+  /**
+   * Set if it was stopped after the drill, in which case it counts as running. It is `awaited` if the framework killed it,
+   * and stayed to hear of its end.
+   */
+  readonly shutdown?: "awaited" | "begun";
 }
 
-type Draft = { -readonly [Key in keyof Launch]: Launch[Key] } & { killed?: number; isRemoved?: boolean };
+type Draft = { -readonly [Key in keyof Launch]: Launch[Key] } & {
+  killed?: number;
+  isRemoved?: boolean;
+  isTold?: boolean;
+};
 
 /** @param drilled when the test was told that the drill is over */
 export function launchesOf(messages: readonly Message[], state: OperatorState, drilled: number): Launch[] {
@@ -49,15 +56,18 @@ export function hasRun({ fate }: Launch): boolean {
 /** A master forgets completed tasks when it fails over or has too many, but their last updates are in the record. */
 function fromRecord(messages: readonly Message[]): Map<string, Draft[]> {
   const drafts = new Map<string, Draft[]>();
+  const hostnames = new Map<string, string>();
   const stateByUuid = new Map<string, string>();
   for (const message of messages) {
     const { type, framework = "" } = message;
     const at = Date.parse(message.at);
+    for (const offer of listAt(detailsOf(message), "offers"))
+      hostnames.set(textAt(offer, "agent_id", "value"), textAt(offer, "hostname"));
     for (const { id, name, info } of launchedIn(message)) {
       const key = keyOf(framework, id);
       drafts.set(key, [
         ...(drafts.get(key) ?? []),
-        { id, name, command: commandOf(info), at, fate: "dropped" },
+        { id, name, traits: traitsOf(info, hostnames), at, fate: "dropped" },
       ]);
     }
     const draft = current(drafts.get(keyOf(framework, tasksIn(message)[0] ?? "")) ?? []);
@@ -74,6 +84,7 @@ function fromRecord(messages: readonly Message[]): Map<string, Draft[]> {
     if (status.uuid === "") continue;
     stateByUuid.set(status.uuid, status.state);
     apply(draft, task);
+    draft.isTold = hasEnded(draft);
   }
   return drafts;
 }
@@ -119,29 +130,19 @@ function fateOf(task: Pick<OperatorTask, "state" | "statuses">): Launch["fate"] 
 }
 
 /** A test rarely waits for its shutdown, so how far Mesos has got with that must not matter. */
-function finished({ killed, isRemoved, ended, ...launch }: Draft, drilled: number): Launch {
+function finished({ killed, isRemoved, isTold, ended, ...launch }: Draft, drilled: number): Launch {
   const end = killed ?? ended ?? (isRemoved === true ? drilled : undefined);
   if (end === undefined || !hasRun(launch)) return launch;
   if (end >= drilled && drilled < Infinity && (killed !== undefined || launch.fate === "killed"))
     return {
       ...launch,
       fate: "running",
-      shutdown: isRemoved === true && killed === undefined ? "removed" : "killed",
+      shutdown: isTold === true && killed !== undefined ? "awaited" : "begun",
     };
-  return launch.fate === "running" || end === Infinity ? launch : { ...launch, ended: end };
-}
-
-function commandOf(info: Json): string {
-  return [info, valueAt(info, "executor")]
-    .flatMap((one) => [
-      textAt(one, "container", "docker", "image"),
-      textAt(one, "container", "mesos", "image", "docker", "name"),
-      textAt(one, "command", "value"),
-      ...listAt(one, "command", "arguments").map((argument) => textAt(argument)),
-    ])
-    .join(" ")
-    .trim()
-    .slice(0, 1000);
+  if (launch.fate === "running" || end === Infinity) return launch;
+  // An executor may answer a KILL with any final state.
+  const wasStopped = killed !== undefined && killed >= (launch.confirmed ?? Infinity);
+  return { ...launch, ended: end, fate: wasStopped ? "killed" : launch.fate };
 }
 
 function keyOf(framework: string, task: string): string {

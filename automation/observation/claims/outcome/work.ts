@@ -21,7 +21,7 @@ interface Matching {
   readonly joinsReplicas?: boolean;
 }
 
-/** A launch, with the words of its command, name and id by their positions. */
+/** A launch, with the words of its traits by their positions. */
 interface Item {
   readonly launch: Launch;
   readonly run: 0 | 1 | typeof theStep;
@@ -46,7 +46,9 @@ export function matchWork(
     const [first, second] = [of(0), of(1)];
     const isRecurring = recurs(first, baselines[0].taken) || recurs(second, baselines[1].taken);
     const usesNumbers = !isRecurring && !joinsReplicas;
-    const parts = first.length + second.length > 2 ? bestSplit(items, usesNumbers, mayBeNew) : undefined;
+    const parts = [first, second, of(theStep)].some(({ length }) => length > 1)
+      ? bestSplit(items, usesNumbers, mayBeNew)
+      : undefined;
     return parts?.flatMap(divide) ?? [{ baselines: [first, second], step: of(theStep), isRecurring }];
   };
   const all = [baselines[0].launches.filter(hasRun), baselines[1].launches.filter(hasRun), step].flatMap(
@@ -73,20 +75,26 @@ function bestSplit(
   mayBeNew: (launch: Launch) => boolean,
 ): Item[][] | undefined {
   const places = new Set(items.flatMap(({ run, words }) => (run === theStep ? [] : [...words.keys()])));
+  const hasKills = items.some(({ run, launch }) => run !== theStep && launch.fate === "killed");
   const splits = [...places].flatMap((place) => {
     const groups = [...groupBy(items, ({ words }) => words.get(place) ?? "")];
     const isCommon = (group: readonly Item[]): boolean => has(group, 0) && has(group, 1);
     const common = groups.filter(([, group]) => isCommon(group));
     const others = groups.flatMap(([, group]) => (isCommon(group) ? [] : group));
     const varies = others.some(({ run }) => run !== theStep);
-    if (common.length < (varies ? 1 : 2)) return [];
+    const strangers = others.filter(({ run, launch }) => run === theStep && hasRun(launch));
+    if (common.length < (varies || strangers.length > 0 ? 1 : 2)) return [];
     const isNumber = common.some(([word]) => /\d/.test(word));
-    // A number in an id only keeps it unique.
-    if (isNumber && (!usesNumbers || place.startsWith("id"))) return [];
+    // A number in an id only keeps it unique, and a scheduler is free to choose which of its replicas to kill.
+    if (isNumber && (!usesNumbers || place.startsWith("id") || (hasKills && !place.startsWith("command"))))
+      return [];
     // A task with another word may stand in for one that the step lacks.
     const lacksOne = common.some(([, group]) => runsIn(group, theStep) < runsIn(group, 0));
-    const strangers = others.filter(({ run, launch }) => run === theStep && hasRun(launch));
-    const isExplained = varies || !isNumber || strangers.every(({ launch }) => mayBeNew(launch));
+    // Otherwise it is other work, if its command or name says so in more than a number.
+    const isExplained =
+      varies ||
+      (!isNumber && /^(?:command|name)/.test(place)) ||
+      strangers.every(({ launch }) => mayBeNew(launch));
     if (strangers.length > 0 && (lacksOne || !isExplained)) return [];
     const parts = [...common.map(([, group]) => group), ...(others.length > 0 ? [others] : [])];
     // Baselines that did the same amount of work differ here only because the word is a matter of chance.
@@ -109,9 +117,9 @@ function runsIn(items: readonly Item[], run: Item["run"]): number {
   return items.filter((item) => item.run === run && hasRun(item.launch)).length;
 }
 
-function wordsOf({ command, name, id }: Launch): Map<string, string> {
+function wordsOf({ traits }: Launch): Map<string, string> {
   return new Map(
-    Object.entries({ command, name, id }).flatMap(([field, text]) =>
+    Object.entries(traits).flatMap(([field, text]) =>
       (text.match(/[\p{L}\p{N}]+/gu) ?? [])
         .slice(0, mostWords)
         .map((word, i) => [`${field} ${i}`, word] as const),
@@ -127,5 +135,5 @@ function recurs(launches: readonly Launch[], until: number): boolean {
     0,
   );
   const isRepeated = launches.some(({ ended = Infinity }) => ended <= last);
-  return isRepeated && until - last < 1.25 * longestPause + 2000;
+  return isRepeated && until - last < longestPause + 2000;
 }
