@@ -23,8 +23,10 @@ describe("the example scheduler", function () {
         );
         assert.deepEqual(failuresIn(report), []);
         assert.ok(report.cells.length >= 16, `there are only ${report.cells.length} steps`);
+        // Whether the two tasks share an ACCEPT depends on timing, so a step at the second one may get no fault.
         for (const { drill: result, displayName } of report.cells)
-          assert.equal(result?.claims.at(-1)?.outcome, "passed", displayName);
+          if (result !== undefined || !displayName.endsWith("ACCEPT number 2"))
+            assert.equal(result?.claims.at(-1)?.outcome, "passed", displayName);
       }
     });
 
@@ -37,13 +39,13 @@ describe("the example scheduler", function () {
     assert.equal(report.exitCode, 0);
   });
 
-  /** Whether a task runs by the time of another step depends on timing, and only then must the scheduler reconcile. */
+  /** Each mistake may fail a later occurrence of its step too. */
   const mistakes = [
-    ["launch-before-save", "after ACCEPT", /Mesos runs 2 tasks/, /^$/],
-    ["acknowledge-before-save", "after ACKNOWLEDGE TASK_FINISHED", /ran its work twice/, /^$/],
-    ["no-reconciliation", "before ACCEPT", /Mesos runs 0 tasks/, /has not asked about it/],
+    ["launch-before-save", "after ACCEPT", /"command-1" has 2 running tasks, but 1/],
+    ["acknowledge-before-save", "after ACKNOWLEDGE TASK_FINISHED", /finished twice[^]*save an update before/],
+    ["no-reconciliation", "before ACCEPT", /"command-1" has 0 running tasks[^]*never asked about/],
   ] as const;
-  for (const [mistake, step, reason, otherwise] of mistakes)
+  for (const [mistake, step, reason] of mistakes)
     it(`fails ${step} with the mistake ${mistake}`, async () => {
       await using folder = new RunFolder();
       const text = sweepFile({
@@ -56,8 +58,8 @@ describe("the example scheduler", function () {
       assert.equal(right?.verdict, "failed");
       assert.match(right.reason, reason);
       for (const cell of cells)
-        if (cell !== right && cell.verdict !== "passed")
-          assert.match(cell.reason, otherwise, cell.displayName);
+        if (cell.coordinates.when?.startsWith(step) !== true)
+          assert.equal(cell.verdict, "passed", `${cell.displayName}: ${cell.reason}`);
     });
 
   for (const [mistake, step, reason] of mistakes)
