@@ -251,7 +251,10 @@ describe("the claim about the outcome", () => {
       ...told(6, "load.1", "FINISHED"),
     ]);
     holds({ wire: [], resources: [disk(100)] }, [], { name: "agent-lost" });
-    assert.match(judged(service, [...service, givenUp("web.1"), ...runs(5, "web.2")]), /has 2 running tasks/);
+    assert.match(
+      judged(service, [...service, givenUp("web.1"), ...runs(5, "web.2")]),
+      /^failed: "web" has 2 running tasks/,
+    );
   });
 
   it("lets a scheduler keep offers if it does so without the fault", () => {
@@ -297,7 +300,10 @@ describe("the claim about the outcome", () => {
 
   it("takes a task that finishes on request for killed", () => {
     const asked = [...service, kill(1, "web.1")];
-    assert.match(judged([...asked, ...told(1, "web.1", "FINISHED")], asked), /has 1 running task, but none/);
+    assert.match(
+      judged([...asked, ...told(1, "web.1", "FINISHED")], asked),
+      /^failed: "web" has 1 running task, but none/,
+    );
   });
 
   it("asks of recurring work only that it goes on, and still compares the rest", () => {
@@ -346,9 +352,12 @@ describe("the claim about the outcome", () => {
     it("still fails for what the shutdown has cleared away", () => {
       assert.match(
         judged(shutsDown, [...shutsDown, ...runs(5, "web.2"), ...kills(21, "web.2")]),
-        /has 2 running/,
+        /^failed: "web" has 2 running/,
       );
-      assert.match(judged(shutsDown, [launch(1, "web.1"), kill(21, "web.1")]), /has 0 running/);
+      assert.match(
+        judged(shutsDown, [launch(1, "web.1"), kill(21, "web.1")]),
+        /^failed: "web" has 0 running/,
+      );
     });
 
     it("fails for a task that the shutdown has forgotten", () => {
