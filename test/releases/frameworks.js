@@ -90,18 +90,18 @@ const suites = {
     file: "sweep.yaml",
     axis: "when",
     options: { concurrency: "3" },
-    isExpected: (cell, framework) => (framework === "java" ? isExpectedOfDriver : isExpectedOfService)(cell),
+    isExpected: (cell, framework) =>
+      (framework === "java" ? isExpectedOfDriver : isExpectedOfService)(cell, framework),
   },
 };
 
-/** Whether a task already runs at any other step depends on timing, and only then must the service reconcile. @param {Cell} cell */
-function isExpectedOfService({ coordinates, verdict, reason }) {
-  if (coordinates.when === "before ACCEPT")
-    return verdict === "failed" && /^Mesos runs 1 task .* but 2 without the fault/.test(reason);
-  return (
-    verdict === "passed" ||
-    (verdict === "failed" && /^Mesos runs task .* has not asked about it/.test(reason))
-  );
+/** @param {Cell} cell @param {string} framework */
+function isExpectedOfService({ coordinates: { when = "" }, verdict, reason }, framework) {
+  if (when.startsWith("before ACCEPT"))
+    return verdict === "failed" && /^"task-\d" has 0 running tasks[^]*never asked about/.test(reason);
+  if (framework === "mesos-go" && when === "after ACKNOWLEDGE TASK_RUNNING")
+    return verdict === "failed" && reason.startsWith("the test timed out");
+  return verdict === "passed";
 }
 
 /** A lost DECLINE does harm only if it comes before the launch, which depends on timing. @param {Cell} cell */
