@@ -57,7 +57,7 @@ export interface DrillOutcome {
   readonly missed?: string;
   /** Like `missed`, for a message that a sweep chose. Whether it comes may depend on timing, so the framework is not to blame. */
   readonly absent?: string;
-  /** What a run without the fault has shown. No secret is hidden in it. */
+  /** The results of a run without the fault. They are unfiltered, so they must not be written. */
   readonly baseline?: BaselineFacts | undefined;
   /** Why the fault could not be injected or undone. */
   readonly error?: string;

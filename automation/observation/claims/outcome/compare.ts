@@ -23,7 +23,7 @@ export interface Difference {
 
 export interface Comparison {
   readonly differences: readonly Difference[];
-  /** What the baselines cannot vouch for. Each continues a sentence like "the comparison leaves out". */
+  /** Describes each piece of work or resource that the baselines give no reliable count for. */
   readonly leftOut: readonly string[];
   /** The subjects of what is left out. */
   readonly uncounted: readonly string[];

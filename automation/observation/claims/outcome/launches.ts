@@ -1,4 +1,4 @@
-// What became of each task that the test's frameworks launched. Only Mesos' own words count: its updates and its state.
+// Derives the fate of each launched task from Mesos' updates and state, never from what the framework believes.
 import { isLost, type OperatorState, type OperatorTask } from "../../../../readiness/operator-state";
 import { groupBy } from "../../../system/group-by";
 import { listAt, textAt } from "../../exchange/json";
