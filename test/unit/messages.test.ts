@@ -8,7 +8,7 @@ import { longSentences } from "./sentences";
 const folders = ["config", "plan", "engine", "readiness", "components", "automation", "launch"];
 
 /** The files that this test skips: `explain` may print long background text, and the stylesheet is not prose. */
-const exempt = /^automation\/(?:explain\/|report\/formats\/stylesheet)/;
+const exempt = /^automation\/(?:explain\/|report\/formats\/page\/stylesheet)/;
 
 /** A placeholder for an interpolated value, such as a version or a node's name. */
 const value = "x".repeat(12);
