@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { DrillMoment, MessageMoment } from "../../config/drills/drill-spec";
-import { stepText } from "../../config/drills/message-moment";
+import { numberedStep } from "../../config/drills/message-moment";
 import type { HostLinks } from "../../engine/hosts";
 import { PreconditionError } from "../../engine/precondition";
 import { within } from "../../engine/within";
@@ -20,6 +20,13 @@ export interface Waiting {
   readonly onWaiting: (text: string) => void;
 }
 
+/** Why a drill's moment never came. */
+export interface Miss {
+  readonly missed: string;
+  /** Whether the master and the test ran on and exchanged other messages, but not the awaited one. */
+  readonly isAbsent?: boolean;
+}
+
 /**
  * How many seconds to wait for a leading master. An election may be in progress when it is time to inject the
  * fault.
@@ -36,7 +43,7 @@ export async function awaitMoment(
   subject: Subject,
   sightings: Sightings | undefined,
   waiting: Waiting,
-): Promise<LeaderView | string> {
+): Promise<LeaderView | Miss> {
   const { signal, momentSeconds, onWaiting } = waiting;
   let wasReady: boolean | undefined;
   const look = async (moment: DrillMoment): Promise<LeaderView | undefined> => {
@@ -45,7 +52,7 @@ export async function awaitMoment(
     return view !== undefined && isMomentReached(moment, view, subject) ? view : undefined;
   };
   // A framework can neither subscribe nor run a task in a cluster that is not ready.
-  const because = (reason: string): string => (wasReady === false ? clusterNotReady : reason);
+  const because = (reason: string): Miss => ({ missed: wasReady === false ? clusterNotReady : reason });
   onWaiting(`waiting until ${momentTexts[when].awaited}`);
   const first = await poll(
     async () => ((await sightings?.mayHaveCome(when, subject)) === false ? undefined : look(when)),
@@ -68,27 +75,29 @@ export async function awaitMessage(
   moment: MessageMoment,
   { gate, master, ended }: OpenGate,
   waiting: Waiting,
-): Promise<LeaderView | string> {
+): Promise<LeaderView | Miss> {
   const { signal, momentSeconds, onWaiting } = waiting;
-  const number = moment.occurrence === 1 ? "" : ` number ${moment.occurrence}`;
-  const name = `the ${moment.kind} ${stepText(moment).replace(`${moment.kind} `, "")}${number}`;
+  const name = `the ${moment.kind} ${numberedStep(moment).replace(`${moment.kind} `, "")}`;
   onWaiting(`waiting for ${name}`);
   const event = Promise.race([
     gate.reached.then(() => "reached" as const),
     ended.then(() => "gone" as const),
   ]);
   const end = await within(event, momentSeconds, () => "late", signal);
-  if (end === "gone") return `${master.key}, whose messages were watched, stopped before ${name} came`;
+  if (end === "gone")
+    return { missed: `${master.key}, whose messages were watched, stopped before ${name} came` };
   if (end === "reached") {
     const withAgent = async (): Promise<LeaderView | undefined> => {
       const view = await fullView(waiting);
       return view?.agents.length === 0 ? undefined : view;
     };
     const view = await poll(withAgent, leaderSeconds, signal);
-    return view ?? (signal.aborted ? `the test ended just as ${name} came` : clusterNotReady);
+    return view ?? { missed: signal.aborted ? `the test ended just as ${name} came` : clusterNotReady };
   }
   const others = [...gate.seen].map(([step, times]) => (times === 1 ? step : `${step} (${times})`));
-  return `${name} did not come\n${others.length === 0 ? "no scheduler's call came from outside the cluster's nodes" : `these did: ${others.join(", ")}`}`;
+  if (others.length === 0)
+    return { missed: `${name} did not come\nno scheduler's call came from outside the cluster's nodes` };
+  return { missed: `${name} did not come\nthese did: ${others.join(", ")}`, isAbsent: !signal.aborted };
 }
 
 function fullView({ readiness, links }: Waiting): Promise<LeaderView | undefined> {

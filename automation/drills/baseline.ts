@@ -19,7 +19,7 @@ export interface BaselineContext {
   readonly finish: () => Promise<void>;
 }
 
-/** Waits until the framework has come to rest and stayed there, lets the test end, and sums up what it did. */
+/** Waits until the framework has stayed idle, lets the test end, and summarises the run. */
 export async function observeBaseline(
   observer: Observer,
   drill: DrillSpec,

@@ -12,7 +12,7 @@ import type { Witness } from "../observation/claims/witness";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import { faultMoment } from "../report/fault-moment";
 import type { DrillResult } from "../report/run-report";
-import { awaitMessage, awaitMoment } from "./await-moment";
+import { awaitMessage, awaitMoment, type Miss } from "./await-moment";
 import { readEarlier } from "./earlier";
 import { type Effect, effectiveSeconds, effectOf } from "./effects";
 import type { OpenGate } from "./gate/open";
@@ -43,6 +43,8 @@ export interface PerformOptions extends Pick<Subject, "needsFramework"> {
     readonly out: string;
     /** Set if the drill is at a message. */
     readonly gate: OpenGate | undefined;
+    /** Whether a sweep chose that message, rather than the user. */
+    readonly isSwept: boolean;
     readonly sightings: Sightings | undefined;
     /** Set if the drill has a baseline. */
     readonly outcome: StepOutcome | undefined;
@@ -70,7 +72,10 @@ export async function performDrill(
   const stop = AbortSignal.any([signal, testEnded]);
   const moment = await momentOf(plan, drill, site, { ...options, signal: stop });
   signal.throwIfAborted();
-  if (typeof moment === "string") return { name, missed: moment };
+  if ("missed" in moment) {
+    const { missed, isAbsent } = moment;
+    return isAbsent === true && cell?.isSwept === true ? { name, absent: missed } : { name, missed };
+  }
   const { view, subject, unsaved } = moment;
   const agent = busiestAgent(view, subject);
   if (agent === undefined) throw new Error("a drill's moment has come without an agent");
@@ -172,21 +177,23 @@ async function momentOf(
   { links }: FaultSite,
   options: PerformOptions,
 ): Promise<
-  { readonly view: LeaderView; readonly subject: Subject; readonly unsaved?: readonly string[] } | string
+  { readonly view: LeaderView; readonly subject: Subject; readonly unsaved?: readonly string[] } | Miss
 > {
   const { needsFramework, cell, onStep } = options;
   const waiting = { ...options, readiness, links };
-  const subject = (): Subject => ({ earlier: readEarlier(cluster), needsFramework });
   if (!isAtMessage(when) || cell?.gate === undefined) {
-    const view = await awaitMoment({ when: when as DrillMoment, after }, subject(), cell?.sightings, waiting);
-    return typeof view === "string" ? view : { view, subject: subject() };
+    const subject: Subject = { earlier: readEarlier(cluster), needsFramework };
+    const view = await awaitMoment({ when: when as DrillMoment, after }, subject, cell?.sightings, waiting);
+    return "missed" in view ? view : { view, subject };
   }
   const view = await awaitMessage(when, cell.gate, waiting);
-  if (typeof view === "string") return view;
+  if ("missed" in view) return view;
   onStep(`traffic is paused ${momentText(when)}`);
+  // The wait for a message begins before the test, which has recorded the earlier frameworks only now.
+  const subject: Subject = { earlier: readEarlier(cluster), needsFramework };
   // A scheduler cannot come back with an id that it never got. Until its first call, it may also still be saving the id.
   const safe = name === "scheduler-dies" ? cell.gate.gate.usedIds : cell.gate.gate.knownIds;
-  return { view, subject: subject(), unsaved: view.present.frameworks.filter((id) => !safe.has(id)) };
+  return { view, subject, unsaved: view.present.frameworks.filter((id) => !safe.has(id)) };
 }
 
 /**

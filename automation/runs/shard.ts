@@ -1,3 +1,4 @@
+import { isNumbered } from "../../config/drills/message-moment";
 import { stepAxis } from "../../config/axes/axis-names";
 import type { CellSpec } from "../../config/spec";
 
@@ -20,5 +21,5 @@ export function isInShard(position: number, shard: Shard | undefined): boolean {
 
 /** Whether a cell is a sweep's step at a later occurrence of its message. Only its own shard has it in its total. */
 export function isLaterStep({ coordinates }: Pick<CellSpec, "coordinates">): boolean {
-  return / number \d+$/.test(coordinates[stepAxis] ?? "");
+  return isNumbered(coordinates[stepAxis] ?? "");
 }

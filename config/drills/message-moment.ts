@@ -84,10 +84,19 @@ export function stepText({ kind, type, state }: Step): string {
   return [...(isBoth ? [kind] : []), type, ...(state === undefined ? [] : [state])].join(" ");
 }
 
+/** Names one occurrence of a message, such as `ACCEPT` or `ACCEPT number 2`. */
+export function numberedStep(step: Omit<MessageMoment, "delivery">): string {
+  return step.occurrence === 1 ? stepText(step) : `${stepText(step)} number ${step.occurrence}`;
+}
+
+/** Whether a result of `numberedStep` or `momentText` names a later occurrence than the first. */
+export function isNumbered(text: string): boolean {
+  return / number \d+$/.test(text);
+}
+
 /** Names a moment, such as `after ACCEPT`. */
 export function momentText(moment: MessageMoment): string {
-  const { delivery, occurrence } = moment;
-  return `${delivery} ${stepText(moment)}${occurrence === 1 ? "" : ` number ${occurrence}`}`;
+  return `${moment.delivery} ${numberedStep(moment)}`;
 }
 
 /** Writes a moment as the value of `when`. */

@@ -1,6 +1,6 @@
 // Chooses the messages of two baselines at which a sweep strikes. Pure.
 import type { MessageMoment } from "../../../config/drills/drill-spec";
-import { stepText } from "../../../config/drills/message-moment";
+import { numberedStep, stepText } from "../../../config/drills/message-moment";
 import type { BaselineFacts, TakenStep } from "../../observation/claims/baseline-facts";
 import { matchWork, type Pair } from "../../observation/claims/outcome/work";
 import { aboutSweep } from "../../report/summary";
@@ -25,7 +25,7 @@ export function sweptSteps(baselines: Pair<BaselineFacts>): {
   const repeated = all
     .filter((taken) => taken.unfit === undefined)
     .map(({ step, occurrence }) => ({ ...step, occurrence }))
-    .filter((step) => !one.has(nameOf(step)) && !other.has(nameOf(step)));
+    .filter((step) => !one.has(numberedStep(step)) && !other.has(numberedStep(step)));
   return {
     // Shards must agree on the order, and that of the messages varies.
     steps: steps.sort(
@@ -71,7 +71,7 @@ function novelIn(steps: readonly TakenStep[], works: ReadonlyMap<string, number>
     tasksByEffect.set(effect, earlier.add(tasks.join()));
     // An answer to reconciliation may have come first by chance.
     const swept = { ...step, occurrence: novel.has(stepText(step)) ? occurrence : 1 };
-    novel.set(nameOf(swept), swept);
+    novel.set(numberedStep(swept), swept);
   }
   return novel;
 }
@@ -80,10 +80,6 @@ function novelIn(steps: readonly TakenStep[], works: ReadonlyMap<string, number>
 function rankOf({ occurrence, state }: SweptStep): number {
   if (occurrence === 1) return 0;
   return state === undefined ? 1 : state === "TASK_RUNNING" ? 3 : 2;
-}
-
-function nameOf(step: SweptStep): string {
-  return step.occurrence === 1 ? stepText(step) : `${stepText(step)} number ${step.occurrence}`;
 }
 
 function leaves(names: readonly string[], what: string): string[] {

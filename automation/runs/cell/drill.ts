@@ -121,20 +121,23 @@ async function runDrill(
       ...{ signal, testEnded, witness, needsFramework, onStep: step, onWaiting: say },
       // Otherwise only the test's timeout limits the wait.
       momentSeconds: (expected?.seconds ?? Infinity) + drill.recovery,
-      cell: { out, gate, sightings, outcome: compared, onFault, beforeErase: context.learn },
+      cell: {
+        out,
+        gate,
+        isSwept: expected?.isSwept === true,
+        sightings,
+        outcome: compared,
+        onFault,
+        beforeErase: context.learn,
+      },
     });
   }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
   await gate?.gate.release();
-  const { result, missed } = outcome;
+  const { result } = outcome;
   if (result === undefined || compared === undefined || signal.aborted) {
     // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
-    const isAbsent =
-      missed !== undefined &&
-      !stopped.aborted &&
-      gate?.gate.message === undefined &&
-      (gate?.gate.seen.size ?? 0) > 0;
     await finish();
-    return isAbsent && expected?.isSwept === true ? { name, absent: missed } : outcome;
+    return outcome;
   }
   const claim = judgeOutcome(await compared.judge(finish), {
     nodes: plan.readiness.nodes,
