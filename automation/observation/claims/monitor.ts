@@ -9,12 +9,12 @@ import type { PerformedDrill } from "../../../plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../../plan/types";
 import { gentlePause, waitFor } from "../../../readiness/wait";
 import type { DrillResult } from "../../report/run-report";
-import { drilledFrameworks, type Facts, isSubscribed } from "./facts";
+import { drilledFrameworks, type Facts } from "./facts";
 import { type History, noHistory, withObservation, withNoResponse } from "./history";
 import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
 import { drillResult } from "./result";
-import { hasReacted } from "./subscription";
+import { hasReacted, hasResubscribed } from "./subscription";
 import { acknowledgeMilliseconds, isOverdue, owedUpdates } from "./updates";
 import type { Witness } from "./witness";
 
@@ -112,9 +112,7 @@ export async function monitorCluster(
   }
   const before = history;
   const ignored = (known: History): Earlier => {
-    const isGone = (id: string): boolean =>
-      !isSubscribed(known.frameworks.get(id)) ||
-      known.frameworks.get(id)?.changes.length === before.frameworks.get(id)?.changes.length;
+    const isGone = (id: string): boolean => !hasResubscribed(id, before, known);
     return { ...earlier, frameworks: [...earlier.frameworks, ...unsaved.filter(isGone)] };
   };
 

@@ -37,6 +37,14 @@ export function hasReacted(framework: FrameworkHistory, before: History, history
   );
 }
 
+/** Whether a framework has subscribed under its id since the fault began, even if it has left again. */
+export function hasResubscribed(id: string, before: History, history: History): boolean {
+  const framework = history.frameworks.get(id);
+  return (
+    framework !== undefined && changesSince(framework, before).some(({ state }) => state === "subscribed")
+  );
+}
+
 /** Whether the master removed the framework because it was disconnected for longer than its failover timeout. */
 export function timedOut({ changes }: FrameworkHistory): boolean {
   return changes.at(-1)?.state === "removed" && changes.at(-2)?.state === "disconnected";

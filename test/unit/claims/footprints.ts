@@ -36,7 +36,7 @@ export function stateAfter(messages: readonly Message[], untold: Untold = {}): O
 
 export interface Run extends Untold {
   readonly wire: readonly Sent[];
-  /** The second at which the test is told that the drill is over. It ends five seconds later. */
+  /** The second at which the test is notified that the drill is over. It ends five seconds later. */
   readonly drilled?: number;
   readonly atEnd?: Untold;
 }

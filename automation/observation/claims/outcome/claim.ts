@@ -13,7 +13,7 @@ import type { Pair } from "./work";
 
 /** A run is compared twice, because a test's shutdown can both hide a difference and reveal one. */
 export interface Checkpoints<T> {
-  /** Just before the test is told that the drill is over. */
+  /** Just before the test is notified that the drill is over. */
   readonly drilled: T;
   readonly ended: T;
 }
@@ -32,7 +32,7 @@ export interface StepFacts extends Pick<DrillSpec, "waive" | "waivedDifferences"
 const offerGrace = { awaited: 2000, failed: 5000 };
 /** A timer that had just not fired when a baseline ended may fire slightly earlier in a step. */
 const horizonMargin = 2000;
-/** A framework with recurring work may never come to rest. */
+/** A framework with recurring work may never become idle. */
 const longestUnrest = 30_000;
 const mostDifferences = 4;
 
