@@ -88,6 +88,11 @@ function orderOf({ named = [] }: Shape, { named: others = [] }: Shape): string[]
   return [...new Set(named.map(nameOf))].filter((name) => name !== "" && shared.has(name));
 }
 
+/** Mesos lists tasks, executors and frameworks by the hash of their ids or by when they ended, so their order is chance. */
+function hasFixedPlace(item: Json): boolean {
+  return nameOf(item) !== "" && isObject(item) && (item.id ?? item.task_id ?? item.executor_id) === undefined;
+}
+
 function nameOf(item: Json | undefined): string {
   const name = isObject(item) ? (item.name ?? item.key) : undefined;
   return typeof name === "string" ? name : "";
@@ -114,7 +119,7 @@ function add(shape: Shape, value: Json | undefined, depth: number): Shape {
     }
   } else if (Array.isArray(value)) {
     if (value.length === 0) shape.emptyLists++;
-    else if (value.length > 1 && nameOf(value[0] as Json) !== "") shape.named = value as JsonObject[];
+    else if (value.length > 1 && hasFixedPlace(value[0] as Json)) shape.named = value as JsonObject[];
     for (const item of value as Json[]) add(shape, item, depth + 1);
   }
   return shape;

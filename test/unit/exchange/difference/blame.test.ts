@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Attempt } from "../../../../automation/observation/exchange/difference/cases";
 import { explainFailure, listChanges } from "../../../../automation/observation/exchange/difference/compare";
 import type { Comparison } from "../../../../automation/observation/exchange/difference/result";
+import { mismatches } from "../../../../automation/observation/exchange/difference/shape";
 import type { Json } from "../../../../automation/observation/exchange/message";
 import { refusalsIn } from "../../../../automation/observation/exchange/refusals";
 import { Script } from "./script";
@@ -192,6 +193,13 @@ describe("what frameworks trip over", () => {
       /had OTHER_WAY instead of ONE_WAY in mode$/,
     );
     assert.equal(asking({ pin: 1234 }, { pin: "[secret:0a1b2c3d]" }), "nothing");
+  });
+
+  it("leaves out the order of tasks, which is a matter of chance", () => {
+    for (const key of ["id", "task_id"]) {
+      const body = (...names: string[]): Json => ({ tasks: names.map((name) => ({ name, [key]: name })) });
+      assert.deepEqual(mismatches([body("web", "db")], [body("db", "web")]), []);
+    }
   });
 
   it("includes the order of named items in an offer, if the failure points to it", () => {
