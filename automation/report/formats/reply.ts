@@ -129,7 +129,12 @@ function resultTexts(cell: CellResult): [counts: string, ...reasons: string[]] {
   const reasons = needsReason(cell)
     ? [reason.split("\n", 1)[0] ?? "", ...tied.slice(0, 3).map((one) => `${findingLabel(one)}: ${one.text}`)]
     : [];
-  return [counts, ...reasons.map((text) => oneLine(text, longestText)).filter((text) => text !== "")];
+  return [
+    counts,
+    ...reasons
+      .map((text) => oneLine(text, longestText))
+      .filter((text) => text !== "" && text !== standingOf(cell)),
+  ];
 }
 
 function buildTexts({ builds = [], simulated }: CellResult): string[] {

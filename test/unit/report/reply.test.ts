@@ -35,6 +35,11 @@ const against = { name: release.name, displayName: release.displayName };
 const flowing = (cells: readonly CellResult[]): string => replyReport(runReport(cells)).replace(/\s+/g, " ");
 
 describe("the reply to a vote", () => {
+  it("does not repeat a verdict as its own reason", () => {
+    const stopped = cell("1.11.0", "a", { verdict: "interrupted", reason: "interrupted" });
+    assert.match(flowing([stopped]), / interrupted mesos=1.11.0 \([^)]+\) Mesos:/);
+  });
+
   it("says what passed, on which commits, with which of our parts, and what changed", () => {
     const findings = [{ text: "GET /state also had activated_agents" }];
     const candidate = cell("1.12.0-rc1", "b", {
