@@ -11,6 +11,10 @@ export const hostNeeds = {
     fact: "this works only with cgroup v1",
     source: "apache/mesos src/linux/cgroups.cpp",
   },
+  hybridCgroups: {
+    fact: "an agent that supports cgroup v2 exits if it sees that hierarchy anywhere but at /sys/fs/cgroup, as on a host that mounts both versions",
+    source: "m3scluster/clusterd src/linux/cgroups2.cpp, src/slave/flags.cpp",
+  },
   schema1: {
     fact: "images pushed by Docker before 1.10 (February 2016) have schema-1 manifests, which Docker Engine no longer pulls by default from 26.0 and not at all from 28.2",
     source: "https://docs.docker.com/engine/deprecated/#pushing-and-pulling-with-image-manifest-v2-schema-1",
@@ -34,6 +38,9 @@ export const hostNeeds = {
 } as const satisfies Record<string, Fact>;
 
 export const cgroupFolder = "/sys/fs/cgroup";
+
+export const hybridCgroupsRemedy =
+  "use a host with only one cgroup version, or boot this one with systemd.unified_cgroup_hierarchy=1";
 
 /**
  * Kernel boot options that restore cgroup v1. systemd 256 needs both options, and systemd 258 removed v1 altogether.

@@ -1,12 +1,13 @@
 import {
   dockerOnCgroupV2,
   hostNeeds,
+  hybridCgroupsRemedy,
   launcherNeedsCgroupV1,
   needsCgroupV1,
   refusesOldClients,
   wantsOldDockerCli,
 } from "../../mesos/host-needs";
-import { listed } from "../../mesos/agent-features";
+import { listed, rightsOf } from "../../mesos/agent-features";
 import { imageTraits } from "../../mesos/images/image-quirks";
 import { atLeast } from "../../mesos/versions";
 import type { ClusterSpec } from "../spec";
@@ -14,7 +15,7 @@ import { placedAgents } from "../targets/agent-placement";
 import { namesPorts, overlap, portRanges, scalar } from "./port-ranges";
 import type { ClusterRule, Hit, HostFacts } from "./rule";
 import { type Judge, judgedGroups } from "./agent-groups";
-import { agentFlags, agentSetting, usesDocker } from "./settings";
+import { agentFlags, agentSetting, cgroupMountOf, usesDocker } from "./settings";
 
 const agentResources = {
   fact: "without --resources, an agent offers all CPUs and memory of the machine, regardless of its container's limits",
@@ -70,6 +71,24 @@ export const hostRules: readonly ClusterRule[] = [
         const setting = host.cgroup === "v2" ? settingForCgroupV1(spec, group) : undefined;
         if (setting === undefined) return undefined;
         return [`${setting} does not work on a host with cgroup v2`, "remove it"];
+      }),
+  },
+  {
+    id: "hybrid-cgroups",
+    title: "agents of master and of Clusterd 0.5.1 or newer exit if they see both cgroup versions",
+    // Not a refusal, because a candidate may have lifted this limit.
+    verdict: "warn",
+    ...hostNeeds.hybridCgroups,
+    check: (spec, host) =>
+      judgedGroups(spec, (group) => {
+        if (host.hybridCgroups !== true || launcherNeedsCgroupV1(group.version)) return undefined;
+        if (group.image.kind === "simulator" || cgroupMountOf(group) !== undefined) return undefined;
+        const [setting] = rightsOf(agentFlags(spec, group)).get("cgroups") ?? [];
+        if (setting === undefined) return undefined;
+        return [
+          `agents of Mesos ${group.version} with ${setting} are likely to exit, because this host mounts both cgroup v1 and v2`,
+          hybridCgroupsRemedy,
+        ];
       }),
   },
   {

@@ -41,6 +41,8 @@ export interface ClusterRule extends RuleInfo {
 export interface HostFacts {
   /** The cgroup version of the Docker host. */
   readonly cgroup?: "v1" | "v2" | undefined;
+  /** Whether the host mounts cgroup v2 below its v1 hierarchies. Known only for an engine on this machine. */
+  readonly hybridCgroups?: boolean | undefined;
   /** The version of the Docker engine, such as `28.2.1`. */
   readonly engine?: string | undefined;
   /** The oldest API version that the engine supports, such as `1.24`. */

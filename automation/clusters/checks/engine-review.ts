@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { release } from "node:os";
 import { noteLine, reviewCluster, type Review } from "../../../config/compatibility/review";
 import { upgradedCell, withUpgradeReview } from "../../../config/test-upgrade";
 import type { HostFacts } from "../../../config/compatibility/rule";
@@ -9,6 +11,7 @@ import { answersPing, engineInfo, engineVersion } from "../../../engine/docker-q
 import type { DockerInfo } from "../../../engine/docker-types";
 import { hasSecurityOption, podmanFacts } from "../../../engine/podman";
 import { PreconditionError } from "../../../engine/precondition";
+import { cgroupFolder } from "../../../mesos/host-needs";
 import { rememberPlatform } from "../images/platform";
 import { coveringRoute } from "./subnet";
 
@@ -59,6 +62,11 @@ async function queryEngine(): Promise<HostFacts> {
   return {
     ...factsOf(about),
     kernel: about.KernelVersion,
+    // The engine reports such a host as v1. Our own mounts say more, unless the engine runs on another kernel.
+    hybridCgroups:
+      about.CgroupVersion === "1" &&
+      about.KernelVersion === release() &&
+      existsSync(`${cgroupFolder}/unified/cgroup.procs`),
     withoutCgroups:
       about.CgroupDriver === "none" || (rootless && podman !== undefined && about.CgroupDriver !== "systemd"),
     podman,

@@ -201,6 +201,21 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     /finds no cgroup v1 hierarchy for cpu on this host/,
   ],
   [
+    "hybrid-cgroups",
+    "an agent of Clusterd on a host with both cgroup versions",
+    evidence({
+      nodes: {
+        "agent-1": {
+          fate: exited,
+          log: logLines(
+            "Failed to check if cgroup2 filesystem is mounted: Found cgroups2 mount at an unexpected location '/sys/fs/cgroup/unified'",
+          ),
+        },
+      },
+    }),
+    /agent-1 exits because its host has cgroup v2 at \/sys\/fs\/cgroup\/unified/,
+  ],
+  [
     "work-dir",
     "a 0.28 agent whose resources changed",
     evidence({

@@ -1,4 +1,5 @@
 import { flagFileIsSecret } from "../../../../mesos/flags/flag-files";
+import { cgroupFolder, hostNeeds, hybridCgroupsRemedy } from "../../../../mesos/host-needs";
 import { withoutLogNoise } from "../../../../mesos/log-noise";
 import { oneLine } from "../../../report/text";
 import { isDown, type Evidence, type NodeEvidence } from "../evidence";
@@ -59,6 +60,19 @@ export const startCauses: readonly Cause[] = [
       }
       if (!/port is already allocated|address already in use/i.test(upError)) return undefined;
       return `cannot publish a container's port${port === undefined ? "" : ` ${port}`}, because another process on this machine is using it\n  stop that process`;
+    },
+  },
+  {
+    id: "hybrid-cgroups",
+    title: "cgroup v1 and v2 mounted together",
+    source: hostNeeds.hybridCgroups.source,
+    find: ({ nodes }) => {
+      const found = firstLine(
+        nodes.filter(isDownOrRestarted),
+        /Found cgroups2 mount at an unexpected location '([^']+)'/,
+      );
+      if (found === undefined) return undefined;
+      return `${found.node.plan.key} exits because its host has cgroup v2 at ${found.match[1] ?? ""}, and this Mesos accepts it only at ${cgroupFolder}\n  ${hybridCgroupsRemedy}`;
     },
   },
   {

@@ -335,6 +335,25 @@ const scenes: Readonly<
       ),
     ],
   },
+  "hybrid-cgroups": {
+    speaks: oneGroup(
+      { flags: docker, version: "1.11.0-0.5.1", image: { kind: "clusterd" } },
+      { hybridCgroups: true },
+    ),
+    at: "agents[0]",
+    cure: /only one cgroup version/,
+    silent: [
+      oneGroup(
+        { flags: docker, version: "1.11.0-0.5.1", image: { kind: "clusterd" } },
+        { cgroup: "v1", hybridCgroups: false },
+      ),
+      oneGroup(
+        { flags: docker, version: "1.11.0-0.5.0", image: { kind: "clusterd" } },
+        { hybridCgroups: true },
+      ),
+      oneGroup({ version: "1.11.0-0.5.1", image: { kind: "clusterd" } }, { hybridCgroups: true }),
+    ],
+  },
   "docker-needs-cgroup-v1": {
     speaks: oneGroup({ env: { MESOS_CONTAINERIZERS: "mesos, docker", MESOS_ISOLATION: "cgroups/mem" } }),
     at: "agents[0]",
