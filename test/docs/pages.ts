@@ -5,15 +5,13 @@ import { packageRoot } from "../../automation/system/paths";
 
 const fenced = /^```(\w*)\n([^]*?)^```$/gm;
 
-/** The pages of the manual, relative to the repository's root. */
-export const pages = [
-  "README.md",
-  "CONTRIBUTING.md",
-  "test/README.md",
-  ...readdirSync(path.join(packageRoot, "docs"))
-    .filter((name) => name.endsWith(".md"))
-    .map((name) => `docs/${name}`),
-];
+/** The manual for users, relative to the repository's root. */
+export const userPages = pagesIn("docs");
+
+/** The pages that CONTRIBUTING.md leads to. */
+export const contributorPages = ["test/README.md", ...pagesIn("docs/contributing")];
+
+export const pages = ["README.md", "CONTRIBUTING.md", ...userPages, ...contributorPages];
 
 /** Returns the files that git tracks and that contain the given text, relative to the repository's root. */
 export function filesContaining(text: string, pattern = "*"): string[] {
@@ -54,4 +52,10 @@ export function anchors(text: string): string[] {
       .replaceAll(/[^\w -]/g, "")
       .replaceAll(" ", "-"),
   );
+}
+
+function pagesIn(folder: string): string[] {
+  return readdirSync(path.join(packageRoot, folder))
+    .filter((name) => name.endsWith(".md"))
+    .map((name) => `${folder}/${name}`);
 }

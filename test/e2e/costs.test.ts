@@ -165,7 +165,7 @@ describe("mesos-matrix resource usage", () => {
       session: 0,
       state: 0,
     });
-    // A local `down` deliberately bypasses Pulumi. docs/outside-services.md explains why.
+    // A local `down` deliberately bypasses Pulumi. docs/contributing/outside-services.md explains why.
     await costs(["down", name], {
       pulumi: 0,
       docker: 5,

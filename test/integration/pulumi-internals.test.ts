@@ -1,4 +1,4 @@
-// These tests cover the Pulumi internals that mesos-matrix uses (see docs/outside-services.md). They fail if
+// These tests cover the Pulumi internals that mesos-matrix uses (see docs/contributing/outside-services.md). They fail if
 // a new Pulumi release changes those internals.
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";

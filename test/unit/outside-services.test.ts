@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../automation/system/paths";
 
-describe("docs/outside-services.md", () => {
+describe("docs/contributing/outside-services.md", () => {
   it("cites a source and an existing file in every row", () => {
-    const text = readFileSync(path.join(packageRoot, "docs", "outside-services.md"), "utf8");
+    const text = readFileSync(path.join(packageRoot, "docs", "contributing", "outside-services.md"), "utf8");
     const rows = text.split("\n").filter((line) => /^\| (?!-|fact )/.test(line));
     assert.ok(rows.length > 20, `${rows.length} rows`);
     for (const row of rows) {

@@ -1,5 +1,5 @@
 // This module reads and deletes the files of Pulumi's file backend directly, which is faster than calling
-// Pulumi. docs/outside-services.md lists what this saves.
+// Pulumi. docs/contributing/outside-services.md lists what this saves.
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { launchScript } from "../../system/launch";

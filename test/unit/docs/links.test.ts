@@ -2,7 +2,16 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../automation/system/paths";
-import { anchors, filesContaining, inlineCode, pages, read, withoutCodeBlocks } from "../../docs/pages";
+import {
+  anchors,
+  contributorPages,
+  filesContaining,
+  inlineCode,
+  pages,
+  read,
+  userPages,
+  withoutCodeBlocks,
+} from "../../docs/pages";
 import { citedPaths } from "../mesos/cited-paths";
 
 const exists = (file: string) => existsSync(path.join(packageRoot, file));
@@ -45,7 +54,7 @@ describe("the documentation", () => {
     const foreign = new Set([...(citedPaths["apache/mesos"] ?? []), ...mesosPages]);
     const missing = onAllPages(
       (text) =>
-        [...text.matchAll(/(?<![\w/-])(docs\/[a-z-]+\.md)(?:#([\w-]+))?/g)]
+        [...text.matchAll(/(?<![\w/-])(docs\/(?:contributing\/)?[a-z-]+\.md)(?:#([\w-]+))?/g)]
           .filter(([, file = "", anchor]) => !foreign.has(file) && isMissing(file, anchor))
           .map(([reference]) => reference),
       // Files from earlier releases name the pages that existed then.
@@ -54,10 +63,18 @@ describe("the documentation", () => {
     assert.deepEqual(missing, []);
   });
 
-  it("lists every page in the README's index", () => {
+  it("lists every page for users in the README's index", () => {
     const [, index = ""] = read("README.md").split("\n## Documentation\n");
     assert.deepEqual(
-      pages.filter((page) => page !== "README.md" && !index.includes(`](${page})`)),
+      [...userPages, "CONTRIBUTING.md"].filter((page) => !index.includes(`](${page})`)),
+      [],
+    );
+  });
+
+  it("links to every page for contributors from CONTRIBUTING.md", () => {
+    const text = read("CONTRIBUTING.md");
+    assert.deepEqual(
+      contributorPages.filter((page) => !text.includes(`](${page})`)),
       [],
     );
   });
