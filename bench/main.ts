@@ -41,7 +41,7 @@ interface Options {
 
 /**
  * Compares mesos-matrix commands with plain Docker on the same containers. The two are measured alternately,
- * because a machine's speed varies over time. docs/performance.md describes the method.
+ * because a machine's speed varies over time. docs/contributing/benchmarks.md describes the method.
  */
 async function main(rounds: number, options: Options): Promise<void> {
   const { only, onlyUp, cells, testSeconds, replicatedLog, engine } = options;

@@ -18,7 +18,7 @@ const both = ["master", "agent"] as const;
 const agent = ["agent"] as const;
 const docker = "with Docker tasks";
 
-/** Everything in which a cluster departs from Mesos' defaults. docs/configuration.md has the same table. */
+/** Everything in which a cluster departs from Mesos' defaults. docs/contributing/clusters.md has the same table. */
 export const presets: readonly Preset[] = [
   {
     roles: both,

@@ -578,8 +578,8 @@ describe("likelyCause", () => {
     assert.equal(likelyCause(scene).id, "unknown");
   });
 
-  it("knows exactly the causes that are listed in docs/reports.md", () => {
-    const page = readFileSync(path.join(packageRoot, "docs", "reports.md"), "utf8");
+  it("knows exactly the causes that are listed in docs/contributing/formats.md", () => {
+    const page = readFileSync(path.join(packageRoot, "docs", "contributing", "formats.md"), "utf8");
     const text = page.split(/^## /m).find((section) => section.startsWith("Known causes")) ?? "";
     const rows = [...text.matchAll(/^\| `([a-z-]+)` +\| (.+?) +\|$/gm)].map(
       ([, id, title]) => `${id ?? ""}: ${title ?? ""}`,

@@ -84,7 +84,7 @@ describe("the flags and variables that are set without being asked for", () => {
   });
 
   it("are in the manual and in explain apache, with their reasons", () => {
-    const manual = read("docs/configuration.md").split("\n");
+    const manual = read("docs/contributing/clusters.md").split("\n");
     const explained = (imageSubject.find("apache")?.facts ?? []).map(({ text }) => text);
     for (const { names, why, otherImages } of presets) {
       const describes = (line: string): boolean => [...names, why].every((part) => line.includes(part));
