@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
+import type { RunReport } from "../../automation/report/run-report";
 import { SampleProject } from "../build-tools/sample-project";
 import { codeBlocks, read } from "../docs/pages";
-import { cli, root } from "./harness";
+import { withCompose } from "./compose-project";
+import { cli, root, Scratch } from "./harness";
 
 describe("docs/getting-started.md", () => {
   it("explains the sample's failure, and its CI job passes after the fix @long", async () => {
@@ -46,5 +48,27 @@ describe("docs/getting-started.md", () => {
     const [, ...commands] = jobs.matrix.steps.flatMap(({ run }) => run ?? []);
     for (const command of commands) project.shell("bash", "-ec", command);
     assert.match(readFileSync(project.env.GITHUB_STEP_SUMMARY, "utf8"), /2 of 2 cells passed/);
+  }).timeout(1_200_000);
+});
+
+describe("the last steps of docs/getting-started.md", () => {
+  it("pass with the sample's Compose file, and then with TLS and authentication @long", async () => {
+    const [, steps = ""] = read("docs/getting-started.md").split("Add your Compose file\n");
+    const [matrix = "", securedCluster = ""] = codeBlocks(steps, "yaml");
+    assert.match(securedCluster, /^cluster:\n {2}tls: true$/m);
+    using project = new Scratch();
+    cpSync(path.join(root, "examples", "containers"), project.path, { recursive: true });
+    const options = { cwd: project.path, env: withCompose(), seconds: 600 };
+
+    for (const text of [matrix, matrix.replace("cluster:\n", securedCluster)]) {
+      writeFileSync(path.join(project.path, "matrix.yaml"), text);
+      const { code, stdout, stderr } = await cli(["run", "matrix.yaml", "--strict", "--json"], options);
+      assert.equal(code, 0, stderr);
+      const { cells } = JSON.parse(stdout) as RunReport;
+      assert.deepEqual(
+        cells.map(({ verdict }) => verdict),
+        ["passed", "passed"],
+      );
+    }
   }).timeout(1_200_000);
 });

@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { program } from "../../../automation/cli/program";
 import { parseCluster } from "../../../config/cluster-file";
 import { reviewCluster } from "../../../config/compatibility/review";
+import type { ComposeProject } from "../../../config/compose/request";
 import { parseMatrix } from "../../../config/matrix";
 import { codeBlocks, inlineCode, pages, read } from "../../docs/pages";
 
@@ -97,7 +98,7 @@ function problemsOf(block: string): string[] {
   try {
     const reviews =
       whole.kind === "Matrix"
-        ? parseMatrix(file, "block").cells
+        ? parseMatrix(file, "block", { compose: oneService }).cells
         : [reviewCluster(parseCluster(file, "block", { defaultName: "block" }))];
     // An example cannot settle a warning that depends on the host, such as on its version of cgroups.
     return reviews
@@ -109,6 +110,18 @@ function problemsOf(block: string): string[] {
   } catch (error) {
     return [String(error)];
   }
+}
+
+/** Stands in for the reader's Compose file. */
+function oneService(): ComposeProject {
+  const model = { services: { db: { image: "postgres:16" } } };
+  return {
+    model,
+    texts: new Map([["compose.yaml", JSON.stringify(model)]]),
+    files: [],
+    values: {},
+    remarks: [],
+  };
 }
 
 function completed(fragment: Record<string, unknown>): Record<string, unknown> {
