@@ -37,7 +37,7 @@ rect[class^="v-"] { fill: var(--ink); } .word { color: var(--ink); font-weight: 
 .counts li, .grid td, .tiles a { background: var(--paper); color: var(--ink); }
 .grid td a, .tiles a { display: block; text-decoration: none; } .grid td a:hover .word, .tiles a:hover .word { text-decoration: underline; }
 .grids { display: flex; flex-wrap: wrap; gap: .5rem 2.5rem; } .grids > div { min-width: 0; max-width: 100%; }
-.grid { border-collapse: separate; border-spacing: .25rem; margin: -.25rem; }
+.grid { border-collapse: separate; border-spacing: .25rem; } .grids .scroll { margin: -.25rem; }
 .grid th, .grid td { padding: 0; text-align: left; } .grid th, .grid thead td, .grid td.none { padding: .4rem .7rem; }
 .grid thead td { background: none; color: var(--quiet); font-size: .85rem; vertical-align: bottom; }
 .grid tbody th { position: sticky; left: 0; background: var(--ground); }
