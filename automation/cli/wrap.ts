@@ -1,5 +1,4 @@
-import { stripVTControlCharacters } from "node:util";
-import { Help } from "commander";
+import { wrapWords } from "../report/text";
 import { columnsOf } from "./progress/columns";
 
 /** The maximum wrapping width, because longer lines are hard to read. */
@@ -25,19 +24,15 @@ const unbreakable =
 /** A placeholder for a non-breaking space. It never occurs in human-readable text. */
 const spacePlaceholder = "\0";
 
-const help = Object.assign(new Help(), {
-  minWidthToWrap: 1,
-  displayWidth: (text: string) => columnsOf(stripVTControlCharacters(text).replaceAll(spacePlaceholder, " ")),
-});
-
 /**
  * Wraps long lines at spaces, but never inside a command, address or path. If a line starts with a label, its
  * continuation lines align with the text after the label. Otherwise they are indented by two more columns.
  */
 export function wrapped(text: string, width: number | undefined): string {
   if (width === undefined) return text;
+  const fits = (line: string): boolean => columnsOf(line.replaceAll(spacePlaceholder, " ")) <= width;
   const wrappedLine = (line: string): string => {
-    if (help.displayWidth(line) <= width) return line;
+    if (fits(line)) return line;
     const [indent = ""] = /^ */.exec(line) ?? [];
     const [label = indent] = /^ *\S+(?: \S+){0,2} {2,}/.exec(line) ?? [];
     const start = label.length > width / 3 ? indent : label;
@@ -45,8 +40,7 @@ export function wrapped(text: string, width: number | undefined): string {
     const body = line
       .slice(start.length)
       .replace(unbreakable, (command) => command.replaceAll(" ", spacePlaceholder));
-    const lines = help.boxWrap(body, width - hanging).replaceAll(spacePlaceholder, " ");
-    return start + lines.replaceAll("\n", `\n${" ".repeat(hanging)}`);
+    return wrapWords(start, body, hanging, fits).join("\n").replaceAll(spacePlaceholder, " ");
   };
   return text.split("\n").map(wrappedLine).join("\n");
 }

@@ -38,6 +38,30 @@ export function clip(text: string, longest: number): string {
   return `${text.slice(0, longest - 1).replace(/[\ud800-\udbff]$/, "")}…`;
 }
 
+/**
+ * Wraps one line of text at its spaces. A word that is too long gets a line of its own.
+ * @param start the beginning of the first line
+ * @param indent the indentation of the other lines
+ */
+export function wrapWords(
+  start: string,
+  text: string,
+  indent: number,
+  fits: (line: string) => boolean,
+): string[] {
+  const [first = "", ...words] = text.trimEnd().match(/\s*\S+/g) ?? [];
+  const lines: string[] = [];
+  let line = start + first;
+  for (const word of words) {
+    if (fits(line + word)) line += word;
+    else {
+      lines.push(line);
+      line = " ".repeat(indent) + word.trimStart();
+    }
+  }
+  return [...lines, line.trimEnd()];
+}
+
 /** Formats a duration, such as `41.2 s` or `3 min 5 s`. */
 export function duration(seconds: number): string {
   if (seconds < 100) return `${seconds.toFixed(1)} s`;

@@ -1,5 +1,7 @@
+import { wrapWords } from "../text";
+
 /** The width that leaves room for a few levels of quotation in an 80-column mail. */
-export const mailColumns = 72;
+const mailColumns = 72;
 
 /**
  * Wraps one line of text for a mail. A word that is longer than a line is split.
@@ -7,22 +9,18 @@ export const mailColumns = 72;
  * @param indent the indentation of the other lines
  */
 export function hanging(start: string, text: string, indent = start.length): string[] {
-  const lines: string[] = [];
-  let [line, isEmpty] = [start, true];
-  const next = (): void => {
-    lines.push(line);
-    [line, isEmpty] = [" ".repeat(indent), true];
-  };
-  for (const word of text.split(" ").filter((one) => one !== "")) {
-    if (!isEmpty && widthOf(`${line} ${word}`) > mailColumns) next();
-    if (!isEmpty) line += " ";
-    for (const character of word) {
-      if (widthOf(line + character) > mailColumns) next();
-      line += character;
-    }
-    isEmpty = false;
+  const room = mailColumns - Math.max(indent, start.length);
+  const words = (text.match(/\S+/g) ?? []).flatMap((word) => piecesOf(word, room));
+  return wrapWords(start, words.join(" "), indent, (line) => widthOf(line) <= mailColumns);
+}
+
+function piecesOf(word: string, room: number): string[] {
+  const pieces: string[] = [];
+  for (const character of word) {
+    const last = pieces.pop() ?? "";
+    pieces.push(...(widthOf(last + character) <= room ? [last + character] : [last, character]));
   }
-  return [...lines, line.trimEnd()];
+  return pieces;
 }
 
 /** Never less than the true width: every character from the first wide block of Unicode on counts twice. */
