@@ -19,6 +19,31 @@ export function explanation(cell: CellResult): string {
   return [cell.reason, ...causeLines(cell), ...evidenceLines(cell)].join("\n");
 }
 
+/** Formats a cell's causes and leads, the best supported first. */
+export function answerLines(cell: CellResult): string[] {
+  return [...(cell.difference?.outcome === "found" ? differenceLines(cell) : []), ...causeLines(cell)];
+}
+
+/** Returns the reason of a cell's last attempt. A flaky cell keeps the earlier ones, because they explain its verdict. */
+export function lastReason({ reason, verdict, attempts }: CellResult): string {
+  const [last = ""] =
+    verdict === "flaky" || attempts.length === 0 ? [reason] : reason.split("\nattempt 1: ", 1);
+  return last.replace(/^attempt \d+: /, "");
+}
+
+/** Formats the earlier attempts whose failure `lastReason` does not describe. */
+export function otherFailures(cell: CellResult): string[] {
+  const last = withoutIds(lastReason(cell));
+  return (cell.verdict === "flaky" ? [] : cell.attempts).flatMap(({ verdict, reason }, i) =>
+    withoutIds(reason) === last ? [] : `attempt ${i + 1}: ${verdict}: ${reason}`,
+  );
+}
+
+/** Removes the words before a test's own message, for a row that has room only for the start of a reason. */
+export function withoutPreamble(reason: string): string {
+  return reason.replace(/^(?:attempt \d+: )?(?:the test ended with exit code \d+: (?=.))?/, "");
+}
+
 /** Formats the known cause that a cell's evidence matches. */
 export function causeLines(cell: Explained): string[] {
   const { cause } = cell;
@@ -58,13 +83,19 @@ export function hasLead(cell: CellResult): boolean {
 /** Formats what a failed cell's record shows: its comparison with a passing cell, and what Mesos refused. */
 export function evidenceLines(cell: Explained): string[] {
   const { difference } = cell;
-  const other = `${difference?.against.displayName ?? ""}, which passed`;
   const rest = difference === undefined ? 0 : untiedCount(difference);
   return [
-    ...(difference === undefined ? [] : comparisonLines(withoutOnlyCase(difference, cell), other, cell)),
+    ...differenceLines(cell),
     ...(difference === undefined || rest === 0 ? [] : [`  ${untiedHeading(difference)}; see report.html`]),
     ...refusalLines(cell),
   ];
+}
+
+function differenceLines(cell: Explained): string[] {
+  const { difference } = cell;
+  if (difference === undefined) return [];
+  const other = `${difference.against.displayName}, which passed`;
+  return comparisonLines(withoutOnlyCase(difference, cell), other, cell);
 }
 
 /** If only one test case failed, the cell's reason has named it already. */

@@ -1,5 +1,5 @@
 import { count } from "../../plan/changes/wording";
-import { waivers } from "./claims";
+import { failedClaims, waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
 import { oneLine } from "./text";
 import { warningTexts } from "./warnings";
@@ -66,46 +66,71 @@ export function verdictCounts(cells: readonly CellResult[]): { verdict: Standing
     .filter(({ count }) => count > 0);
 }
 
-/**
- * Builds the notes that are shown with a run's results. They mention the use of the simulator, cells that
- * belong to other shards, overridden compatibility rules, and any warnings.
- * @param ofKept a function that formats the note about a cluster that was left running
- */
-export function remarks(
-  report: RunReport,
-  ofKept = (name: string): string[] => [
-    `the cluster ${name} is kept; to remove it: mesos-matrix down ${name}`,
-  ],
-): string[] {
-  const { cells, total, warnings } = report;
-  const simulated = cells.filter((cell) => cell.simulated).length;
+/** Builds the notes at the top of a report. */
+export function remarks(report: RunReport): string[] {
+  const { cells } = report;
+  return [
+    ...simulatorNote(cells),
+    ...background(cells),
+    ...limitations(report),
+    ...unexplained(cells),
+    ...withoutFramework(cells),
+    ...keptClusters(cells).map(
+      (name) => `the cluster ${name} is kept; to remove it: mesos-matrix down ${name}`,
+    ),
+    ...report.warnings,
+  ];
+}
+
+/** Builds only the notes that can change what the user does, and that the terminal does not show next to a cell. */
+export function terminalRemarks(report: RunReport): string[] {
+  const { cells } = report;
+  return [
+    ...simulatorNote(cells),
+    ...limitations(report),
+    ...unexplained(cells.filter(({ drill }) => drill === undefined || failedClaims(drill).length === 0)),
+    ...keptClusters(cells).flatMap(keptClusterLines),
+    ...report.warnings,
+  ];
+}
+
+function simulatorNote(cells: readonly CellResult[]): string[] {
+  const { length } = cells.filter((cell) => cell.simulated);
+  return length === 0 ? [] : [`${length} of ${counted(cells.length)} ran the simulator, not a real Mesos`];
+}
+
+function background(cells: readonly CellResult[]): string[] {
   const reused = cells.filter((cell) => cell.reused === true).length;
   const ran = ({ phases, verdict }: CellResult): boolean =>
     phases.some(({ phase }) => phase === (["interrupted", "skipped"].includes(verdict) ? "test" : "ready"));
-  const real = cells.filter((cell) => !cell.simulated && ran(cell)).length;
+  const real = cells.some((cell) => cell.simulated) ? 0 : cells.filter(ran).length;
   return [
-    ...(simulated > 0
-      ? [`${simulated} of ${counted(cells.length)} ran the simulator, not a real Mesos`]
-      : []),
-    ...(simulated === 0 && real > 0 ? [`${real} of ${counted(cells.length)} ran a real Mesos`] : []),
+    ...(real > 0 ? [`${real} of ${counted(cells.length)} ran a real Mesos`] : []),
     ...(reused > 0 ? [`${reused} of ${counted(cells.length)} reused a warm cluster`] : []),
     ...sameCommits(cells),
+  ];
+}
+
+/** Builds the notes on what a run's verdicts do not cover. */
+function limitations(report: RunReport): string[] {
+  const { cells, total } = report;
+  return [
     ...(cells.length < total
       ? [`not in this report: ${total - cells.length} of the run's ${counted(total)}`]
       : []),
     ...allowed(cells),
     ...waivers(cells),
     ...new Set(cells.flatMap((cell) => warningTexts(cell, "omitted-steps"))),
-    ...unexplained(cells),
     ...doubtNotes(report),
     ...strictlyFlaky(cells),
     ...unreadFiles(cells),
-    ...unused(cells),
     ...withoutJunit(cells),
     ...unrecorded(cells),
-    ...cells.filter(({ kept }) => kept).flatMap(({ name, cluster = name }) => ofKept(cluster)),
-    ...warnings,
   ];
+}
+
+function keptClusters(cells: readonly CellResult[]): string[] {
+  return cells.filter(({ kept }) => kept).map(({ name, cluster = name }) => cluster);
 }
 
 /** How the warnings about a sweep's missing steps begin. */
@@ -183,26 +208,34 @@ function named(cells: readonly CellResult[]): string {
 }
 
 /**
- * Builds a warning about cells in which no framework registered. The warning is needed because a test that cannot
- * find its cluster may still pass, for example by skipping all of its cases.
+ * Whether a cell needs a warning that no framework registered. A test that cannot find its cluster may still pass,
+ * for example by skipping all of its cases.
  */
-function unused(cells: readonly CellResult[]): string[] {
-  const idle = cells.filter(
-    (cell) =>
-      warningTexts(cell, "no-framework").length > 0 &&
-      cell.untested !== true &&
-      cell.verdict !== "interrupted" &&
-      (cell.cause?.id ?? unknownCause) === unknownCause,
+export function lacksFramework(cell: CellResult): boolean {
+  return (
+    warningTexts(cell, "no-framework").length > 0 &&
+    cell.untested !== true &&
+    cell.verdict !== "interrupted" &&
+    (cell.cause?.id ?? unknownCause) === unknownCause
   );
+}
+
+function withoutFramework(cells: readonly CellResult[]): string[] {
+  const idle = cells.filter(lacksFramework);
   if (idle.length === 0) return [];
-  const which = named(idle);
+  const [first = "", ...rest] = noFrameworkNotes(idle, cells);
+  return [`${named(idle)}: ${first}`, ...rest];
+}
+
+/** Builds the warning for the `idle` cells of a run, followed by any remedies. */
+export function noFrameworkNotes(idle: readonly CellResult[], cells: readonly CellResult[]): string[] {
   const skipped = Math.max(...idle.map(({ tests }) => unrunCases(tests)));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
   // The address is not the problem if the same test had a framework in another cell, or reached its cluster.
   if (cells.some(({ contact }) => contact === "framework") || idle.every(({ reached }) => reached))
-    return [`${which}: ${noFramework}${some}`];
+    return [noFramework + some];
   return [
-    `${which}: ${noFramework}${some}\n  check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
+    `${noFramework}${some}\n  check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
     ...(skipped > 0
       ? []
       : ["  if the test is not meant to register one, write framework: false under test:"]),

@@ -239,7 +239,8 @@ describe("a matrix with target: gcp", () => {
       ...{ axes: { mesos: ["1.8.1", "1.11.0"] }, test: { command: ["sh", user.file("check.sh", check)] } },
     });
     const output = await exits(0, user.start(["bin/mesos-matrix", "run", file], { cwd: user.folder }).ended);
-    assert.match(output, /2 of 2 cells ran a real Mesos/);
+    const page = readFileSync(/^report: (.+)$/m.exec(output)?.[1] ?? assert.fail(output), "utf8");
+    assert.match(page, /2 of 2 cells ran a real Mesos/);
     assert.match(output, /Google bills 1 e2-standard-2 machine/);
     assert.equal(rig.api.writes.filter((write) => write.startsWith("compute.instances.insert")).length, 1);
     assert.deepEqual(await rig.inventory(), []);

@@ -18,7 +18,10 @@ interface Part {
 const releases = ["1.4.3", "1.8.1", "1.11.0"];
 
 const parts: Readonly<Record<string, Part>> = {
-  start: { script: "npm start", expected: [/^3 of 3 cells passed/m, /^3 of 3 cells ran a real Mesos/m] },
+  start: {
+    script: "npm start && cat .mesos-matrix/runs/*/report.md",
+    expected: [/^3 of 3 cells passed/m, /3 of 3 cells ran a real Mesos/],
+  },
   releases: {
     script: `npm run test:release -- releases -- ${releases.map((release) => `--only mesos=${release}`).join(" ")} 2>&1`,
     expected: releases.map((release) => new RegExp(`^\\| ${release} \\|( ✓ \\|)+$`, "m")),

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import type { RunReport } from "../../automation/report/run-report";
 import { cli, objectsOfRun, Scratch, start } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";
@@ -14,7 +15,8 @@ describe("mesos-matrix run", () => {
       assert.match(stdout, new RegExp(`^✓ +mesos=${version.replaceAll(".", "\\.")} +passed`, "m"));
     }
     assert.match(stdout, /3 of 3 cells passed/);
-    assert.match(stdout, /^Mesos 1\.11\.0-rc1, the same commit as 1\.11\.0, /m);
+    const page = readFileSync(/^report: (.+)$/m.exec(stdout)?.[1] ?? assert.fail(stdout), "utf8");
+    assert.match(page, /Mesos 1\.11\.0-rc1, the same commit as 1\.11\.0, /);
     assert.doesNotMatch(stdout, /simulator/);
     const run = /runs\/([0-9a-f]+)/.exec(stdout)?.[1] ?? "";
     assert.notEqual(run, "");

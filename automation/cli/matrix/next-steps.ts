@@ -1,31 +1,58 @@
 import { amongKnownVersions } from "../../../config/axes/version-order";
 import { findVersion } from "../../../mesos/versions";
+import { seriesBetween } from "../../runs/bisect/series";
 import { nearestPassing } from "../../runs/results/differences";
 import { runFolderOf } from "../../runs/results/previous-runs";
 import { isMoot } from "../../runs/results/verdicts";
 import type { RunOptions } from "../../runs/run";
 import type { Shard } from "../../runs/shard";
 import { readWarm } from "../../clusters/inventory/warm-record";
-import type { CellResult, Verdict } from "../../report/run-report";
+import { answerLines, hasLead, tiedFindings } from "../../report/explanation";
+import type { CellResult } from "../../report/run-report";
 import { defaultOut } from "../../system/paths";
 import { currentCommandLine } from "../typed";
 
-/** Suggests commands that the user can run next if some cells failed. */
-export function nextSteps(
-  verdicts: readonly Verdict[],
-  { rerun, keep, shard }: Pick<RunOptions, "keep"> & { readonly rerun?: "failed"; readonly shard?: Shard },
+interface FinishedRun extends Pick<RunOptions, "keep"> {
+  readonly file: string;
+  /** The cells of the run that `--rerun` selected from. */
+  readonly earlier?: readonly CellResult[];
+  readonly rerun?: "failed";
+  readonly shard?: Shard;
+  readonly out?: string;
+  readonly previous?: string;
+}
+
+/** Suggests at most one command to run next if some cells failed. */
+export function nextStep(
+  cells: readonly CellResult[],
+  run: FinishedRun,
   given = process.argv.slice(2),
 ): string[] {
-  if (!verdicts.includes("failed") && !verdicts.includes("not-ready")) return [];
+  const { file, earlier = [], rerun, keep, shard, out } = run;
+  const failed = cells.filter(({ verdict }) => verdict === "failed" || verdict === "not-ready");
+  // The summary already ends with the command that confirms a lead.
+  if (failed.length === 0 || cells.some(hasLead)) return [];
   // Do not suggest `--rerun=failed` for a shard: the failed cells would be redistributed, and this shard
   // might get none of them.
   const onlyFailed =
-    verdicts.includes("passed") && rerun === undefined && shard === undefined ? ["--rerun=failed"] : [];
+    cells.some(({ verdict }) => verdict === "passed") && rerun === undefined && shard === undefined
+      ? ["--rerun=failed"]
+      : [];
   const again = (...more: string[]): string => currentCommandLine("run", [...onlyFailed, ...more], given);
+  const repeat = onlyFailed.length > 0 ? [`to run only what failed: ${again()}`] : [];
+  const inspect =
+    keep === "never" ? [`to keep a failed cluster for inspection: ${again("--keep=on-failure")}`] : [];
+  const isExplained = failed.every((cell) => answerLines(cell).length > 0);
   return [
-    ...(onlyFailed.length > 0 ? [`to run only what failed: ${again()}`] : []),
-    ...(keep === "never" ? [`to keep a failed cluster for inspection: ${again("--keep=on-failure")}`] : []),
-  ];
+    ...compareStep(cells, earlier, run),
+    ...(failed.every(namesRelease) ? [] : bisectStep(file, cells, out)),
+    ...(isExplained ? [...repeat, ...inspect] : [...inspect, ...repeat]),
+  ].slice(0, 1);
+}
+
+/** Whether a cell's cause already names the release that `bisect` would find. */
+function namesRelease({ difference }: CellResult): boolean {
+  return difference !== undefined && tiedFindings(difference).some(({ change }) => change !== undefined);
 }
 
 /** Returns this run's command with a retry, and without the options that could leave out the passing cell. */
@@ -41,7 +68,7 @@ export function confirmCommand(given = process.argv.slice(2)): string {
   );
 }
 
-/** Suggests running `bisect` if the cells differ only in their Mesos version and have different verdicts. */
+/** Suggests running `bisect` if the verdict changes between two Mesos versions that have others between them. */
 export function bisectStep(
   file: string,
   cells: readonly Pick<CellResult, "coordinates" | "verdict" | "untested" | "unverified">[],
@@ -61,6 +88,8 @@ export function bisectStep(
     .slice(change - 1, change + 1)
     .map(({ verdict, coordinates: { mesos = "" } }) => ({ verdict, mesos }));
   if (new Set(pair.map(({ mesos }) => findVersion(mesos)?.commit ?? mesos)).size === 1) return [];
+  const [older = "", newer = ""] = pair.map(({ mesos }) => mesos);
+  if (seriesBetween(older, newer, names).length <= 2) return [];
   const ends = pair.flatMap(({ verdict, mesos }) => [verdict === "passed" ? "--good" : "--bad", mesos]);
   const words = [...ends, ...(out === defaultOut ? [] : ["--out", out])];
   return [

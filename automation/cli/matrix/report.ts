@@ -6,16 +6,18 @@ import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { commentLimit, markdownReport } from "../../report/formats/markdown";
 import { replyReport } from "../../report/formats/reply";
-import type { RunReport } from "../../report/run-report";
+import type { CellResult, RunReport } from "../../report/run-report";
 import { verdictTable } from "../../report/formats/table";
 import type { reportFormats } from "../options";
 import { print } from "../messages";
+import { hasColours } from "../progress/choose";
+import { markOf } from "../progress/lines";
 import { widthOf } from "../wrap";
 
 type ReportFormat = (typeof reportFormats)[number];
 
 const renderers: Readonly<Record<ReportFormat, (report: RunReport, limit: number) => string>> = {
-  table: (report: RunReport) => `${verdictTable(report, widthOf(process.stdout), existsSync)}\n`,
+  table: tableText,
   json: jsonReport,
   junit: junitReport,
   markdown: (report: RunReport, limit: number) => markdownReport(report, limit),
@@ -48,4 +50,14 @@ export function printReport(
   const text = renderers[form](report, limit);
   if (form === "table") print(text);
   else process.stdout.write(text);
+}
+
+function tableText(report: RunReport): string {
+  const columns = widthOf(process.stdout);
+  // A relative path fits on a line. A log keeps the absolute one, because it is read elsewhere.
+  const isNear = columns !== undefined && report.out.startsWith(process.cwd() + path.sep);
+  const out = isNear ? path.relative(".", report.out) : report.out;
+  const colours = hasColours(process.stdout);
+  const options = { columns, exists: existsSync, markOf: (cell: CellResult) => markOf(cell, colours) };
+  return `${verdictTable({ ...report, out }, options)}\n`;
 }

@@ -11,7 +11,7 @@ import type { Shard } from "../../runs/shard";
 import type { ViewOptions } from "../progress/choose";
 import type { Interruption } from "../interruption";
 import { answer, say, warn } from "../messages";
-import { bisectStep, compareStep, confirmCommand, nextSteps, warmNote } from "./next-steps";
+import { confirmCommand, nextStep, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "./run-with-progress";
 
@@ -70,26 +70,24 @@ export async function runCommand(
     answer(options, scheme, plannedRunText(scheme));
     return 0;
   }
+  const view = { ...options, summaryFollows: process.stdout.isTTY && options.json !== true };
   if (options.watch === true) {
     // Validate the cell selection before watching starts, because saving a file cannot fix a mistake on the
     // command line.
     chooseCells(matrix, work.select ?? {});
-    return (await import("./watch.js")).watchCommand({ file, work: { ...work, out }, options }, interruption);
+    return (await import("./watch.js")).watchCommand(
+      { file, work: { ...work, out }, options: view },
+      interruption,
+    );
   }
-  const report = await runWithProgress(matrix, work, options, interruption);
+  const report = await runWithProgress(matrix, work, view, interruption);
   // Print a blank line to separate the results table from the progress lines, which look similar.
   if (options.logFormat !== "json") say("");
   printReport(report, options);
   if (interruption.giveUp.aborted) await printLeftovers(report);
-  const verdicts = report.cells.map(({ verdict }) => verdict);
   const earlier = matrix.test.record === false ? [] : (work.select?.failedIn?.cells ?? []);
-  const steps = [
-    ...compareStep(report.cells, earlier, options),
-    ...nextSteps(verdicts, options),
-    ...bisectStep(file, report.cells, options.out),
-  ];
-  for (const step of steps) say(step);
   warmNote(report.cells).forEach(say);
+  nextStep(report.cells, { ...options, file, earlier }).forEach(say);
   return report.exitCode;
 }
 

@@ -2,19 +2,17 @@ import { printableLines } from "../../../config/problems/wording";
 import { isoTime, steadyClock } from "../../runs/results/timeline";
 import type { View } from "../../runs/events";
 import { jsonView } from "./json";
-import { type CellTable, liveView } from "./live";
+import { type LiveOptions, liveView } from "./live";
 import { plainView } from "./plain";
 import { statusLine } from "./status-line";
-import { widthOf, wrapped } from "../wrap";
+import { type Stream, widthOf, wrapped } from "../wrap";
 
-export interface ViewOptions {
+export interface ViewOptions extends LiveOptions {
   /** Hide progress messages, and show only the command's errors. */
   readonly quiet?: boolean;
   /** Show every status change, and the tests' output. */
   readonly verbose?: boolean;
   readonly logFormat?: LogFormat;
-  /** The cells to display as a table if the run is shown on a terminal. */
-  readonly table?: CellTable;
 }
 
 export const logFormats = ["text", "json"] as const;
@@ -74,5 +72,10 @@ export function chooseView(options: ViewOptions): View {
   if (quiet === true) return { show: nothing, close: nothing };
   if (logFormat === "json") return jsonView(write, () => isoTime(steadyClock()), verbose === true);
   if (!isLive(options)) return plainView(write, verbose === true);
-  return liveView(stderr, (process.env.NO_COLOR ?? "") === "", options.table);
+  return liveView(stderr, hasColours(stderr), options);
+}
+
+export function hasColours({ isTTY }: Stream): boolean {
+  const { NO_COLOR: noColour = "", TERM: term } = process.env;
+  return isTTY === true && noColour === "" && term !== "dumb";
 }

@@ -1,6 +1,7 @@
 import { joinRemedy, printable, printableLines } from "../../../config/problems/wording";
 import type { CellResult } from "../../report/run-report";
-import { reuseMark, standingOf } from "../../report/summary";
+import { withoutPreamble } from "../../report/explanation";
+import { needsReason, reuseMark, standingOf } from "../../report/summary";
 import { duration, oneLine, readableLine } from "../../report/text";
 import type { Phase } from "../../worker/protocol";
 import type { RunEvent, View } from "../../runs/events";
@@ -17,11 +18,18 @@ interface Running {
 }
 
 /** The table that watch mode displays, with a row for every cell of the run. */
-export interface CellTable {
+interface CellTable {
   /** Display names, in the order of the rows. */
   readonly cells: readonly string[];
   /** A line of help text that lists the keyboard shortcuts. */
   readonly hint: string;
+}
+
+export interface LiveOptions {
+  /** If given, every cell keeps its own row, provided that the terminal is tall enough. */
+  readonly table?: CellTable;
+  /** Whether the verdicts will be printed on this terminal afterwards, so that the display must leave none behind. */
+  readonly summaryFollows?: boolean;
 }
 
 /** The redraw interval in milliseconds. */
@@ -31,13 +39,15 @@ const longestName = 40;
 
 /**
  * A live display at the bottom of a terminal. It shows the phase of each running cell, and a footer with counts
- * and the time left. Finished cells scroll up. Cells that do not fit on the screen appear only in the counts.
- * @param table if given, every cell keeps its own row, provided that the terminal is tall enough
+ * and the time left. Finished cells scroll up, unless a summary follows. Cells that do not fit on the screen
+ * appear only in the counts.
  */
-export function liveView(terminal: Terminal, colours = false, table?: CellTable): View {
+export function liveView(terminal: Terminal, colours = false, options: LiveOptions = {}): View {
+  const { table, summaryFollows = false } = options;
   const rows = table !== undefined && table.cells.length <= terminal.rows - 3 ? table.cells : undefined;
   const finished = new Map<string, CellResult>();
   const running = new Map<string, Running>();
+  const retries = new Map<string, string>();
   const times: number[] = [];
   let counts = { total: 0, slots: 1, done: 0 };
   let images: { readonly kind: string; readonly text: string; readonly since: number } | undefined;
@@ -59,6 +69,13 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
       ", ",
     );
   };
+  /** Passes come first, so that a full screen drops them before any failure. */
+  const pastLines = (): string[] => [
+    ...(rows === undefined ? [...finished.values()] : [])
+      .toSorted((a, b) => Number(needsReason(a)) - Number(needsReason(b)))
+      .map((result) => finishedLine(result, colours)),
+    ...retries.values(),
+  ];
   const window = (): string[] => {
     const preparing = images === undefined ? [] : [`${images.kind} ${clock(images.since)}  ${images.text}`];
     if (counts.total === 0) return preparing;
@@ -73,7 +90,8 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
       [...running].map(([name, cell]) => runningLine(name.padEnd(width), cell));
     const hidden = cells.length - room;
     const shown = hidden > 0 ? [...cells.slice(0, room - 1), `… and ${hidden + 1} more`] : cells;
-    return [...shown, ...preparing, footer(), ...hint];
+    const past = summaryFollows && hidden < 0 ? pastLines().slice(hidden) : [];
+    return [...past, ...shown, ...preparing, footer(), ...hint];
   };
   const draw = (above: string): void => foot.draw(above, window());
   const ticker = setInterval(() => draw(""), pause);
@@ -98,18 +116,20 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
           counts = { ...counts, total: event.total, slots: event.slots };
           return;
         case "retry":
-          draw(`${printable(retryLine(event))}\n`);
+          retries.set(event.cell, printable(retryLine(event)));
+          draw(summaryFollows ? "" : `${printable(retryLine(event))}\n`);
           return;
         case "phase":
           running.set(event.cell, after(running.get(event.cell), event));
           return;
         case "finished":
           counts = { ...counts, done: counts.done + 1 };
+          retries.delete(event.result.displayName);
           running.delete(event.result.displayName);
           if (event.result.started !== null && event.result.verdict !== "skipped")
             times.push(event.result.seconds);
           finished.set(event.result.displayName, event.result);
-          draw(rows === undefined ? `${finishedLine(event.result, colours)}\n` : "");
+          draw(rows === undefined && !summaryFollows ? `${finishedLine(event.result, colours)}\n` : "");
           return;
       }
     },
@@ -142,7 +162,7 @@ function tableRow(
   if (result === undefined)
     return cell === undefined ? `·  ${printable(name)}  queued` : `›  ${runningLine(name, cell)}`;
   const { seconds, reason } = result;
-  const note = oneLine(joinRemedy(reason), 500);
+  const note = oneLine(joinRemedy(withoutPreamble(reason)), 500);
   return `${markOf(result, colours)}  ${printable(name)}  ${standingOf(result).padEnd(7)} ${duration(seconds)}${reuseMark(result)}  ${note}`.trimEnd();
 }
 

@@ -1,7 +1,7 @@
 import { printableLines } from "../../../config/problems/wording";
-import { comparisonLines } from "../../report/explanation";
+import { comparisonLines, withoutPreamble } from "../../report/explanation";
 import { marks, standingOf } from "../../report/summary";
-import { rowWithReason } from "../../report/formats/table";
+import { clip } from "../../report/text";
 import type { Bisection } from "./bisect";
 import { isConclusive, type Tested } from "./earlier-results";
 
@@ -19,8 +19,9 @@ export function bisectionText(result: Bisection, columns = 80): string {
   });
   const width = (of: "version" | "word"): number => Math.max(0, ...rows.map((row) => row[of].length));
   const table = rows.map((row) => {
-    const begin = [row.mark, row.version.padEnd(width("version")), row.word.padEnd(width("word"))];
-    return rowWithReason(begin.join("  "), standingOf(row) === "passed" ? "" : row.reason, columns).trimEnd();
+    const begin = [row.mark, row.version.padEnd(width("version")), row.word.padEnd(width("word"))].join("  ");
+    const [reason = ""] = standingOf(row) === "passed" ? [] : withoutPreamble(row.reason).split("\n", 1);
+    return `${begin}  ${clip(reason, Math.max(1, columns - begin.length - 2))}`.trimEnd();
   });
   const reused = tested.filter((one) => one.reused).length;
   const ran = cells === 0 ? "no cell ran" : `${cells} ${cells === 1 ? "cell" : "cells"} ran`;

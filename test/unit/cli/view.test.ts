@@ -145,10 +145,17 @@ describe("the table of cells in watch mode", () => {
   const table = { cells: ["mesos=1.4.3", "mesos=1.7.1", "mesos=1.11.0"], hint: "q: quit" };
   const shown = (rows: number): readonly string[] => {
     const screen = new Screen(80, rows);
-    const view = liveView(screen, false, table);
+    const view = liveView(screen, false, { table });
     view.show({ kind: "started", run: "0a1b2c3d", total: 3, slots: 2 });
     view.show({ kind: "phase", cell: "mesos=1.11.0", phase: "test", text: "waiting for offers" });
-    view.show({ kind: "finished", result: { ...result, verdict: "failed", reason: "\u001b[31mno offer" } });
+    view.show({
+      kind: "finished",
+      result: {
+        ...result,
+        verdict: "failed",
+        reason: "attempt 2: the test ended with exit code 1: \u001b[31mno offer",
+      },
+    });
     const lines = [...screen.lines];
     view.close();
     return lines.map((line) => line.replace(/, about .*/, ""));
@@ -281,6 +288,23 @@ describe("liveView", () => {
       view.close();
     }
     assert.deepEqual(screen.lines, ["removing", "✓ mesos=1.7.1  41 s", "building an image"]);
+  });
+
+  it("keeps failures in view, and leaves no verdict behind, if a summary follows", () => {
+    const screen = new Screen(80, 4);
+    const view = liveView(screen, false, { summaryFollows: true });
+    try {
+      view.show({ kind: "started", run: "0a1b2c3d", total: 3, slots: 2 });
+      view.show({ kind: "retry", cell: "a", attempt: 2 });
+      assert.equal(screen.lines[0], "a: did not pass, attempt 2");
+      view.show({ kind: "finished", result: { ...result, displayName: "a", verdict: "failed" } });
+      for (const displayName of ["b", "c"])
+        view.show({ kind: "finished", result: { ...result, displayName } });
+      assert.deepEqual(screen.lines, ["✓ c  41 s", "✗ a  failed  41 s", "3/3 cells done, 0 running"]);
+    } finally {
+      view.close();
+    }
+    assert.deepEqual(screen.lines, []);
   });
 
   it("fits in the terminal even if lines are long and there are more cells than rows", () => {

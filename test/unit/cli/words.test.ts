@@ -7,14 +7,10 @@ import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
 import type { CellResult } from "../../../automation/report/run-report";
-import {
-  bisectStep,
-  compareStep,
-  confirmCommand,
-  nextSteps,
-} from "../../../automation/cli/matrix/next-steps";
+import { bisectStep, compareStep, confirmCommand, nextStep } from "../../../automation/cli/matrix/next-steps";
 import { withInvokedName, currentCommandLine } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/cli/wrap";
+import { cellResult } from "../report/fixtures";
 
 describe("a message that suggests a command", () => {
   it("uses the program name that the user typed, so that the command can be pasted", () => {
@@ -50,22 +46,28 @@ describe("a message that suggests a command", () => {
     assert.equal(confirmCommand(given), "mesos-matrix run m.yaml --only 'a=1 b=2' --retry 1");
   });
 
-  it("suggests how to rerun the failed cells and how to keep their clusters", () => {
-    const given = ["run", "m.yaml"];
-    assert.deepEqual(nextSteps(["passed", "failed"], { keep: "never" }, given), [
-      "to run only what failed: mesos-matrix run m.yaml --rerun=failed",
+  it("suggests keeping the cluster of an unexplained failure, or else running only the failed cells", () => {
+    const after = (verdicts: CellResult["verdict"][], options = {}): string[] =>
+      nextStep(
+        verdicts.map((verdict) => cellResult({ verdict })),
+        { file: "m.yaml", keep: "never", ...options },
+        ["run", "m.yaml"],
+      );
+    assert.deepEqual(after(["passed", "failed"]), [
       "to keep a failed cluster for inspection: mesos-matrix run m.yaml --rerun=failed --keep=on-failure",
     ]);
-    assert.deepEqual(nextSteps(["not-ready"], { keep: "never" }, given), [
+    assert.deepEqual(after(["passed", "failed"], { keep: "on-failure" }), [
+      "to run only what failed: mesos-matrix run m.yaml --rerun=failed",
+    ]);
+    assert.deepEqual(after(["not-ready"]), [
       "to keep a failed cluster for inspection: mesos-matrix run m.yaml --keep=on-failure",
     ]);
-    assert.deepEqual(nextSteps(["passed", "failed"], { keep: "on-failure", rerun: "failed" }, given), []);
-    const shard = { index: 2, count: 2 };
-    assert.doesNotMatch(nextSteps(["passed", "failed"], { keep: "never", shard }, given).join(), /--rerun/);
-    assert.deepEqual(nextSteps(["passed", "refused"], { keep: "never" }, given), []);
+    assert.deepEqual(after(["passed", "failed"], { keep: "on-failure", rerun: "failed" }), []);
+    assert.doesNotMatch(after(["passed", "failed"], { shard: { index: 2, count: 2 } }).join(), /--rerun/);
+    assert.deepEqual(after(["passed", "refused"]), []);
   });
 
-  it("suggests bisecting if two neighbouring versions have different verdicts", () => {
+  it("suggests bisecting where the verdict changes", () => {
     const verdicts = { "1.11.0": "passed", "1.4.3": "failed", "1.8.1": "error", "1.7.3": "failed" } as const;
     const cells = Object.entries(verdicts).map(([mesos, verdict]) => ({ coordinates: { mesos }, verdict }));
     assert.deepEqual(bisectStep("my m.yaml", cells), [
@@ -82,12 +84,16 @@ describe("a message that suggests a command", () => {
     assert.deepEqual(bisectStep("m.yaml", twoAxes), []);
   });
 
-  it("suggests bisecting between two candidates that the table lacks", () => {
-    const cells = [
-      { coordinates: { mesos: "1.12.0-rc2" }, verdict: "failed" },
-      { coordinates: { mesos: "1.12.0-rc1" }, verdict: "passed" },
-    ] as const;
-    assert.match(bisectStep("m.yaml", cells).join(), /--good 1\.12\.0-rc1 --bad 1\.12\.0-rc2$/);
+  it("suggests bisecting up to a candidate that the table lacks, but not between neighbours", () => {
+    const between = (good: string, bad: string): string[] =>
+      bisectStep("m.yaml", [
+        { coordinates: { mesos: bad }, verdict: "failed" },
+        { coordinates: { mesos: good }, verdict: "passed" },
+      ]);
+    assert.match(between("1.10.0", "1.12.0-rc2").join(), /--good 1\.10\.0 --bad 1\.12\.0-rc2$/);
+    assert.deepEqual(between("1.12.0-rc1", "1.12.0-rc2"), []);
+    assert.deepEqual(between("1.11.0", "1.12.0-rc1"), []);
+    assert.deepEqual(between("1.11.0", "1.10.0"), []);
   });
 
   it("suggests comparing a cell that failed again with one that passed in the earlier run", () => {

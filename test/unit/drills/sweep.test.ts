@@ -220,7 +220,7 @@ describe("a sweep", () => {
       ({ displayName, coordinates, omittedSteps }) =>
         cellResult({ displayName, coordinates, reused: true, warnings: omittedSteps ?? [] }),
     );
-    const lines = verdictTable(runReport(cells), 80, () => false).split("\n");
+    const lines = verdictTable(runReport(cells), { columns: 80, exists: () => false }).split("\n");
     assert.equal(lines[0], "drill=message-lost:");
     assert.match(lines[4] ?? "", /^✓ {2}after ACKNOWLEDGE TASK_RUNNING +passed/);
     assert.equal(lines.filter((line) => line.endsWith('"drilled": TEARDOWN')).length, 1);

@@ -102,8 +102,11 @@ describe("the explanation of a failure in a run's reports", function () {
 
   it("appears in the table, in Markdown, in JUnit and in report.json", () => {
     const report = run("a", passes(), fails());
-    const lines = `lead: ${sentence}\n  the test stopped there; compared with mesos=1.4.3, which passed\n  seen only once; to confirm it: ${confirm}`;
-    assert.ok(verdictTable(report).includes(lines.replaceAll(/^/gm, "  ")), verdictTable(report));
+    const lead = `lead: ${sentence}\n  the test stopped there; compared with mesos=1.4.3, which passed`;
+    const next = `seen only once; to confirm it: ${confirm}`;
+    const lines = `${lead}\n  ${next}`;
+    const table = verdictTable(report);
+    assert.ok(table.includes(lead.replaceAll(/^/gm, "  ")) && table.endsWith(next), table);
     assert.ok(text("a", "report.md").includes(lines));
     assert.ok(text("a", "junit.xml").replaceAll("&quot;", '"').includes(lines));
     assert.deepEqual(
@@ -220,7 +223,7 @@ describe("the explanation of a failure in a run's reports", function () {
     };
     assert.match(
       tableWith("a", passed),
-      /^ {2}cause: Mesos sent TASK_STARTING.*\n.*, as in an earlier attempt;.*\n {2}logs/m,
+      /^ {2}cause: Mesos sent TASK_STARTING.*\n.*, as in an earlier attempt;.*\n {2}\S/m,
     );
     assert.match(
       tableWith("b", { ...passed, verdict: "flaky", attempts }),

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { cellName } from "../../../automation/system/names";
 import { runExitCode } from "../../../automation/runs/results/verdicts";
+import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { printable } from "../../../config/problems/wording";
 import { cellResult as cell, runReport } from "./fixtures";
@@ -32,24 +33,12 @@ describe("verdictTable", () => {
     ];
     const table = verdictTable(runReport(cells));
     assert.match(table, /^✓ +mesos=1\.7\.1 +passed +41\.2 s/m);
-    assert.match(
-      table,
-      /^✗ +mesos=1\.8\.0-rc3 +failed +41\.2 s {2}GET \/state\.json of the leading master: 40…$/m,
-    );
+    assert.match(table, /^✗ +mesos=1\.8\.0-rc3 +failed +41\.2 s$/m);
     assert.match(table, /^ {2}GET \/state\.json of the leading master: 404 Not Found$/m);
     const longest = Math.max(...table.split("\n").map((line) => line.length));
     assert.ok(longest <= 80, `${longest} columns`);
     assert.match(table, /1 of 2 cells passed/);
     assert.match(table, /2 of 2 cells ran the simulator, not a real Mesos/);
-  });
-
-  it("shows more of a test's failure message on a wider terminal", () => {
-    const longMessage = `GET http://10.0.0.2:5050/state.json: 404 Not Found ${"x".repeat(60)}`;
-    const report = runReport([
-      cell({ verdict: "failed", reason: `the test ended with exit code 1: ${longMessage}`, exitCode: 5 }),
-    ]);
-    assert.match(verdictTable(report), /^✗ .* s {2}GET http:\/\/10\.0\.0\.2:5050\/state\.json/m);
-    assert.ok(verdictTable(report, 160).split("\n")[0]?.endsWith(longMessage));
   });
 
   it("prints a single hint if several cells failed for unknown reasons", () => {
@@ -74,19 +63,16 @@ describe("verdictTable", () => {
       ...stopped,
       phases: [{ phase: "ready" as const, started: "2026-01-31T12:00:00.000Z", seconds: 1 }],
     };
-    assert.doesNotMatch(verdictTable(runReport([starting])), /a real Mesos/);
-    assert.doesNotMatch(verdictTable(runReport([stopped])), /a real Mesos/);
+    assert.doesNotMatch(markdownReport(runReport([starting])), /a real Mesos/);
+    assert.doesNotMatch(markdownReport(runReport([stopped])), /a real Mesos/);
     assert.match(verdictTable(runReport([stopped])), /^0 of 1 cell passed, 1 was interrupted after \d+ /m);
   });
 
   it("prints a skipped cell on a single line if the reason is short enough", () => {
     const stopped = (reason: string): string =>
-      verdictTable(runReport([cell({ verdict: "skipped", reason })]));
+      verdictTable(runReport([cell({ verdict: "skipped", reason })]), { columns: 80 });
     assert.equal(stopped("not started: interrupted").match(/interrupted/g)?.length, 1);
-    assert.match(
-      stopped(`not started: ${"x".repeat(90)}`),
-      /^mesos=1\.7\.1: skipped\n {2}not started: x{90}$/m,
-    );
+    assert.match(stopped(`not started: ${"x".repeat(90)}`), /^mesos=1\.7\.1:\n {2}not started: x{90}$/m);
   });
 
   it("escapes terminal control sequences in test output", () => {

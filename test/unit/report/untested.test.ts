@@ -86,7 +86,7 @@ describe("a cell that passes without a framework", () => {
     const report = run([cell(0, "none"), cell(1, "framework")]);
     assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [0, "passed"]);
     const table = verdictTable(report);
-    assert.match(table, /^\? {2}mesos=1\.4\.3 +untested .* may not have been tested$/m);
+    assert.match(table, /^\? {2}mesos=1\.4\.3 +untested [^]*^mesos=1\.4\.3:\n {2}may not have been tested$/m);
     assert.match(table, /^1 of 2 cells passed, 1 untested /m);
     assert.doesNotMatch(table, /check which address/, "the same address worked in the other cell");
     assert.deepEqual(
@@ -106,7 +106,7 @@ describe("a cell that passes without a framework", () => {
     assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [5, "failed"]);
     assert.match(
       verdictTable(report),
-      /^✗ .* failed .* may not have been tested$[^]*^1 of 2 cells passed in [^]*: untested, although/m,
+      /^✗ .* failed [^]*^ {2}may not have been tested$[^]*^1 of 2 cells passed in [^]*: untested, although/m,
     );
     assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
     assert.deepEqual(bisectStep("m.yaml", report.cells), []);

@@ -6,7 +6,7 @@ import { phaseSummary } from "./timeline";
 import { markup, type Markup } from "../markup";
 import type { CellResult, RunReport, TestCase } from "../../run-report";
 import { failedClaims } from "../../claims";
-import { causeLabel, causeLines, confirmLine, findingLabel, tiedFindings } from "../../explanation";
+import { answerLines, causeLabel, confirmLine, lastReason } from "../../explanation";
 import {
   badCases,
   caseLine,
@@ -85,10 +85,7 @@ ${parts}${diagrams}${notes(cell)}${logs(cell)}${pointers(cell)}${more(cell, repo
 
 /** Returns a cell's cause or lead, or an empty string if it has neither. */
 function causeLine(cell: CellResult): string {
-  const [first] = cell.difference === undefined ? [] : tiedFindings(cell.difference);
-  return capitalized(
-    first === undefined ? (causeLines(cell)[0] ?? "") : `${findingLabel(first)}: ${first.text}`,
-  );
+  return capitalized(answerLines(cell)[0] ?? "");
 }
 
 /** Renders the explanation of a cell's failure, with the cause first. */
@@ -112,14 +109,12 @@ function hasFailedClaim({ drill }: CellResult): boolean {
 
 /** Returns a cell's reason without the attempts, claims and test case that have a place of their own on the card. */
 function restOfReason(cell: CellResult): string {
-  const { reason, drill, verdict } = cell;
-  const [last = ""] =
-    verdict === "flaky" || cell.attempts.length === 0 ? [reason] : reason.split("\nattempt 1: ", 1);
+  const { drill } = cell;
   const claims = drill === undefined ? [] : failedClaims(drill).map(({ message }) => `${message}\n`);
   const cases = badCases(cell.tests).slice(0, 1).map(caseLine);
   const more = ` (and ${badCases(cell.tests).length - 1} more)`;
   return [...claims, ...cases.flatMap((line) => [`: ${line}${more}`, `: ${line}`, `\n${line}`])]
-    .reduce((rest, shown) => rest.replace(shown, ""), `${last.replace(/^attempt \d+: /, "")}\n`)
+    .reduce((rest, shown) => rest.replace(shown, ""), `${lastReason(cell)}\n`)
     .replace(/\n$/, "");
 }
 
