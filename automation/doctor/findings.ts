@@ -4,6 +4,7 @@ import { cgroupV1Boot, hostNeeds, refusesOldClients } from "../../mesos/host-nee
 import { block, good, warn, type Finding } from "./finding";
 import type { Engine, Machine } from "./machine";
 import { podmanFindings } from "./podman";
+import { setUpCommand } from "../system/set-up-command";
 
 const GIB = 2 ** 30;
 const oldestNode = "22.12.0";
@@ -11,7 +12,6 @@ const oldestPulumi = "3.207.0";
 const wantedPlugins: Readonly<Record<string, string>> = { docker: "5.2.0", command: "1.2.1" };
 /** The plugins that only `target: gcp` needs. */
 const cloudPlugins: Readonly<Record<string, string>> = { gcp: "9.37.0", tls: "5.6.1" };
-const setUp = "node packages/toolchain/setup.js";
 
 /** Checks a machine for problems. The findings are listed in the order in which a user would run into them. */
 export function judgeMachine(machine: Machine): Finding[] {
@@ -44,12 +44,12 @@ export function judgeMachine(machine: Machine): Finding[] {
 function node({ node: version }: Machine): Finding {
   if (gte(version, oldestNode)) return good("node", `Node ${version}`);
   const why = `loading ES modules with require needs Node ${oldestNode} or newer`;
-  return block("node", `Node ${version} is too old`, why, setUp);
+  return block("node", `Node ${version} is too old`, why, setUpCommand());
 }
 
 function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[] {
   if (version === undefined) {
-    return [block("pulumi", "there is no Pulumi CLI", "every cluster is a Pulumi stack", setUp)];
+    return [block("pulumi", "there is no Pulumi CLI", "every cluster is a Pulumi stack", setUpCommand())];
   }
   const old = valid(version) !== null && !gte(version, oldestPulumi);
   return [
@@ -58,7 +58,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
           "pulumi",
           `the Pulumi CLI ${version} is too old`,
           `mesos-matrix needs ${oldestPulumi} or newer`,
-          setUp,
+          setUpCommand(),
         )
       : good("pulumi", `Pulumi CLI ${version}`),
     ...Object.entries(wantedPlugins).map(([name, wanted]): Finding => {
@@ -70,7 +70,12 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
       const mend = `pulumi plugin install resource ${name} ${wanted}`;
       return fetchesPlugins
         ? warn(check, what, "Pulumi downloads it during the first up, which needs internet access", mend)
-        : block(check, what, "it creates the containers, and Pulumi's automatic downloads are off", setUp);
+        : block(
+            check,
+            what,
+            "it creates the containers, and Pulumi's automatic downloads are off",
+            setUpCommand(),
+          );
     }),
     ...Object.entries(cloudPlugins).map(([name, wanted]): Finding => {
       const check = `plugin-${name}`;
@@ -94,7 +99,7 @@ function dockerFindings(machine: Machine): Finding[] {
         "docker-client",
         "there is no docker client on PATH",
         "every engine is accessed through it",
-        setUp,
+        setUpCommand(),
       ),
     ];
   }
@@ -102,7 +107,7 @@ function dockerFindings(machine: Machine): Finding[] {
     return [block("docker-client", PodmanClientError.problem, PodmanClientError.remedy, "")];
   const clientIsThere = good("docker-client", `docker client ${client}`);
   if (engine === undefined) {
-    const mend = platform === "darwin" ? "open -a Docker" : setUp;
+    const mend = platform === "darwin" ? "open -a Docker" : setUpCommand();
     return [
       clientIsThere,
       block("docker-engine", `no Docker engine answers: ${noEngine ?? ""}`, "clusters run on it", mend),

@@ -1,12 +1,10 @@
-import { existsSync } from "node:fs";
-import * as path from "node:path";
 import { referencesFor } from "../../../config/images/references";
 import { PreconditionError } from "../../../engine/precondition";
-import { packageRoot } from "../../system/paths";
 import { enginePlatform, samePlatform } from "./platform";
 import { unavailable } from "./registry/failures";
 import { copyName, findFor, pullFor } from "./registry/for-platform";
 import { pull, type PullFailure, type PullOptions } from "./registry/pull";
+import { hasSetUp, setUpCommand } from "../../system/set-up-command";
 
 /** The fallback Debian image. If no registry is reachable during installation, it is built with debootstrap. */
 export const localBase = "mesos-matrix/debian:bookworm";
@@ -78,10 +76,7 @@ async function findBase({ say, signal, registry }: PullOptions, platform: string
 }
 
 async function otherSources(platform: string): Promise<string> {
-  // The npm package does not contain the set-up.
-  const setUp = path.join(packageRoot, "packages", "toolchain", "setup.js");
   const native = samePlatform(platform, await enginePlatform());
-  if (native && existsSync(setUp))
-    return "set registry: to a mirror, or run: node packages/toolchain/setup.js --only base-image";
+  if (native && hasSetUp()) return `set registry: to a mirror, or run: ${setUpCommand()} --only base-image`;
   return `set registry: to a mirror, or load the image as ${native ? official : foreignBase(platform)}`;
 }

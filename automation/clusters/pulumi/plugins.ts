@@ -6,6 +6,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { ClusterSpec } from "../../../config/spec";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { PreconditionError } from "../../../engine/precondition";
+import { setUpCommand } from "../../system/set-up-command";
 import { runProgram } from "../../../engine/program";
 import { type Lock, LockedError, takeLock } from "../../system/lock-file";
 import { livenessOf } from "../../system/process-name";
@@ -98,7 +99,7 @@ async function install(name: Plugin, { say, signal }: WorkOptions): Promise<void
   });
   clearInterval(reminder);
   if (ended.code === 0 || interrupted()) return;
-  if (ended.startError !== undefined) throw new PreconditionError(noPulumi, { cause: ended.startError });
+  if (ended.startError !== undefined) throw new PreconditionError(noPulumi(), { cause: ended.startError });
   // A reduced CLI from an earlier set-up lacks this command, but still downloads a plugin on first use.
   if (ended.stderr.includes("installs and runs no plugins")) return;
   const reason = ended.timedOut ? `timed out after ${downloadSeconds} s` : reasonIn(ended.stderr);
@@ -107,8 +108,8 @@ async function install(name: Plugin, { say, signal }: WorkOptions): Promise<void
   );
 }
 
-export const noPulumi =
-  "no Pulumi CLI was found\nrun the set-up (node packages/toolchain/setup.js), or install Pulumi and put it on PATH";
+export const noPulumi = (): string =>
+  `no Pulumi CLI was found\nrun the set-up (${setUpCommand()}), or install Pulumi and put it on PATH`;
 
 function reasonIn(stderr: string): string {
   const text = stripVTControlCharacters(stderr).trim();

@@ -36,7 +36,7 @@ function pulumiCommand(): Promise<PulumiCommand> {
   command ??= PulumiCommand.get(root === undefined ? {} : { root }).then(
     withShortErrors,
     (error: unknown) => {
-      throw new PreconditionError(noPulumi, { cause: error });
+      throw new PreconditionError(noPulumi(), { cause: error });
     },
   );
   return command;

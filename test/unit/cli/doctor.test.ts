@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../automation/system/paths";
@@ -7,6 +8,7 @@ import { warn, type Finding } from "../../../automation/doctor/finding";
 import { judgeMachine } from "../../../automation/doctor/findings";
 import { imagesCheck } from "../../../automation/doctor/trial";
 import { inspectMachine, type Engine, type Machine } from "../../../automation/doctor/machine";
+import { setUpCommand } from "../../../automation/system/set-up-command";
 
 const manifest = JSON.parse(readFileSync(path.join(packageRoot, "package.json"), "utf8")) as Readonly<
   Record<"dependencies" | "devDependencies", Readonly<Record<string, string>>>
@@ -221,4 +223,11 @@ describe("mesos-matrix doctor", () => {
     assert.equal(node, process.versions.node);
     assert.ok(memory > 0 && disks.length > 0);
   }).timeout(60_000);
+});
+
+describe("the set-up command in a remedy", () => {
+  it("finds the set-up from a folder outside the clone", () => {
+    const script = execSync(setUpCommand("/").replace(/^node/, "ls"), { cwd: "/", encoding: "utf8" });
+    assert.match(script, /toolchain\/setup\.js$/m);
+  });
 });

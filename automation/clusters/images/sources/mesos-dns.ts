@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type { MesosDnsSpec } from "../../../../config/spec";
 import { mesosDnsBuilt, mesosDnsImages } from "../../../../mesos/services/mesos-dns";
 import { packageRoot } from "../../../system/paths";
+import { hasSetUp, setUpCommand } from "../../../system/set-up-command";
 import { PreconditionError } from "../../../../engine/precondition";
 import { baseImage, presentBase } from "../debian-base";
 import { buildOnce, buildReference, findImage, type BuildContext } from "../engine-images";
@@ -52,9 +53,10 @@ async function built(release: string, options: ImageOptions): Promise<Found> {
     );
   }
   if (!existsSync(program())) {
-    throw new PreconditionError(
-      `Mesos-DNS ${release} is not built yet\nrun: node packages/toolchain/setup.js --only mesos-dns`,
-    );
+    const remedy = hasSetUp()
+      ? `run: ${setUpCommand()} --only mesos-dns`
+      : `write mesosDns: { ${customImageExample} }`;
+    throw new PreconditionError(`Mesos-DNS ${release} is not built yet\n${remedy}`);
   }
   // The set-up compiles the program for this machine's processor.
   const platform = `linux/${(await machineOf(program())) ?? ""}`;
