@@ -101,6 +101,7 @@ export function planContainer(
       ...(plan.securityOptions === undefined ? {} : { securityOpts: [...plan.securityOptions] }),
       ...(isLimited ? { ulimits: [{ name: "nofile", soft: openFiles, hard: openFiles }] } : {}),
       ...(plan.hostProcesses ? { pidMode: "host" } : {}),
+      ...(plan.hostCgroups === true ? { cgroupnsMode: "host" } : {}),
       ...(plan.sharesMounts === true ? { mounts: volumes.map(({ path }) => sharedMount(path)) } : {}),
       volumes: [
         ...volumes.map(({ made, path, readOnly }) => ({

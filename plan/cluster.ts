@@ -181,7 +181,7 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
         docker?.proxied === true && subnet !== undefined
           ? planDockerProxy(spec, key, place, { ...inputs, subnet }, labels)
           : undefined;
-      const access = agentAccess(spec, group, { key, volume: work }, inputs);
+      const access = agentAccess(spec, group, { key, host: place.host, volume: work }, inputs);
       const entrypoint = kept(image, agentProgram(group.version));
       const agent: Planned = {
         volume,

@@ -12,12 +12,14 @@ import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
 export function withEarlierSettings(
   plan: ClusterPlan,
   deployed: ClusterPlan,
-  { newWrappers }: Pick<PlanInputs, "newWrappers">,
+  { renewAgents }: Pick<PlanInputs, "renewAgents">,
 ): ClusterPlan {
   const containers = plan.containers.map((container) => {
     const old = deployed.containers.find(({ key }) => key === container.key);
     if (old === undefined) return container;
-    return withPreviousDefaults(newWrappers === true ? container : withPreviousWrapper(container, old), old);
+    const agent =
+      renewAgents === true ? container : withPreviousCgroups(withPreviousWrapper(container, old), old);
+    return withPreviousDefaults(agent, old);
   });
   return { ...plan, containers };
 }
@@ -29,7 +31,7 @@ export function withEarlierSettings(
 export function keepingEarlierSettings(
   plan: ClusterPlan,
   deployed: ClusterPlan,
-  inputs: Pick<PlanInputs, "newWrappers">,
+  inputs: Pick<PlanInputs, "renewAgents">,
 ): ClusterPlan {
   const earlier = withEarlierSettings(plan, deployed, inputs);
   const staying = retainedContainers(earlier, deployed);
@@ -61,6 +63,11 @@ function withPreviousWrapper(container: ContainerPlan, old: ContainerPlan): Cont
   const earlierFlag = old.argv.filter((arg) => arg === `--docker=${mountedClient}`);
   const argv = container.argv.flatMap((arg) => (arg === `--docker=${dockerWrapper}` ? earlierFlag : arg));
   return { ...container, uploads, argv };
+}
+
+/** Leaves an agent in the cgroup namespace that it was created in. */
+function withPreviousCgroups(container: ContainerPlan, { hostCgroups }: ContainerPlan): ContainerPlan {
+  return container.hostCgroups === hostCgroups ? container : { ...container, hostCgroups };
 }
 
 function wrapperOf({ uploads }: ContainerPlan): UploadPlan | undefined {

@@ -64,8 +64,10 @@ export interface PlanInputs {
    * plan/earlier-agents.ts determines them.
    */
   readonly earlierAgents?: readonly string[];
-  /** Whether running agents get the current Docker client wrapper, even if that replaces them. Defaults to false. */
-  readonly newWrappers?: boolean;
+  /** Whether running agents get the current Docker client wrapper and cgroup namespace, even if that replaces them. */
+  readonly renewAgents?: boolean;
+  /** Keys of the hosts that have only cgroup v2. Defaults to none. */
+  readonly cgroupV2Hosts?: readonly string[];
   /** Container privileges that this machine's engine cannot grant. Defaults to none. */
   readonly unavailableRights?: readonly Right[];
   /** The addresses that the user's containers already have, by key. Defaults to none. */
@@ -121,8 +123,6 @@ export interface DockerInputs {
   readonly clients: Readonly<Record<string, string>>;
   /** The path of the engine's socket on the engine's machine. Defaults to /var/run/docker.sock. */
   readonly socket?: string;
-  /** Keys of the hosts that have only cgroup v2. Defaults to none. */
-  readonly cgroupV2Hosts?: readonly string[];
   /** The cgroup-view library for each agent group that needs it on cgroup v2 hosts, keyed by config section. */
   readonly cgroupViews?: Readonly<Record<string, PreloadInputs>>;
 }

@@ -21,7 +21,15 @@ export interface Remains {
 /** The settings with which a container was created. */
 export interface StoredContainer extends Pick<
   ContainerPlan,
-  "image" | "entrypoint" | "argv" | "labels" | "env" | "hostMounts" | "capabilities" | "hostProcesses"
+  | "image"
+  | "entrypoint"
+  | "argv"
+  | "labels"
+  | "env"
+  | "hostMounts"
+  | "capabilities"
+  | "hostProcesses"
+  | "hostCgroups"
 > {
   readonly id: string | undefined;
   readonly role: Role;
@@ -64,7 +72,7 @@ export function recoveredPlan(wanted: ClusterPlan, remains: Remains): ClusterPla
 
 /** Returns the plan that a container was created with, as far as its resource shows it. */
 export function asStored(wanted: ContainerPlan, stored: StoredContainer): ContainerPlan {
-  const { image, labels, hostProcesses, extraHosts } = stored;
+  const { image, labels, hostProcesses, hostCgroups, extraHosts } = stored;
   // A secret variable has a file too. Its value must not get into a plan.
   const env = Object.fromEntries(
     Object.entries(stored.env).filter(([name]) => !stored.uploads.has(secretVariableFile(name))),
@@ -74,7 +82,7 @@ export function asStored(wanted: ContainerPlan, stored: StoredContainer): Contai
     wanted[key].length === 0 && wanted.image === image ? [] : stored[key];
   return {
     ...wanted,
-    ...{ image, labels, env, hostProcesses },
+    ...{ image, labels, env, hostProcesses, hostCgroups },
     entrypoint: unlessDefault("entrypoint"),
     argv: unlessDefault("argv"),
     address: stored.address ?? wanted.address,

@@ -186,6 +186,8 @@ export interface ContainerPlan {
   readonly sharesMounts?: true;
   /** Whether the container shares the host's PID namespace. */
   readonly hostProcesses: boolean;
+  /** Whether the container shares the host's cgroup namespace, which on cgroup v2 is not Docker's default. */
+  readonly hostCgroups?: true | undefined;
   readonly uploads: readonly UploadPlan[];
   readonly labels: Readonly<Record<string, string>>;
   /** Docker's restart policy, such as `no` or `on-failure:3`. */

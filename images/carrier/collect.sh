@@ -3,7 +3,7 @@
 # Usage: collect.sh FOLDER
 set -euo pipefail
 to=$1
-mkdir -p "$to"/{bin,lib,libexec/mesos,share/mesos/webui}
+mkdir -p "$to"/{bin,etc/cni/net.d,lib,libexec/mesos,share/mesos/webui}
 originals=()
 
 # A cluster's masters and agents may come from different builds, so one of the two programs is enough.

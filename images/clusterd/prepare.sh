@@ -29,5 +29,8 @@ case $(docker --version) in
     ;;
 esac
 
+# Clusterd's Docker executor needs network_cni_config_dir, and an agent exits if that folder is missing.
+mkdir -p /etc/cni/net.d
+
 apt-get clean
 rm -rf /tmp/* /var/lib/apt/lists/*

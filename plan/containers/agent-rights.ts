@@ -1,7 +1,7 @@
 import { agentFlags, cgroupMountOf } from "../../config/compatibility/settings";
 import type { AgentGroupSpec, ClusterSpec } from "../../config/spec";
 import { type AgentFlags, rightsOf, usesCgroupRoot } from "../../mesos/agent-features";
-import { cgroupFolder } from "../../mesos/host-needs";
+import { cgroupFolder, launcherNeedsCgroupV1 } from "../../mesos/host-needs";
 import { type Right, type RightRow, rights } from "../../mesos/rights";
 import type { PlanInputs } from "../inputs";
 import type { ContainerPlan, HostMountPlan } from "../types";
@@ -11,7 +11,7 @@ import type { Flag } from "./user-flags";
 export interface AgentAccess {
   readonly settings: Pick<
     ContainerPlan,
-    "capabilities" | "securityOptions" | "hostProcesses" | "sharesMounts"
+    "capabilities" | "securityOptions" | "hostProcesses" | "hostCgroups" | "sharesMounts"
   >;
   readonly hostMounts: readonly HostMountPlan[];
   readonly flags: readonly Flag[];
@@ -37,13 +37,13 @@ export function neededRights(spec: ClusterSpec, group: AgentGroupSpec): Map<Righ
 
 /**
  * Plans the extra privileges, mounts and flags for one agent.
- * @param place the agent's key, such as `agent-1`, and the name of its work_dir volume
+ * @param place the agent's key, such as `agent-1`, its host, and the name of its work_dir volume
  */
 export function agentAccess(
   spec: ClusterSpec,
   group: AgentGroupSpec,
-  place: Readonly<Record<"key" | "volume", string>>,
-  { earlierAgents = [], unavailableRights = [] }: PlanInputs,
+  place: Readonly<Record<"key" | "host" | "volume", string>>,
+  { earlierAgents = [], unavailableRights = [], cgroupV2Hosts = [] }: PlanInputs,
 ): AgentAccess {
   const earlier = earlierAgents.includes(place.key) || group.image.kind === "simulator";
   const needed = neededRights(spec, group);
@@ -53,6 +53,11 @@ export function agentAccess(
   const rows = granted.map((right): RightRow => rights[right]);
   const options = earlier ? [] : rows.flatMap(({ securityOption }) => securityOption ?? []);
   const mountsCgroups = granted.includes("cgroups") && cgroupMountOf(group) === undefined;
+  // Mesos appends the path in /proc/PID/cgroup to the host's mount, and that path is relative to the reader's namespace.
+  const managesCgroupV2 =
+    granted.includes("cgroups") &&
+    cgroupV2Hosts.includes(place.host) &&
+    !launcherNeedsCgroupV1(group.version);
   return {
     settings: {
       capabilities: rows.flatMap(({ capability }) => capability ?? []),
@@ -60,6 +65,7 @@ export function agentAccess(
       // would report a difference.
       ...(options.length === 0 ? {} : { securityOptions: [...options, "label=disable"] }),
       hostProcesses: granted.includes("engine"),
+      ...(managesCgroupV2 && !earlier ? { hostCgroups: true } : {}),
       ...(granted.includes("shared-mounts") ? { sharesMounts: true } : {}),
     },
     hostMounts: mountsCgroups ? [{ source: cgroupFolder, path: cgroupFolder, readOnly: false }] : [],

@@ -2,6 +2,7 @@ import type { AgentGroupSpec, ClusterSpec } from "../../config/spec";
 import { agentSetting, usesDocker } from "../../config/compatibility/settings";
 import { passesDockerSocket, wantsCniFolders, wantsOldDockerCli } from "../../mesos/host-needs";
 import { dockerWrapper, wrapperScript } from "./docker-wrapper";
+import { releaseLink } from "./keeper";
 import type { Flag } from "./user-flags";
 import { nodeKey } from "../addresses-and-ports";
 import type { PreloadInputs, PlanInputs } from "../inputs";
@@ -76,18 +77,19 @@ export function dockerTasks(
   inputs: PlanInputs,
 ): DockerTasks | undefined {
   if (!usesDocker(spec, group)) return undefined;
-  const { roots = {}, clients = {}, cgroupV2Hosts = [], cgroupViews = {} } = inputs.docker ?? {};
+  const { roots = {}, clients = {}, cgroupViews = {} } = inputs.docker ?? {};
   const mounted = clients[place.owner];
   const proxied = inputs.images.dockerProxy !== undefined && wantsDockerProxy(spec, group);
   const engine = engineSocketMount(place.key, inputs);
   // Pass the socket's path explicitly, because some images do not link /var/run to /run.
   const socket = proxied ? proxySocket : engine.path === engineSocket ? undefined : engine.path;
   const passesSocket = passesDockerSocket(group.version);
+  const isCarried = inputs.images[place.owner]?.carries !== undefined;
   // A proxy does the wrapper's work too, but only for a recent client. Other people's images may have an older one.
   const recentClient =
     mounted !== undefined ||
     ["apache", "clusterd", "deb", "simulator"].includes(group.image.kind) ||
-    inputs.images[place.owner]?.carries !== undefined;
+    isCarried;
   const wrapped = !(proxied && passesSocket && recentClient);
   const script = wrapperScript({
     client: mounted === undefined ? "docker" : mountedClient,
@@ -96,7 +98,7 @@ export function dockerTasks(
   });
   return {
     proxied,
-    cgroupView: cgroupV2Hosts.includes(place.host) ? cgroupViews[place.owner] : undefined,
+    cgroupView: inputs.cgroupV2Hosts?.includes(place.host) === true ? cgroupViews[place.owner] : undefined,
     workDir: `${roots[place.host] ?? defaultDataRoot}/volumes/${place.volume}/_data`,
     socket: engine,
     hostMounts: [
@@ -119,7 +121,8 @@ export function dockerTasks(
       ...(wantsCniFolders(group.version)
         ? ([
             ["network_cni_plugins_dir", "/opt/cni/bin"],
-            ["network_cni_config_dir", "/etc/cni/net.d"],
+            // The folder must exist. A carried build brings its own, because the container may be older.
+            ["network_cni_config_dir", `${isCarried ? releaseLink : ""}/etc/cni/net.d`],
           ] as const)
         : []),
       ...(socket !== undefined && passesSocket ? [["docker_socket", socket] as const] : []),

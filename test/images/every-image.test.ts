@@ -58,6 +58,9 @@ const master = serving(
   get("/version"),
 );
 
+/** Our flags for Clusterd's Docker tasks name this folder, and an agent exits if it is missing. */
+const cniFolder = "/etc/cni/net.d";
+
 describe("the local image builder", function () {
   this.timeout(1_800_000);
   const apache = (): ReturnType<typeof apacheImage> => apacheImage("1.11.0", options);
@@ -110,7 +113,7 @@ describe("the local image builder", function () {
     const key = scratch.file("publisher.asc", repository.keyText("publisher"));
     const image = await clusterdImage({ kind: "clusterd", key, packages, base: localBase }, release, options);
     createdImages.push(image.reference);
-    assert.match(await shell(image, master), /"version":"1\.11\.0"/);
+    assert.match(await shell(image, `ls ${cniFolder}; ${master}`), /"version":"1\.11\.0"/);
   });
 
   it("builds a load balancer image that starts HAProxy and the Marathon bridge", async () => {
@@ -192,7 +195,7 @@ describe("the local image builder", function () {
       options,
     );
     createdImages.push(image.reference);
-    assert.match(await shell(image, master), /"version":"1\.11\.0"/);
+    assert.match(await shell(image, `ls ${cniFolder}; ${master}`), /"version":"1\.11\.0"/);
   });
 
   it("installs a Debian package, and carries its Mesos into an image for upgrades in place", async () => {
@@ -202,7 +205,7 @@ describe("the local image builder", function () {
     const installed = await debImage({ kind: "deb", file, base: undefined }, options);
     createdImages.push(installed.reference);
     assert.match(
-      await shell(installed, `curl --version; docker --version; ${master}`),
+      await shell(installed, `ls ${cniFolder}; curl --version; docker --version; ${master}`),
       /"version":"1\.11\.0"/,
     );
     const carrier = await carrierImage(
@@ -211,7 +214,10 @@ describe("the local image builder", function () {
       options,
     );
     createdImages.push(carrier.reference);
-    assert.match(await shell(carrier, `${releaseLink}/bin/${master}`), /"version":"1\.11\.0"/);
+    assert.match(
+      await shell(carrier, `ls ${releaseLink}${cniFolder}; ${releaseLink}/bin/${master}`),
+      /"version":"1\.11\.0"/,
+    );
   });
 
   it("passes build arguments to a user's Dockerfile", async () => {

@@ -7,6 +7,7 @@ import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cl
 import { earlierAgentNotes } from "../../../plan/earlier-agents";
 import { unwrappedAgentNotes } from "../../../plan/earlier-settings";
 import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
+import { localHost } from "../../../plan/host-choice";
 import { changingPrograms, withLivingContainers } from "../../../plan/living-containers";
 import type { ClusterPlan } from "../../../plan/types";
 import { gcpPorts } from "../hosts/gcp/ports";
@@ -57,15 +58,16 @@ export async function prepareCluster(
   const spec = withMountedPaths(wanted, wanted.name, inspectPath);
   const { before } = work;
   const place = await placeOf(spec, work);
-  const docker = await dockerInputs(spec, { images, ...place }, before, work);
+  const cgroupV2Hosts = await hostsWithCgroupV2(place);
+  const docker = await dockerInputs(spec, { images, cgroupV2Hosts, ...place }, before, work);
   const needsKeys = work.isRecorded || before?.containers.some(logsKeys) === true;
   const inputs = {
-    ...{ images, docker, ownership, ...place },
+    ...{ images, docker, ownership, cgroupV2Hosts, ...place },
     keyLogs: needsKeys ? await keyLogs(spec, images, before, work) : undefined,
     libmesos: await libmesosForContainers(spec, work),
     unavailableRights: await unavailableRights(spec, { images, docker }, work),
   };
-  const renewed = work.refresh ? { earlierAgents: [], newWrappers: true } : {};
+  const renewed = work.refresh ? { earlierAgents: [], renewAgents: true } : {};
   const prepared = preparedCluster(spec, { ...inputs, ...renewed }, before);
   for (const note of [...earlierAgentNotes(prepared, inputs), ...unwrappedAgentNotes(prepared.plan)])
     work.say(note);
@@ -91,6 +93,12 @@ async function reuseResponsiveContainers(plan: ClusterPlan, before: ClusterPlan)
   if (failing.size === 0) return reusing;
   const containers = before.containers.filter(({ key }) => !failing.has(key));
   return withLivingContainers(plan, { ...before, containers });
+}
+
+async function hostsWithCgroupV2({ remote }: Pick<PlanInputs, "remote">): Promise<string[]> {
+  if (remote !== undefined)
+    return remote.hosts.filter(({ cgroupV2 }) => cgroupV2 === true).map(({ name }) => name);
+  return (await engineFacts()).cgroup === "v2" ? [localHost] : [];
 }
 
 /** Allocates addresses for a cluster: a subnet on the local engine, or free ports on the target's hosts. */

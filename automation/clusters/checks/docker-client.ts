@@ -5,7 +5,7 @@ import { usesDocker } from "../../../config/compatibility/settings";
 import type { AgentGroupSpec, ClusterSpec } from "../../../config/spec";
 import { imageTraits } from "../../../mesos/images/image-quirks";
 import { isVendor } from "../../../mesos/images/images";
-import type { DockerInputs, PlanInputs, RemoteInputs } from "../../../plan/inputs";
+import type { DockerInputs, PlanInputs } from "../../../plan/inputs";
 import { engineSocket, proxyFolder, wantsDockerProxy } from "../../../plan/containers/docker-tasks";
 import { localHost } from "../../../plan/host-choice";
 import { bindMountArgs } from "../../../engine/bind-mount";
@@ -17,7 +17,6 @@ import type { ClusterPlan } from "../../../plan/types";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { dockerProxyImage } from "../images/sources/docker-proxy";
 import { cgroupViews } from "./preloads";
-import { engineFacts } from "./engine-review";
 import { findEngineSocket } from "./engine-socket";
 
 /** The docker client's path on ssh hosts. */
@@ -29,7 +28,7 @@ interface DockerGroup {
   readonly owner: string;
 }
 
-type EngineInputs = Pick<DockerInputs, "roots" | "clients" | "socket" | "cgroupV2Hosts">;
+type EngineInputs = Pick<DockerInputs, "roots" | "clients" | "socket">;
 
 /**
  * Collects the host details that agents need to run Docker tasks. Returns undefined if no agent group runs
@@ -40,7 +39,7 @@ type EngineInputs = Pick<DockerInputs, "roots" | "clients" | "socket" | "cgroupV
  */
 export async function dockerInputs(
   spec: ClusterSpec,
-  { images, remote }: Pick<PlanInputs, "images" | "remote">,
+  { images, remote, cgroupV2Hosts = [] }: Pick<PlanInputs, "images" | "remote" | "cgroupV2Hosts">,
   deployed: ClusterPlan | undefined,
   { say, signal }: WorkOptions,
 ): Promise<DockerInputs | undefined> {
@@ -50,23 +49,18 @@ export async function dockerInputs(
   if (groups.length === 0) return undefined;
   const options = { say, signal, refresh: false, registry: registryOf(spec.registry) };
   const engines =
-    remote === undefined ? await localEngine(groups, images, options) : remoteEngines(groups, images, remote);
-  if (engines.cgroupV2Hosts?.length === 0) return engines;
+    remote === undefined ? await localEngine(groups, images, options) : remoteEngines(groups, images);
+  if (cgroupV2Hosts.length === 0) return engines;
   return { ...engines, cgroupViews: await cgroupViews(spec, images, deployed, options) };
 }
 
-function remoteEngines(
-  groups: readonly DockerGroup[],
-  images: PlanInputs["images"],
-  { hosts }: RemoteInputs,
-): EngineInputs {
+function remoteEngines(groups: readonly DockerGroup[], images: PlanInputs["images"]): EngineInputs {
   const withoutClient = groups.filter(
     ({ group, owner }) => !hasBundledClient(group) && images[owner]?.carries === undefined,
   );
   return {
     roots: {},
     clients: Object.fromEntries(withoutClient.map(({ owner }) => [owner, defaultClientPath])),
-    cgroupV2Hosts: hosts.filter(({ cgroupV2 }) => cgroupV2 === true).map(({ name }) => name),
   };
 }
 
@@ -89,7 +83,6 @@ async function localEngine(
     roots: { [localHost]: dataFolder },
     clients,
     socket: await findEngineSocket(withNode.id, options.signal),
-    cgroupV2Hosts: (await engineFacts()).cgroup === "v2" ? [localHost] : [],
   };
 }
 

@@ -11,6 +11,7 @@ interface DockerOutputs {
   readonly id?: string;
   readonly name?: string;
   readonly image?: string;
+  readonly cgroupnsMode?: string | null;
   readonly pidMode?: string | null;
   readonly labels?: readonly { readonly label: string; readonly value: string }[] | null;
   readonly entrypoints?: readonly string[] | null;
@@ -79,6 +80,7 @@ function storedContainer(outputs: DockerOutputs, resources: readonly Resource[])
       hostPath ? [{ source: hostPath, path: containerPath, readOnly: readOnly === true }] : [],
     ),
     capabilities: outputs.capabilities?.adds ?? [],
+    ...(outputs.cgroupnsMode === "host" ? { hostCgroups: true } : {}),
     hostProcesses: outputs.pidMode === "host",
     uploads: new Map(
       (outputs.uploads ?? []).map(({ file, content, contentBase64 }) => [

@@ -160,3 +160,29 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
     }
   });
 });
+
+describe("an agent that manages cgroup v2", () => {
+  const version = "1.11.0-0.9.0";
+  const onV2 = inputs("agent0", { cgroupV2Hosts: ["local"] });
+
+  it("shares the host's cgroup namespace, so that it finds its tasks' cgroups", () => {
+    for (const flags of [docker, linux]) assert.equal(agent({ version, flags }, onV2).hostCgroups, true);
+    const others = [
+      agent({ version }, onV2),
+      agent({ flags: docker }, onV2),
+      agent({ version, flags: docker }),
+    ];
+    assert.deepEqual(
+      others.filter(({ hostCgroups }) => hostCgroups),
+      [],
+    );
+  });
+
+  it("stays in the namespace that an earlier release gave it, until the user asks for new agents", () => {
+    const cluster = spec({ version, flags: docker });
+    const deployed = planCluster(cluster, inputs());
+    const next = (given: PlanInputs) =>
+      agents(preparedCluster(cluster, given, deployed).plan)[0]!.hostCgroups;
+    assert.deepEqual([next(onV2), next({ ...onV2, renewAgents: true })], [undefined, true]);
+  });
+});

@@ -25,10 +25,14 @@ const view = { processor: "x86_64", library: "f0VMRg==", imagePreload: undefined
 const group = (change: Partial<AgentGroupSpec> = {}): AgentGroupSpec =>
   agentGroup({ count: 1, image: { kind: "apache" }, ...change, flags: { ...docker, ...change.flags } });
 
-function plan(change: Partial<AgentGroupSpec>, found: Partial<DockerInputs> = {}): ClusterPlan {
+function plan(
+  change: Partial<AgentGroupSpec>,
+  { cgroupV2Hosts = [], ...found }: Partial<DockerInputs> & Pick<PlanInputs, "cgroupV2Hosts"> = {},
+): ClusterPlan {
   const inputs = planInputs();
   return planCluster(clusterSpec({ agents: [group(change)] }), {
     ...inputs,
+    cgroupV2Hosts,
     images: { ...inputs.images, dockerProxy: image("docker-proxy") },
     docker: { roots: {}, clients: {}, ...found },
   });
@@ -170,13 +174,13 @@ for (const release of ["51ae3a4", "24683eb"]) {
           assert.deepEqual(isWrapped(container(grown)), [false, false]);
           assert.deepEqual(isWrapped(container(grown, "agent-2")), [true, true]);
           assert.deepEqual(isWrapped(container(withAgents({ env: { A: "b" } }))), [true, true]);
-          assert.deepEqual(isWrapped(container(planAgain(spec, { newWrappers: true }))), [true, true]);
+          assert.deepEqual(isWrapped(container(planAgain(spec, { renewAgents: true }))), [true, true]);
         });
 
         it("gets a warning until its agents have the wrapper", () => {
           const [note = ""] = unwrappedAgentNotes(planAgain(spec));
           assert.match(note, /created agent-1 of .*Engine 26 or later\nup --refresh-images/);
-          assert.deepEqual(unwrappedAgentNotes(planAgain(spec, { newWrappers: true })), []);
+          assert.deepEqual(unwrappedAgentNotes(planAgain(spec, { renewAgents: true })), []);
         });
       }
 

@@ -28,11 +28,16 @@ function agentArguments({ containers }: ClusterPlan): readonly string[] {
 function unasked(spec: ClusterSpec): string[] {
   const inputs = unresolvedInputs(spec);
   const docker = {
-    ...{ roots: {}, clients: { "agents[0]": "/bin/docker" }, cgroupV2Hosts: ["local"] },
+    ...{ roots: {}, clients: { "agents[0]": "/bin/docker" } },
     cgroupViews: { "agents[0]": { processor: "x86_64", library: "", imagePreload: undefined } },
   };
   const images = Object.entries(inputs.images).map(([key, one]) => [key, { ...one, keeper: true }] as const);
-  return planCluster(spec, { ...inputs, docker, images: Object.fromEntries(images) })
+  return planCluster(spec, {
+    ...inputs,
+    docker,
+    cgroupV2Hosts: ["local"],
+    images: Object.fromEntries(images),
+  })
     .containers.filter(({ role }) => role === "master" || role === "agent")
     .flatMap(({ role, argv, env }) =>
       [...argv.map((flag) => flag.slice(2, flag.indexOf("="))), ...Object.keys(env)]
