@@ -80,6 +80,8 @@ async function writeRoot(
         : copyFile(file, at, constants.COPYFILE_FICLONE),
     );
   }
+  // Clusterd's agents with Docker tasks exit without this folder.
+  await put("etc/cni/net.d", async (at) => void (await mkdir(at, { recursive: true })));
   const absolute = (file: string): string => `/${inImage(tree, file)}`;
   await list(
     "opt/mesos-matrix/linked",
