@@ -48,10 +48,14 @@ const isForOtherMachines = ({ os, cpu, libc }) =>
 
 /** Installs exactly the locked packages, without running install scripts. */
 async function installPackages() {
-  await must(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], {
-    cwd: layout.root,
-    timeout: 900,
-  });
+  // The compiler is a development dependency, which npm would omit in a CI job that sets NODE_ENV=production.
+  await must(
+    ["npm", "ci", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"],
+    {
+      cwd: layout.root,
+      timeout: 900,
+    },
+  );
 }
 
 module.exports = { packagesPresent, installPackages };

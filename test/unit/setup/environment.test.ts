@@ -223,7 +223,7 @@ describe("the Pulumi environment for a repository clone", () => {
       assert.equal(help.code, 0);
       assert.match(help.stdout, /^Usage: mesos-matrix [^]* Run: node '.*setup\.js'$/m);
       assert.match((await run([bare, "--version"], env)).stdout, /^\d+\.\d+\.\d+\n$/);
-      for (const args of ["", "--help", "help up", "up -h", "-V"])
+      for (const args of ["", "--help", "help up", "up -h", "-V", "merge a b"])
         assert.ok(!needsPulumi(args.split(" ").filter(Boolean)), args);
       for (const args of ["up", "up -- npm test --help"]) assert.ok(needsPulumi(args.split(" ")), args);
     });
