@@ -16,6 +16,9 @@ const { errorLines, requireGo } = require("./download-failure");
 const { fetchThroughProxy } = require("./proxy");
 const { providePlugins, ownPluginsPresent } = require("./plugins");
 
+const downloadedPulumi = path.join(ownPulumiHome, "versions", versions.pulumi);
+const downloadedPulumiPresent = () => complete(downloadedPulumi);
+
 /**
  * Returns whether the Pulumi CLI and its plugins are already installed and up to date.
  * @param {boolean} [full] true to reject our reduced build of the CLI, which lacks some commands
@@ -30,10 +33,12 @@ function pulumiPresent(full = false) {
 /**
  * Installs the Pulumi CLI and plugins if necessary, and records their location.
  * @param {(line: string) => void} say
- * @param {{full?: boolean}} [options] full: if the CLI has to be built, include all commands
+ * @param {object} [options]
+ * @param {boolean} [options.full] if the CLI has to be built, include all commands
+ * @param {boolean} [options.pinned] use an installed CLI only if it has the version that we test with
  */
-async function providePulumi(say, { full = false } = {}) {
-  const pulumiRoot = (await suitablePulumi(say)) ?? (await ownPulumi(say, full));
+async function providePulumi(say, { full = false, pinned = false } = {}) {
+  const pulumiRoot = (await suitablePulumi(say, pinned)) ?? (await ownPulumi(say, full, pinned));
   const pulumiHome = await providePlugins(pulumiRoot, say);
   writeDecision({ pulumiRoot, pulumiHome, from: provided() });
 }
@@ -64,9 +69,10 @@ function builtRoot(cli) {
 
 /**
  * @param {(line: string) => void} say
+ * @param {boolean} pinned
  * @returns {Promise<string | undefined>} the folder whose bin/ holds a CLI that is new enough and can run Node programs
  */
-async function suitablePulumi(say) {
+async function suitablePulumi(say, pinned) {
   for (const folder of new Set([...(process.env.PATH ?? "").split(path.delimiter), ...fetchedByPulumi()])) {
     const candidate = path.join(folder, "pulumi");
     if (!path.isAbsolute(folder) || !fs.existsSync(candidate)) continue;
@@ -79,7 +85,7 @@ async function suitablePulumi(say) {
     }
     const { code, stdout } = await run([real, "version"], { env: { PULUMI_SKIP_UPDATE_CHECK: "true" } });
     const version = stdout.trim();
-    if (code === 0 && isSuitable(version)) {
+    if (code === 0 && (pinned ? version === `v${versions.pulumi}` : isSuitable(version))) {
       say(`using Pulumi ${version} in ${bin}`);
       return rootOf(bin);
     }
@@ -127,20 +133,21 @@ function isSuitable(version) {
 /**
  * @param {(line: string) => void} say
  * @param {boolean} full
+ * @param {boolean} pinned
  * @returns {Promise<string>} the folder whose bin/ holds the CLI
  */
-async function ownPulumi(say, full) {
-  const fetched = path.join(ownPulumiHome, "versions", versions.pulumi);
+async function ownPulumi(say, full, pinned) {
   // The reduced (slim) CLI can only be built on Linux, because its build excludes Linux-specific files by
   // name.
   const slim = !full && process.platform === "linux";
   const built = builtRoot(slim ? binaries.pulumi : binaries.fullPulumi);
-  for (const folder of [fetched, built]) if (complete(folder)) return folder;
-  say(`getting the Pulumi CLI ${versions.pulumi} (there is none yet of ${oldestPulumi} or newer)`);
+  for (const folder of [downloadedPulumi, built]) if (complete(folder)) return folder;
+  const why = pinned ? "" : ` (there is none yet of ${oldestPulumi} or newer)`;
+  say(`getting the Pulumi CLI ${versions.pulumi}${why}`);
   const hasCurl = (await run(["curl", "--version"])).code !== 127;
   const failure = hasCurl ? await fetchByNpm() : "Pulumi's installer needs curl, which is not on PATH";
-  if (failure === undefined && complete(fetched)) return fetched;
-  const obstacle = failure ?? `npm's ${installer} did not put the Pulumi CLI into ${fetched}`;
+  if (failure === undefined && downloadedPulumiPresent()) return downloadedPulumi;
+  const obstacle = failure ?? `npm's ${installer} did not put the Pulumi CLI into ${downloadedPulumi}`;
   await requireGo(obstacle, [
     hasCurl
       ? "https://www.pulumi.com/docs/iac/download-install/   # fix the download or install Pulumi, then run the set-up again"
@@ -192,4 +199,4 @@ async function build(cli) {
 const complete = (folder) =>
   ["pulumi", "pulumi-language-nodejs"].every((name) => fs.existsSync(path.join(folder, "bin", name)));
 
-module.exports = { pulumiPresent, providePulumi, isSuitable };
+module.exports = { pulumiPresent, providePulumi, isSuitable, downloadedPulumi, downloadedPulumiPresent };

@@ -1,6 +1,6 @@
 // @ts-check
 // Installs any missing prerequisites of mesos-matrix. Runs on plain Node 20, before `npm ci`.
-// Usage: node packages/toolchain/setup.js [--only STEP,STEP] [--tests] [--full-pulumi]
+// Usage: node packages/toolchain/setup.js [--only STEP,STEP] [--tests] [--full-pulumi] [--pinned-pulumi]
 // Exit codes: 0 ready, 1 failed, 2 usage, 3 the user must act
 "use strict";
 const timers = require("node:timers");
@@ -44,6 +44,9 @@ const { toilPresent, provideToil } = require("./toil");
  */
 const fullPulumi = process.argv.includes("--full-pulumi");
 
+/** Whether to ignore an installed Pulumi CLI of another version, such as the one that comes with a CI runner. */
+const pinnedPulumi = process.argv.includes("--pinned-pulumi");
+
 /** @type {Step[]} */
 const steps = [
   {
@@ -63,7 +66,7 @@ const steps = [
     group: "builds",
     why: `the Pulumi CLI and its plugins docker ${versions.docker}, command ${versions.command} create and remove clusters`,
     present: () => pulumiPresent(fullPulumi),
-    provide: (say) => providePulumi(say, { full: fullPulumi }),
+    provide: (say) => providePulumi(say, { full: fullPulumi, pinned: pinnedPulumi }),
   },
   {
     name: "state",
@@ -281,13 +284,13 @@ function parse(args) {
     const flag = /** @type {const} */ ({ type: "boolean" });
     ({ values } = parseArgs({
       args,
-      options: { only: { type: "string" }, tests: flag, "full-pulumi": flag },
+      options: { only: { type: "string" }, tests: flag, "full-pulumi": flag, "pinned-pulumi": flag },
     }));
   } catch (error) {
     const { message } = /** @type {Error} */ (error);
     return {
       tests: false,
-      mistake: `${message}\nThe options are --only STEP,STEP, --tests and --full-pulumi.`,
+      mistake: `${message}\nThe options are --only STEP,STEP, --tests, --full-pulumi and --pinned-pulumi.`,
     };
   }
   const { tests = false } = values;

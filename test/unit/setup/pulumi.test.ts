@@ -103,6 +103,15 @@ describe("Pulumi setup", () => {
     assert.ok(!existsSync(path.join(machine.cache, "pulumi-home")));
   });
 
+  it("skips a newer CLI with --pinned-pulumi", async () => {
+    const PATH = [pulumi("runner", "v3.280.0"), pulumi("pinned", `v${versions.pulumi}`), machine.bin].join(
+      ":",
+    );
+    const code = `process.argv = ["", "", "--only=pulumi", "--pinned-pulumi"]; require("./packages/toolchain/setup");`;
+    await machine.script(debianUser, code, { PATH });
+    assert.equal(decision().pulumiRoot, path.join(machine.folder, "opt/pinned"));
+  });
+
   it("uses the CLI that pulumi/actions puts first on PATH, in a folder that is not called bin", async () => {
     const pinned = path.join(machine.make("tools/pulumi/3.259.0"), "x64");
     cpSync(pulumi("pinned", "v3.259.0"), pinned, { recursive: true });
