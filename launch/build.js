@@ -83,7 +83,7 @@ function isBuilt(root = layout.root) {
   return fs.existsSync(stampFile(root)) && fs.readFileSync(stampFile(root), "utf8") === fingerprint(root);
 }
 
-/** Declares that dist/ was compiled from the present sources, if it comes from another clone of their commit. */
+/** Declares that dist/ was compiled from the present sources, if it comes from another copy of them. */
 function markBuilt(root = layout.root) {
   fs.writeFileSync(stampFile(root), fingerprint(root));
 }

@@ -57,6 +57,14 @@ async function savePart(folder, key, part) {
   return "saved";
 }
 
+/** Lists the contents of all parts in a folder. @param {string} folder */
+function savedContents(folder) {
+  return (fs.existsSync(folder) ? fs.readdirSync(folder) : [])
+    .filter((name) => name.endsWith(".json"))
+    .flatMap((name) => readLabel(path.join(folder, name))?.contents ?? [])
+    .sort();
+}
+
 /** @param {string} folder @param {Part} part */
 function filesOf(folder, { name }) {
   return { label: path.join(folder, `${name}.json`), archive: path.join(folder, `${name}.tar`) };
@@ -81,4 +89,4 @@ async function checksum(archive, contents) {
   return hash.digest("hex");
 }
 
-module.exports = { restorePart, savePart };
+module.exports = { restorePart, savePart, savedContents };

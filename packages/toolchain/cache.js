@@ -9,10 +9,11 @@ const path = require("node:path");
 const { isBuilt, markBuilt } = require("../../launch/build");
 const { root, ownPulumiHome } = require("../../launch/layout");
 const { packagesPresent } = require("../../launch/packages");
-const { must } = require("../../launch/run");
 const { restorePart, savePart } = require("./cache-archives");
+const { currentKey } = require("./cache-key");
 const { cacheableImages, folderPart, imagesPart } = require("./cache-parts");
 const { ownPluginsPresent } = require("./plugins");
+const { downloadedPulumi, downloadedPulumiPresent } = require("./pulumi");
 
 /** @typedef {import("./cache-archives").Part} Part */
 
@@ -31,7 +32,7 @@ async function main([action, given, ...rest]) {
 
 /** @param {string} folder */
 async function restore(folder) {
-  const key = await currentKey();
+  const key = currentKey();
   fs.mkdirSync(folder, { recursive: true });
   // Without an engine, the other parts are still of use.
   const earlier = await cacheableImages().catch(() => []);
@@ -45,7 +46,7 @@ async function save(folder) {
     throw new Error(
       `this job has not restored ${folder}\nrun cache.js restore before the set-up, even if it is empty`,
     );
-  const key = await currentKey();
+  const key = currentKey();
   const earlier = JSON.parse(fs.readFileSync(earlierImagesFile(folder), "utf8"));
   await forEachPart(earlier, (part) => savePart(folder, key, part));
 }
@@ -63,21 +64,13 @@ async function forEachPart(earlierImages, work) {
     folderPart("packages", path.join(root, "node_modules"), packagesPresent),
     // The key shows that the sources are the same, although a new clone has other modification times.
     { ...dist, unpack: (archive, contents) => dist.unpack(archive, contents).then(() => markBuilt()) },
+    folderPart("pulumi", downloadedPulumi, downloadedPulumiPresent),
     folderPart("plugins", path.join(ownPulumiHome, "plugins"), ownPluginsPresent),
     imagesPart((image) => !earlierImages.includes(image)),
   ];
   const report = async (/** @type {Part} */ part) =>
     say(`${part.name}: ${await work(part).catch((error) => `skipped: ${messageOf(error)}`)}`);
   await Promise.all(parts.map(report));
-}
-
-/** Identifies everything that the parts are made from. */
-async function currentKey() {
-  const git = async (/** @type {string[]} */ ...args) =>
-    (await must(["git", ...args], { cwd: root })).stdout.trim();
-  if ((await git("status", "--porcelain")) !== "")
-    throw new Error(`${root} differs from its commit\ncommit the changes, or do without the cache`);
-  return `${await git("rev-parse", "HEAD")} on ${process.platform}-${process.arch}`;
 }
 
 /** @param {unknown} error */

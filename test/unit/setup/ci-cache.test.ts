@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { softwareReference } from "../../../automation/clusters/images/sources/agent-software";
 import { root, Scratch } from "../../e2e/harness";
 
-/** A small repository with the real scripts, and CI jobs that clone it. They have no Docker engine. */
+/** A small repository with the real scripts, and CI jobs that copy it. They have no git history or Docker engine. */
 class Jobs implements Disposable {
   readonly #scratch = new Scratch();
   readonly #repository = path.join(this.#scratch.path, "repository");
@@ -20,9 +20,7 @@ class Jobs implements Disposable {
       cpSync(path.join(root, name), path.join(this.#repository, name), { recursive: true, filter });
     const lock = JSON.stringify({ packages: {} });
     this.#scratch.file("repository/package-lock.json", lock);
-    this.#scratch.file("repository/.gitignore", "node_modules\ndist\n");
-    this.#git("init", "--quiet");
-    this.commit("first");
+    this.#scratch.file("repository/index.ts", "first");
     this.start();
     this.write("node_modules/.package-lock.json", lock);
     this.write("dist/index.js", "compiled");
@@ -30,16 +28,10 @@ class Jobs implements Disposable {
     assert.match(this.run("save"), /packages: saved/);
   }
 
-  commit(source: string): void {
-    this.#scratch.file("repository/index.ts", source);
-    this.#git("add", "--all");
-    this.#git("commit", "--quiet", "--no-gpg-sign", "--message", source);
-  }
-
   /** Starts a job in a new clone, and returns what restoring printed. */
   start(change = (): void => undefined): string {
     rmSync(this.clone, { recursive: true, force: true });
-    this.#git("clone", "--quiet", ".", this.clone);
+    cpSync(this.#repository, this.clone, { recursive: true });
     change();
     return this.run("restore");
   }
@@ -70,11 +62,6 @@ class Jobs implements Disposable {
     assert.equal(status, 0, stderr);
     return stderr;
   }
-
-  #git(...args: string[]): void {
-    const author = ["-c", "user.name=t", "-c", "user.email=t@localhost"];
-    execFileSync("git", [...author, ...args], { cwd: this.#repository });
-  }
 }
 
 describe("the cache of a CI job", function () {
@@ -87,12 +74,8 @@ describe("the cache of a CI job", function () {
     assert.equal(readFileSync(path.join(jobs.clone, "dist", "index.js"), "utf8"), "compiled");
     assert.match(jobs.run("save"), /packages: unchanged/);
 
-    const edited = jobs.start(() => jobs.write("index.ts", "edited"));
-    assert.match(edited, /differs from its commit/);
-    assert.deepEqual(jobs.state, [false, false]);
-
-    jobs.commit("second");
-    assert.match(jobs.start(), /compiled: not used, because it is for [0-9a-f]{40} on /);
+    const edited = jobs.start(() => jobs.write("index.ts", "other"));
+    assert.match(edited, /compiled: not used, because it is for sources [0-9a-f]{20} on /);
     assert.deepEqual(jobs.state, [false, false]);
   });
 
