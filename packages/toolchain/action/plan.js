@@ -1,0 +1,78 @@
+// @ts-check
+// Decides what one use of the action does. No I/O.
+"use strict";
+const crypto = require("node:crypto");
+const path = require("node:path");
+
+/** @typedef {Partial<Record<"file" | "command" | "shard" | "against" | "working-directory" | "artifact", string>>} Inputs */
+
+/**
+ * @typedef {object} Job
+ * @property {string} id
+ * @property {Record<string, unknown> | null} matrix its values in GitHub's job matrix
+ * @property {number} use counts the uses of the action in this job, from 1
+ * @property {string} base the base commit of the pull request, or empty
+ * @property {string} workspace
+ */
+
+/**
+ * @typedef {object} Plan
+ * @property {"run" | "preview" | "merge"} command
+ * @property {string[]} args
+ * @property {string[]} setupArgs
+ * @property {string} folder the working directory, relative to the workspace
+ * @property {string} file relative to the workspace
+ * @property {string} artifact
+ */
+
+/** @param {Inputs} inputs @param {Job} job @returns {Plan} @throws if the inputs are wrong */
+function planAction(inputs, job) {
+  const { command, file = "", shard, artifact } = inputs;
+  if (command !== "run" && command !== "preview" && command !== "merge")
+    throw new Error(`there is no command ${JSON.stringify(command)}\nuse run, preview or merge`);
+  const against = inputs.against || job.base;
+  const problems = [
+    !file && command !== "merge" && "file is empty\nname a file, such as matrix.yaml",
+    shard && command !== "run" && `${command} takes no shard\nremove the input shard`,
+    inputs.against && command !== "preview" && "against is only for a preview\nadd command: preview",
+    !against && command === "preview" && "there is no pull request to preview\nset against to a git revision",
+    /[^\w.-]/.test(artifact ?? "") &&
+      `the artifact cannot be named ${JSON.stringify(artifact)}\nuse letters, digits, dots, dashes and underscores`,
+  ].filter(Boolean);
+  if (problems.length > 0) throw new Error(problems.join("\n"));
+
+  // Neither the file nor an option's value may be taken for a flag.
+  const operand = file.startsWith("-") ? `./${file}` : file;
+  const args = {
+    run: ["run", operand, "--strict", "--retry", "1", ...(shard ? [`--shard=${shard}`] : [])],
+    preview: ["preview", operand, `--against=${against}`],
+    merge: ["merge"],
+  }[command];
+  const cwd = path.resolve(job.workspace, inputs["working-directory"] ?? "");
+  const folder = path.relative(job.workspace, cwd) || ".";
+  return {
+    command,
+    args,
+    setupArgs: command === "run" ? ["--pinned-pulumi"] : ["--only", "packages"],
+    folder,
+    file: path.relative(job.workspace, path.resolve(cwd, file)),
+    artifact: artifact || artifactName(job, [folder, ...args]),
+  };
+}
+
+/**
+ * Returns a name that is unique in the workflow's run, but the same when a job is run again.
+ * @param {Job} job @param {string[]} work distinguishes the calls of a reusable workflow, whose jobs share an id
+ */
+function artifactName({ id, matrix, use }, work) {
+  const values = Object.values(matrix ?? {}).filter((value) => typeof value !== "object");
+  const label = [id, ...values].join("-").replaceAll(/[^\w.-]+/g, "-");
+  return `mesos-matrix-${label.slice(0, 80)}-${digest([id, matrix, use, work])}`;
+}
+
+/** @param {unknown} value */
+function digest(value) {
+  return crypto.createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 12);
+}
+
+module.exports = { planAction, digest };

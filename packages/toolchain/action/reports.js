@@ -1,0 +1,76 @@
+// @ts-check
+// Turns a run's folder into a summary, annotations and an artifact.
+"use strict";
+const fs = require("node:fs");
+const path = require("node:path");
+const { root } = require("../../../launch/layout");
+const { errorAnnotation } = require("./github");
+
+/** GitHub shows at most ten errors per step. */
+const maxAnnotations = 10;
+
+/** GitHub drops a summary of more than 1 MiB, and a character may take three bytes. */
+const summaryLimit = 300_000;
+
+/** Loads a module of the product, which exists only after the set-up. @param {string} name */
+const compiled = (name) => require(path.join(root, "dist", "automation", name));
+
+/** @param {string} folder a run's folder @param {string} [file] the matrix file, to attach the annotations to */
+function describeRun(folder, file) {
+  /** @type {typeof import("../../../automation/runs/results/run-folder")} */
+  const { readReport } = compiled("runs/results/run-folder");
+  /** @type {typeof import("../../../automation/report/formats/markdown")} */
+  const { markdownReport } = compiled("report/formats/markdown");
+  // A run that was killed has no report.md.
+  const report = readReport(folder);
+  return { summary: markdownReport(report, summaryLimit), annotations: annotationsOf(report, file) };
+}
+
+/** @param {import("../../../automation/report/run-report").RunReport} report @param {string} [file] */
+function annotationsOf(report, file) {
+  /** @type {typeof import("../../../automation/report/explanation")} */
+  const { explanation } = compiled("report/explanation");
+  /** @type {typeof import("../../../automation/report/summary")} */
+  const { headline, remarks, standingOf } = compiled("report/summary");
+  /** @type {typeof import("../../../automation/report/text")} */
+  const { oneLine, readable } = compiled("report/text");
+  const annotation = (/** @type {string} */ title, /** @type {string} */ message) =>
+    errorAnnotation(oneLine(title, 200), readable(message || title, 500), file);
+
+  const failed = report.cells.filter(({ exitCode }) => exitCode !== 0);
+  // A run can fail although no cell did, as when a shard is missing from a merge.
+  if (failed.length === 0 && report.exitCode !== 0)
+    return annotation(headline(report), remarks(report).join("\n"));
+  const shown = failed.length > maxAnnotations ? failed.slice(0, maxAnnotations - 1) : failed;
+  const rest = failed.length - shown.length;
+  return [
+    ...shown.map((cell) => annotation(`${standingOf(cell)}: ${cell.displayName}`, explanation(cell))),
+    ...(rest > 0 ? [annotation(`${rest} more cells did not pass`, "see the job's summary")] : []),
+  ].join("");
+}
+
+/** Describes a failure that left no report, such as a mistake in the file. @param {string} message */
+function describeFailure(message) {
+  const codeBlock = message.replaceAll(/^/gm, "    ");
+  return {
+    summary: `## ✗ mesos-matrix failed\n\n${codeBlock}\n`,
+    annotations: errorAnnotation("mesos-matrix", message),
+  };
+}
+
+/**
+ * Copies reports for upload-artifact, which would follow a test's links out of the folder. It also refuses the whole
+ * artifact if one name has a character that Windows forbids, such as the colon of a time.
+ * @param {string} from @param {string} to
+ */
+function copyForUpload(from, to) {
+  fs.mkdirSync(to, { recursive: true });
+  for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
+    const name = entry.name.replaceAll(/["*:<>?|\r\n]/g, (sign) => `%${Buffer.from(sign).toString("hex")}`);
+    const [source, target] = [path.join(from, entry.name), path.join(to, name)];
+    if (entry.isDirectory()) copyForUpload(source, target);
+    else if (entry.isFile()) fs.copyFileSync(source, target);
+  }
+}
+
+module.exports = { describeRun, describeFailure, copyForUpload };

@@ -1,0 +1,148 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import * as path from "node:path";
+import { parse } from "yaml";
+import type { RunReport } from "../../../automation/report/run-report";
+import { read } from "../../docs/pages";
+import { cellResult, runReport } from "../report/fixtures";
+import { load, Machine, root } from "./machine";
+
+type Inputs = Readonly<Record<string, string>>;
+
+const { planAction } = load("packages/toolchain/action/plan.js") as {
+  planAction: (inputs: Inputs, job: object) => { args: string[]; artifact: string };
+};
+const { describeRun, copyForUpload } = load("packages/toolchain/action/reports.js") as {
+  describeRun: (folder: string, file: string) => { annotations: string };
+  copyForUpload: (from: string, to: string) => void;
+};
+const { rebaseAnnotations } = load("packages/toolchain/action/github.js") as {
+  rebaseAnnotations: (lines: string, folder: string) => string;
+};
+
+const defaults = { command: "run", file: "matrix.yaml" };
+const plan = (inputs: Inputs, job: object = {}): ReturnType<typeof planAction> =>
+  planAction(
+    { ...defaults, ...inputs },
+    { id: "test", matrix: null, use: 1, base: "", workspace: "/project", ...job },
+  );
+
+function annotations(report: RunReport): string[] {
+  using machine = new Machine();
+  machine.write("report.json", JSON.stringify(report));
+  return describeRun(machine.folder, "matrix.yaml").annotations.split("\n").slice(0, -1);
+}
+
+describe("the GitHub Action", () => {
+  it("has no expression in its shell code", () => {
+    const { runs } = parse(read("action.yml")) as { runs: { steps: { run?: string }[] } };
+    for (const { run = "" } of runs.steps) assert.doesNotMatch(run, /\$\{\{/);
+  });
+
+  it("turns no input into a flag", () => {
+    const { args } = plan({ file: "--dry-run", shard: "1/2 --watch" });
+    assert.deepEqual(args, ["run", "./--dry-run", "--strict", "--retry", "1", "--shard=1/2 --watch"]);
+    assert.equal(plan({ command: "preview", against: "--yes" }).args.at(-1), "--against=--yes");
+  });
+
+  it("refuses inputs that do not fit the command", () => {
+    assert.throws(() => plan({ command: "down" }), /no command "down"/);
+    assert.throws(() => plan({ command: "preview", shard: "1/2" }), /takes no shard[^]*no pull request/);
+    assert.throws(
+      () => plan({ file: "", against: "main", artifact: "a/b" }),
+      /empty[^]*only for a preview[^]*"a\/b"/,
+    );
+  });
+
+  it("names the artifact differently for each job and use, but alike for a rerun", () => {
+    const jobs = [{}, { id: "other" }, { use: 2 }, { matrix: { os: "a/b" } }, { matrix: { os: "a:b" } }];
+    const names = [...jobs.map((job) => plan({}, job)), plan({ file: "b.yaml" })].map(
+      ({ artifact }) => artifact,
+    );
+    assert.equal(new Set(names).size, names.length);
+    assert.match(names.join(""), /^[\w-]+$/);
+    assert.equal(plan({}).artifact, names[0]);
+  });
+
+  it("annotates a failed cell in one escaped line", () => {
+    const reason = "100%\n::warning::text";
+    const failed = cellResult({ name: "b", displayName: "a=1,b::2", verdict: "failed", exitCode: 5, reason });
+    assert.deepEqual(annotations(runReport([cellResult(), failed])), [
+      "::error title=failed%3A a=1%2Cb%3A%3A2,file=matrix.yaml,line=1::100%25%0A::warning::text",
+    ]);
+  });
+
+  it("counts the cells that exceed GitHub's ten annotations", () => {
+    const cells = Array.from({ length: 11 }, (_, i) =>
+      cellResult({ name: `c${i}`, verdict: "flaky", exitCode: 5 }),
+    );
+    assert.match(annotations(runReport(cells)).slice(9).join("\n"), /^::error title=2 more cells.*$/);
+  });
+
+  it("annotates a merge that lacks a shard", () => {
+    assert.match(
+      annotations(runReport([cellResult()], { total: 2, exitCode: 1 })).join(),
+      /not in this report: 1/,
+    );
+  });
+
+  it("attaches a preview's annotations to the file in the working directory", () => {
+    assert.equal(
+      rebaseAnnotations("::notice file=./c.yaml,line=2::text\n", "a,b"),
+      "::notice file=a%2Cb/c.yaml,line=2::text\n",
+    );
+  });
+
+  it("uploads no links, and no names that GitHub refuses", () => {
+    using machine = new Machine();
+    const file = machine.write("run/cell/12:30.log", "");
+    symlinkSync(file, `${file}.link`);
+    copyForUpload(machine.make("run"), machine.make("upload"));
+    assert.deepEqual(readdirSync(machine.make("upload/cell")), ["12%3a30.log"]);
+  });
+
+  it("reports a command that left no report, in a job with Node 18 and an earlier run", () => {
+    using machine = new Machine();
+    for (const name of [
+      "launch",
+      ...["action", "cache-key.js", "cache-archives.js"].map((one) => `packages/toolchain/${one}`),
+    ])
+      cpSync(path.join(root, name), path.join(machine.folder, "action", name), { recursive: true });
+    for (const name of ["cache", "setup"]) machine.write(`action/packages/toolchain/${name}.js`, "");
+    machine.write(
+      "action/bin/mesos-matrix",
+      '#!/bin/sh\nprintf "::notice::$(node --version)" >&2; exit 2',
+      0o755,
+    );
+    machine.program("node", "echo v18.20.0");
+    symlinkSync(process.execPath, path.join(machine.make("tools/node/24/x64/bin"), "node"));
+    for (const name of ["matrix.yaml", ".mesos-matrix/runs/earlier/report.json"]) machine.write(name, "");
+    const env = {
+      PATH: `${machine.bin}:/usr/bin:/bin`,
+      ACTION_INPUTS: JSON.stringify(defaults),
+      GITHUB_JOB: "test",
+      GITHUB_OUTPUT: machine.write("output", ""),
+      GITHUB_STEP_SUMMARY: machine.write("summary", ""),
+      RUNNER_TEMP: machine.make("temp"),
+      RUNNER_TOOL_CACHE: machine.make("tools"),
+    };
+    const steps = ["plan", "run", "report"].map((step) =>
+      spawnSync("bash", ["action/packages/toolchain/action/start.sh", step], {
+        cwd: machine.folder,
+        env,
+        encoding: "utf8",
+      }),
+    );
+
+    assert.match(
+      steps.map(({ stdout }) => stdout).join(""),
+      /^::stop-commands::(\S+)\n::notice::v18\.20\.0\n::\1::\n::error title=mesos-matrix::::notice::v18\.20\.0\n$/,
+    );
+    assert.deepEqual(
+      steps.map(({ status }) => status),
+      [0, 2, 0],
+    );
+    assert.match(readFileSync(env.GITHUB_STEP_SUMMARY, "utf8"), /failed\n\n {4}::notice/);
+  }).timeout(60_000);
+});
