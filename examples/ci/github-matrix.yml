@@ -1,4 +1,5 @@
-# Splits a matrix across three GitHub Actions jobs. Copy this file to .github/workflows/.
+# Splits a matrix across three GitHub Actions jobs. Copy this file to .github/workflows/, and fill in the <owner> and
+# <commit> of mesos-matrix.
 name: mesos-matrix
 on:
   push: { branches: [main] }
@@ -15,15 +16,12 @@ jobs:
         shard: [1, 2, 3]
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with: { node-version: 24 }
-      - uses: pulumi/actions@v7 # only installs the CLI, because no command is given
-        with: { pulumi-version: 3.259.0 }
-      - run: npm ci
-      - run: npx --no -- mesos-matrix run matrix.yaml --shard ${{ matrix.shard }}/3 --retry 1
-      - uses: actions/upload-artifact@v7
-        if: always()
-        with: { name: "runs-${{ matrix.shard }}", path: .mesos-matrix/runs, include-hidden-files: true }
+      # Add the steps that install what your tests need.
+      - uses: <owner>/mesos-matrix@<commit>
+        with:
+          file: matrix.yaml
+          shard: ${{ matrix.shard }}/3
+          artifact: runs-${{ matrix.shard }}
 
   report:
     runs-on: ubuntu-latest
@@ -31,11 +29,7 @@ jobs:
     if: always()
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with: { node-version: 24 }
-      - run: npm ci
       - uses: actions/download-artifact@v8
         with: { pattern: "runs-*", path: .mesos-matrix/runs, merge-multiple: true }
-      - run: npx --no -- mesos-matrix merge .mesos-matrix/runs/* --out .mesos-matrix/merged
-      - run: npx --no -- mesos-matrix report .mesos-matrix/merged --format markdown >> "$GITHUB_STEP_SUMMARY"
-        if: always()
+      - uses: <owner>/mesos-matrix@<commit>
+        with: { command: merge }

@@ -1,5 +1,5 @@
 # Previews how a pull request would change a cluster. Copy this file to .github/workflows/, together with
-# github-preview-comment.yml, which posts the result.
+# github-preview-comment.yml, which posts the result. Fill in the <owner> and <commit> of mesos-matrix.
 # This workflow runs the pull request's code, even from forks, so it has no secrets and only read access. It compares
 # two revisions of a file, and contacts no cluster.
 name: mesos-matrix preview
@@ -13,21 +13,11 @@ concurrency:
 jobs:
   preview:
     runs-on: ubuntu-latest
-    env:
-      CONFIG: cluster.yaml # or matrix.yaml
-      BASE: ${{ github.event.pull_request.base.sha }}
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }
-      - uses: actions/setup-node@v7
-        with: { node-version: 24 }
-      - run: npm ci
-      - run: mkdir -p preview
-      - run: npx --no -- mesos-matrix preview "$CONFIG" --against "$BASE" --format markdown > preview/preview.md
-      - run: npx --no -- mesos-matrix preview "$CONFIG" --against "$BASE" --format annotations
-        if: always()
-      - run: cat preview/preview.md >> "$GITHUB_STEP_SUMMARY"
-        if: always()
-      - uses: actions/upload-artifact@v7
-        if: always()
-        with: { name: mesos-matrix-preview, path: preview/preview.md, retention-days: 7 }
+      - uses: <owner>/mesos-matrix@<commit>
+        with:
+          command: preview
+          file: cluster.yaml # or matrix.yaml
+          artifact: mesos-matrix-preview

@@ -17,13 +17,14 @@ interface GitlabJob {
   readonly script: string[];
 }
 
-export const github = (parse(read("examples/ci/github-matrix.yml")) as { jobs: Record<string, GithubJob> })
-  .jobs;
+export const github = (
+  parse(read("test/e2e/earlier-workflows/github-matrix.yml")) as { jobs: Record<string, GithubJob> }
+).jobs;
 export const { stages, ...gitlab } = parse(read("examples/ci/gitlab-matrix.yml")) as {
   stages: string[];
 } & Record<string, GitlabJob>;
 
-/** Returns every command in the GitHub workflow in job order, repeated for each shard. */
+/** Returns every command in the GitHub workflow from before the action, in job order, repeated for each shard. */
 export function githubLines(): string[] {
   return Object.values(github).flatMap(({ strategy, steps }) =>
     (strategy?.matrix.shard ?? [0]).flatMap((shard) =>

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { github, githubLines, gitlab, gitlabLines, read } from "./ci-examples";
+import { githubLines, gitlab, gitlabLines, read } from "./ci-examples";
 import { CiRunner } from "./ci-runner";
 
 const npx = "npx --no -- mesos-matrix";
@@ -30,7 +30,6 @@ describe("the example CI configuration for a matrix", () => {
   it("pins the Pulumi CLI to the same version as the Pulumi SDK", () => {
     const { dependencies } = JSON.parse(read("package.json")) as { dependencies: Record<string, string> };
     const pins = [
-      github.cells?.steps.find(({ uses }) => uses?.startsWith("pulumi/actions@"))?.with?.["pulumi-version"],
       gitlab.cells?.variables?.PULUMI_VERSION,
       /pin Pulumi to ([\d.]+)/.exec(read("docs/ci.md"))?.[1],
     ];

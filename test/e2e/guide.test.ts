@@ -9,7 +9,7 @@ import { withCompose } from "./compose-project";
 import { cli, root, Scratch } from "./harness";
 
 describe("docs/getting-started.md", () => {
-  it("explains the sample's failure, and its CI job passes after the fix @long", async () => {
+  it("explains the sample's failure, and a CI job passes after the fix @long", async () => {
     const guide = read("docs/getting-started.md");
     const sample = ["pytest.ini", "test_scheduler.py"].map((name) => [name, read(`examples/guide/${name}`)]);
     using project = new SampleProject(Object.fromEntries(sample) as Record<string, string>, "pytest");
@@ -42,7 +42,7 @@ describe("docs/getting-started.md", () => {
     // The job starts from a fresh checkout, without the earlier runs.
     project.shell("rm", "-r", ".mesos-matrix");
     project.env.GITHUB_STEP_SUMMARY = path.join(project.home, "summary.md");
-    const { jobs } = parse(read("examples/ci/github-clone.yml")) as {
+    const { jobs } = parse(read("test/e2e/earlier-workflows/github-clone.yml")) as {
       jobs: { matrix: { steps: { run?: string }[] } };
     };
     const [, ...commands] = jobs.matrix.steps.flatMap(({ run }) => run ?? []);

@@ -79,7 +79,7 @@ describe("the npm package installed in an empty project", function () {
     assert.equal(stdout, `${pinned["@pulumi/gcp"]} ${pinned["@pulumi/tls"]}\n`, stderr);
   });
 
-  it("runs a matrix with the commands from the GitHub Actions example", async () => {
+  it("runs a matrix with the commands from the earlier GitHub Actions example", async () => {
     writeFileSync(
       path.join(project, "matrix.yaml"),
       matrixFile({ command: ["env"], versions: ["1.4.3", "1.11.0"], test: { framework: false } }),

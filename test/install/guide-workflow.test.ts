@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import { toolPrograms } from "../build-tools/sample-project";
-import { codeBlocks, read } from "../docs/pages";
+import { read } from "../docs/pages";
 import { CiRunner } from "../e2e/ci-runner";
 import { cli } from "../e2e/harness";
 
@@ -36,7 +36,7 @@ def test_health():
 `,
 };
 
-describe("the CI job in docs/getting-started.md", function () {
+describe("the guide's CI job from before the action", function () {
   this.timeout(1_800_000);
 
   it("adds no test to a Jest project", async () => {
@@ -102,9 +102,7 @@ async function createProject(runner: CiRunner, files: Readonly<Record<string, st
 
 /** Runs the commands of the guide's workflow, and asserts that the job's summary shows a pass. */
 async function playJob(runner: CiRunner, env: Readonly<Record<string, string>>): Promise<void> {
-  const [workflow = ""] = codeBlocks(read("docs/getting-started.md"), "yaml").filter((block) =>
-    /^jobs:$/m.test(block),
-  );
+  const workflow = read("test/e2e/earlier-workflows/github-clone.yml");
   const { jobs } = parse(runner.filledIn(workflow)) as { jobs: { matrix: { steps: { run?: string }[] } } };
   for (const { run } of jobs.matrix.steps) if (run !== undefined) await runner.shell(run, env);
   assert.match(readFileSync(runner.summary, "utf8"), /1 of 1 cells? passed/);

@@ -8,17 +8,17 @@ import type { ComposeProject } from "../../../config/compose/request";
 import { parseMatrix } from "../../../config/matrix";
 import { codeBlocks, inlineCode, pages, read } from "../../docs/pages";
 
-describe("examples/ci/github-clone.yml", () => {
+describe("examples/ci/gitlab-docker.yml", () => {
   it("installs mesos-matrix with the lines in docs/ci.md", () => {
     const lines = codeBlocks(read("docs/ci.md"), "sh").find((block) => block.startsWith("git clone"));
     assert.ok(lines !== undefined);
-    const workflow = read("examples/ci/github-clone.yml").replaceAll(/^.*cache\.js.*\n|^ +/gm, "");
-    assert.ok(workflow.includes(`run: |\n${lines}`));
+    const workflow = read("examples/ci/gitlab-docker.yml").replaceAll(/^.*cache\.js.*\n|^ +- /gm, "");
+    assert.ok(workflow.includes(lines));
   });
 });
 
 describe("the example CI jobs that run a matrix", () => {
-  for (const file of ["github-clone.yml", "github-matrix.yml", "gitlab-docker.yml", "gitlab-matrix.yml"]) {
+  for (const file of ["github-matrix.yml", "gitlab-docker.yml", "gitlab-matrix.yml"]) {
     const text = read(`examples/ci/${file}`);
 
     // Jest and Vitest search hidden folders too, and would run our tests.
@@ -41,8 +41,7 @@ describe("the example CI jobs that run a matrix", () => {
         ([, at = ""]) => at,
       );
       assert.notDeepEqual(folders, []);
-      // GitHub's cache is outside the project.
-      for (const folder of folders) assert.match(folder, /^(?:\.mesos-matrix\/|\$\{\{$)/);
+      for (const folder of folders) assert.match(folder, /^\.mesos-matrix\//);
     });
   }
 });
@@ -58,8 +57,8 @@ for (const page of pages) {
     const configs = codeBlocks(text, "yaml").filter((block) => !workflows.includes(block));
 
     if (workflows.length > 0) {
-      it("shows only the workflow in examples/ci/github-clone.yml", () => {
-        const example = read("examples/ci/github-clone.yml").replaceAll(/^#.*\n/gm, "");
+      it("shows only the workflow in examples/ci/github.yml", () => {
+        const example = read("examples/ci/github.yml").replaceAll(/^#.*\n/gm, "");
         for (const block of workflows) assert.equal(block, example);
       });
     }

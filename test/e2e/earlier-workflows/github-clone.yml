@@ -1,5 +1,4 @@
-# Runs a matrix in one GitHub Actions job, for a project in any language. Save it as
-# .github/workflows/mesos-matrix.yml, and replace <repository> and <commit> with the URL and the commit of mesos-matrix.
+# An example from before action.yml. Users have copied it, so its commands must keep working.
 name: mesos-matrix
 on: [push, pull_request]
 permissions: { contents: read }
