@@ -1,5 +1,6 @@
 // @ts-check
-// The tools with which the tests try the files that `init` writes, and Compose. Each is cached in a folder of its own.
+// The tools with which the tests try the files that `init` writes, Compose and the GitHub Action. Each is cached in a
+// folder of its own.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
@@ -33,7 +34,7 @@ function fromPython(name) {
 }
 
 /** @type {Record<string, Tool>} */
-const allTools = {
+const buildTools = {
   pytest: fromPython("pytest"),
   compose: fromConda("docker-compose", "5.5.1"),
   gradle: fromConda("gradle", "9.3.1"),
@@ -43,6 +44,13 @@ const allTools = {
   sbt: fromConda("sbt", "1.12.6"),
   tox3: fromPython("tox3"),
   tox4: fromPython("tox4"),
+};
+
+/** @type {Record<string, Tool>} */
+const allTools = {
+  ...buildTools,
+  act: fromConda("act", "0.2.87"),
+  actionlint: fromConda("actionlint", "1.7.12"),
 };
 
 /** Programs that the release suite takes from PATH, and the Debian packages that provide them. */
@@ -67,29 +75,35 @@ async function installTools(tools, say) {
   }
 }
 
-/** Checks for a single tool and installs it, as a step of the set-up. @param {"compose" | "gradle" | "pytest"} name */
-function toolStep(name) {
-  const tools = Object.fromEntries(Object.entries(allTools).filter(([key]) => key === name));
+/**
+ * Checks for some tools and installs them, as a step of the set-up.
+ * @param {("act" | "actionlint" | "compose" | "gradle" | "pytest")[]} names
+ */
+function toolStep(...names) {
+  const tools = Object.fromEntries(
+    Object.entries(allTools).filter(([key]) => names.some((name) => name === key)),
+  );
   return {
     present: () => missingTools(tools).length === 0,
     provide: (/** @type {(line: string) => void} */ say) => installTools(tools, say),
   };
 }
 
-const buildToolsPresent = () => missingTools(allTools).length === 0 && missingPackages().length === 0;
+const buildToolsPresent = () => missingTools(buildTools).length === 0 && missingPackages().length === 0;
 
 /** @param {(line: string) => void} say */
 async function provideBuildTools(say) {
   const missing = missingPackages();
   if (missing.length > 0) await debian.install(missing, `the tests need ${missing.join(", ")}`);
-  await installTools(allTools, say);
+  await installTools(buildTools, say);
 }
 
 /** Returns the folder of a tool's programs. @param {string} name */
 function toolPrograms(name) {
   const folder = allTools[name]?.folder;
+  const step = name in buildTools ? "build-tools" : "act";
   if (folder === undefined || !fs.existsSync(path.join(folder, "whole")))
-    throw new Error(`${name} is not installed; run: node packages/toolchain/setup.js --only build-tools`);
+    throw new Error(`${name} is not installed; run: node packages/toolchain/setup.js --only ${step}`);
   return path.join(folder, "bin");
 }
 

@@ -130,6 +130,12 @@ const steps = [
     byNameOnly: true,
   },
   {
+    name: "act",
+    why: "act and actionlint, to run and check the GitHub workflows",
+    ...buildTools.toolStep("act", "actionlint"),
+    byNameOnly: true,
+  },
+  {
     name: "build-tools",
     why: "the other build tools that init writes files for",
     present: buildTools.buildToolsPresent,

@@ -203,9 +203,9 @@ const release = {
     ...forTests,
     ...only("lab-stable,lab-testing"),
   ]),
-  install: dockerSuite("installing from git, and the guide's CI job", "test/install", [
+  install: dockerSuite("installing from git, and the GitHub Action", "test/install", [
     ...product,
-    ...only("pytest"),
+    ...only("pytest,act"),
   ]),
   "released-stacks": dockerSuite("updating real clusters that a released commit created", "test/releases"),
   current: scriptSuite(
@@ -301,7 +301,7 @@ const bySubject = {
   warm: [53, "how warm clusters are kept and reset"],
   "build-tools": [12, "what init writes, or how JUnit files are read"],
   "old-images": [7, "the conversion of schema 1 images"],
-  install: [31, "package.json, launch/, or the CI examples"],
+  install: [43, "package.json, launch/, action.yml, or the CI examples"],
   podman: [52, "how we detect or call the engine"],
   "docker-29": [17, "how we call the engine, or the proxy for Docker tasks"],
   gcp: [32, "target: gcp, or the set-up of ssh hosts"],

@@ -7,6 +7,7 @@ export function outside(
   cwd: string,
   argv: readonly string[],
   env: Record<string, string> = {},
+  seconds = 580,
 ): Promise<Ended> {
   const [program = "", ...args] = argv;
   const folders = (process.env.PATH ?? "").split(path.delimiter).filter((folder) => !folder.startsWith(root));
@@ -22,7 +23,7 @@ export function outside(
   let [stdout, stderr] = ["", ""];
   child.stdout.setEncoding("utf8").on("data", (chunk: string) => (stdout += chunk));
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => (stderr += chunk));
-  const timer = setTimeout(() => child.kill("SIGKILL"), 580_000);
+  const timer = setTimeout(() => child.kill("SIGKILL"), seconds * 1000);
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code) => {
