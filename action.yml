@@ -11,7 +11,7 @@ inputs:
   shard:
     description: The part of the matrix to run, such as 2/3.
   against:
-    description: The git revision that a preview compares with. By default, the base of the pull request.
+    description: The git revision that a preview compares with. By default, the base of the pull request. Check out with fetch-depth 0.
   working-directory:
     description: The folder in which the command runs.
     default: .

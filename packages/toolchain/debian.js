@@ -41,7 +41,7 @@ function install(packages, what) {
 /** @param {string[]} packages @param {string} what */
 async function installNow(packages, what) {
   if (!canInstall()) {
-    throw new Precondition(`${what}. The set-up installs packages only on Debian and as root.`, [
+    throw new Precondition(`${what}. The set-up installs packages only on Debian and as root`, [
       "sudo apt-get update",
       `sudo apt-get install --no-install-recommends ${packages.join(" ")}   # or your system's equivalent`,
     ]);

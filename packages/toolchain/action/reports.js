@@ -29,7 +29,7 @@ function describeRun(folder, file) {
 /** @param {import("../../../automation/report/run-report").RunReport} report @param {string} [file] */
 function annotationsOf(report, file) {
   /** @type {typeof import("../../../automation/report/explanation")} */
-  const { explanation } = compiled("report/explanation");
+  const { answerLines, lastReason } = compiled("report/explanation");
   /** @type {typeof import("../../../automation/report/summary")} */
   const { headline, remarks, standingOf } = compiled("report/summary");
   /** @type {typeof import("../../../automation/report/text")} */
@@ -44,7 +44,12 @@ function annotationsOf(report, file) {
   const shown = failed.length > maxAnnotations ? failed.slice(0, maxAnnotations - 1) : failed;
   const rest = failed.length - shown.length;
   return [
-    ...shown.map((cell) => annotation(`${standingOf(cell)}: ${cell.displayName}`, explanation(cell))),
+    ...shown.map((cell) =>
+      annotation(
+        `${standingOf(cell)}: ${cell.displayName}`,
+        [...answerLines(cell), lastReason(cell)].join("\n"),
+      ),
+    ),
     ...(rest > 0 ? [annotation(`${rest} more cells did not pass`, "see the job's summary")] : []),
   ].join("");
 }
@@ -68,8 +73,14 @@ function copyForUpload(from, to) {
   for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
     const name = entry.name.replaceAll(/["*:<>?|\r\n]/g, (sign) => `%${Buffer.from(sign).toString("hex")}`);
     const [source, target] = [path.join(from, entry.name), path.join(to, name)];
-    if (entry.isDirectory()) copyForUpload(source, target);
-    else if (entry.isFile()) fs.copyFileSync(source, target);
+    try {
+      if (entry.isDirectory()) copyForUpload(source, target);
+      else if (entry.isFile()) fs.copyFileSync(source, target);
+    } catch (error) {
+      // A container may have left a file that only root can read. That must not fail a job that passed.
+      const { code } = /** @type {NodeJS.ErrnoException} */ (error);
+      console.error(`not uploaded: ${encodeURIComponent(entry.name)} (${code})`);
+    }
   }
 }
 

@@ -102,6 +102,14 @@ describe("the GitHub Action", () => {
     assert.deepEqual(readdirSync(machine.make("upload/cell")), ["12%3a30.log"]);
   });
 
+  it("uploads the other files if one cannot be copied", () => {
+    using machine = new Machine();
+    // Escaping makes this name too long.
+    for (const name of [":".repeat(100), "test.log"]) machine.write(`run/${name}`, "");
+    copyForUpload(machine.make("run"), machine.make("upload"));
+    assert.deepEqual(readdirSync(machine.make("upload")), ["test.log"]);
+  });
+
   it("reports a command that left no report, in a job with Node 18 and an earlier run", () => {
     using machine = new Machine();
     for (const name of [
