@@ -1,3 +1,6 @@
+/** The level, time, thread and source of a log line. From glog 0.5 on, as in Clusterd, the date includes the year. */
+export const glogPrefix = /^[IWEF](?:\d{4}){1,2} \d\d:\d\d:\d\d(?:\.\d+ +\d+ [^\]]*\] )?/;
+
 /**
  * These patterns match the first and last lines of the advice that an agent prints after "Failed to perform recovery".
  * The advice is the same whatever the cause. From Mesos 1.5 on, it suggests removing all of the host's containers and
@@ -8,6 +11,9 @@ const adviceEnd = /^(?:Step 2: Restart the (?:agent|slave)|Finally, restart the 
 
 /** A line of the stack trace that glog prints after a failed check or a signal. */
 const stackFrame = /^\s+@\s+(?:0x[0-9a-f]+|\(nil\))\s|^\*\*\* Check failure stack trace: \*\*\*/;
+
+/** glog's report of a signal. After a failed check, it only describes the abort, which is a SIGSEGV for PID 1. */
+const signalReport = /^\*\*\* Aborted at |^PC: @|^\*\*\* SIG\w+ .* stack trace: /;
 
 /** Matches a line of a Java stack trace, including the dependency injection chain that Guice appends. */
 const javaFrame =
@@ -21,7 +27,10 @@ export function withoutLogNoise(lines: readonly string[]): string[] {
   // The excerpt may begin in the middle of the agent's recovery advice.
   const boundary = lines.find((line) => adviceStart.test(line) || adviceEnd.test(line));
   let inAdvice = boundary !== undefined && adviceEnd.test(boundary);
+  let hasFailedCheck = false;
   return lines.filter((line) => {
+    if (hasFailedCheck && signalReport.test(line)) return false;
+    hasFailedCheck = line.includes("] Check failed: ") || (hasFailedCheck && stackFrame.test(line));
     const isAdvice = inAdvice || adviceStart.test(line);
     inAdvice = isAdvice && !adviceEnd.test(line);
     return !isAdvice && !stackFrame.test(line) && !javaFrame.test(line);

@@ -160,7 +160,7 @@ async function inspectCulprit(
 export function describeCulprit(blame: Culprit): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
   const fate = blame.restarts > 0 ? `${state}, ${blame.restarts} restarts` : state;
-  const distinct = blame.lastLines.filter((line, i, all) => line !== all[i + 1]);
+  const distinct = blame.lastLines.filter((line, i, all) => !all.includes(line, i + 1));
   const lines = distinct.length > 0 ? distinct : ["(it wrote nothing)"];
   const why = blame.cause === undefined ? "" : `, because ${blame.cause}`;
   return [

@@ -7,7 +7,7 @@ import {
   usesMesosContainerizer,
 } from "../../mesos/agent-features";
 import { acceptsFlag } from "../../mesos/flags/flags";
-import { cgroupFolder } from "../../mesos/host-needs";
+import { cgroupFolder, launcherNeedsCgroupV1 } from "../../mesos/host-needs";
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
 import {
   findIsolator,
@@ -105,6 +105,34 @@ export const isolatorRules: readonly ClusterRule[] = [
     fact: "only the Linux launcher creates namespaces, and our agents use posix by default",
     source: otherFeatures.linuxLauncher.source,
     check: (spec) => withoutLinuxLauncher(spec, { forImages: false }),
+  },
+  {
+    id: "launcher-and-cgroups",
+    title:
+      "on master and in Clusterd 0.5.1 or newer, the Linux launcher and cgroup isolators need each other",
+    // Not a refusal, because a candidate may have lifted this limit.
+    verdict: "warn",
+    fact: "the agent aborts if it has a cgroup isolator without the Linux launcher, or on cgroup v1 that launcher without such an isolator",
+    source: "m3scluster/clusterd src/slave/containerizer/mesos/containerizer.cpp",
+    check: (spec, host) =>
+      judgedGroups(spec, (group) => {
+        if (group.image.kind === "simulator" || launcherNeedsCgroupV1(group.version)) return undefined;
+        const settings = features(spec, group).map(({ setting }) => setting);
+        const isolator = settings.find((setting) => setting.startsWith("isolation cgroups/"));
+        const isLinux = settings.includes("launcher linux");
+        const aborts = `agents of Mesos ${group.version} are likely to abort`;
+        if (isolator !== undefined && !isLinux)
+          return [
+            `${aborts} with ${isolator}, unless their launcher is linux`,
+            "write flags: { launcher: linux }",
+          ];
+        if (isolator === undefined && isLinux && host.cgroup === "v1")
+          return [
+            `${aborts} on cgroup v1 with launcher linux and no cgroup isolator`,
+            "add cgroups/cpu to isolation",
+          ];
+        return undefined;
+      }),
   },
   {
     id: "isolator-incomplete",

@@ -6,8 +6,8 @@ export DEBIAN_FRONTEND=noninteractive
 echo "--- installing Mesos' dependencies"
 apt-get update -qq
 # List the libraries explicitly, because Clusterd packages before 0.7.0 do not declare their dependencies.
-# Mesos runs curl for HTTP health checks and to pull images. An executor on a CNI network needs nss-myhostname.
-apt-get install -y -qq --no-install-recommends ca-certificates curl libnss-myhostname \
+# Mesos runs curl for HTTP health checks and to pull images. A task on a CNI network needs ip and nss-myhostname.
+apt-get install -y -qq --no-install-recommends ca-certificates curl iproute2 libnss-myhostname \
   libapr1 libcurl4 libevent-2.1-7 libevent-core-2.1-7 libevent-openssl-2.1-7 libevent-pthreads-2.1-7 \
   libsasl2-modules libsvn1 libunwind8
 

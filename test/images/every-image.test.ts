@@ -205,7 +205,7 @@ describe("the local image builder", function () {
     const installed = await debImage({ kind: "deb", file, base: undefined }, options);
     createdImages.push(installed.reference);
     assert.match(
-      await shell(installed, `ls ${cniFolder}; curl --version; docker --version; ${master}`),
+      await shell(installed, `ls ${cniFolder}; ip -Version; curl --version; docker --version; ${master}`),
       /"version":"1\.11\.0"/,
     );
     const carrier = await carrierImage(

@@ -1,3 +1,4 @@
+import { glogPrefix } from "../../../mesos/log-noise";
 import type { CellEvent } from "../../report/run-report";
 import { moment, type Evidence, type LogLine, type NodeEvidence } from "./evidence";
 import { clip, readableLine } from "../../report/text";
@@ -149,7 +150,7 @@ function fromUserLog({ key, name }: NodeEvidence["plan"], log: readonly LogLine[
 /** Strips the glog or log4j prefix: level, time, thread and source location. */
 function withoutPrefix(text: string): string {
   return text
-    .replace(/^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [^\]]*\] /, "")
+    .replace(glogPrefix, "")
     .replace(/^\d{4}-\d\d-\d\d[ T]\S+ .*?\b(?:TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\b.*? - /, "")
     .trim();
 }

@@ -1,3 +1,4 @@
+import { glogPrefix } from "../../../mesos/log-noise";
 import { type HostLinks, withHosts } from "../../../engine/hosts";
 import type { ClusterPlan } from "../../../plan/types";
 import { askNode, queryTarget, send } from "../../../readiness/ask";
@@ -72,14 +73,14 @@ export function lastLineOfFailed(
 
 /** Matches the lines that an executor (from mesos-matrix or from Mesos) adds to a task's output. */
 const executorLine =
-  /^\[mesos-[\w-]+\] |^[IWEF]\d{4} \d\d:\d\d:\d\d|^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) /;
+  /^\[mesos-[\w-]+\] |^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) /;
 
 export const linesOf = (text: string): string[] => text.split("\n").filter((line) => line.trim() !== "");
 
 /** Returns the last line of output that came from the task itself rather than from its executor. */
 export function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
   const isOwn = (line: string): boolean =>
-    !executorLine.test(line) && !/^Command (?:exited|terminated) with /.test(line);
+    !executorLine.test(line) && !glogPrefix.test(line) && !/^Command (?:exited|terminated) with /.test(line);
   return linesOf(stderr).findLast(isOwn) ?? linesOf(stdout).findLast(isOwn);
 }
 

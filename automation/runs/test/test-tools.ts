@@ -1,3 +1,4 @@
+import { glogPrefix } from "../../../mesos/log-noise";
 import { until } from "./build-errors";
 
 /** A failed test, as reported by the tool that ran it. */
@@ -294,14 +295,13 @@ function parseGoogleTest(lines: readonly string[]): FailedTest[] {
   const place = /^(?:.*\/)?([^/]+): Failure$/;
   // Limit the lines per failed check, because nothing separates a check's message from the log output that follows.
   const longestCheck = 5;
-  const glog = /^[IWEF]\d{4} /;
   return sections(lines, /^\[ RUN {6}\] (.+)$/).flatMap(({ name, lines: below }) => {
     const messageLines = until(below, (line) => /^\[ +(?:FAILED|OK|SKIPPED) +\] /.test(line));
     const first = messageLines.findIndex((line) => place.test(line));
     if (first < 0) return [];
     const message = until(
       messageLines.slice(first + 1, first + 1 + longestCheck),
-      (line) => place.test(line) || glog.test(line),
+      (line) => place.test(line) || glogPrefix.test(line),
     ).map((line) => line.trim());
     return { name, lines: [[`${place.exec(messageLines[first] ?? "")?.[1] ?? ""}:`, ...message].join(" ")] };
   });

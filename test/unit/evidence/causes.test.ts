@@ -216,6 +216,20 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     /agent-1 exits because its host has cgroup v2 at \/sys\/fs\/cgroup\/unified/,
   ],
   [
+    "task-start",
+    "a task on a CNI network whose agent lacks ip",
+    evidence({
+      nodes: {
+        "agent-1": {
+          log: logLines(
+            "Failed to setup hostname and network files: Failed to bring up the loopback interface in the new network namespace of pid 26: exited with status 127",
+          ),
+        },
+      },
+    }),
+    /needs the program ip/,
+  ],
+  [
     "work-dir",
     "a 0.28 agent whose resources changed",
     evidence({

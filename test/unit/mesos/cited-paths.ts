@@ -149,6 +149,7 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
     "src/logging/flags.cpp",
     "src/master/validation.cpp",
     "src/slave/CMakeLists.txt",
+    "src/slave/containerizer/mesos/containerizer.cpp",
     "src/slave/containerizer/mesos/isolators/cgroups2/cgroups2.cpp",
     "src/slave/containerizer/mesos/linux_launcher.cpp",
     "src/slave/flags.cpp",

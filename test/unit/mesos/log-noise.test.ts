@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { lastOwnLine } from "../../../automation/observation/evidence/task-output";
 import { withoutLogNoise } from "../../../mesos/log-noise";
 
 const error = "EXIT with status 1: Failed to perform recovery: Failed to run 'docker ps -a'";
@@ -34,5 +35,25 @@ describe("withoutLogNoise", () => {
       "    @              (nil)  (unknown)",
     ];
     assert.deepEqual(withoutLogNoise([check, ...trace]), [check]);
+  });
+
+  it("drops the report of a signal only if a failed CHECK caused it", () => {
+    const check = "F20261231 07:25:23.499835     1 cgroups.cpp:155] Check failed: !subsystemSet.empty() ";
+    const signal = [
+      "*** Aborted at 1798701923 (unix time) ***",
+      "PC: @                0x0 (unknown)",
+      "*** SIGSEGV (@0x0) received by PID 1 (TID 0x7f69e7266240) from PID 0; stack trace: ***",
+    ];
+    const log = [check, "*** Check failure stack trace: ***", ...signal, "starting", ...signal];
+    assert.deepEqual(withoutLogNoise(log), [check, "starting", ...signal]);
+  });
+});
+
+describe("an executor's log line", () => {
+  it("is not taken for its task's last words, with or without a year in its date", () => {
+    for (const date of ["1231", "20261231"]) {
+      const stderr = `no such file\nI${date} 07:28:06.840560    10 process.cpp:935] Stopped the socket accept loop\n`;
+      assert.equal(lastOwnLine({ stdout: "", stderr } as never), "no such file");
+    }
   });
 });

@@ -170,7 +170,7 @@ describe("readiness check", () => {
   });
 
   it("quotes a log line only once if a container prints it at every restart", () => {
-    const lastLines = ["starting", "no disk", "no disk", "no disk"];
+    const lastLines = ["starting", "no disk", "starting", "no disk", "no disk"];
     const blame = {
       container: "a",
       status: "restarting",

@@ -30,6 +30,11 @@ const refusals: readonly Refusal[] = [
     explain: (user) =>
       `a task must run as the user ${user}, which the agent's image does not have\n  remove the flag switch_user, or have the framework use an existing user, such as root`,
   },
+  {
+    pattern: /Failed to bring up the loopback interface .*: exited with status (127)/,
+    explain: () =>
+      "a task on a CNI network needs the program ip, which the agent's image does not have\n  add the package iproute2 with install",
+  },
 ];
 
 /**

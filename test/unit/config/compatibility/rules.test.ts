@@ -44,6 +44,9 @@ const oneGroup = (group: Partial<AgentGroupSpec>, host: HostFacts = {}): Scene =
   return { spec: clusterSpec({ masters: masters({ version }), agents: [agentGroup(group)] }), host };
 };
 
+const ofClusterd = (flags: AgentGroupSpec["flags"], host: HostFacts, version = "1.11.0-0.5.1"): Scene =>
+  oneGroup({ flags, version, image: { kind: "clusterd" } }, host);
+
 const podman = (systemd: boolean): HostFacts => ({ podman: { systemd } });
 
 const withHealthCheck = (test: readonly string[], host: HostFacts): Scene => {
@@ -336,22 +339,23 @@ const scenes: Readonly<
     ],
   },
   "hybrid-cgroups": {
-    speaks: oneGroup(
-      { flags: docker, version: "1.11.0-0.5.1", image: { kind: "clusterd" } },
-      { hybridCgroups: true },
-    ),
+    speaks: ofClusterd(docker, { hybridCgroups: true }),
     at: "agents[0]",
     cure: /only one cgroup version/,
     silent: [
-      oneGroup(
-        { flags: docker, version: "1.11.0-0.5.1", image: { kind: "clusterd" } },
-        { cgroup: "v1", hybridCgroups: false },
-      ),
-      oneGroup(
-        { flags: docker, version: "1.11.0-0.5.0", image: { kind: "clusterd" } },
-        { hybridCgroups: true },
-      ),
-      oneGroup({ version: "1.11.0-0.5.1", image: { kind: "clusterd" } }, { hybridCgroups: true }),
+      ofClusterd(docker, { cgroup: "v1", hybridCgroups: false }),
+      ofClusterd(docker, { hybridCgroups: true }, "1.11.0-0.5.0"),
+      ofClusterd({}, { hybridCgroups: true }),
+    ],
+  },
+  "launcher-and-cgroups": {
+    speaks: ofClusterd({ launcher: "linux" }, { cgroup: "v1" }),
+    at: "agents[0]",
+    cure: /add cgroups\/cpu/,
+    silent: [
+      ofClusterd({ launcher: "linux" }, { cgroup: "v2" }),
+      ofClusterd({ launcher: "linux", isolation: "cgroups/cpu" }, { cgroup: "v1" }),
+      ofClusterd({ isolation: "cgroups/cpu" }, { cgroup: "v1" }, "1.11.0-0.5.0"),
     ],
   },
   "docker-needs-cgroup-v1": {
