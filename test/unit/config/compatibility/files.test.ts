@@ -75,6 +75,8 @@ const files: Readonly<Record<string, Written>> = {
   "clusterd-no-package": { keys: 'mesos: { version: "1.11.0", image: clusterd }' },
   "clusterd-processor": { keys: 'mesos: "1.11.0-0.9.0"', host: { architecture: "riscv64" } },
   "clusterd-arm64-unknown": { keys: 'mesos: "1.11.0-0.6.0"', host: { architecture: "aarch64" } },
+  "hybrid-cgroups": { keys: `mesos: "1.11.0-0.9.0"\nagents: [{ ${docker} }]`, host: { hybridCgroups: true } },
+  "launcher-and-cgroups": { keys: 'mesos: "1.11.0-0.9.0"\nagents: [{ flags: { isolation: cgroups/cpu } }]' },
   "docker-cgroup-v2": {
     keys: `${real("1.7.1")}\nagents: [{ ${docker}, flags: { qos_controller: load } }]`,
     host: { cgroup: "v2" },

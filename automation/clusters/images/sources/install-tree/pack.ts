@@ -81,7 +81,7 @@ async function writeRoot(
     );
   }
   // Clusterd's agents with Docker tasks exit without this folder.
-  await put("etc/cni/net.d", async (at) => void (await mkdir(at, { recursive: true })));
+  await mkdir(path.join(root, "etc/cni/net.d"), { recursive: true });
   const absolute = (file: string): string => `/${inImage(tree, file)}`;
   await list(
     "opt/mesos-matrix/linked",
