@@ -38,6 +38,14 @@ export function judgeMachine(machine: Machine): Finding[] {
           "tls: true needs it to sign certificates",
           "apt-get install openssl",
         ),
+    machine.compose
+      ? good("compose", "Docker Compose is installed")
+      : warn(
+          "compose",
+          "Docker Compose 2 or later is missing",
+          "containers: needs it to read a Compose file; this package is in Docker's own apt repository",
+          "apt-get install docker-compose-plugin",
+        ),
   ];
 }
 

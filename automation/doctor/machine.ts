@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { findCompose } from "../../config/compose/run";
 import { errorMessage } from "../../engine/error-message";
 import { answersPing, engineInfo, engineVersion } from "../../engine/docker-queries";
 import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../engine/podman";
@@ -29,6 +30,7 @@ export interface Machine {
   readonly fetchesPlugins: boolean;
   readonly ssh: boolean;
   readonly openssl: boolean;
+  readonly compose: boolean;
   /**
    * The tool that edits kernel boot options. Undefined if none was found, or if boot options cannot restore
    * cgroup v1.
@@ -100,6 +102,7 @@ export async function inspectMachine(): Promise<Machine> {
     fetchesPlugins: process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION !== "true",
     ssh,
     openssl,
+    compose: findCompose() !== undefined,
     bootOptions: await bootOptions(),
     memory: availableMemory(),
     disks: folders.flatMap(({ what, folder }) => {

@@ -114,13 +114,18 @@ function textOf(path: string): string | undefined {
   }
 }
 
-function composeCommand(file: string): string[] {
+/** Finds an installed Docker Compose that is new enough. */
+export function findCompose(): string[] | undefined {
   // Version 1 cannot write JSON. Some distributions' builds do not know their version.
-  const found = [["docker", "compose"], ["docker-compose"]].find(([program = "", ...args]) => {
+  return [["docker", "compose"], ["docker-compose"]].find(([program = "", ...args]) => {
     const options = { encoding: "utf8", timeout: timeoutSeconds * 1000 } as const;
     const { status, stdout } = spawnSync(program, [...args, "version", "--short"], options);
     return status === 0 && !/^v?1\./.test(stdout);
   });
+}
+
+function composeCommand(file: string): string[] {
+  const found = findCompose();
   if (found !== undefined) return found;
   const cure =
     "install it (https://docs.docker.com/compose/install/), or write the services under containers";

@@ -92,7 +92,18 @@ function matrixHints(
     ...(test?.turns === undefined ? [] : [`the cells take turns, because ${printable(test.turns)}`]),
     ...(test?.note === undefined ? [] : [test.note]),
     master,
+    ...composeHints(file, process.cwd()),
     `next: ${test === undefined ? "write the command, then " : ""}mesos-matrix run ${file}`,
+  ];
+}
+
+/** Only a hint, because a project's Compose file often starts a Mesos of its own. */
+export function composeHints(matrixFile: string, folder: string): string[] {
+  const names = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
+  const file = names.find((name) => existsSync(path.join(folder, name)));
+  if (file === undefined) return [];
+  return [
+    `to start the services of ${file} too, write "containers: ${file}" under "cluster:" in ${matrixFile}\n  they do not get the test's "env:", so use \${MESOS_MATRIX_MASTER} in ${file}`,
   ];
 }
 

@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { startingFile } from "../../../automation/cli/info/init";
+import { composeHints, startingFile } from "../../../automation/cli/info/init";
 import { masterVariable } from "../../../automation/cli/info/master-variable";
 import { testCommand } from "../../../automation/cli/info/test-command";
+import { packageRoot } from "../../../automation/system/paths";
 import { clusterNotes, matrixNotes } from "../../../plan/notes";
 import { cluster, matrix } from "../config/problems";
 
@@ -44,6 +45,12 @@ describe("mesos-matrix init", () => {
 
   it("writes a matrix file in which an untested cell fails", () => {
     assert.equal(matrix(startingFile("matrix", "matrix.yaml", { command: ["a"] })).test.untested, "fail");
+  });
+
+  it("says how to use a project's Compose file", () => {
+    const hints = (example: string) => composeHints("m.yaml", path.join(packageRoot, "examples", example));
+    assert.match(hints("containers").join(), /"containers: compose\.yaml"[^]*\$\{MESOS_MATRIX_MASTER\}/);
+    assert.deepEqual(hints("guide"), []);
   });
 
   it("writes files that stay valid when their examples are uncommented", () => {

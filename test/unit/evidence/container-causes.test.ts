@@ -4,8 +4,7 @@ import type { ContainerFate } from "../../../automation/observation/evidence/evi
 import type { LikelyCause } from "../../../automation/observation/evidence/facts";
 import { evidence, logLines } from "./fixtures";
 
-function causeWith(change: Partial<ContainerFate>): LikelyCause {
-  const plain = evidence();
+function causeWith(change: Partial<ContainerFate>, plain = evidence()): LikelyCause {
   const node = plain.nodes[0]!;
   const own = {
     ...node,
@@ -23,6 +22,16 @@ describe("a container of the user's as the cause", () => {
       text: "your container db exited with code 2. Its last lines: starting | FATAL: no space\n  read c-db.log",
     });
     assert.equal(causeWith({ health: "unhealthy" }).id, "container-failed");
+  });
+
+  it("gets the diagnosis of a secured cluster before any test, with only its last line", () => {
+    const log = logLines("Refusing subscription of framework 'a' at x: Framework at x is not authenticated");
+    const up = { kind: "not-ready", message: "container c-db exited with code 1; its last lines:" } as never;
+    const early = { ...evidence({ nodes: { "master-1": { log } } }), up, test: undefined };
+    assert.match(
+      causeWith({ status: "exited", exitCode: 1 }, early).text,
+      /^your container db exited with code 1\. Its last line: FATAL: no space\n {2}your framework did not authenticate /,
+    );
   });
 
   it("is in trouble by the same rules as in the verdict", () => {

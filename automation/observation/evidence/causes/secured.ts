@@ -10,56 +10,57 @@ const distrust = /^(?:unknown_ca|bad_certificate|certificate_unknown)$/;
 
 const trustRemedy = "give its client the file in MESOS_MATRIX_CA_FILE";
 
-export const securedCauses: readonly Cause[] = [
+/** @param client who made the requests, as the subject of a sentence */
+const causesFor = (client: string): Cause[] => [
   {
     id: "tls-untrusted",
     title: "a test that does not trust the cluster's certificate authority",
     source: "RFC 8446, section 6.2; apache/mesos 3rdparty/libprocess/src/process.cpp",
-    find: ofTest((evidence) => {
+    find: (evidence) => {
       const { endedBy, alert, node } = lastHandshake(evidence) ?? {};
       const isRejected = endedBy === "client" && distrust.test(alert ?? "");
       const seen = isRejected
         ? `it sent ${node} the alert ${alert}`
         : unrecorded(evidence, /alert unknown ca/);
       if (seen !== undefined)
-        return `the test does not trust the cluster's certificate authority (${seen})\n  ${trustRemedy}`;
+        return `${client} does not trust the cluster's certificate authority (${seen})\n  ${trustRemedy}`;
       const isSilent = completeExchange(evidence)?.every(({ type }) => type === tlsHandshake) === true;
       return endedBy === "client" && isSilent
-        ? `the test hung up on ${node} right after the TLS handshake, like a client that does not trust the cluster's certificate authority\n  ${trustRemedy}`
+        ? `${client} hung up on ${node} right after the TLS handshake, like a client that does not trust the cluster's certificate authority\n  ${trustRemedy}`
         : undefined;
-    }),
+    },
   },
   {
     id: "tls-refused",
     title: "a TLS handshake that Mesos refuses",
     source: "RFC 8446, section 6.2; apache/mesos docs/ssl.md",
-    find: ofTest((evidence) => {
+    find: (evidence) => {
       const { endedBy, alert, node } = lastHandshake(evidence) ?? {};
       if (endedBy !== "server") return undefined;
       const asksClients = evidence.plan.readiness.nodes.some(({ key, tls }) => key === node && tls?.key);
       const remedy = asksClients
         ? "it requires a client certificate: present LIBPROCESS_SSL_CERT_FILE and LIBPROCESS_SSL_KEY_FILE"
         : "let the client use TLS 1.2, and a cipher of LIBPROCESS_SSL_CIPHERS that this release has";
-      return `${node} refused the test's TLS handshake with the alert ${alert}\n  ${remedy}`;
-    }),
+      return `${node} refused ${client}'s TLS handshake with the alert ${alert}\n  ${remedy}`;
+    },
   },
   {
     id: "tls-not-used",
     title: "a test that speaks plain HTTP to masters that speak only TLS",
     source: "apache/mesos docs/ssl.md",
-    find: ofTest((evidence) => {
+    find: (evidence) => {
       const seen = usesTls(evidence.plan) ? logged(evidence, /http request/) : undefined;
       return (
         seen &&
-        `the test speaks plain HTTP, but the masters speak only TLS (${seen})\n  write "\${MESOS_MATRIX_SCHEME}://\${MESOS_MATRIX_MASTER}", and trust the file in MESOS_MATRIX_CA_FILE`
+        `${client} speaks plain HTTP, but the masters speak only TLS (${seen})\n  write "\${MESOS_MATRIX_SCHEME}://\${MESOS_MATRIX_MASTER}", and trust the file in MESOS_MATRIX_CA_FILE`
       );
-    }),
+    },
   },
   {
     id: "redirect-drops-login",
     title: "a client that drops its credentials at a redirect to the leader",
     source: "RFC 9110, section 15.4; apache/mesos docs/high-availability.md",
-    find: ofTest((evidence) => {
+    find: (evidence) => {
       const attempts = attemptsIn(evidence);
       const refused = lastUnauthorized(attempts);
       if (refused === undefined || hasLogin(refused.request)) return undefined;
@@ -67,13 +68,13 @@ export const securedCauses: readonly Cause[] = [
       const before = attempts.findLast(({ request }) => isSame(request, refused.request) && request.id < id);
       if (before?.response.status !== 307 || !hasLogin(before.request)) return undefined;
       return `${before.request.master} redirected ${oneLine(before.request.type, 60)} to ${master}, and the client dropped its credentials on the way (307, then 401)\n  send them again after a redirect, or set leaderAddress: true and give the client MESOS_MATRIX_LEADER`;
-    }),
+    },
   },
   {
     id: "not-authenticated",
     title: "a test that sends no credentials, or wrong ones",
     source: "apache/mesos docs/authentication.md, src/master/master.cpp",
-    find: ofTest((evidence) => {
+    find: (evidence) => {
       const { request } = lastUnauthorized(attemptsIn(evidence)) ?? {};
       const refusal =
         /(?:Refusing subscription of framework .* is not authenticated|Failed to authenticate scheduler)/;
@@ -90,18 +91,24 @@ export const securedCauses: readonly Cause[] = [
       const remedy = isGenerated
         ? "give its client MESOS_MATRIX_PRINCIPAL and MESOS_MATRIX_SECRET"
         : "give its client a principal and a secret from the masters' credentials";
-      return seen && `the test did not authenticate (${seen})\n  ${remedy}`;
-    }),
+      return seen && `${client} did not authenticate (${seen})\n  ${remedy}`;
+    },
   },
 ];
+
+export const securedCauses: readonly Cause[] = causesFor("the test").map((cause) => ({
+  ...cause,
+  find: (evidence) => (evidence.test === undefined ? undefined : cause.find(evidence)),
+}));
+
+/** The same diagnosis for a scheduler in a container, which may exit before the test starts. */
+export function securityProblem(evidence: Evidence): string | undefined {
+  return causesFor("your framework").flatMap((cause) => cause.find(evidence) ?? [])[0];
+}
 
 interface Attempt {
   readonly request: Message;
   readonly response: Message;
-}
-
-function ofTest(find: Cause["find"]): Cause["find"] {
-  return (evidence) => (evidence.test === undefined ? undefined : find(evidence));
 }
 
 function attemptsIn(evidence: Evidence): Attempt[] {

@@ -2,6 +2,7 @@ import { withoutLogNoise } from "../../../../mesos/log-noise";
 import { failsHealthCheck, troubleOf } from "../../../../readiness/user-trouble";
 import type { Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
+import { securityProblem } from "./secured";
 
 const quotedLines = 3;
 
@@ -21,11 +22,18 @@ export const userContainerFailed: Cause = {
     const first = exited[0] ?? troubled[0];
     if (first === undefined) return undefined;
     const { node, what } = first;
-    const lines = withoutLogNoise(node.log.map(({ text }) => text)).slice(-quotedLines);
-    const output = lines.length === 0 ? "It printed nothing" : `Its last lines: ${lines.join(" | ")}`;
-    return `your container ${node.plan.key} ${what}. ${output}\n  read ${node.plan.name}.log`;
+    const advice = securityProblem(evidence) ?? `read ${node.plan.name}.log`;
+    return `your container ${node.plan.key} ${what}. ${quotedOutput(node, evidence)}\n  ${advice}`;
   },
 };
+
+function quotedOutput({ plan, log }: NodeEvidence, { up }: Evidence): string {
+  const lines = withoutLogNoise(log.map(({ text }) => text)).slice(-quotedLines);
+  if (lines.length === 0) return "It printed nothing";
+  // The cell's reason already has the log of the container that kept the cluster from being ready.
+  const isQuoted = up.kind === "not-ready" && up.message.includes(`container ${plan.name} `);
+  return isQuoted ? `Its last line: ${lines.at(-1) ?? ""}` : `Its last lines: ${lines.join(" | ")}`;
+}
 
 function troubleIn({ plan, fate }: NodeEvidence, { plan: cluster, test, up }: Evidence): string | undefined {
   // The engine may merely have failed to describe the container.
