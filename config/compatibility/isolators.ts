@@ -112,8 +112,9 @@ export const isolatorRules: readonly ClusterRule[] = [
       "on master and in Clusterd 0.5.1 or newer, the Linux launcher and cgroup isolators need each other",
     // Not a refusal, because a candidate may have lifted this limit.
     verdict: "warn",
-    fact: "the agent aborts if it has a cgroup isolator without the Linux launcher, or on cgroup v1 that launcher without such an isolator",
-    source: "m3scluster/clusterd src/slave/containerizer/mesos/containerizer.cpp",
+    fact: "the agent aborts if it has a cgroup isolator without the Linux launcher; that launcher needs such an isolator on cgroup v1, and on v2 the root cgroup that only agent_subsystems creates",
+    source:
+      "m3scluster/clusterd src/slave/containerizer/mesos/containerizer.cpp, src/slave/containerizer/mesos/isolators/cgroups2/cgroups2.cpp",
     check: (spec, host) =>
       judgedGroups(spec, (group) => {
         if (group.image.kind === "simulator" || launcherNeedsCgroupV1(group.version)) return undefined;
@@ -125,6 +126,11 @@ export const isolatorRules: readonly ClusterRule[] = [
           return [
             `${aborts} with ${isolator}, unless their launcher is linux`,
             "write flags: { launcher: linux }",
+          ];
+        if (isLinux && host.cgroup === "v2" && agentSetting(spec, group, "agent_subsystems") === undefined)
+          return [
+            `${aborts} at their first task on cgroup v2 with launcher linux`,
+            'add the flag agent_subsystems: "cpu,memory"',
           ];
         if (isolator === undefined && isLinux && host.cgroup === "v1")
           return [

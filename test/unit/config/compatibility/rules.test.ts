@@ -353,7 +353,7 @@ const scenes: Readonly<
     at: "agents[0]",
     cure: /add cgroups\/cpu/,
     silent: [
-      ofClusterd({ launcher: "linux" }, { cgroup: "v2" }),
+      ofClusterd({ launcher: "linux", agent_subsystems: "cpu" }, { cgroup: "v2" }),
       ofClusterd({ launcher: "linux", isolation: "cgroups/cpu" }, { cgroup: "v1" }),
       ofClusterd({ isolation: "cgroups/cpu" }, { cgroup: "v1" }, "1.11.0-0.5.0"),
     ],
@@ -588,6 +588,11 @@ const notesFor = ({ spec, host }: Scene): RuleNote[] => {
 };
 
 describe("the compatibility rule set", () => {
+  it("asks for agent_subsystems if Clusterd's Linux launcher runs on cgroup v2", () => {
+    const { spec, host } = ofClusterd({ launcher: "linux" }, { cgroup: "v2" });
+    assert.match(JSON.stringify(reviewCluster(spec, host)), /add the flag agent_subsystems/);
+  });
+
   for (const { id, verdict } of clusterRules) {
     it(`triggers "${id}" for an affected cluster but not for similar ones`, () => {
       const scene = scenes[id];
