@@ -17,6 +17,8 @@ const pathPart = /^(?:[A-Za-z][a-z]{0,11}\d{0,2}|\d{0,5})$/;
 const time = /^\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?$/;
 const address =
   /^(?:[a-z]+:\/\/|[a-z]+(?:\(\d+\))?@)?(?:(?:localhost|(?:\d{1,3}\.){3}\d{1,3})(?::\d{1,5})?,?)*/;
+/** A value that only refers to our variables, as our remedies do. */
+const references = /^(?:[a-z]+:\/\/)?(?:\$\{MESOS_MATRIX_\w+\}[:/]*)+$/;
 /** Mesos' constants, the ids that it assigns, its sandboxes, and the media types of its APIs. */
 const ofMesos =
   /^(?:(?:TASK|REASON|SOURCE|OPERATION)_[A-Z_]+$|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}-[SO]?\d+$|(?:\/\S*)?\/(?:slaves|frameworks)\/[\da-f-]{36}-S?\d|application\/(?:json|x-protobuf|recordio)$)/;
@@ -28,6 +30,7 @@ const ofMesos =
 export function isDistinctive(value: string): boolean {
   if (value.length < shortest || word.test(value) || time.test(value) || ofMesos.test(value)) return false;
   if (!/\p{L}/u.test(value) && value.replace(/\D/g, "").length <= 13) return false;
+  if (references.test(value)) return false;
   const path = value.replace(address, "");
   return !/^(?:\/|$)/.test(path) || !path.split(/[/._:-]/).every((part) => pathPart.test(part));
 }

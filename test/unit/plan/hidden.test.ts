@@ -131,6 +131,8 @@ describe("hiding a value where it turns up again", () => {
     ],
     ...["10.0.0.2:5050", "zk://10.0.0.1:2181,10.0.0.3:2181/mesos", "http://localhost:8080/v2/apps"],
     ...[
+      "${MESOS_MATRIX_MASTER}",
+      "${MESOS_MATRIX_SCHEME}://${MESOS_MATRIX_MASTER}",
       "/var/lib/mesos",
       "/usr/local/bin:/usr/bin",
       `/var/lib/mesos/slaves/${agent}/x`,
