@@ -74,6 +74,6 @@ export function usesCgroupRoot(agent: AgentFlags): boolean {
   return featuresOf(agent).some((one) => one.setting === "launcher linux" || isCgroupIsolator(one));
 }
 
-function isCgroupIsolator({ setting }: UsedFeature): boolean {
+export function isCgroupIsolator({ setting }: UsedFeature): boolean {
   return setting.startsWith("isolation cgroups");
 }

@@ -1,5 +1,6 @@
 import {
   featuresOf,
+  isCgroupIsolator,
   listed,
   rightsOf,
   type UsedFeature,
@@ -118,9 +119,9 @@ export const isolatorRules: readonly ClusterRule[] = [
     check: (spec, host) =>
       judgedGroups(spec, (group) => {
         if (group.image.kind === "simulator" || launcherNeedsCgroupV1(group.version)) return undefined;
-        const settings = features(spec, group).map(({ setting }) => setting);
-        const isolator = settings.find((setting) => setting.startsWith("isolation cgroups/"));
-        const isLinux = settings.includes("launcher linux");
+        const used = features(spec, group);
+        const isolator = used.find(isCgroupIsolator)?.setting;
+        const isLinux = used.some(({ setting }) => setting === "launcher linux");
         const aborts = `agents of Mesos ${group.version} are likely to abort`;
         if (isolator !== undefined && !isLinux)
           return [

@@ -32,6 +32,8 @@ export const proxyFolder = "/run/mesos-matrix";
 const proxySocket = `${proxyFolder}/docker.sock`;
 /** The mount path of the host's docker client, for agent images that lack one. */
 export const mountedClient = "/usr/bin/docker";
+/** The `network_cni_config_dir` of Clusterd's agents. The scripts in images/clusterd and images/carrier create it. */
+export const cniConfigFolder = "/etc/cni/net.d";
 
 /** Docker's default data directory, which Debian's package and most other installations use. */
 const defaultDataRoot = "/var/lib/docker";
@@ -122,7 +124,7 @@ export function dockerTasks(
         ? ([
             ["network_cni_plugins_dir", "/opt/cni/bin"],
             // The folder must exist. A carried build brings its own, because the container may be older.
-            ["network_cni_config_dir", `${isCarried ? releaseLink : ""}/etc/cni/net.d`],
+            ["network_cni_config_dir", `${isCarried ? releaseLink : ""}${cniConfigFolder}`],
           ] as const)
         : []),
       ...(socket !== undefined && passesSocket ? [["docker_socket", socket] as const] : []),

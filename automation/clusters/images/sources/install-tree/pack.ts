@@ -2,6 +2,7 @@ import { constants } from "node:fs";
 import { chmod, copyFile, cp, lstat, mkdir, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import { docker } from "../../../../../engine/docker";
+import { cniConfigFolder } from "../../../../../plan/containers/docker-tasks";
 import { packageRoot } from "../../../../system/paths";
 import { BuildError } from "../../build/build-error";
 import { copyIntoContext, withContextFolder } from "../../build/context";
@@ -81,7 +82,7 @@ async function writeRoot(
     );
   }
   // Clusterd's agents with Docker tasks exit without this folder.
-  await mkdir(path.join(root, "etc/cni/net.d"), { recursive: true });
+  await mkdir(path.join(root, cniConfigFolder), { recursive: true });
   const absolute = (file: string): string => `/${inImage(tree, file)}`;
   await list(
     "opt/mesos-matrix/linked",
