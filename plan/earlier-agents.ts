@@ -1,5 +1,6 @@
 import type { ClusterSpec } from "../config/spec";
 import { planCluster } from "./cluster";
+import { renewalNotes } from "./earlier-settings";
 import type { PlanInputs } from "./inputs";
 import { rightsOf, usesCgroupRoot } from "../mesos/agent-features";
 import { same } from "./changes/same";
@@ -47,17 +48,28 @@ export function earlierAgentNotes(
   const keys = plan.containers
     .filter((agent) => !same(rightsIn(agent), rightsIn(containerOf(current, agent.key))))
     .map(({ key }) => key);
-  if (keys.length === 0) return [];
+  if (keys.length === 0) return privateCgroupNotes(plan, current);
   const lacks = [
     ...(onDefaultCgroupRoot(plan).length > 0 ? ["an agent that starts kills the tasks of the others"] : []),
     keys.some((key) => containerOf(current, key)?.sharesMounts === true)
       ? "persistent volumes do not reach Docker tasks"
       : "isolators may lack rights",
   ];
-  return [
-    `warning: an earlier release created ${keys.length === 1 ? keys.join("") : `${keys.length} agents`} of ${spec.name}: ${lacks.join(", and ")}\n` +
-      "up --refresh-images fixes that; it recreates the agents, which ends their tasks",
-  ];
+  return renewalNotes(
+    keys,
+    (agents) => `an earlier release created ${agents} of ${spec.name}: ${lacks.join(", and ")}`,
+  );
+}
+
+/** An upgrade in place keeps an agent's container, and so its cgroup namespace, whichever release created it. */
+function privateCgroupNotes({ cluster, containers }: ClusterPlan, current: ClusterPlan): string[] {
+  const keys = containers
+    .filter(({ key, hostCgroups }) => hostCgroups !== true && containerOf(current, key)?.hostCgroups === true)
+    .map(({ key }) => key);
+  return renewalNotes(
+    keys,
+    (agents) => `${agents} of ${cluster} cannot find the tasks' cgroups from a private cgroup namespace`,
+  );
 }
 
 /**

@@ -46,9 +46,18 @@ export function unwrappedAgentNotes({ cluster, containers }: ClusterPlan): strin
   const keys = containers
     .filter((one) => one.hostProcesses && one.networkOf === undefined && wrapperOf(one) === undefined)
     .map(({ key }) => key);
+  return renewalNotes(
+    keys,
+    (agents) =>
+      `an earlier release created ${agents} of ${cluster}: Docker tasks may fail there with Engine 26 or later`,
+  );
+}
+
+/** Warns about outdated agents, if there are any, and says how to renew them. */
+export function renewalNotes(keys: readonly string[], problem: (agents: string) => string): string[] {
   if (keys.length === 0) return [];
   return [
-    `warning: an earlier release created ${keys.length === 1 ? keys.join("") : `${keys.length} agents`} of ${cluster}: Docker tasks may fail there with Engine 26 or later\n` +
+    `warning: ${problem(keys.length === 1 ? keys.join("") : `${keys.length} agents`)}\n` +
       "up --refresh-images fixes that; it recreates the agents, which ends their tasks",
   ];
 }

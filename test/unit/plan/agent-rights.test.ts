@@ -184,5 +184,8 @@ describe("an agent that manages cgroup v2", () => {
     const next = (given: PlanInputs) =>
       agents(preparedCluster(cluster, given, deployed).plan)[0]!.hostCgroups;
     assert.deepEqual([next(onV2), next({ ...onV2, renewAgents: true })], [undefined, true]);
+    const notes = (given: PlanInputs) => earlierAgentNotes(preparedCluster(cluster, given, deployed), given);
+    assert.match(notes(onV2).join(), /cannot find the tasks' cgroups.*\nup --refresh-images/);
+    assert.deepEqual(notes({ ...onV2, renewAgents: true }), []);
   });
 });
