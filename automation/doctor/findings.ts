@@ -82,7 +82,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
             check,
             what,
             "it creates the containers, and Pulumi's automatic downloads are off",
-            setUpCommand(),
+            setUpCommand() || mend,
           );
     }),
     ...Object.entries(cloudPlugins).map(([name, wanted]): Finding => {

@@ -10,7 +10,11 @@ export function hasSetUp(): boolean {
   return existsSync(path.join(packageRoot, script));
 }
 
-/** The command that runs the set-up from a folder, which is usually the user's project and not our clone. */
+/**
+ * The command that runs the set-up from a folder, which is usually the user's project and not our clone. It is
+ * empty if there is no set-up.
+ */
 export function setUpCommand(from = process.cwd()): string {
-  return `node ${from === packageRoot || !hasSetUp() ? script : shellWord(path.join(packageRoot, script))}`;
+  if (!hasSetUp()) return "";
+  return `node ${from === packageRoot ? script : shellWord(path.join(packageRoot, script))}`;
 }

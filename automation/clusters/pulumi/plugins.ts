@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { ClusterSpec } from "../../../config/spec";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { PreconditionError } from "../../../engine/precondition";
-import { setUpCommand } from "../../system/set-up-command";
+import { hasSetUp, setUpCommand } from "../../system/set-up-command";
 import { runProgram } from "../../../engine/program";
 import { type Lock, LockedError, takeLock } from "../../system/lock-file";
 import { livenessOf } from "../../system/process-name";
@@ -109,7 +109,7 @@ async function install(name: Plugin, { say, signal }: WorkOptions): Promise<void
 }
 
 export const noPulumi = (): string =>
-  `no Pulumi CLI was found\nrun the set-up (${setUpCommand()}), or install Pulumi and put it on PATH`;
+  `no Pulumi CLI was found\n${hasSetUp() ? `run the set-up (${setUpCommand()}), or ` : ""}install Pulumi and put it on PATH`;
 
 function reasonIn(stderr: string): string {
   const text = stripVTControlCharacters(stderr).trim();
