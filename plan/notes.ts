@@ -1,5 +1,5 @@
 import { noteLine, reviewCluster } from "../config/compatibility/review";
-import { containerNotes } from "../config/containers/ignored-keys";
+import { containerNotes, containerRemarks } from "../config/containers/ignored-keys";
 import { sharedFolderWarnings } from "../config/containers/shared-folders";
 import type { CellSpec, ClusterSpec, MatrixSpec, RuleNote } from "../config/spec";
 import { upgradedCell } from "../config/test-upgrade";
@@ -18,13 +18,13 @@ export function clusterNotes(spec: ClusterSpec, review = reviewCluster(spec)): s
 }
 
 /** Lists whose rules and library an unlisted build gets, and the flags and the keys of containers that are left out. */
-export function buildNotes(spec: ClusterSpec): string[] {
+export function buildNotes(spec: ClusterSpec, ofContainers = containerNotes): string[] {
   const { masters, libmesos } = spec;
   const library =
     libmesos !== undefined && isUnlisted(masters)
       ? [`tests of ${masters.commit ?? masters.version} get libmesos ${libmesos}, not that build's own`]
       : [];
-  return [...ruleNotes(spec), ...library, ...flagNotes(spec), ...containerNotes(spec)];
+  return [...ruleNotes(spec), ...library, ...flagNotes(spec), ...ofContainers(spec)];
 }
 
 /** Returns a note about cloud costs, if the cluster creates machines. */
@@ -37,12 +37,20 @@ export function matrixNotes({ cells, notes = [] }: MatrixSpec): string[] {
   return [...notes, ...cellNotes(cells)];
 }
 
+/**
+ * Lists the notes to show before a run. The containers' ignored keys are left for a failure: the user cannot remove them
+ * from a file that Compose uses too, so every run would repeat them.
+ */
+export function runNotes(cells: readonly CellSpec[]): string[] {
+  return cellNotes(cells, containerRemarks);
+}
+
 /** Lists the distinct notes for these cells. A note that applies to only some cells says how many are affected. */
-export function cellNotes(cells: readonly CellSpec[]): string[] {
+export function cellNotes(cells: readonly CellSpec[], ofContainers = containerNotes): string[] {
   const counts = new Map<string, number>();
   const texts = cells.flatMap((cell) => [
     ...cell.warnings.map(warning),
-    ...(cell.refused.length > 0 ? [] : notesOfCell(cell)),
+    ...(cell.refused.length > 0 ? [] : notesOfCell(cell, ofContainers)),
   ]);
   for (const text of texts) {
     counts.set(text, (counts.get(text) ?? 0) + 1);
@@ -58,10 +66,10 @@ export function cellNotes(cells: readonly CellSpec[]): string[] {
 }
 
 /** Lists the notes about a cell's cluster, before and after its upgrade. */
-export function notesOfCell(cell: CellSpec): string[] {
+export function notesOfCell(cell: CellSpec, ofContainers = containerNotes): string[] {
   const upgraded = cell.upgradeBuild && upgradedCell(cell);
   const later = upgraded === undefined ? [] : ruleNotes(upgraded);
-  return [...new Set([...buildNotes(cell.cluster), ...later, ...upgradeWarnings(cell)])];
+  return [...new Set([...buildNotes(cell.cluster, ofContainers), ...later, ...upgradeWarnings(cell)])];
 }
 
 function ruleNotes({ masters, agents }: ClusterSpec): string[] {

@@ -1,5 +1,5 @@
 import type { ClusterSpec, MatrixSpec, TestSpec } from "../../config/spec";
-import { cellNotes } from "../../plan/notes";
+import { runNotes } from "../../plan/notes";
 import { requireOpenssl } from "../clusters/security/authority";
 import { reviewCellsForLocalEngine } from "../clusters/checks/engine-review";
 import { subnetCapacity } from "../clusters/checks/subnet";
@@ -58,7 +58,7 @@ export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
   if (matrix.test.build !== undefined) await options.onBuilt?.();
   const { test, chosen } = afterBuild(matrix, run.cells);
   const cells = await reviewCellsForLocalEngine(chosen);
-  for (const text of cellNotes(cells.map(({ cell }) => cell))) note(text);
+  for (const text of runNotes(cells.map(({ cell }) => cell))) note(text);
   for (const text of inspectCertificates(clustersOf(cells)).warnings) note(text);
 
   // Take the target from the first cell that will run, because all cells have the same target.

@@ -1,5 +1,6 @@
 // A run, from top to bottom. attempt/attempt.ts continues with one cell, and cell/run.ts with that cell's worker.
 import { addAbortListener } from "node:events";
+import { ignoredKeyNotes } from "../../config/containers/ignored-keys";
 import { ConfigError } from "../../config/problems/problem";
 import type { MatrixSpec } from "../../config/spec";
 import { errorMessage } from "../../engine/error-message";
@@ -38,6 +39,7 @@ export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): P
     try {
       const baselines = await runBaselines(run);
       await runCells(run, cellsToRun(run, baselines));
+      noteIgnoredKeys(run);
     } finally {
       await tidyUp(run);
     }
@@ -136,6 +138,12 @@ async function tidyUp(run: PreparedRun): Promise<void> {
   }
   const kept = run.record.results().some((result) => result.kept);
   run.record.leave(await removePools(run.pools, kept, { say: run.note, giveUp: run.options.giveUp }));
+}
+
+/** A key that we ignore, such as a host port, may be why a cell did not pass. */
+function noteIgnoredKeys({ cells, record, note }: PreparedRun): void {
+  if (!record.results().some(({ verdict }) => ["failed", "not-ready"].includes(verdict))) return;
+  for (const text of new Set(cells.flatMap(({ cell }) => ignoredKeyNotes(cell.cluster)))) note(text);
 }
 
 function noteLimits({ test, room, note }: PreparedRun, cells: number): void {

@@ -56,6 +56,28 @@ export function portEntries({ ports = [] }: ContainerInput): PortEntry[] {
 
 /** Returns one note about everything in which the user's containers differ from Compose's, if there is anything. */
 export function containerNotes(spec: ClusterSpec): string[] {
+  return asNote([...ignoredLines(spec), ...remarksOf(spec)]);
+}
+
+/** The part of that note which lists the ignored keys. */
+export function ignoredKeyNotes(spec: ClusterSpec): string[] {
+  return asNote(ignoredLines(spec));
+}
+
+/** The rest of that note, such as the variables that are not set. */
+export function containerRemarks(spec: ClusterSpec): string[] {
+  return asNote(remarksOf(spec));
+}
+
+function asNote(lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [`containers: ${lines.map(printable).join("\n  ")}`];
+}
+
+function remarksOf({ containers = [] }: ClusterSpec): string[] {
+  return [...new Set(containers.flatMap(({ remarks = [] }) => remarks))];
+}
+
+function ignoredLines(spec: ClusterSpec): string[] {
   const { containers = [] } = spec;
   const ignoredBy = (one: ContainerSpec): readonly string[] => [
     ...(one.ignored ?? []),
@@ -69,16 +91,14 @@ export function containerNotes(spec: ClusterSpec): string[] {
   });
   const [published, ...more] = having(hostPorts).filter(({ ports }) => ports.length > 0);
   const prefix = variablePrefix(published?.name ?? "");
-  const lines = [
+  return [
     ...(ignored.length === 0 ? [] : [`ignored: ${ignored.join(", ")}`]),
     ...(published === undefined
       ? []
       : [
           `instead of a host port, use ${prefix}_HOST and ${prefix}_PORT${more.length > 0 ? ", and so on" : ""}`,
         ]),
-    ...new Set(containers.flatMap(({ remarks = [] }) => remarks)),
   ];
-  return lines.length === 0 ? [] : [`containers: ${lines.map(printable).join("\n  ")}`];
 }
 
 /** Whether we copy files into a container, which Docker refuses if its root is read-only. */
