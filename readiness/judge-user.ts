@@ -39,8 +39,11 @@ export function unmetUserConditions(seen: readonly NodeObservation[]): Missing[]
     .filter(({ node, container }) => node.user !== undefined && !isUserReady(node, container))
     .toSorted((a, b) => waits(a) - waits(b))
     .map(({ node, container }) => {
-      const goal = `${node.key} ${node.user?.finishes === true ? "has finished" : "is healthy"}`;
-      return { node, goal, condition: `${goal} (${stateText(container)})` };
+      const isJob = node.user?.finishes === true;
+      const goal = `${node.key} ${isJob ? "has finished" : "is healthy"}`;
+      const state = stateText(container);
+      const problem = `${node.key} ${isJob ? "has not finished" : "is not ready"}: ${state}`;
+      return { node, goal, condition: `${goal} (${state})`, problem };
     });
 }
 

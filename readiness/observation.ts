@@ -42,6 +42,8 @@ export interface Missing {
    * The condition as shown in progress output. It omits details that change on every attempt, such as socket errors.
    */
   readonly goal?: string;
+  /** What is wrong, for a condition that would read like good news, such as "db is healthy". */
+  readonly problem?: string;
 }
 
 /** The unmet conditions of a failed wait, and the container that is most likely to blame. */

@@ -125,10 +125,12 @@ async function notReady(
   { missing: unmet, culprit, seconds }: Unready,
 ): Promise<NotReady> {
   const missing = unmet.map((m) => m.condition);
+  const problems = unmet.flatMap(({ problem }) => problem ?? []);
+  const areProblems = problems.length === unmet.length;
   const blame = await inspectCulprit(links, culprit);
   const message = [
-    `not ready after ${seconds.toFixed(1)} s (deadline ${plan.timeoutSeconds} s); missing:`,
-    ...missing.map((condition) => `  - ${condition}`),
+    `not ready after ${seconds.toFixed(1)} s (deadline ${plan.timeoutSeconds} s)${areProblems ? ":" : "; missing:"}`,
+    ...(areProblems ? problems : missing).map((text) => `  - ${text}`),
     ...(blame === undefined ? [] : describeCulprit(blame)),
   ].join("\n");
   return { kind: "not-ready", message, missing, blame };
@@ -160,7 +162,9 @@ async function inspectCulprit(
 export function describeCulprit(blame: Culprit): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
   const fate = blame.restarts > 0 ? `${state}, ${blame.restarts} restarts` : state;
-  const distinct = blame.lastLines.filter((line, i, all) => !all.includes(line, i + 1));
+  const distinct = blame.lastLines.filter(
+    (line, i, all) => blame.restarts === 0 || !all.includes(line, i + 1),
+  );
   const lines = distinct.length > 0 ? distinct : ["(it wrote nothing)"];
   const why = blame.cause === undefined ? "" : `, because ${blame.cause}`;
   return [

@@ -43,7 +43,8 @@ export async function awaitUserContainers(
     await docker(["start", container], { engine: linkOf(links, host).engine, signal }).catch(
       (error: unknown) => {
         if (!(error instanceof DockerError)) throw error;
-        refused.push({ node, condition: `${key} starts (${error.message.replaceAll("\n", "; ")})` });
+        const why = error.message.replaceAll("\n", "; ");
+        refused.push({ node, condition: `${key} starts (${why})`, problem: `${key} cannot start: ${why}` });
       },
     );
   };
@@ -92,5 +93,6 @@ async function lastCheckOf(culprit: NodeObservation | undefined, links: HostLink
   const [output = ""] = await hideSecretsOf(node, [check.output], linkOf(links, node.host).engine);
   const text = output.trim().split("\n").at(-1)?.slice(0, 200) ?? "";
   const result = `it last exited with code ${check.exitCode}${text === "" ? "" : `: ${text}`}`;
-  return [{ node, condition: `the health check of ${node.key} passes (${result})` }];
+  const name = `the health check of ${node.key}`;
+  return [{ node, condition: `${name} passes (${result})`, problem: `${name} has not passed: ${result}` }];
 }

@@ -21,6 +21,8 @@ export type RunEvent =
       readonly text: string;
       /** The newest lines that the test printed since the previous event. */
       readonly output?: LineBatch;
+      /** Marks the first part of the phase `test`, in which the user's containers start. */
+      readonly startsContainers?: boolean;
     }
   | { readonly kind: "finished"; readonly result: CellResult };
 

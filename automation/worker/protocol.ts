@@ -127,6 +127,8 @@ export interface Progress {
   readonly warning?: true;
   /** The lines that the test printed since the previous message. */
   readonly output?: LineBatch;
+  /** Marks the first part of the phase `test`, in which the user's containers start. */
+  readonly startsContainers?: boolean;
 }
 
 /** The settings of a run that decide what an attempt's facts mean. */

@@ -12,8 +12,8 @@ import {
   type FromWorker,
   type Job,
   type Judged,
-  type LineBatch,
   type Phase,
+  type Progress,
   runnerDiedReason,
   stackOf,
   type ToWorker,
@@ -23,7 +23,11 @@ export interface JobContext {
   /** The id of the process that started the worker. */
   readonly parent: string;
   readonly signal: AbortSignal;
-  readonly progress: (phase: Phase, text: string, output?: LineBatch) => void;
+  readonly progress: (
+    phase: Phase,
+    text: string,
+    details?: Pick<Progress, "output" | "startsContainers">,
+  ) => void;
   readonly warn: (phase: Phase, text: string) => void;
   /** Passes values to hide on to the parent. */
   readonly share: (learned: Learned) => void;
@@ -55,9 +59,9 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
   let preloaded: Promise<unknown> | undefined;
   let jobs = 0;
   let sawUncaughtError = false;
-  const progress: JobContext["progress"] = (phase, text, output) => {
+  const progress: JobContext["progress"] = (phase, text, details) => {
     phaseNow = phase;
-    send({ kind: "progress", phase, text, ...(output === undefined ? {} : { output }) });
+    send({ kind: "progress", phase, text, ...details });
   };
   const warn: JobContext["warn"] = (phase, text) => send({ kind: "progress", phase, text, warning: true });
   const share: JobContext["share"] = (learned) => send({ kind: "learned", learned });

@@ -218,7 +218,7 @@ describe("up -- CMD with a container that crashes @long", function () {
     assert.deepEqual([code, stdout], [4, ""], stderr);
     assert.match(
       stderr,
-      /db is healthy \(it exited with code 7\)[^]*\| giving up[^]*it was removed; to keep it/,
+      /db is not ready: it exited with code 7[^]*\| giving up[^]*it was removed; to keep it/,
     );
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });

@@ -46,7 +46,7 @@ describe("the example with a scheduler and a database, on two versions with --re
     const { db, scheduler } = exampleContainers();
     // The database is healthy only if it has the secret, which a reset must bring along.
     const healthcheck = { test: `[ $\${#TOKEN} = ${token.length} ] && pg_isready --host localhost` };
-    const containers = { db: { ...db, environment: { TOKEN: secret }, healthcheck }, scheduler };
+    const containers = { db: { ...db, environment: { TOKEN: secret }, healthcheck, logging: {} }, scheduler };
     const config = { versions: ["1.4.3", "1.11.0"], command: exampleTest, cluster: { containers } };
     const ran = await runMatrix(scratch, config, { ...withToken, args: ["--reuse", "--concurrency", "2"] });
     for (const { cluster } of ran.report.cells) if (cluster !== undefined) clusters.add(cluster);
@@ -65,6 +65,8 @@ describe("the example with a scheduler and a database, on two versions with --re
     const volumes = await Promise.all([...clusters].map((name) => labelled(`mesos-matrix.cluster=${name}`)));
     assert.equal(new Set(volumes.flat().filter((name) => name.endsWith("-volume-rows"))).size, 2);
     assert.ok((stderr.match(/building \S+ of \S+\/db$/gm) ?? []).length <= 1, stderr);
+    assert.match(stderr, /1\.4\.3: start your containers$[^]*1\.4\.3: test$/m);
+    assert.doesNotMatch(stderr, /ignored: /, "a run that passes does not list the ignored keys");
   });
 
   it("gave the containers their stop signal, although their clusters stay", () => {
@@ -137,7 +139,7 @@ describe("the user's containers @long", function () {
     const healthcheck = { test: 'echo "no answer for $$TOKEN"; exit 1', interval: "500ms", retries: 4 };
     const containers = {
       db: { image: debian, command: ["sh", "-c", script], environment, healthcheck, volumes: ["/data"] },
-      app: { image: debian, command: "sleep 600", depends_on: ["db"] },
+      app: { image: debian, command: "sleep 600", depends_on: ["db"], ports: ["8080:80"] },
     };
     const axes = { "containers.db.environment.MODE": ["crash", "stuck"] };
     const text = matrixFile({ command: ["true"], cluster: { containers, timings: "default" }, axes });
@@ -145,12 +147,14 @@ describe("the user's containers @long", function () {
     const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800, ...withToken });
     assert.equal(code, 4, stdout + stderr);
     const { run, cells } = JSON.parse(stdout) as Ran["report"];
+    assert.doesNotMatch(stderr, /: test$/m);
+    assert.equal(stderr.match(/instead of a host port, use MESOS_MATRIX_APP_HOST/g)?.length, 1, stderr);
     const [crash, stuck] = cells;
-    assert.match(crash?.reason ?? "", /db is healthy \(it exited with code 7\)[^]*\| giving up/);
+    assert.match(crash?.reason ?? "", /s\):\n.*db is not ready: it exited with code 7[^]*\| giving up/);
     assert.match(crash?.cause?.text ?? "", /^your container db exited with code 7\. .*giving up/);
     assert.match(
       stuck?.reason ?? "",
-      /app is healthy \(it has not been started\)[^]*code 1: no answer for \[secret/,
+      /app is not ready: it has not been started[^]*code 1: no answer for \[secret/,
     );
     assert.match(stuck?.cause?.text ?? "", /^your container db fails its health check/);
     assert.ok(crash?.logs.some((log) => JSON.stringify(log).includes("-db.log")));

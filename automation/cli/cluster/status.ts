@@ -40,7 +40,7 @@ export async function statusCommand(
     return { seen: now, failures: await proveByTasks(now, links, how) };
   });
   const { missing: ofMesos, leader } = judge(seen);
-  const missing = [...ofMesos, ...unmetUserConditions(seen)];
+  const ofUser = unmetUserConditions(seen);
   const { containers: users = [] } = containerEndpoints(seen);
   const nodes = seen.map(({ node, container, healthy, version }) => ({
     node: node.key,
@@ -53,7 +53,7 @@ export async function statusCommand(
     published: (node.user && node.host !== localHost ? undefined : container?.published[node.port]) ?? null,
     ports: users.find(({ key }) => key === node.key)?.ports,
   }));
-  const conditions = [...missing, ...failures].map(({ condition }) => condition);
+  const conditions = [...ofMesos, ...ofUser, ...failures].map(({ condition }) => condition);
   const finished = seen.filter(hasFinished).map(({ node }) => node.key);
   const width = Math.max(...nodes.map(({ node }) => node.length));
   const rows = nodes.map(({ node, status, restarts, version, leads, published, ports }, i) =>
@@ -78,9 +78,10 @@ export async function statusCommand(
           `${name} is ready${options.task === true ? " for tasks" : ""}: ${mesos} Mesos ${nodes.find(({ leads }) => leads)?.version ?? ""}`,
         ]
       : [
-          "missing:",
-          ...missing.map(({ condition }) => `  - ${condition}`),
+          ...(conditions.length > ofUser.length ? ["missing:"] : []),
+          ...ofMesos.map(({ condition }) => `  - ${condition}`),
           ...failureLines(failures),
+          ...ofUser.map(({ condition, problem }) => problem ?? condition),
           ...downLines(name, findDownNodes(seen)),
         ];
   const tasks = options.task === true ? { failedTasks: failures } : {};

@@ -1,3 +1,5 @@
+import type { Phase } from "../../worker/protocol";
+import type { RunEvent } from "../../runs/events";
 import { printable } from "../../../config/problems/wording";
 import type { CellResult } from "../../report/run-report";
 import { marks, reuseMark, standingOf } from "../../report/summary";
@@ -25,4 +27,11 @@ export function retryLine({ cell, attempt }: { readonly cell: string; readonly a
 
 function coloured(text: string, colour: number): string {
   return `\u001b[${colour}m${text}\u001b[0m`;
+}
+
+export type ShownPhase = Phase | "start";
+
+/** A cell is not shown as testing while its containers start, or a container's failure would look like the test's. */
+export function shownPhase({ phase, startsContainers }: RunEvent & { kind: "phase" }): ShownPhase {
+  return startsContainers === true ? "start" : phase;
 }

@@ -3,16 +3,15 @@ import type { CellResult } from "../../report/run-report";
 import { withoutPreamble } from "../../report/explanation";
 import { needsReason, reuseMark, standingOf } from "../../report/summary";
 import { duration, oneLine, readableLine } from "../../report/text";
-import type { Phase } from "../../worker/protocol";
 import type { RunEvent, View } from "../../runs/events";
 import { Footer, type Terminal } from "./foot";
-import { finishedLine, markOf, retryLine } from "./lines";
+import { finishedLine, markOf, retryLine, shownPhase, type ShownPhase } from "./lines";
 import { clock, secondsSince } from "./status-line";
 import { formatTimeLeft, secondsLeft } from "./time-left";
 
 interface Running {
   readonly since: number;
-  phase: Phase;
+  phase: ShownPhase;
   phaseSince: number;
   text: string;
 }
@@ -140,7 +139,8 @@ export function liveView(terminal: Terminal, colours = false, options: LiveOptio
   };
 }
 
-function after(before: Running | undefined, { phase, text }: RunEvent & { kind: "phase" }): Running {
+function after(before: Running | undefined, event: RunEvent & { kind: "phase" }): Running {
+  const [phase, text] = [shownPhase(event), event.text];
   const now = performance.now();
   const same = before?.phase === phase ? before : undefined;
   const line = readableLine(joinRemedy(text), 500);

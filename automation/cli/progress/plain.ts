@@ -1,18 +1,18 @@
 import { readableLine } from "../../report/text";
 import { joinRemedy, printable, printableLines } from "../../../config/problems/wording";
-import type { Phase } from "../../worker/protocol";
 import type { RunEvent, View } from "../../runs/events";
-import { finishedLine, retryLine } from "./lines";
+import { finishedLine, retryLine, shownPhase, type ShownPhase } from "./lines";
 
 /**
  * The display label of each phase. The `ready` phase is not labelled "ready", because the cluster only becomes
  * ready when that phase ends.
  */
-const words: Readonly<Record<Phase, string>> = {
+const words: Readonly<Record<ShownPhase, string>> = {
   images: "images",
   create: "create",
   ready: "wait until ready",
   turn: "wait for its turn",
+  start: "start your containers",
   test: "test",
   destroy: "destroy",
 };
@@ -27,7 +27,10 @@ const pause = 30;
  * @param verbose also show every change of a status text, and the tests' output
  */
 export function plainView(write: (text: string) => void, verbose = false): View {
-  const running = new Map<string, { readonly phase: Phase; readonly text: string; readonly since: number }>();
+  const running = new Map<
+    string,
+    { readonly phase: ShownPhase; readonly text: string; readonly since: number }
+  >();
   const ticker = setInterval(() => {
     for (const [cell, { text, since }] of running) {
       const seconds = Math.round((performance.now() - since) / 1000);
@@ -55,14 +58,15 @@ export function plainView(write: (text: string) => void, verbose = false): View 
           write(`${printable(retryLine(event))}\n`);
           return;
         case "phase": {
-          const { cell, phase, text } = event;
+          const { cell, text } = event;
+          const phase = shownPhase(event);
           const before = running.get(cell);
           // Print a line only when the phase changes, because the status text within a phase changes too
           // often.
           const samePhase = before?.phase === phase;
           if (!samePhase) write(`${printable(cell)}: ${words[phase]}\n`);
           running.set(cell, { phase, text, since: samePhase ? before.since : performance.now() });
-          if (verbose) write(details(event));
+          if (verbose) write(details(event, phase));
           return;
         }
         case "finished":
@@ -75,7 +79,7 @@ export function plainView(write: (text: string) => void, verbose = false): View 
   };
 }
 
-function details({ cell, phase, text, output }: RunEvent & { kind: "phase" }): string {
+function details({ cell, text, output }: RunEvent & { kind: "phase" }, phase: ShownPhase): string {
   const name = printable(cell);
   if (output === undefined) return text === "" ? "" : `${name}: ${words[phase]}: ${printableLines(text)}\n`;
   const left = output.leftOut === 0 ? [] : [`... ${output.leftOut} more lines`];

@@ -38,10 +38,10 @@ export class CellFilter implements Disposable {
     this.#timer = setInterval(() => this.#tick(), 1000);
     this.context = {
       ...context,
-      progress: (phase, text, output) => {
+      progress: (phase, text, details) => {
         const clean = this.filter.error(text);
         this.#tell();
-        context.progress(phase, clean, output);
+        context.progress(phase, clean, details);
       },
       warn: (phase, text) => {
         const clean = this.filter.error(text);

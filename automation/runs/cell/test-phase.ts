@@ -46,7 +46,9 @@ interface TestContext extends JobContext {
 export async function testCluster(job: CellJob, context: TestContext): Promise<Tested> {
   const { up, signal, progress, secrets, recording } = context;
   const { plan } = job.change.after;
-  const news = (text: string): void => progress("test", text);
+  let startsContainers = hasUserContainers(plan);
+  const news = (text: string): void => progress("test", text, startsContainers ? { startsContainers } : {});
+  let drillStatus = "";
   const learn = (): Promise<string[]> => learnWhatWasSent(plan, recording, secrets, signal);
   news("");
   const [reported] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
@@ -61,19 +63,27 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       job.drill &&
       (await (
         await import("./drill.js")
-      ).drillDuringTest(job, job.drill, { signal, say: news, recording, learn }));
+      ).drillDuringTest(job, job.drill, {
+        signal,
+        say: (text) => news((drillStatus = text)),
+        recording,
+        learn,
+      }));
     const observesContact = job.test.framework !== false;
     const how = { isFresh: true, observesContact, signal, say: news, afterFault: drilling?.afterFault };
-    if (hasUserContainers(plan)) withContainers = await startTest(plan, how);
+    if (startsContainers) withContainers = await startTest(plan, how);
     failure = withContainers?.failure;
-    // The progress line must not go on saying that a container is awaited.
-    if (withContainers !== undefined && drilling === undefined) news("");
   } catch (error) {
     failure = failed(error);
   }
   using _withContainers = withContainers;
   if (failure !== undefined)
     return { facts: { up: failure, drill: await drilling?.end() }, ...reported, gate: drilling?.gate };
+  if (startsContainers) {
+    startsContainers = false;
+    // The progress line must not go on saying that a container is awaited.
+    news(drillStatus);
+  }
   const started = new Date().toISOString();
   const output = new TestLines();
   const upgrading = job.upgrade && upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
@@ -88,7 +98,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       started: withContainers,
       leader: up.leader,
       onLine: (line) => output.add(line),
-      onLines: (batch) => progress("test", batch.lines.at(-1) ?? "", batch),
+      onLines: (batch) => progress("test", batch.lines.at(-1) ?? "", { output: batch }),
     });
     ran = { up, test };
   } catch (error) {

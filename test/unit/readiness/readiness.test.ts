@@ -184,6 +184,10 @@ describe("readiness check", () => {
       "  | starting",
       "  | no disk",
     ]);
+    assert.deepEqual(
+      describeCulprit({ ...blame, restarts: 0 }).slice(1),
+      lastLines.map((line) => `  | ${line}`),
+    );
   });
 });
 
