@@ -54,6 +54,9 @@ const all: readonly MesosVersion[] = Object.entries(table).map(([tag, row]) => (
 }));
 
 const positions = new Map(all.map((v, i) => [v.tag, i]));
+const twins = new Map(
+  all.map(({ tag, commit }) => [tag, all.find((other) => other.commit === commit && other.tag !== tag)?.tag]),
+);
 
 /**
  * Every known version, oldest first. Candidates precede their release, and Clusterd's releases follow 1.11.0.
@@ -131,8 +134,7 @@ export function compareVersions(one: string, other: string): number {
  * Returns the other tag of the same commit, if any. A Mesos release has the same commit as its last release candidate.
  */
 export function twinOf(tag: string): string | undefined {
-  const commit = findVersion(tag)?.commit;
-  return all.find((other) => other.commit === commit && other.tag !== tag)?.tag;
+  return twins.get(tag);
 }
 
 /** Whether the rules of `tag` lie in the inclusive range `[first, last]` of known tags. Throws if it has none. */

@@ -11,7 +11,9 @@ export function nearestOf(word: string, candidates: readonly string[], limit: nu
   if (word.length > 64) return [];
   const wanted = fold(word);
   const allowed = Math.max(1, Math.floor(wanted.length / 3));
+  // The distance is at least the difference in length, which is far cheaper to compute.
   return [...new Set(candidates)]
+    .filter((candidate) => Math.abs(fold(candidate).length - wanted.length) <= allowed)
     .map((candidate) => ({ candidate, distance: editDistance(wanted, fold(candidate)) }))
     .filter(({ distance }) => distance <= allowed)
     .sort((a, b) => a.distance - b.distance)

@@ -12,12 +12,17 @@ export class Repository {
 
   constructor(files: Readonly<Record<string, string>> = {}) {
     fs.mkdirSync(this.top);
-    this.git("init", "--quiet", "--initial-branch=main");
+    this.git("init", "--quiet", "--initial-branch=main", "--template=");
     for (const [name, text] of Object.entries(files)) this.write(name, text);
   }
 
   git(...args: string[]): string {
-    const settings = ["user.name=t", "user.email=t@localhost", "protocol.file.allow=always"];
+    const settings = [
+      "user.name=t",
+      "user.email=t@localhost",
+      "protocol.file.allow=always",
+      "maintenance.auto=false",
+    ];
     return execFileSync("git", [...settings.flatMap((setting) => ["-c", setting]), ...args], {
       cwd: this.top,
       env: { ...process.env, GIT_CONFIG_GLOBAL: "/dev/null" },
