@@ -4,7 +4,7 @@ import { agentSetting } from "../config/compatibility/settings";
 import type { ClusterSpec } from "../config/spec";
 import { chainOf } from "./hosts/firewall";
 import { portsFrom } from "./ports";
-import { hostNeeds } from "./hosts/preparation";
+import { hostNeeds } from "./hosts/needs";
 import type { ContainerPlan, HostPlan, HostSetupPlan } from "./types";
 
 /** Plans the setup of every SSH host. A host is set up before any of the cluster's containers run on it. */

@@ -1,7 +1,7 @@
 import type { JsonObject, SshLogin } from "../config/spec";
 import type { ResolvedImage } from "./inputs";
 import type { FirewallPlan } from "./hosts/firewall";
-import type { HostNeeds } from "./hosts/preparation";
+import type { HostNeeds } from "./hosts/needs";
 import type { ContainerSettings } from "../config/containers/container-settings";
 import type { Condition, HealthcheckSpec } from "../config/containers/container-spec";
 

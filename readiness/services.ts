@@ -1,5 +1,5 @@
 import { errorMessage } from "../engine/error-message";
-import { leaderStatusPath } from "../plan/containers/leader-proxy";
+import { leaderStatusPath } from "../plan/containers/leader-status";
 import type { ReadinessNode } from "../plan/types";
 import { countAddresses, type DnsRoute } from "./dns";
 import type { ContainerState } from "../engine/container-state";

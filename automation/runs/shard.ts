@@ -1,7 +1,3 @@
-import { isNumbered } from "../../config/drills/message-moment";
-import { stepAxis } from "../../config/axes/axis-names";
-import type { CellSpec } from "../../config/spec";
-
 /** The part of a matrix that one of several parallel jobs runs. `index` counts from 1. */
 export interface Shard {
   readonly index: number;
@@ -17,9 +13,4 @@ export function parseShard(text: string): Shard | undefined {
 /** Whether a shard gets the item at this position. Items are dealt out in turn, and without a shard all are taken. */
 export function isInShard(position: number, shard: Shard | undefined): boolean {
   return shard === undefined || position % shard.count === shard.index - 1;
-}
-
-/** Whether a cell is a sweep's step at a later occurrence of its message. Only its own shard has it in its total. */
-export function isLaterStep({ coordinates }: Pick<CellSpec, "coordinates">): boolean {
-  return isNumbered(coordinates[stepAxis] ?? "");
 }

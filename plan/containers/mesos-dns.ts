@@ -5,7 +5,8 @@ import { mesosDnsImages, mesosDnsKeyType, mesosDnsRelease } from "../../mesos/se
 import { imageOf, type ResolvedImage } from "../inputs";
 import { nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
-import { authorityFile, authorityUpload, certificateFile, keyFile, withCertificate } from "./security";
+import { authorityUpload, withCertificate } from "./security";
+import { authorityFile, certificateFile, keyFile } from "./tls-settings";
 import { credentialOf, generatedUpload } from "../generated";
 
 /** The config file's path. Mesos-DNS images look for the file in their working directory. */

@@ -19,7 +19,8 @@ import type { ContainerPlan, ReadinessNode, UploadPlan, UserNode, VolumePlan } f
 import { userPlaces, type UserPlace } from "../user-places";
 import { avoidingVarRun } from "../var-run";
 import { common, readinessNode, type Labels } from "./container";
-import { authorityFile, withTls } from "./security";
+import { withTls } from "./security";
+import { authorityFile } from "./tls-settings";
 
 type Variables = Readonly<Record<string, string>>;
 

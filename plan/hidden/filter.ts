@@ -1,4 +1,4 @@
-import { tlsVariables } from "../containers/security";
+import { tlsVariables } from "../containers/tls-settings";
 import { readingsOf } from "./escapes";
 import { bySyntax, cutLogins, type Found, inCommand, maySuggestValue, quotedInput } from "./in-text";
 import { Matcher, type Occurrence, type Span } from "./matcher";

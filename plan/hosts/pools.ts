@@ -1,5 +1,5 @@
 import type { CellSpec, GcpTargetSpec } from "../../config/spec";
-import { hostNeeds } from "./preparation";
+import { hostNeeds } from "./needs";
 
 /** Google Cloud machines that cells of a matrix share. */
 export interface MachinePool {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { asRoot, asUser, script, sshPort, type ScriptName } from "../../components/hosts/script";
 import { firewallVariables, type FirewallPlan } from "../../plan/hosts/firewall";
-import { checkVariables, prepareVariables, type HostNeeds } from "../../plan/hosts/preparation";
+import { checkVariables, prepareVariables } from "../../plan/hosts/preparation";
+import type { HostNeeds } from "../../plan/hosts/needs";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { closedPorts, listeners, openPorts } from "../lab/ports";

@@ -1,6 +1,7 @@
 import { script } from "../../../components/hosts/script";
 import type { ClusterSpec } from "../../../config/spec";
-import { checkVariables, hostNeeds } from "../../../plan/hosts/preparation";
+import { checkVariables } from "../../../plan/hosts/preparation";
+import { hostNeeds } from "../../../plan/hosts/needs";
 import { HostError, type SshLink } from "../../../engine/ssh/link";
 import { where } from "../../../engine/ssh/login";
 

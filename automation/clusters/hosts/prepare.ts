@@ -2,7 +2,7 @@ import { LABEL } from "../../../plan/labels";
 import type { ClusterSpec, SshHostSpec } from "../../../config/spec";
 import { wantedPorts } from "../../../plan/addresses-and-ports";
 import type { PortsOf, RemoteHost, RemoteInputs } from "../../../plan/inputs";
-import { hostNeeds } from "../../../plan/hosts/preparation";
+import { hostNeeds } from "../../../plan/hosts/needs";
 import { trafficOf } from "../../../plan/hosts/traffic";
 import { choosePorts, covers, portsFrom, type PortTaken, type TakenPorts } from "../../../plan/ports";
 import { listContainers } from "../../../engine/docker-queries";

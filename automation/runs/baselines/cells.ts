@@ -9,7 +9,8 @@ import { groupBy } from "../../system/group-by";
 import { aboutSweep } from "../../report/summary";
 import type { PlannedCells, RunCell } from "../planned-cells";
 import { chooseCells, type ChosenCell, type Selection } from "../selection";
-import { isInShard, isLaterStep } from "../shard";
+import { isInShard } from "../shard";
+import { isLaterStep } from "../later-step";
 import type { Baseline } from "./learn";
 
 /** The baselines of a run, by the family of cells that shares each. */

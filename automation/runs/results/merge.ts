@@ -2,7 +2,7 @@ import { ConfigError } from "../../../config/problems/problem";
 import { printable } from "../../../config/problems/wording";
 import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
-import { isLaterStep } from "../shard";
+import { isLaterStep } from "../later-step";
 
 /** A report and the folder that it was read from. */
 export interface Shard {

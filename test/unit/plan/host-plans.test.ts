@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { chainOf, firewallRules, type FirewallPlan } from "../../../plan/hosts/firewall";
 import { planGcp } from "../../../plan/hosts/gcp";
-import { hostNeeds } from "../../../plan/hosts/preparation";
+import { hostNeeds } from "../../../plan/hosts/needs";
 import { shellVariables } from "../../../plan/hosts/shell";
 import { agentGroup, clusterSpec } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";

@@ -39,6 +39,18 @@ describe("loading of the Pulumi SDK", () => {
     assert.equal(first, "zod");
   });
 
+  it("loads neither schemas nor compatibility rules to parse a command line, or to wait for a cluster", () => {
+    const files = [
+      "./dist/automation/cli/program.js",
+      "./dist/readiness/prove.js",
+      "./dist/config/compatibility/rules.js",
+    ];
+    const first = run(`
+      const isLoaded = () => Object.keys(require.cache).some((file) => /node_modules.zod|compatibility.rules/.test(file));
+      console.log(${JSON.stringify(files)}.find((file) => (require(file), isLoaded())));`);
+    assert.equal(first, files.at(-1));
+  });
+
   it("loads a single copy of the SDK even if npm installed one for each provider", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     const provider = path.join(folder, "node_modules", "@pulumi", "docker");

@@ -1,0 +1,2 @@
+/** The one request that the proxy at leader.mesos answers itself. */
+export const leaderStatusPath = "/mesos-matrix/leader";
