@@ -12,4 +12,8 @@ echo "--- compiling the Mesos programs"
 dpkg-deb -x "$parts"/android-libnativehelper-dev_*.deb "$parts"
 "$here/jni/build.sh" "$parts/usr/include/android/nativehelper" "$root/opt/mesos-matrix/libmesos" &
 "$here/build.sh" "$root/usr"
+read -ra cxx <<<"$CXX"
+libraries=$root/usr/lib/x86_64-linux-gnu
+mkdir -p "$libraries"
+"${cxx[@]}" -Wall -shared -fPIC -nodefaultlibs -o "$libraries/libnss_ownname.so.2" -x c "$here/own-name.c" -lc
 wait $!

@@ -41,9 +41,9 @@ compiling=$!
 # Extract only the Docker client, for --containerizers=docker,mesos. It comes first in its package, so stop there.
 tar -x -C / --occurrence ./usr/bin/docker < <(dpkg-deb --threads-max=1 --fsys-tarfile "$packages"/docker.io_*.deb 2>/dev/null)
 # An executor on a CNI network must resolve its container's name, and Mesos adds that name to /etc/hosts only for CNI
-# versions before 0.3. This module answers with the container's own address. It comes last, so it changes no other answer.
+# versions before 0.3. This module answers with the container's own address, through own-name.c.
 unpack / libnss-myhostname
-sed -i '/^hosts:/ s/$/ myhostname/' /etc/nsswitch.conf
+sed -i '/^hosts:/ s/$/ ownname/' /etc/nsswitch.conf
 # release/library.py runs pip. Only the modules that it loads are worth compiling.
 unpack "$tools/pip" python3-pip-whl
 python3 -m zipfile -e "$tools"/pip/usr/share/python-wheels/pip-*.whl /opt/mesos-matrix/pip
