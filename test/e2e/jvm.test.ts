@@ -120,8 +120,11 @@ describe("a JVM framework @long", function () {
     assert.equal(code, 0, stderr);
     const { cells } = JSON.parse(stdout) as RunReport;
     assert.deepEqual(
-      cells.map(({ tests }) => [tests?.total, tests?.skipped]),
-      [[3, 0]],
+      cells.map(({ tests }) => [
+        tests?.total,
+        tests?.cases.flatMap(({ name, outcome }) => (outcome === "passed" ? [] : name)),
+      ]),
+      [[4, ["survivesADrill"]]],
     );
   });
 
