@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { root, type Scratch } from "../e2e/harness";
+import { withEnv } from "../integration/with-env";
 
 /** Unpacks a released commit into the scratch folder, with this checkout's packages, and returns its path. */
 export function checkOut(commit: string, scratch: Scratch): string {
@@ -12,4 +13,12 @@ export function checkOut(commit: string, scratch: Scratch): string {
   });
   execFileSync("cp", ["-a", path.join(root, "node_modules"), tree]);
   return tree;
+}
+
+/**
+ * Gives a test its own state folder. Releases before e4756e95 do not reserve a pinned host key while they plan, so
+ * another test's `down` could delete its file as unused.
+ */
+export function withOwnState(scratch: Scratch): Disposable {
+  return withEnv({ XDG_STATE_HOME: path.join(scratch.path, "state") });
 }

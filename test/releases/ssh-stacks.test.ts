@@ -9,7 +9,7 @@ import { Lab } from "../lab/lab";
 import { tracesOn, UserSsh } from "../lab/user-ssh";
 import { succeeds, Workstation } from "../lab/workstation";
 import { needsLab } from "../needs-root";
-import { checkOut } from "./released-tree";
+import { checkOut, withOwnState } from "./released-tree";
 
 for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20"]) {
   needsLab.describe(`a stack on an ssh host that ${release} created`, function () {
@@ -18,6 +18,7 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20"]
     let scratch: Scratch;
     let user: UserSsh;
     let lab: Lab;
+    let state: Disposable;
 
     const run = async (tree: string, ...args: string[]): Promise<void> => {
       const program = path.relative(root, path.join(tree, "bin", "mesos-matrix"));
@@ -49,11 +50,13 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20"]
       // Log the arguments of every setup script, which is run as `sh -s ACTION`.
       const logger = '#!/bin/sh\n[ "$1" != -s ] || echo "$2" >>/var/actions\nexec /bin/sh "$@"\n';
       lab.host(1).write("/usr/local/bin/sh", logger, 0o755);
+      state = withOwnState(scratch);
       user = new UserSsh();
     });
     beforeEach(() => run(path.join(scratch.path, "old"), "up", file(1)));
     after(async () => {
       user[Symbol.dispose]();
+      state[Symbol.dispose]();
       await lab[Symbol.asyncDispose]();
       scratch[Symbol.dispose]();
     });

@@ -9,7 +9,7 @@ import { labelled, root, Scratch, start, uniqueName } from "../e2e/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
-import { checkOut } from "./released-tree";
+import { checkOut, withOwnState } from "./released-tree";
 
 const release = "24683eb";
 
@@ -86,6 +86,7 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
   });
 
   needsLab.it("does not replace the existing resources on an SSH host", async () => {
+    using _state = withOwnState(scratch);
     await using lab = await Lab.start([{ images: await clusterImages() }]);
     const { address, hostKey } = lab.host(1);
     const target = { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] };
