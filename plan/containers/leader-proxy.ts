@@ -6,11 +6,11 @@ import { imageOf } from "../inputs";
 import { ownServerName, ownUserAgent } from "../own-requests";
 import type { ClusterPlan, ContainerPlan } from "../types";
 import { common, type Planned, published, type ServiceContext } from "./container";
+import { leaderStatusPath } from "./leader-status";
 import { withCertificate } from "./security";
 import { certificateFile, keyFile } from "./tls-settings";
 
 const settingsFile = "/etc/mesos-matrix/leader-proxy.json";
-import { leaderStatusPath } from "./leader-status";
 
 /** Plans the proxy that passes each connection to the leading master. Its key is its name on the network. */
 export function planLeaderProxy(spec: ClusterSpec, around: ServiceContext): Planned {
