@@ -18,6 +18,9 @@ const few = 3;
 /** How many fields a sentence of a complete list names. Reports cut longer lines. */
 const fieldsPerSentence = 6;
 
+/** The operator API lists these for a framework only while it holds an offer. */
+const openOffer = /(?:^|\.)(?:offers|inverse_offers|offered_resources)$/;
+
 /** The mismatches that are likelier to trouble a reader come first. */
 const kinds: readonly Mismatch["kind"][] = ["replaced", "lacked", "value", "also had", "order"];
 
@@ -92,9 +95,12 @@ function fields(
   const isSnapshot = reply.stage === final || reply.message.kind === "response";
   const racy = releases.areSame && (isSnapshot || all.every((one) => one.text !== undefined));
   const isAnswer = reply.message.status !== undefined || isLastWord(reply, records.here.actions);
-  // Beside a field that this release is known to lack, an unexplained extra one is timing, such as an open offer.
+  // Beside a field that this release is known to lack, an unexplained extra one is timing. So is an offer
+  // that is open in only one of the cells, beside any known change.
   const isKnownLack = first.kind === "lacked" && first.change !== undefined;
-  const rivals = all.filter((one) => !isKnownLack || one.kind !== "also had" || one.change !== undefined);
+  const isTiming = ({ kind, path }: Mismatch): boolean =>
+    (isKnownLack && kind === "also had") || (first.change !== undefined && openOffer.test(path));
+  const rivals = all.filter((one) => one.change !== undefined || !isTiming(one));
   const reasons = new Set(rivals.map(({ change, names }) => change?.fact ?? names.join())).size;
   const kind = !racy && (first.kind === "replaced" || (isAnswer && reasons <= few)) ? "content" : "detail";
   return {

@@ -195,6 +195,18 @@ describe("what frameworks trip over", () => {
     assert.equal(asking({ pin: 1234 }, { pin: "[secret:0a1b2c3d]" }), "nothing");
   });
 
+  it("includes a missing list, even if only the other cell held an offer at that moment", () => {
+    const asked = (script: Script, more: object, lists: object): Script =>
+      script.post("/api/v1", { type: "GET_FRAMEWORKS" }, 200, {
+        get_frameworks: { frameworks: [{ active: true, ...more }], ...lists },
+      });
+    const holding = { offers: [{}], offered_resources: [{}], offer_constraints: {} };
+    assert.match(
+      blamed(asked(old(), {}, {}), asked(recent(), holding, { completed_frameworks: [] })),
+      /^stopped: .* lacked get_frameworks\.completed_frameworks/,
+    );
+  });
+
   it("leaves out the order of tasks, which is a matter of chance", () => {
     for (const key of ["id", "task_id"]) {
       const body = (...names: string[]): Json => ({ tasks: names.map((name) => ({ name, [key]: name })) });
