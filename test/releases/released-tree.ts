@@ -20,5 +20,8 @@ export function checkOut(commit: string, scratch: Scratch): string {
  * another test's `down` could delete its file as unused.
  */
 export function withOwnState(scratch: Scratch): Disposable {
-  return withEnv({ XDG_STATE_HOME: path.join(scratch.path, "state") });
+  const state = path.join(scratch.path, "state");
+  const backend = path.join(state, "mesos-matrix", "pulumi");
+  mkdirSync(backend, { recursive: true });
+  return withEnv({ XDG_STATE_HOME: state, PULUMI_BACKEND_URL: `file://${backend}?metadata=skip` });
 }
