@@ -42,7 +42,7 @@ export interface Missing {
    * The condition as shown in progress output. It omits details that change on every attempt, such as socket errors.
    */
   readonly goal?: string;
-  /** What is wrong, for a condition that would read like good news, such as "db is healthy". */
+  /** The error text for a condition that could be mistaken for a success message, such as "db is healthy". */
   readonly problem?: string;
 }
 

@@ -1,4 +1,4 @@
-/** The container path of the certificate of the authority that `tls: true` creates. */
+/** The container path of the CA certificate that `tls: true` creates. */
 export const authorityFile = "/etc/mesos-matrix/tls/ca.pem";
 export const keyFile = "/etc/mesos-matrix/tls/key.pem";
 export const certificateFile = "/etc/mesos-matrix/tls/cert.pem";
