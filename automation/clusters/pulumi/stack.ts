@@ -1,4 +1,4 @@
-// This module loads Pulumi's SDK, which takes half a second. Code that only sometimes needs Pulumi should
+// This module loads Pulumi's SDK, which is slow. Code that only sometimes needs Pulumi should
 // therefore load this module lazily, with `import()`.
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";

@@ -10,6 +10,7 @@ describe("loading of the Pulumi SDK", () => {
     execFileSync(process.execPath, ["-e", `require("./launch/one-pulumi"); ${code}`], {
       cwd: packageRoot,
       encoding: "utf8",
+      stdio: "pipe",
     }).trim();
 
   it("does not load the SDK at startup, except for the preview command", () => {
@@ -49,6 +50,30 @@ describe("loading of the Pulumi SDK", () => {
       const isLoaded = () => Object.keys(require.cache).some((file) => /node_modules.zod|compatibility.rules/.test(file));
       console.log(${JSON.stringify(files)}.find((file) => (require(file), isLoaded())));`);
     assert.equal(first, files.at(-1));
+  });
+
+  it("loads TypeScript and npm only once a function is serialized", () => {
+    const output = run(`
+      const loaded = () => ["typescript.js", "/arborist/"].map((name) => Object.keys(require.cache).some((file) => file.includes(name)));
+      const { runtime } = require("@pulumi/pulumi");
+      const before = loaded();
+      runtime.serializeFunction(() => 6 * 7).then(({ text }) => {
+        const exported = {};
+        new Function("exports", text)(exported);
+        console.log(JSON.stringify([before, loaded(), exported.handler()]));
+      });`);
+    assert.deepEqual(JSON.parse(output), [[false, false], [true, false], 42]);
+  });
+
+  it("still finds a leaked promise, and records where it began only on request", () => {
+    const leak = (debug: string): string =>
+      run(`
+        process.env.PULUMI_DEBUG_PROMISE_LEAKS = "${debug}";
+        const sdk = require("@pulumi/pulumi/runtime/debuggable");
+        (function culprit() { sdk.debuggablePromise(new Promise(() => {}), "test"); })();
+        const [leaked] = sdk.leakedPromises()[0];
+        console.log(sdk.promiseDebugString(leaked).includes("culprit"), Error.stackTraceLimit);`);
+    assert.deepEqual([leak(""), leak("true")], ["false 10", "true 10"]);
   });
 
   it("loads a single copy of the SDK even if npm installed one for each provider", () => {
