@@ -58,6 +58,9 @@ const twins = new Map(
   all.map(({ tag, commit }) => [tag, all.find((other) => other.commit === commit && other.tag !== tag)?.tag]),
 );
 
+/** The results of `rulesOf` for unlisted tags, because a lookup in a table asks once for every row. */
+const borrowedRules = new Map<string, MesosVersion | undefined>();
+
 /**
  * Every known version, oldest first. Candidates precede their release, and Clusterd's releases follow 1.11.0.
  * Source: tags of apache/mesos and m3scluster/clusterd.
@@ -86,7 +89,12 @@ export function findVersion(tag: string): MesosVersion | undefined {
  */
 export function rulesOf(tag: string): MesosVersion | undefined {
   const listed = findVersion(tag);
-  if (listed !== undefined || sortKey(tag) === undefined) return listed;
+  if (listed !== undefined || !versionPattern.test(tag)) return listed;
+  if (!borrowedRules.has(tag)) borrowedRules.set(tag, nearestEarlier(tag));
+  return borrowedRules.get(tag);
+}
+
+function nearestEarlier(tag: string): MesosVersion | undefined {
   const isClusterd = kindOf(tag) === "clusterd";
   const earlier = all.filter((known) => compareVersions(known.tag, tag) < 0);
   return (

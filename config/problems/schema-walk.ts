@@ -33,7 +33,16 @@ export function takesScalar(schema: z.ZodType): boolean {
 }
 
 /** Lists all key paths in `schema`, using 0 for array indexes. The free-form keys of records are skipped. */
-export function pathsIn(schema: z.ZodType): Path[] {
+export function pathsIn(schema: z.ZodType): readonly Path[] {
+  const paths = listedPaths.get(schema) ?? listPaths(schema);
+  listedPaths.set(schema, paths);
+  return paths;
+}
+
+/** The results of `pathsIn`, which is called for every unknown key of a file. */
+const listedPaths = new WeakMap<z.ZodType, readonly Path[]>();
+
+function listPaths(schema: z.ZodType): Path[] {
   const bare = unwrap(schema);
   if (bare instanceof z.ZodUnion) return branches(bare).flatMap(pathsIn);
   if (bare instanceof z.ZodArray) return pathsIn(bare.element as z.ZodType).map((path) => [0, ...path]);

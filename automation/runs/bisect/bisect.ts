@@ -94,9 +94,11 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   const { good, bad, earlier, signal, onProgress } = options;
   const between = seriesBetween(good, bad, own);
   const chosen = chooseCell(text, file, options);
+  const parsed = new Map<string, MatrixSpec | undefined>();
   const cellAt = (version: string): MatrixSpec | string => {
     try {
-      const matrix = matrixAt(text, file, axis, version, written);
+      const matrix = parsed.get(version) ?? matrixAt(text, file, axis, version, written);
+      parsed.set(version, matrix);
       const cell = matrix?.cells.find((one) => agreeExceptOn(one, chosen.cell, axis));
       return matrix === undefined || cell === undefined
         ? "the file has no such cell"
