@@ -31,16 +31,18 @@ const longest = [
 
 /** The unit test files that take several seconds, slowest first. They are assigned to cores before the faster files. */
 const slowUnits = [
+  "test/unit/preview/revision-property.test.ts",
+  "test/unit/preview/revision.test.ts",
   "test/unit/config/hostile.test.ts",
+  "test/unit/clusters/owner-commands.test.ts",
+  "test/unit/runs/watch-session.test.ts",
+  "test/unit/clusters/state-edits.test.ts",
   "test/unit/setup/build.test.ts",
-  "test/unit/hosts/between-hosts.test.ts",
-  "test/unit/config/compatibility/config.test.ts",
-  "test/unit/components/apps.test.ts",
-  "test/unit/setup/pulumi.test.ts",
+  "test/unit/report/released-runs.test.ts",
+  "test/unit/runs/junit-collect.test.ts",
+  "test/unit/hosts/login-files.test.ts",
+  "test/unit/worker/pool.test.ts",
   "test/unit/runs/bisect.test.ts",
-  "test/unit/clusters/housekeeping-commands.test.ts",
-  "test/unit/setup/engine.test.ts",
-  "test/unit/engine/datagrams.test.ts",
 ];
 
 module.exports = { longest, slowUnits };

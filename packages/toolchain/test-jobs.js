@@ -44,6 +44,12 @@ const filesPerPart = 60;
 /** Tests and suites with this tag in their title run only in the release suite `long`. */
 const longTag = " @long";
 
+/**
+ * V8's background threads pay off only with an idle core, which a test run does not have. A small heap also makes it
+ * cheaper to start a child process.
+ */
+const leanNode = ["--no-turbofan", "--single-threaded-gc", "--max-semi-space-size=16"];
+
 /** The command that runs a program from node_modules. @param {string} name @param {string[]} args */
 const tool = (name, ...args) => [nodeBinary(), path.join(root, "node_modules", name), ...args];
 
@@ -90,7 +96,7 @@ function inParts(context, places, settings = {}) {
   return Array.from({ length: count }, (_, part) => {
     const own = slowFirst.filter((_file, i) => i % count === part);
     const name = count === 1 ? places.join(", ") : `${places.join(", ")}, part ${part + 1} of ${count}`;
-    return { name, cores: 1, compiled: true, work: () => mocha(context, own, settings) };
+    return { name, cores: 1, filler: true, compiled: true, work: () => mocha(context, own, settings) };
   });
 }
 
@@ -158,13 +164,14 @@ async function mocha({ run, grep, stream }, files, { long = false, env, hours = 
       "--require",
       path.join(__dirname, "test-seed.js"),
     ],
+    ...["--require", "./launch/lean-pulumi.js"],
     ...(files.some((file) => contains(file, '/lab/images"'))
       ? ["--require", "./dist/test/lab/global-setup.js"]
       : []),
     ...["--forbid-only", "--timeout", "300000"],
     ...(grep === undefined ? ["--fgrep", longTag, ...(long ? [] : ["--invert"])] : ["--grep", grep]),
     ...files.map((file) => `dist/${file.replace(/\.ts$/, ".js")}`),
-  );
+  ).toSpliced(1, 0, ...leanNode);
   try {
     const ended = await run(argv, {
       tee: stream,

@@ -12,6 +12,7 @@ const { countsLine } = require("./test-counts");
  * @property {string} name
  * @property {number} cores how many cores it keeps busy; less than one if it often waits
  * @property {() => Promise<Counts & {output?: string}>} work
+ * @property {boolean} [filler] whether it may start on busy cores once only fillers wait, to use idle moments
  * @property {boolean} [compiled] whether it needs the compiled sources
  * @property {boolean} [setUp] whether it is a setup job
  * @property {boolean} [needsSetUp] whether it waits for the setup jobs, and is dropped if one fails
@@ -34,14 +35,19 @@ async function runJobs(jobs, { cores, most = Infinity, compile, ended, signal, p
     compiles = well;
   });
 
-  const fits = (/** @type {Job} */ job) => {
+  const fits = (/** @type {Job} */ job, /** @type {number} */ room) => {
     if (job.compiled && !compiles) return false;
     if (job.needsSetUp && [...running.keys(), ...waiting].some(({ setUp }) => setUp)) return false;
     const busy = [...running.keys()].reduce(
       (sum, other) => sum + other.cores,
       compiles === undefined ? 1 : 0,
     );
-    return running.size === 0 || (running.size < most && busy + job.cores <= cores);
+    return running.size === 0 || (running.size < most && busy + job.cores <= room);
+  };
+  const nextJob = () => {
+    const isExclusive = [...running.keys()].some((job) => job.cores >= cores);
+    const room = !isExclusive && [...waiting].every((job) => job.filler) ? cores + 1 : cores;
+    return [...waiting].find((job) => fits(job, room));
   };
   const begin = async (/** @type {Job} */ job) => {
     const started = Date.now();
@@ -66,7 +72,7 @@ async function runJobs(jobs, { cores, most = Infinity, compile, ended, signal, p
     while (waiting.size > 0 || running.size > 0) {
       if (signal.aborted) waiting.clear();
       if (compiles === false) for (const job of waiting) if (job.compiled) waiting.delete(job);
-      for (let next; (next = [...waiting].find(fits)) !== undefined;) {
+      for (let next; (next = nextJob()) !== undefined;) {
         waiting.delete(next);
         running.set(next, { since: Date.now(), end: begin(next) });
       }

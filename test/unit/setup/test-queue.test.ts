@@ -10,6 +10,7 @@ interface Job {
   readonly suite: string;
   readonly name: string;
   readonly cores: number;
+  readonly filler?: boolean;
   readonly compiled?: boolean;
   readonly setUp?: boolean;
   readonly needsSetUp?: boolean;
@@ -70,6 +71,17 @@ describe("test job queue", () => {
     );
     assert.deepEqual(overlaps.get("a")?.slice(0, 2), ["b", "c"]);
     assert.equal(overlaps.get("a")?.includes("d"), false);
+  });
+
+  it("starts one filler on busy cores, once only fillers wait", async () => {
+    const filler = (name: string): Job => job(name, { cores: 1, filler: true });
+    await run([filler("a"), job("b"), filler("c"), filler("d"), job("e")]);
+    assert.deepEqual(overlaps.get("a"), ["b", "e", "c"]);
+  });
+
+  it("starts no filler beside a job that has the machine to itself", async () => {
+    await run([job("a", { cores: 2 }), job("b", { cores: 1, filler: true })]);
+    assert.deepEqual(overlaps.get("a"), []);
   });
 
   it("runs two lightweight jobs per core at a time", async () => {
