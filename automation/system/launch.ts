@@ -7,7 +7,10 @@ import { packageRoot } from "./paths";
  * package.json, and packages/toolchain/launch-types.js checks these types against the scripts.
  */
 export interface Scripts<Decision = unknown> {
-  readonly backend: { readonly folderOf: (url: string) => string | undefined };
+  readonly backend: {
+    readonly backendUrl: (folder: string) => string;
+    readonly folderOf: (url: string) => string | undefined;
+  };
   readonly decision: { readonly readDecision: () => Decision };
   readonly environment: {
     readonly environmentOf: (decision: Decision) => Record<string, string>;

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
+import { launchScript } from "../../automation/system/launch";
 import { root, type Scratch } from "../e2e/harness";
 import { withEnv } from "../integration/with-env";
 
@@ -23,5 +24,5 @@ export function withOwnState(scratch: Scratch): Disposable {
   const state = path.join(scratch.path, "state");
   const backend = path.join(state, "mesos-matrix", "pulumi");
   mkdirSync(backend, { recursive: true });
-  return withEnv({ XDG_STATE_HOME: state, PULUMI_BACKEND_URL: `file://${backend}?metadata=skip` });
+  return withEnv({ XDG_STATE_HOME: state, PULUMI_BACKEND_URL: launchScript("backend").backendUrl(backend) });
 }
