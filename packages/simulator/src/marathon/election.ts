@@ -37,10 +37,7 @@ export class Election {
     const session = new ZkSession(zk, zkSessionTimeoutMs, this.log, (why) => this.renew(why));
     this.session = session;
     this.contend(session).catch((error: unknown) => {
-      // The end of a session also fails its requests, and has been handled already.
-      if (session.isOver()) return;
-      session.close();
-      this.renew(error instanceof Error ? error.message : String(error));
+      session.end(error instanceof Error ? error.message : String(error));
     });
   }
 

@@ -45,10 +45,7 @@ export class Membership {
     const session = new ZkSession(url, sessionTimeoutMs, log, (why) => this.renew(why));
     this.session = session;
     this.takePart(session).catch((error: unknown) => {
-      // The end of a session also fails its requests, and has been handled already.
-      if (session.isOver()) return;
-      session.close();
-      this.renew(error instanceof Error ? error.message : String(error));
+      session.end(error instanceof Error ? error.message : String(error));
     });
   }
 

@@ -218,7 +218,8 @@ export class ZkSession {
     );
   }
 
-  private end(why: string): void {
+  /** Closes the session and calls `onLost`, unless it is over already. */
+  end(why: string): void {
     if (this.ended) return;
     this.close();
     this.onLost(why);
