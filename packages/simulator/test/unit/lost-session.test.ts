@@ -9,12 +9,14 @@ import { Election } from "../../src/marathon/election";
 import { Membership } from "../../src/zk/membership";
 import type { ZkUrl } from "../../src/zk/url";
 
-const timeout = 200;
+/** The client also waits this long to connect, so it asks for much more than the server grants. */
+const timeout = 10_000;
+const granted = 200;
 const ignore = (): void => undefined;
 
 /** A ConnectResponse: its length, the protocol version, the timeout, the session id, and a password of 16 bytes. */
 const handshake = Buffer.alloc(40);
-for (const [i, word] of [36, 0, timeout, 0, 1, 16].entries()) handshake.writeInt32BE(word, 4 * i);
+for (const [i, word] of [36, 0, granted, 0, 1, 16].entries()) handshake.writeInt32BE(word, 4 * i);
 
 const members = {
   Mesos: (url: ZkUrl, log: Log) =>
