@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { setTimeout as pause } from "node:timers/promises";
+import { until } from "../../../../test/integration/until";
 import type { Log } from "../../src/log";
 import type { MarathonConfig } from "../../src/marathon/config";
 import { Election } from "../../src/marathon/election";
@@ -50,7 +50,7 @@ describe("a ZooKeeper session that is lost during a request", () => {
         sockets[0]?.destroy();
       });
       member.join();
-      while (sockets.length < 2) await pause(20);
+      await until("a second connection", () => sockets[1], 30, 20);
       member.abandon();
       for (const socket of sockets) socket.destroy();
       assert.equal(losses, 1);
