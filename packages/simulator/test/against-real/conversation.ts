@@ -170,7 +170,10 @@ export class Conversation implements Disposable {
     for (;;) {
       const found = find();
       if (found !== undefined) return found;
-      await once(this.news, "news", { signal }).catch(() => assert.fail(`not within 30 s: ${what}`));
+      await once(this.news, "news", { signal }).catch(() => {
+        const stream = this.response === undefined ? "has ended" : "is open";
+        assert.fail(`not within 30 s: ${what}; the stream ${stream}, after ${JSON.stringify(this.events)}`);
+      });
     }
   }
 
