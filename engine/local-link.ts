@@ -73,5 +73,7 @@ async function relayIfNeeded(
   // Fall back to the published ports if there is no relay image. The image is missing if the cluster was created on
   // Docker Desktop by an earlier mesos-matrix release.
   const image = await findRelayImage();
-  return image === undefined ? undefined : new RelayTunnels(await Relay.open(network, image, patience));
+  return image === undefined
+    ? undefined
+    : new RelayTunnels(await Relay.open(network, image, Infinity, patience));
 }

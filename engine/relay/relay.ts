@@ -6,10 +6,10 @@ import * as path from "node:path";
 import { Duplex, PassThrough } from "node:stream";
 import { LABEL } from "../../plan/labels";
 import { relayAddresses } from "../../plan/subnet";
-import { aborted } from "../aborted";
 import { apiVariable, checkedApiVariable, docker } from "../docker";
 import { PreconditionError } from "../precondition";
 import { startProgram } from "../program";
+import { within } from "../within";
 
 /** The repository of the relay image. The image contains only Node, so an image from any mesos-matrix release works. */
 export const relayRepository = "mesos-matrix/relay";
@@ -23,7 +23,7 @@ export interface ClusterNetwork {
 
 /** The HTTP/2 flow control window in bytes, shared by all connections. program.ts uses the same value. */
 const connectionWindow = 2 ** 24;
-/** How long one caller waits for a relay to start. */
+/** How long one caller waits for a relay to start, by default. */
 export const startSeconds = 60;
 const stopSeconds = 20;
 /**
@@ -32,9 +32,12 @@ const stopSeconds = 20;
  */
 const addressTries = 5;
 
-const timedOut = `timed out after ${startSeconds} s`;
+const timedOut = (seconds: number): string => `timed out after ${seconds} s`;
 
-export function notStarted({ cluster }: ClusterNetwork, why: string = timedOut): PreconditionError {
+export function notStarted(
+  { cluster }: ClusterNetwork,
+  why: string = timedOut(startSeconds),
+): PreconditionError {
   return new PreconditionError(`the relay into ${cluster} did not start: ${why}\nrun mesos-matrix doctor`);
 }
 
@@ -57,21 +60,24 @@ export class Relay {
   ) {}
 
   /**
-   * @param patience aborts when the caller gives up
+   * @param seconds how long the container may take to start, which may be infinite
+   * @param signal aborts when the caller gives up
    * @throws PreconditionError if the container does not start
    */
   static async open(
     network: ClusterNetwork,
     image: string,
-    patience: AbortSignal = AbortSignal.timeout(startSeconds * 1000),
+    seconds: number = startSeconds,
+    signal?: AbortSignal,
   ): Promise<Relay> {
     await checkedApiVariable();
     const addresses = relayAddresses(network.gateway);
     for (let attempt = 1; ; attempt++) {
       const relay = Relay.#start(network, image, addresses[randomInt(addresses.length)] ?? "");
-      const failure = await relay.#handshake(patience);
+      const failure = await within(relay.#handshake(), seconds, () => timedOut(seconds), signal);
       if (failure === undefined) return relay;
       await relay.close();
+      signal?.throwIfAborted();
       if (attempt < addressTries && /already (in use|allocated)/i.test(failure)) continue;
       throw notStarted(network, failure);
     }
@@ -111,13 +117,10 @@ export class Relay {
   }
 
   /** Waits for the relay's HTTP/2 handshake. Returns undefined on success, and otherwise the reason for the failure. */
-  async #handshake(patience: AbortSignal): Promise<string | undefined> {
+  async #handshake(): Promise<string | undefined> {
     return Promise.race([
       new Promise<undefined>((resolve) => this.session.once("remoteSettings", () => resolve(undefined))),
       this.ended.then((stderr) => stderr.split("\n", 1)[0] ?? ""),
-      aborted(patience).then(() =>
-        (patience.reason as Error).name === "TimeoutError" ? timedOut : "cancelled",
-      ),
     ]);
   }
 

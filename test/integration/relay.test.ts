@@ -142,6 +142,14 @@ describe("the cluster network relay", function () {
     }
   });
 
+  it("waits only as long as its caller allows, and leaves no container", async () => {
+    const before = await labelled(label);
+    await assert.rejects(Relay.open(network, image, 0.001), /did not start: timed out after 0\.001 s/);
+    const interrupted = AbortSignal.abort(new Error("interrupted"));
+    await assert.rejects(Relay.open(network, image, Infinity, interrupted), { message: "interrupted" });
+    assert.deepEqual(await labelled(label), before);
+  });
+
   it("reports why it failed to start", async () => {
     await assert.rejects(Relay.open({ ...network, name: `${cluster}-gone` }, image), {
       name: "PreconditionError",

@@ -1,6 +1,6 @@
 import { withLinks } from "../../../engine/hosts";
 import { PreconditionError } from "../../../engine/precondition";
-import { Relay } from "../../../engine/relay/relay";
+import { Relay, startSeconds } from "../../../engine/relay/relay";
 import { RelayTunnels } from "../../../engine/relay/tunnels";
 import type { SshLink } from "../../../engine/ssh/link";
 import { ownAddress } from "../../../engine/ssh/own-address";
@@ -59,7 +59,10 @@ export async function reachCluster<T>(
   }
   const image = own.unrouted === true ? await relayImageFor(own, signal) : undefined;
   if (image === undefined || plan.network === undefined) return work({ endpoints: own, own });
-  const tunnels = new RelayTunnels(await Relay.open({ ...plan.network, cluster: plan.cluster }, image));
+  // An engine that needs a long `readyTimeout` is just as slow to start the relay.
+  const seconds = Math.max(startSeconds, plan.readiness.timeoutSeconds);
+  const network = { ...plan.network, cluster: plan.cluster };
+  const tunnels = new RelayTunnels(await Relay.open(network, image, seconds, signal));
   try {
     const lost = tunnels.relay.ended.then(() => "the relay");
     return await workThrough(await throughTunnels(plan, own, () => tunnels), lost);
