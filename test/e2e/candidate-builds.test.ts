@@ -160,7 +160,7 @@ describe("a package and an install tree, derived from real Mesos 1.11.0", functi
 
   it("ends the tasks in an upgrade to another image, after a warning @long", async () => {
     const { code, stdout, stderr, folder, cells } = await run(["1.11.0"], {
-      command: steady,
+      command: [...steady, "--latecomer"],
       upgrade: { to: custom },
     });
     assert.equal(code, 0, stdout + stderr);
@@ -171,7 +171,11 @@ describe("a package and an install tree, derived from real Mesos 1.11.0", functi
       "every node is Mesos 1.12.0-rc1",
     ]);
     const record = readFileSync(path.join(folder, cells[0]!.name, "exchange.jsonl"), "utf8");
-    assert.match(record, /"type":"SUBSCRIBED".*"version":"1\.12\.0"/);
+    const subscriptions = record.match(/"type":"SUBSCRIBED".*"version":"1\.12\.0"/g) ?? [];
+    assert.notEqual(subscriptions.length, 0, record);
+    // The first framework may be back before the capture has joined the new container. The record must then say so.
+    if (subscriptions.length === 1)
+      assert.match(record, /^(?!.*"minor":true).*master-1 was not recorded for a moment after its restart/m);
   });
 
   describe("as the target of upgrade --to, with three masters @long", function () {

@@ -1,5 +1,5 @@
 // A test command whose framework runs one task, and neither replaces nor kills it. It prints the task's updates once
-// the drill or the upgrade is over.
+// the drill or the upgrade is over. With --latecomer, a second framework then subscribes.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { until } from "../integration/until";
@@ -14,6 +14,9 @@ async function main(): Promise<void> {
     300,
   );
   process.stdout.write(`${framework.updateLines.join("\n")}\n`);
+  if (!process.argv.includes("--latecomer")) return;
+  await using latecomer = new SteadyFramework(framework.masters, 0, 0);
+  await until("the second framework has subscribed", () => latecomer.subscribedTo, 60);
 }
 
 void main();
