@@ -65,7 +65,11 @@ export function eventReplies(action: Action, { message, index, time }: Entry): R
   const reply = (label: string, body?: Json): Reply => ({ message, index, time, action, label, body });
   if (type === "HEARTBEAT" || type.startsWith("RESCIND")) return [];
   const content = valueAt(message.body, type.toLowerCase());
-  if (type === "ERROR") return [{ ...reply(type), failed: true, text: textAt(content, "message") }];
+  if (type === "ERROR") {
+    const text = textAt(content, "message");
+    // A master also sends this to a driver that is exiting. It is recorded only if the driver's port is still open.
+    return text === "Framework disconnected" ? [] : [{ ...reply(type), failed: true, text }];
+  }
   if (type === "FAILURE") {
     const of = valueAt(content, "executor_id") === undefined ? "an agent" : "an executor";
     return valueAt(content, "status") === 0 ? [] : [reply(`FAILURE of ${of}`)];

@@ -206,6 +206,18 @@ describe("the difference that explains a failure", () => {
     );
   });
 
+  it("is not the error that a master sends to a driver as it exits", () => {
+    const exits = (script: Script): Exchange =>
+      script.event("ERROR", { message: "Framework disconnected" }).end();
+    const told = (message: string): Script => recent().start("web").event("ERROR", { message });
+    assert.match(
+      first(exits(told("Wrong principal")), told("Framework failed over").teardown()),
+      /^found: ERROR said "Wrong principal" instead of "Framework failed over"$/,
+    );
+    const passed = recent().start("web").teardown();
+    assert.equal(first(exits(recent().start("web")), passed), first(recent().start("web").end(), passed));
+  });
+
   it("is a resource that was never offered", () => {
     const passed = recent().offer({ cpus: 4, gpus: 1 }).launch("train").update("train", "RUNNING").teardown();
     assert.match(
