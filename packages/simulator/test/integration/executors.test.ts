@@ -188,10 +188,13 @@ describe("task groups on a simulated agent", function () {
     await scheduler.reached("b", "TASK_KILLING");
     await scheduler.reached("b", "TASK_KILLED");
     await until("the executor is gone", () => scheduler.events.find(({ type }) => type === "FAILURE"));
-    const state = (await read(agent, "/state")) as {
-      completed_frameworks: { completed_executors: { directory: string }[] }[];
-    };
-    const sandbox = state.completed_frameworks[0]!.completed_executors[0]!.directory;
+    // The agent keeps the framework until the last acknowledgement has arrived.
+    const sandbox = await until("the agent has completed the framework", async () => {
+      const state = (await read(agent, "/state")) as {
+        completed_frameworks: { completed_executors: { directory: string }[] }[];
+      };
+      return state.completed_frameworks[0]?.completed_executors[0]?.directory;
+    });
     const own = join(sandbox, "containers", containers[1]!.value);
     assert.equal(readFileSync(join(sandbox, "tasks", "b", "stdout"), "utf8"), `${own}\n`);
   });
