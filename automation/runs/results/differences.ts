@@ -136,11 +136,13 @@ export function differenceOf(
 
 export function lastAttempt(stored: StoredCell): Attempt {
   const { displayName: name, reason, tests } = stored.cell;
+  const started = testStart(stored.cell);
   return {
     exchange: readExchange(recordOf(stored)),
     name,
     failure: ownFailure(reason),
-    cases: casesOf(tests, testStart(stored.cell)),
+    cases: casesOf(tests, started),
+    started,
   };
 }
 
@@ -152,7 +154,7 @@ export function* confirmingAttempts(
   for (const [i, { verdict, reason, tests, started }] of cell.attempts.entries()) {
     if (verdict !== "failed" || other?.attempts.some((one) => one.verdict === "failed") === true) continue;
     const exchange = readExchange(path.join(out, cell.name, `attempt-${i + 1}`, exchangeFile));
-    yield { exchange, failure: ownFailure(reason), cases: casesOf(tests, started) };
+    yield { exchange, failure: ownFailure(reason), cases: casesOf(tests, started), started };
   }
 }
 

@@ -283,6 +283,44 @@ describe("the explanation of a failure in a run's reports", function () {
     );
   });
 
+  describe("for a short case that quotes a refusal", () => {
+    /** Its tool spends `delay` outside the cases, and the first case spends `pause` after the refusal. */
+    const suite = ([result]: Recorded, delay: number, pause = 0): Recorded => {
+      const hasFailed = result.verdict === "failed";
+      const script = new Script(hasFailed ? "1.11.0" : "1.4.3");
+      const ask = (): Script => script.get("/state.json", hasFailed ? 404 : 200);
+      const first = script.testCase("first", () => (pause > 0 ? ask().wait(pause) : script.get("/health")));
+      const last = script.testCase("last", () => (pause > 0 ? script.wait(5) : ask()));
+      const cases = [first, last].map(({ name, started, seconds }) => ({
+        suite: "",
+        classname: "",
+        name,
+        started: new Date(Date.parse(started!) + delay).toISOString(),
+        seconds,
+        outcome: hasFailed && name === "last" ? ("failed" as const) : ("passed" as const),
+        message: "HTTP Error 404: Not Found",
+        detail: "",
+      }));
+      const tests = { files: 1, total: 2, failures: Number(hasFailed), errors: 0, skipped: 0, cases };
+      const phases = [{ phase: "test" as const, started: first.started!, seconds: 60 }];
+      return [{ ...result, tests, phases }, script.end()];
+    };
+    const outcome = (passed: Recorded, failed: Recorded): string | undefined =>
+      run("a", passed, failed).cells[1]?.difference?.outcome;
+
+    it("is found however long the tool took to format the failure", () => {
+      assert.equal(outcome(suite(passes(), 100), suite(fails(), 20_000)), "found");
+    });
+
+    it("is found if the tool was slow only in the passing cell", () => {
+      assert.equal(outcome(suite(passes(), 20_000), suite(fails(), 100)), "found");
+    });
+
+    it("is not a refusal that came before the case can have begun", () => {
+      assert.equal(outcome(suite(passes(), 100, 5000), suite(fails(), 20_000, 5000)), "minor");
+    });
+  });
+
   it("is found by merge if the two cells ran in different shards", () => {
     run("a", passes());
     assert.equal(run("b", fails()).cells[0]?.difference, undefined);

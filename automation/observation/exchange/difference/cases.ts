@@ -1,4 +1,5 @@
 import type { Exchange } from "../message";
+import type { Action } from "./action";
 import { activityOf, type Activity } from "./actions";
 import { matchActions, type Matched } from "./match";
 
@@ -24,6 +25,8 @@ export interface Attempt {
   /** The message with which it failed. */
   readonly failure?: string;
   readonly cases?: readonly Case[];
+  /** A moment before its first case began, in ISO 8601. */
+  readonly started?: string | undefined;
 }
 
 /** The failure of a test or of one case, and the parts of the two records in which to look for its cause. */
@@ -51,28 +54,43 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
     if (own === undefined) return { case: name, message, records, endsThere: name === cases.at(-1)?.name };
     // A very short case may have run before its estimate. What is found there may also be its predecessor's.
     const isOnTime = during(records.here, own, 0).actions.length > 0;
-    const early = isOnTime ? undefined : timeSinceQuotedRefusal(records.here, own);
-    const endsThere = isOnTime || early !== undefined;
-    const margin = isOnTime ? 0 : slack.formatting + (early ?? 0);
-    const other = usual === undefined ? records.there : during(records.there, usual, margin);
+    const refusal = isOnTime ? undefined : quotedRefusal(possibleActions(here, records.here, own), message);
+    const part = (attempt: Attempt, record: Activity, one: TimedCase): Activity => {
+      const request =
+        refusal && possibleActions(attempt, record, one).findLast((its) => its.name === refusal.name);
+      const early = request === undefined ? 0 : Math.max(0, one.from - request.opening.time);
+      return during(record, one, isOnTime ? 0 : slack.formatting + early);
+    };
+    const other = usual === undefined ? records.there : part(there, records.there, usual);
     return {
       case: name,
       message,
-      records: matchActions(during(records.here, own, margin), other),
-      endsThere,
+      records: matchActions(part(here, records.here, own), other),
+      endsThere: isOnTime || refusal !== undefined,
     };
   });
 }
 
 /**
- * A refusal just before a case's estimated start is the case's own if it was the last reply, and the failure quotes
- * its status. Returns the milliseconds from that request to the estimate.
+ * Returns the actions that may be a case's own. Its estimate can be late by all the time that its tool spent outside
+ * the cases, which is seconds on a busy machine.
  */
-function timeSinceQuotedRefusal(record: Activity, one: TimedCase): number | undefined {
-  const last = during(record, one, slack.timestamps).actions.at(-1);
+function possibleActions(
+  { cases = [], started = "" }: Attempt,
+  record: Activity,
+  one: TimedCase,
+): readonly Action[] {
+  const earliest = cases
+    .filter((other) => Date.parse(other.started ?? "") < Date.parse(one.started ?? ""))
+    .reduce((time, { seconds }) => time + seconds * 1000, Date.parse(started));
+  return during(record, one, Math.max(slack.timestamps, one.from - earliest || 0)).actions;
+}
+
+/** A refusal before a case's estimated start is the case's own if it was the last reply, and the failure quotes its status. */
+function quotedRefusal(actions: readonly Action[], failure: string): Action | undefined {
+  const last = actions.at(-1);
   const status = last?.replies.at(-1)?.message.status ?? 0;
-  const isQuoted = status >= 400 && new RegExp(`\\b${status}\\b`).test(one.failure ?? "");
-  return last !== undefined && isQuoted ? one.from - last.opening.time : undefined;
+  return status >= 400 && new RegExp(`\\b${status}\\b`).test(failure) ? last : undefined;
 }
 
 /** Places test cases in a record, in their order. Returns none if their times are unknown, or if they overlap. */
