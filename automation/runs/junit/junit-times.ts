@@ -5,7 +5,7 @@ const toleranceMilliseconds = 50;
 
 /**
  * Estimates when each test case began, in milliseconds. Few tools write that, so this counts back from the moment at
- * which the file was written, and corrects the result with any timestamps. No estimate is earlier than the truth.
+ * which the file was written, and corrects the result with any timestamps. No estimate is more than a tick early.
  * Returns nothing if the cases cannot have run one after another.
  */
 export function startsOfCases(root: XmlElement, written: number): Map<XmlElement, number> {

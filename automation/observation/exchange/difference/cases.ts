@@ -54,12 +54,12 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
     if (own === undefined) return { case: name, message, records, endsThere: name === cases.at(-1)?.name };
     // A very short case may have run before its estimate. What is found there may also be its predecessor's.
     const isOnTime = during(records.here, own, 0).actions.length > 0;
-    const refusal = isOnTime ? undefined : quotedRefusal(possibleActions(here, records.here, own), message);
+    const refusal = quotedRefusal(possibleActions(here, records.here, own), message);
     const part = (attempt: Attempt, record: Activity, one: TimedCase): Activity => {
       const request =
         refusal && possibleActions(attempt, record, one).findLast((its) => its.name === refusal.name);
       const early = request === undefined ? 0 : Math.max(0, one.from - request.opening.time);
-      return during(record, one, isOnTime ? 0 : slack.formatting + early);
+      return during(record, one, early + (isOnTime ? 0 : slack.formatting));
     };
     const other = usual === undefined ? records.there : part(there, records.there, usual);
     return {
@@ -86,7 +86,7 @@ function possibleActions(
   return during(record, one, Math.max(slack.timestamps, one.from - earliest || 0)).actions;
 }
 
-/** A refusal before a case's estimated start is the case's own if it was the last reply, and the failure quotes its status. */
+/** A refusal is a case's own if it was the last reply, and the failure quotes its status. */
 function quotedRefusal(actions: readonly Action[], failure: string): Action | undefined {
   const last = actions.at(-1);
   const status = last?.replies.at(-1)?.message.status ?? 0;
@@ -112,7 +112,8 @@ export function timedCases(cases: readonly Case[], { actions }: Activity): Timed
   return estimates.map((one, i) => ({
     ...one,
     from: i === 0 ? 0 : corrected(one.from, estimates[i - 1], one),
-    to: corrected(one.to, one, estimates[i + 1]),
+    // The estimates count back from a file's time, which is that of the kernel's last tick, and may precede the last reply.
+    to: corrected(one.to, one, estimates[i + 1]) + (i === estimates.length - 1 ? slack.rounding : 0),
   }));
 }
 

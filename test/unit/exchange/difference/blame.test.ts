@@ -276,6 +276,28 @@ describe("a suite", () => {
     assert.equal(leads(100, "assert 1 == 2"), "");
   });
 
+  it("ties the last case to its refusal whether either cell's estimate is early, exact or late", () => {
+    const quick = (version: string, status: number, offset: number, failure?: string): Attempt => {
+      const exchange = new Script(version).get("/health").get("/state.json", status).end();
+      const times = exchange.messages.map(({ at }) => Date.parse(at));
+      const cases = ["health", "agents"].map((name, i) => ({
+        name,
+        started: new Date(times[2 * i]! + offset).toISOString(),
+        seconds: (times[2 * i + 1]! - times[2 * i]!) / 1000,
+        failure: i === 1 ? failure : undefined,
+      }));
+      return { exchange, cases };
+    };
+    const offsets = [-10, -4, -1, 0, 1, 4, 30, 600];
+    const missed = offsets
+      .flatMap((here) => offsets.map((there) => ({ here, there })))
+      .filter(({ here, there }) => {
+        const comparison = explainFailure(quick("1.11.0", 404, here, "HTTP 404"), quick("1.4.3", 200, there));
+        return !/^agents: stopped: .*GET \/state\.json with 404/.test(ties(comparison).join());
+      });
+    assert.deepEqual(missed, []);
+  });
+
   it("says how many failed cases it did not examine", () => {
     const cases = Array.from({ length: 22 }, (_, i) => ({ name: `${i}`, seconds: 0, failure: "no" }));
     assert.match(
