@@ -3,7 +3,7 @@ import { PreconditionError } from "../../../engine/precondition";
 import type { SshHostPlan } from "../../../plan/types";
 import { type Engine, onHosts } from "../inventory/all-engines";
 import { buildPrefix } from "./build/docker-build";
-import { findImage, loadedImages } from "./engine-images";
+import { findImage, loadedImages, withLoadRetry } from "./engine-images";
 import { dockerSource } from "../../../engine/docker-source";
 import { type WorkOptions, dockerStream } from "../../../engine/docker-stream";
 import { enginePlatform, samePlatform } from "./platform";
@@ -79,7 +79,7 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
     say(`its engine cannot pull from the registry (${failure?.engineMessage ?? "it got a different image"})`);
   }
   say(`sending ${reference}`);
-  const sent = await idOnHost(await send(image, host, { ...delivery, say }));
+  const sent = await idOnHost(await withLoadRetry(() => send(image, host, { ...delivery, say })));
   if (sent !== undefined) return { how: "sent", id: sent };
   throw new PreconditionError(`host ${host.key} received ${reference}, but its engine does not have it`);
 }

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { DockerError } from "../../../engine/docker";
 import { inspectImages } from "../../../engine/docker-queries";
 import type { DockerImage } from "../../../engine/docker-types";
 import type { WorkOptions } from "../../../engine/docker-stream";
@@ -77,6 +78,23 @@ export interface BuildContext {
   readonly network?: "host" | undefined;
   /** Adds files to the context's folder just before a build. They are not hashed, so they must follow from `files`. */
   readonly generate?: ((folder: string) => Promise<void>) | undefined;
+}
+
+/**
+ * Repeats a `docker load` that lost a race. If two loads create the same name at once, containerd's image store
+ * refuses one of them. The name exists from then on, so a second try cannot lose again.
+ */
+export async function withLoadRetry<T>(load: () => Promise<T>): Promise<T> {
+  try {
+    return await load();
+  } catch (error) {
+    if (
+      error instanceof DockerError &&
+      /AlreadyExists: image|image "\S+": already exists/.test(error.message)
+    )
+      return load();
+    throw error;
+  }
 }
 
 /** Extracts the image names and ids from the output of `docker load`. */

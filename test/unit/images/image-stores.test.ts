@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { chmodSync } from "node:fs";
+import { chmodSync, readFileSync } from "node:fs";
 import { deliver } from "../../../automation/clusters/images/deliver";
 import { findImage } from "../../../automation/clusters/images/engine-images";
 import { isFailed, lookUp } from "../../../automation/clusters/images/registry/look-up";
+import { archiveImage } from "../../../automation/clusters/images/sources/archive";
 import { Scratch } from "../../e2e/harness";
 import { useFakeDocker } from "../fake-docker";
 
@@ -79,5 +80,37 @@ describe("containerd image store support", () => {
     const host = { key: "h1", engine: "ssh://h1" };
     assert.deepEqual(await deliver(image, host, options), { how: "sent", id: "sha256:d0" });
     assert.deepEqual(await deliver(image, host, options), { how: "present", id: "sha256:d0" });
+  });
+
+  describe("if another load creates the same image at the same moment", () => {
+    const conflict = `echo 'AlreadyExists: image "docker.io/my/mesos:1": already exists' >&2; exit 1`;
+    const loadsSecondTime = `cat >>received; [ -e loaded ] || { touch loaded; ${conflict}; }; echo 'Loaded image: my/mesos:1'`;
+    const onceLoaded = `[ -e loaded ] || { echo '[]'; echo 'Error: No such image' >&2; exit 1; }; ${print(containerd)}`;
+    const received = (): string => readFileSync(`${scratch.path}/received`, "utf8");
+
+    it("loads the whole archive again", async () => {
+      client({ load: loadsSecondTime, "image inspect": onceLoaded, "image tag": ":" });
+      await archiveImage(scratch.file("mesos.tar", "tar;"), options);
+      assert.equal(received(), "tar;tar;");
+    });
+
+    it("sends the whole image to a host again", async () => {
+      client({
+        "image inspect": print(classic),
+        save: "printf 'tar;'",
+        "--host unix:///racing version": `echo '{"Os":"linux","Arch":"amd64"}'`,
+        "--host unix:///racing load": loadsSecondTime,
+        "--host unix:///racing image inspect": onceLoaded,
+      });
+      const image = { id: classic.Id, reference: "my/mesos:1" };
+      const delivered = await deliver(image, { key: "a", engine: "unix:///racing" }, options);
+      assert.deepEqual([delivered, received()], [{ how: "sent", id: containerd.Id }, "tar;tar;"]);
+    });
+
+    it("gives up after the second conflict", async () => {
+      client({ load: `cat >>received; ${conflict}` });
+      await assert.rejects(archiveImage(scratch.file("mesos.tar", "tar;"), options), /already exists/);
+      assert.equal(received(), "tar;tar;");
+    });
   });
 });

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { docker, DockerError, NoEngineError } from "../../../../engine/docker";
 import { PreconditionError } from "../../../../engine/precondition";
 import { contentHash } from "../content-hash";
-import { findImage, loadedImages } from "../engine-images";
+import { findImage, loadedImages, withLoadRetry } from "../engine-images";
 import { type WorkOptions, dockerStream } from "../../../../engine/docker-stream";
 import { found, type Found } from "../registry/look-up";
 import { measured, megabytes } from "../transfer-progress";
@@ -39,10 +39,12 @@ async function sizeOf(file: string): Promise<number> {
 }
 
 async function load(file: string, size: number, options: WorkOptions): Promise<string> {
-  const stdin = createReadStream(file).pipe(measured(`loading ${file}`, size, options.say));
   let text: string;
   try {
-    text = await dockerStream(["load"], { timeout: loadTimeout, signal: options.signal, stdin });
+    text = await withLoadRetry(() => {
+      const stdin = createReadStream(file).pipe(measured(`loading ${file}`, size, options.say));
+      return dockerStream(["load"], { timeout: loadTimeout, signal: options.signal, stdin });
+    });
   } catch (error) {
     if (!(error instanceof DockerError) || error instanceof NoEngineError) throw error;
     throw new PreconditionError(

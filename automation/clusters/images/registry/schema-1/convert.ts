@@ -7,7 +7,7 @@ import { dockerStream, type WorkOptions } from "../../../../../engine/docker-str
 import { packageRoot } from "../../../../system/paths";
 import { shortened } from "../../build/build-error";
 import { baseImage } from "../../debian-base";
-import { buildOnce, loadedImages, type BuiltImage } from "../../engine-images";
+import { buildOnce, loadedImages, withLoadRetry, type BuiltImage } from "../../engine-images";
 import { enginePlatform } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
 import { measured } from "../../transfer-progress";
@@ -108,7 +108,7 @@ async function runSkopeo(
     if (loading !== undefined) return;
     if (/^\d+ MB$/.test(line)) options.say(`converting ${reference}: ${line} unpacked`);
     if (line !== "ready") return;
-    loading = load(container, reference, options).finally(() => stdin.end());
+    loading = withLoadRetry(() => load(container, reference, options)).finally(() => stdin.end());
     // Suppress an unhandled rejection: this promise may reject early, but is awaited only after the container exits.
     loading.catch(() => undefined);
   };
