@@ -55,17 +55,19 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
     // A very short case may have run before its estimate. What is found there may also be its predecessor's.
     const isOnTime = during(records.here, own, 0).actions.length > 0;
     const refusal = quotedRefusal(possibleActions(here, records.here, own), message);
-    const part = (attempt: Attempt, record: Activity, one: TimedCase): Activity => {
-      const request =
-        refusal && possibleActions(attempt, record, one).findLast((its) => its.name === refusal.name);
+    const counterpart =
+      refusal &&
+      usual &&
+      possibleActions(there, records.there, usual).findLast((one) => one.name === refusal.name);
+    const part = (record: Activity, one: TimedCase, request: Action | undefined): Activity => {
       const early = request === undefined ? 0 : Math.max(0, one.from - request.opening.time);
       return during(record, one, early + (isOnTime ? 0 : slack.formatting));
     };
-    const other = usual === undefined ? records.there : part(there, records.there, usual);
+    const other = usual === undefined ? records.there : part(records.there, usual, counterpart);
     return {
       case: name,
       message,
-      records: matchActions(part(here, records.here, own), other),
+      records: matchActions(part(records.here, own, refusal), other),
       endsThere: isOnTime || refusal !== undefined,
     };
   });
