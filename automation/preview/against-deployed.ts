@@ -28,6 +28,7 @@ export interface ClusterComparison {
   readonly steps: readonly string[];
   readonly review: Review;
   readonly remarks: readonly string[];
+  readonly tasksAtRisk?: readonly string[];
   readonly pulumi: readonly PulumiOperation[] | undefined;
 }
 
@@ -73,6 +74,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
     doubts: deployed?.doubts ?? [],
     changes: [...changes, ...more],
     remarks: change.tasksAtRisk,
+    tasksAtRisk: change.tasksAtRisk,
     pulumi,
   };
 }

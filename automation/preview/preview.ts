@@ -92,7 +92,8 @@ function emptyReport(subject: string, against: string): PreviewReport {
   };
 }
 
-async function previewDeployed(spec: ClusterSpec, request: PreviewRequest): Promise<PreviewReport> {
+/** Compares a cluster with what is deployed under its name. */
+export async function previewDeployed(spec: ClusterSpec, request: PreviewRequest): Promise<PreviewReport> {
   // Import this lazily, because it loads Pulumi's SDK, which the other bases do not need.
   const { againstDeployed } = await import("./against-deployed.js");
   const compared = await againstDeployed(spec, request);
@@ -141,7 +142,7 @@ function compareClusters(spec: ClusterSpec, { against, before, kind, clusterFile
 }
 
 function clusterPreview(spec: ClusterSpec, compared: Compared, yes: boolean): ClusterPreview {
-  const { changes, review } = compared;
+  const { changes, review, tasksAtRisk = [] } = compared;
   return {
     name: spec.name,
     changes,
@@ -152,6 +153,7 @@ function clusterPreview(spec: ClusterSpec, compared: Compared, yes: boolean): Cl
     })),
     notes: [...review.refused, ...review.warnings],
     remarks: [...buildNotes(spec), ...billingNotes(spec), ...compared.remarks],
+    ...(tasksAtRisk.length === 0 ? {} : { tasksAtRisk }),
     pulumi: compared.pulumi,
   };
 }

@@ -41,6 +41,8 @@ export interface ClusterPreview {
   readonly notes: readonly RuleNote[];
   /** Other notes, such as flags that some nodes do not receive. */
   readonly remarks: readonly string[];
+  /** The remarks about running tasks that would be lost although their agents stay. Absent if there are none. */
+  readonly tasksAtRisk?: readonly string[];
   /** The operations in Pulumi's preview, or undefined if it was not run. */
   readonly pulumi: readonly PulumiOperation[] | undefined;
 }
