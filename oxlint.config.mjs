@@ -8,7 +8,7 @@ const folders = [
   "system",
   ...below("clusters", "pulumi inventory images hosts checks security access removal change warm"),
   ...["observation/exchange", "report", ...below("observation", "recorder claims evidence")],
-  ...["worker", "drills", "runs", "doctor", "explain", "preview", "library", "cli"],
+  ...["worker", "drills", "runs", "operations", "doctor", "explain", "preview", "terminal", "library", "cli"],
 ];
 const impure = ["@pulumi/*", "child_process", "node:child_process", "node:http", "node:net", "node:os"];
 

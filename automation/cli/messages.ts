@@ -1,3 +1,4 @@
+import type { Caller } from "../operations/caller";
 import { chooseLogger, type ViewOptions, type Logger } from "./progress/choose";
 import { withInvokedName } from "./typed";
 import { widthOf, wrapped } from "./wrap";
@@ -55,4 +56,9 @@ export function rest(): void {
 /** Prints a warning on standard error, even with --quiet. */
 export function warn(text: string): void {
   logger.warn(withInvokedName(text));
+}
+
+/** Connects an operation to this command's output and signals. */
+export function commandCaller({ signal, giveUp }: Pick<Caller, "signal" | "giveUp">): Caller {
+  return { signal, giveUp, say, warn, working, rest };
 }

@@ -1,20 +1,9 @@
-import { setTimeout as pause } from "node:timers/promises";
-import { byTime, DockerError, stamp, timedLines } from "../../../engine/docker";
-import { LogPosition } from "../../../engine/log-position";
-import { fileText } from "../../../engine/container-log";
-import { dockerStream } from "../../../engine/docker-stream";
-import { SecretFilter } from "../../../plan/hidden/filter";
-import type { ReadinessNode } from "../../../plan/types";
-import { leaderOf, unknownNode } from "../../clusters/access/leader";
 import { downLinesNow } from "../../clusters/access/stopped-nodes";
 import { readRecord } from "../../clusters/inventory/cluster-record";
-import { deployedPlan, knownNodes } from "../../clusters/inventory/deployed";
-import { leftoversOf } from "../../clusters/inventory/engine-labels";
-import { PreconditionError } from "../../../engine/precondition";
-import { type AllEnginesResult, onEngines } from "../../clusters/inventory/all-engines";
-import { printable } from "../../../config/problems/wording";
+import { deployedPlan } from "../../clusters/inventory/deployed";
+import { type LogLine, readLogs } from "../../operations/logs";
 import type { Interruption } from "../interruption";
-import { warn } from "../messages";
+import { commandCaller, warn } from "../messages";
 
 export interface LogsCommandOptions {
   readonly follow?: boolean;
@@ -22,21 +11,6 @@ export interface LogsCommandOptions {
   /** Show only lines after this ISO timestamp. */
   readonly since?: string;
   readonly json?: boolean;
-}
-
-/** The maximum number of lines per container. The newest lines are kept. */
-const maxLines = 20_000;
-/** How long to buffer log lines, so that lines from several containers can be sorted. */
-const sortBufferMilliseconds = 200;
-/** How long to wait before reattaching to the log of a container that has exited. */
-const reattachMilliseconds = 1000;
-/** A timeout in seconds that is effectively infinite. It is close to the maximum that Node's timers support. */
-const forever = 2_000_000;
-
-/** A container's output, with a timestamp on each line. */
-interface Log {
-  readonly container: string;
-  readonly lines: readonly string[];
 }
 
 /**
@@ -48,69 +22,18 @@ export async function logsCommand(
   options: LogsCommandOptions,
   interruption: Interruption,
 ): Promise<number> {
-  const containers = (await containersOf(name)).sort();
-  if (containers.length === 0)
-    throw new PreconditionError(`there is no cluster ${name} on this machine\nsee mesos-matrix ls`);
-  const key = node === "leader" ? ((await leaderOf(name)) ?? node) : node;
-  const wanted =
-    key === undefined ? containers : containers.filter((c) => c === `${name}-${key}` || c === key);
-  if (wanted.length === 0) {
-    const nodes = containers.map((c) => c.slice(name.length + 1));
-    throw new PreconditionError(unknownNode(name, key ?? "", nodes));
-  }
-  const nodeOf = (container: string): string => container.slice(name.length + 1);
-  const known = knownNodes(name);
-  const filter = new SecretFilter();
-  const { found, unreachable } = await forSelectedContainers(name, wanted, async (container, engine) => {
-    const secrets = await secretsOf(
-      known.find((one) => one.container === container),
-      engine,
-    );
-    if (secrets === undefined) return [];
-    filter.declare(secrets);
-    return [
-      { container, lines: await timedLines(container, options.tail ?? maxLines, engine, options.since) },
-    ];
-  });
-  const textOf = (line: string): string => filter.known(line.slice(stamp(line).length + 1));
-  const logs = found.flat().sort((a, b) => (a.container < b.container ? -1 : 1));
-  const show = (some: readonly Log[]): void => {
-    const all = some.flatMap(({ container, lines }) => lines.map((line) => ({ container, line })));
-    for (const { container, line } of all.sort((a, b) => byTime(a.line, b.line))) {
-      const text = textOf(line);
-      const prefix = wanted.length > 1 ? `${nodeOf(container)} | ` : "";
-      if (options.json === true)
-        process.stdout.write(`${JSON.stringify({ node: nodeOf(container), at: stamp(line), line: text })}\n`);
-      else if (text !== "") process.stdout.write(`${prefix}${text.split("\t").map(printable).join("\t")}\n`);
-    }
+  const logs = await readLogs(name, { ...options, node }, commandCaller(interruption));
+  const show = (lines: readonly LogLine[]): void => {
+    for (const line of lines)
+      process.stdout.write(options.json === true ? `${JSON.stringify(line)}\n` : logs.format(line));
   };
-  if (options.json === true && options.follow !== true) {
-    const nodes = logs.map(({ container, lines }) => ({
-      node: nodeOf(container),
-      lines: lines.map(textOf),
-    }));
-    process.stdout.write(`${JSON.stringify(nodes, null, 2)}\n`);
-  } else show(logs);
-  for (const { why } of unreachable) warn(why);
-  if (unreachable.length === 0) await warnIfDown(name, wanted);
-  if (options.follow === true) await follow(name, logs, options, interruption, show);
-  return unreachable.length > 0 ? 3 : 0;
-}
-
-/** Reads the secrets that a node was given. If that fails, warns that its log is left out and returns undefined. */
-async function secretsOf(
-  node: ReadinessNode | undefined,
-  engine: string | undefined,
-): Promise<string[] | undefined> {
-  if (node === undefined) return [];
-  const { key, container, secretFiles = [] } = node;
-  try {
-    return await Promise.all(secretFiles.map((file) => fileText(container, file, engine)));
-  } catch (error) {
-    if (!(error instanceof DockerError)) throw error;
-    warn(`the log of ${key} is left out, because its secrets cannot be hidden\nsee docker logs ${container}`);
-    return undefined;
-  }
+  if (options.json === true && options.follow !== true)
+    process.stdout.write(`${JSON.stringify(logs.byNode(), null, 2)}\n`);
+  else show(logs.inOrder());
+  logs.unreachable.forEach(warn);
+  if (logs.unreachable.length === 0) await warnIfDown(name, logs.containers);
+  if (options.follow === true) await logs.follow(show);
+  return logs.unreachable.length > 0 ? 3 : 0;
 }
 
 /**
@@ -123,74 +46,4 @@ async function warnIfDown(name: string, containers: readonly string[]): Promise<
   const nodes = readiness.nodes.filter(({ container }) => containers.includes(container));
   const lines = await downLinesNow(name, { ...readiness, nodes });
   if (lines.length > 0) warn(lines.join("\n"));
-}
-
-/** Streams the containers' new output until all of them are removed or the user presses Ctrl-C. */
-async function follow(
-  name: string,
-  logs: readonly Log[],
-  options: LogsCommandOptions,
-  interruption: Interruption,
-  show: (logs: readonly Log[]) => void,
-): Promise<void> {
-  const { signal } = interruption;
-  const waiting: Log[] = [];
-  const flush = (): void => show(waiting.splice(0));
-  const timer = setInterval(flush, sortBufferMilliseconds);
-  const began = new Date().toISOString();
-  const positions = new Map(logs.map(({ container, lines }) => [container, new LogPosition(lines)]));
-  try {
-    await forSelectedContainers(name, [...positions.keys()], async (container, engine) => {
-      const position = positions.get(container) ?? new LogPosition([]);
-      // Keep reattaching to the log, because an exited container may restart (for example, a leader that a test
-      // killed). The loop only fails if the container has been removed.
-      for (;;) {
-        const seen = position.rewind();
-        const since = seen === "" ? (options.tail === 0 ? began : options.since) : seen;
-        const words = [
-          "logs",
-          "--follow",
-          "--timestamps",
-          ...(since === undefined ? [] : ["--since", since]),
-        ];
-        const onLine = (line: string): void => {
-          // Skip lines that were already printed, and the docker client's own messages, which have no
-          // timestamp.
-          if (/^\d{4}-/.test(line) && position.isNew(line)) waiting.push({ container, lines: [line] });
-        };
-        try {
-          await dockerStream([...words, container], { engine, signal, both: true, timeout: forever, onLine });
-          await pause(reattachMilliseconds, undefined, { signal });
-        } catch (error) {
-          if (signal.aborted || error instanceof DockerError) return;
-          throw error;
-        }
-      }
-    });
-  } finally {
-    clearInterval(timer);
-    flush();
-  }
-}
-
-async function containersOf(name: string): Promise<string[]> {
-  const { found, unreachable } = await onEngines(name, ({ engine }) => leftoversOf(name, engine));
-  const containers = found.flat().filter(({ kind }) => kind === "container");
-  if (containers.length === 0 && unreachable.length > 0) {
-    throw new PreconditionError(unreachable.map(({ why }) => why).join("\n"));
-  }
-  return containers.map((container) => container.name);
-}
-
-/** Runs `work` for each selected container, on the Docker engine that runs the container. */
-async function forSelectedContainers<T>(
-  cluster: string,
-  wanted: readonly string[],
-  work: (container: string, engine: string | undefined) => Promise<T>,
-): Promise<AllEnginesResult<T>> {
-  const { found, unreachable } = await onEngines(cluster, async ({ engine }) => {
-    const here = new Set((await leftoversOf(cluster, engine)).map(({ name }) => name));
-    return Promise.all(wanted.filter((name) => here.has(name)).map((name) => work(name, engine)));
-  });
-  return { found: found.flat(), unreachable };
 }

@@ -1,13 +1,13 @@
-import { PreconditionError } from "../../../engine/precondition";
-import type { Deployed } from "../../../plan/cluster-change";
-import { readRecord } from "../../clusters/inventory/cluster-record";
-import { readDeployed } from "../../clusters/inventory/deployed";
-import { holdCluster } from "../../clusters/inventory/holds/hold";
-import { inventory, type KnownCluster } from "../../clusters/inventory/known-clusters";
-import { requireRemovableHere } from "../../clusters/inventory/own-engine";
-import { livenessOf } from "../../system/process-name";
-import type { Interruption } from "../interruption";
-import { say } from "../messages";
+import { PreconditionError } from "../../engine/precondition";
+import type { Deployed } from "../../plan/cluster-change";
+import { readRecord } from "../clusters/inventory/cluster-record";
+import { readDeployed } from "../clusters/inventory/deployed";
+import { holdCluster } from "../clusters/inventory/holds/hold";
+import { inventory, type KnownCluster } from "../clusters/inventory/known-clusters";
+import { requireRemovableHere } from "../clusters/inventory/own-engine";
+import { livenessOf } from "../system/process-name";
+import { startWorker, withSignalForwarding } from "../worker/spawn";
+import type { Caller } from "./caller";
 
 /**
  * Reads what is deployed, after removing a temporary cluster whose command has died. `up` cannot take such a cluster
@@ -18,7 +18,7 @@ import { say } from "../messages";
 export async function deployedUnlessAbandoned(
   name: string,
   isToStay: boolean,
-  interruption: Interruption,
+  caller: Caller,
 ): Promise<Deployed | undefined> {
   const deployed = await readDeployed(name);
   const owner = (deployed?.ownership ?? readRecord(name)?.ownership)?.owner;
@@ -26,7 +26,7 @@ export async function deployedUnlessAbandoned(
   const cluster = await known(name);
   if (cluster === undefined) return deployed;
   if (isAbandoned(cluster)) {
-    await removeAbandoned(name, interruption);
+    await removeAbandoned(name, caller);
     return readDeployed(name);
   }
   if (!isToStay || deployed?.ownership === undefined) return deployed;
@@ -36,21 +36,26 @@ export async function deployedUnlessAbandoned(
     );
   }
   if (cluster.expires !== undefined)
-    say(
+    caller.say(
       `${name} was created as a temporary cluster, and still expires\nto keep it longer: mesos-matrix extend ${name} --ttl 48h`,
     );
   return deployed;
 }
 
-async function removeAbandoned(name: string, interruption: Interruption): Promise<void> {
+async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   using _hold = holdCluster(name, "removal", { work: "up" });
   // Look again, because another command may have extended or replaced the cluster before this one held it.
   if (!isAbandoned(await known(name))) return;
   await requireRemovableHere(name);
-  say(`${name} was left by a command that died; replacing it`);
-  const { remove } = await import("./down.js");
-  if (!(await remove(name, interruption)))
-    throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);
+  caller.say(`${name} was left by a command that died; replacing it`);
+  const worker = startWorker({ kind: "down", name, forget: [] }, ({ text }) => {
+    if (text !== "") caller.working(text);
+  });
+  const end = await withSignalForwarding(worker, caller).finally(caller.rest);
+  const left = "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
+  if (left.length === 0) return;
+  caller.warn(`could not be removed: ${left.join(", ")}`);
+  throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);
 }
 
 function isAbandoned(cluster: KnownCluster | undefined): boolean {

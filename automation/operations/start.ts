@@ -1,0 +1,91 @@
+import { docker, DockerError } from "../../engine/docker";
+import { linkOf, withHosts } from "../../engine/hosts";
+import { PreconditionError } from "../../engine/precondition";
+import type { ClusterPlan } from "../../plan/types";
+import { hasFinished } from "../../readiness/judge-user";
+import { proveReady } from "../../readiness/prove";
+import { observeContainers } from "../../readiness/observe";
+import { downLines, findDownNodes } from "../clusters/access/stopped-nodes";
+import { clearDrills } from "../drills/clear";
+import { holdCluster } from "../clusters/inventory/holds/hold";
+import type { Caller } from "./caller";
+
+export interface StartOutcome {
+  readonly started: readonly string[];
+  /** Whether the wanted node is a job that has finished. */
+  readonly isDone: boolean;
+  /** Describes the other nodes that are down. If there are any, readiness was not awaited. */
+  readonly stillDown: readonly string[];
+  /** Why the cluster did not become ready. */
+  readonly problem?: string;
+}
+
+/**
+ * Starts one node, or all that are down. Once every node is running, waits for the cluster to become ready.
+ * @throws PreconditionError if a node is unknown, or cannot be started
+ */
+export async function startNodes(
+  { cluster: name, readiness, containers }: ClusterPlan,
+  wanted: string | undefined,
+  { signal, say, working, rest }: Caller,
+): Promise<StartOutcome> {
+  using hold = holdCluster(name, "fault", { work: "start" });
+  const keys = readiness.nodes.map(({ key }) => key);
+  if (wanted !== undefined && !keys.includes(wanted))
+    throw new PreconditionError(
+      `${name} has no node ${wanted}\nwrite one of ${keys.join(", ")}, or none for all`,
+    );
+  // Start an agent's Docker proxy too, because the agent shares the proxy's network. The proxy starts first,
+  // because it comes before the agent in the plan.
+  const chosen =
+    wanted === undefined ? keys : [wanted, containers.find(({ key }) => key === wanted)?.networkOf];
+
+  for (const line of await clearDrills(name)) say(`after a drill was killed, ${line}`);
+  const { started, others, isDone } = await withHosts(readiness.hosts, async (links) => {
+    const seen = await observeContainers(readiness, links);
+    // A container that exited with 0 may have been stopped, so it is started unless it is known to be a job.
+    const unawaited = seen.filter((one) => hasFinished(one) && one.node.user?.finishes !== true);
+    const stopped = unawaited.filter(({ node }) => chosen.includes(node.key));
+    const down = [
+      ...findDownNodes(seen),
+      ...stopped.map(({ node }) => ({ node, state: "stopped" as const })),
+    ];
+    const own = down.filter(({ node }) => chosen.includes(node.key));
+    const missing = own.filter(({ state }) => state === "missing");
+    if (missing.length > 0) throw new PreconditionError(downLines(name, missing).join("\n"));
+    for (const { node, state } of own) {
+      say(`starting ${node.key}`);
+      // The readiness check starts the user's containers in the right order.
+      if (node.user !== undefined && state === "stopped" && own.length === down.length) continue;
+      const { engine } = linkOf(links, node.host);
+      await docker([state === "paused" ? "unpause" : "start", node.container], { engine }).catch(
+        (error: unknown) => {
+          if (!(error instanceof DockerError)) throw error;
+          throw new PreconditionError(
+            `${node.key} failed to start: ${error.message}\nrun mesos-matrix up to recreate it`,
+          );
+        },
+      );
+    }
+    return {
+      started: own.map(({ node }) => node.key),
+      others: down.filter((one) => !own.includes(one)),
+      isDone: seen.some((one) => one.node.key === wanted && hasFinished(one)),
+    };
+  });
+
+  // Waiting for readiness changes nothing, so other commands may proceed.
+  hold.release();
+
+  if (others.length > 0) return { started, isDone, stillDown: downLines(name, others) };
+  const proof = await proveReady(
+    { ...readiness, task: undefined },
+    { signal, onProgress: working, starts: "all" },
+  ).finally(rest);
+  return {
+    started,
+    isDone,
+    stillDown: [],
+    ...("ready" in proof ? {} : { problem: `${name} is ${proof.message}` }),
+  };
+}

@@ -1,0 +1,183 @@
+// Creates or updates a named cluster, in two steps. Between them, the caller decides about the change's dangers.
+import type { ClusterSpec } from "../../config/spec";
+import type { TestLibmesos } from "../../plan/test-libmesos";
+import type { ClusterChange } from "../../plan/cluster-change";
+import type { PreparedCluster } from "../../plan/prepared-cluster";
+import { engineFacts } from "../clusters/checks/engine-review";
+import { planChange } from "../clusters/change/change";
+import { prepareLibmesos } from "../clusters/checks/libmesos";
+import { proveAgain } from "../clusters/change/prove-again";
+import { changeRecord, type GivenCluster } from "../clusters/inventory/cluster-record";
+import { isStillDeployed, localPlan } from "../clusters/inventory/deployed";
+import { same } from "../../plan/changes/same";
+import { clusterNotes } from "../../plan/notes";
+import { PreconditionError } from "../../engine/precondition";
+import { isKnown } from "../clusters/pulumi/backend";
+import { installPlugins } from "../clusters/pulumi/plugins";
+import { requireEndpoints } from "../clusters/access/connect";
+import { requireNeverWarm } from "../clusters/warm/blueprint";
+import { newOwnership } from "../clusters/inventory/ownership";
+import { after } from "../clusters/inventory/expiry";
+import { extendCluster } from "../clusters/inventory/lease";
+import { holdCluster, requireHoldable } from "../clusters/inventory/holds/hold";
+import { located } from "../clusters/inventory/host-addresses";
+import { requireOpenssl } from "../clusters/security/authority";
+import type { UpJob } from "../worker/protocol";
+import { concurrentChangeOutcome, type UpOutcome } from "../clusters/pulumi/up-outcome";
+import { startWorker, withSignalForwarding } from "../worker/spawn";
+import { deployedUnlessAbandoned } from "./abandoned";
+import type { Endpoints } from "../clusters/access/endpoints";
+import type { Caller } from "./caller";
+
+export interface UpRequest {
+  /** Where the spec came from, so that `upgrade` can read it again. Undefined for a script's settings. */
+  readonly given: GivenCluster | undefined;
+  /** The lifetime in seconds, which overrides the spec's `ttl`, and extends an existing cluster. */
+  readonly ttl?: number | undefined;
+  readonly refreshImages?: boolean | undefined;
+  readonly fixedPorts?: boolean | undefined;
+  readonly isUpgrade?: boolean | undefined;
+  /** Whether a new cluster stays if it does not become ready, and after its test. */
+  readonly keep?: boolean | undefined;
+  /** Whether the caller runs a test on the cluster next. */
+  readonly hasTest?: boolean;
+}
+
+export interface PlannedUp {
+  readonly spec: ClusterSpec;
+  readonly request: UpRequest;
+  readonly change: ClusterChange;
+  /** Whether the cluster stays if it does not become ready, and after its test. */
+  readonly keep: boolean;
+  /** Whether the cluster ends with this process. */
+  readonly isTemporary: boolean;
+  readonly libmesos: TestLibmesos | undefined;
+}
+
+export interface AppliedUp {
+  readonly up: UpOutcome;
+  readonly prepared: PreparedCluster;
+  /** Whether this call created the cluster. */
+  readonly isFresh: boolean;
+}
+
+/** @throws PreconditionError if a prerequisite is missing, or the cluster is in use */
+export async function planUp(written: ClusterSpec, request: UpRequest, caller: Caller): Promise<PlannedUp> {
+  const { signal, say, working } = caller;
+  const { ttl, hasTest = false } = request;
+  const spec = { ...written, ttl: ttl ?? written.ttl };
+  requireNeverWarm(spec.name);
+  requireHoldable(spec.name, "update");
+  working(`looking for the images of ${spec.name}`);
+  // Query the Docker engine first, so that a hung engine is detected quickly by this call's short timeout. The
+  // result is cached for the planning step.
+  if (spec.target.kind === "local") await engineFacts();
+  await requireOpenssl([spec]);
+  const here = { image: undefined, env: process.env };
+  const libmesos = hasTest ? await prepareLibmesos(spec, here, { say, signal }) : undefined;
+  const isToStay = !hasTest || request.keep === true;
+  const deployed = await deployedUnlessAbandoned(spec.name, isToStay, caller);
+  const existing = deployed?.ownership;
+  if (ttl !== undefined && existing !== undefined && existing.expires === undefined) {
+    throw new PreconditionError(
+      `${spec.name} was created without a ttl, and cannot get one later\nleave out --ttl, or first run: mesos-matrix down ${spec.name}`,
+    );
+  }
+  // Never remove a cluster that existed before this command.
+  const keep = existing !== undefined || request.keep === true;
+  const isTemporary = !keep && !isToStay;
+  const change = await planChange(spec, {
+    deployed,
+    ownership: existing ?? newOwnership(spec, isTemporary ? { kind: "process" } : undefined),
+    refresh: request.refreshImages === true,
+    fixedPorts: request.fixedPorts,
+    inStages: request.isUpgrade === true,
+    onReview: (review) => clusterNotes(spec, review).forEach(say),
+    say,
+    signal,
+  });
+  return { spec, request, change, keep, isTemporary, libmesos };
+}
+
+/** Applies the change, whatever its dangers, and waits until the cluster is ready. */
+export async function applyUp(
+  { spec, request, change, keep }: PlannedUp,
+  caller: Caller,
+): Promise<AppliedUp> {
+  const { signal, say, working } = caller;
+  const { ttl, given } = request;
+  const existing = change.before?.ownership;
+  await installPlugins([spec.target.kind], { say, signal });
+  working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
+  // Skip the worker process only if nothing changed and the Pulumi backend is local. With a remote backend, the
+  // worker is still needed to update the local cluster record, which `status` and `env` depend on.
+  const skip = change.unchanged && isKnown(spec.name) === true;
+  const isFresh = existing === undefined && !skip;
+  // As in a cell, a new cluster's own containers start with the test.
+  const deferred = isFresh && request.hasTest === true ? { startsContainers: true as const } : {};
+  const apply = (one: ClusterChange): Promise<UpOutcome> =>
+    bringUp({ kind: "up", change: one, keepFailed: keep, ...deferred }, caller);
+  const up = skip
+    ? await checkReady(change.after, caller)
+    : await (request.isUpgrade === true ? upgrade(change, apply, caller) : apply(change));
+  const prepared = (up.kind === "ready" ? up.moved : undefined) ?? change.after;
+  // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
+  if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan)))
+    changeRecord(spec.name, { given });
+  if (up.kind === "ready" && ttl !== undefined && existing !== undefined) {
+    const expires = await extendCluster(spec.name, after(new Date(), ttl));
+    if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
+  }
+  return { up, prepared, isFresh };
+}
+
+/** Finds the endpoints of a cluster that has just become ready. */
+export function readyEndpoints({ plan }: PreparedCluster, leader: string | undefined): Promise<Endpoints> {
+  return requireEndpoints(located(plan), { leader, noLeader: () => lostLeader(plan.cluster) });
+}
+
+export function lostLeader(name: string): Error {
+  return new PreconditionError(`${name} lost its leading master right after it became ready\nrun up again`);
+}
+
+/** Checks whether an existing cluster is ready. Used if there are no changes to apply. */
+async function checkReady(cluster: PreparedCluster, { signal, working, rest }: Caller): Promise<UpOutcome> {
+  try {
+    return await proveAgain(cluster, { signal, onProgress: (_phase, text) => working(text) });
+  } finally {
+    rest();
+  }
+}
+
+/** Applies an upgrade, one node at a time if it replaces containers. */
+async function upgrade(
+  change: ClusterChange,
+  apply: (change: ClusterChange) => Promise<UpOutcome>,
+  { signal, say }: Caller,
+): Promise<UpOutcome> {
+  const { applyInStages, findStages } = await import("../clusters/change/in-stages.js");
+  const stages = await findStages(change, signal);
+  if (stages.length === 0) return apply(change);
+  const { name, masters } = change.after.spec;
+  // Each stage's worker holds the cluster too, but only until that stage ends.
+  using _hold = holdCluster(name, "update");
+  if (!(await isStillDeployed(name, change.before))) return concurrentChangeOutcome(name);
+  return await applyInStages(change, stages, {
+    to: masters.commit ?? masters.version,
+    apply,
+    onStep: say,
+    signal,
+  });
+}
+
+async function bringUp(job: UpJob, caller: Caller): Promise<UpOutcome> {
+  const { warn, working, rest } = caller;
+  const worker = startWorker(job, ({ text, warning }) => {
+    if (text !== "") (warning === true ? warn : working)(text);
+  });
+  const end = await withSignalForwarding(worker, caller);
+  rest();
+  return "answer" in end
+    ? end.answer
+    : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
+}
