@@ -1,30 +1,26 @@
-import * as pulumi from "@pulumi/pulumi";
-import { changeInProgram } from "./automation/clusters/change/change-in-program";
-import { declareCluster } from "./automation/clusters/change/program";
-import { plannedExpiry } from "./automation/clusters/inventory/planned-expiry";
-import { silenceDebugLog } from "./automation/clusters/pulumi/debug-log";
-import { clusterOfStack } from "./automation/clusters/pulumi/stack-config";
-import { expectedFailure } from "./engine/failure";
+import { Cluster } from "./automation/library/cluster-component";
+import { readStackSettings } from "./automation/library/stack-config";
+import { withoutEmpty } from "./automation/library/inputs";
 
-/**
- * The Pulumi program: plans the cluster from the stack's config, declares it, and returns the stack's
- * outputs.
- */
-export = async (): Promise<object> => {
-  silenceDebugLog();
-  const config = new pulumi.Config("mesos-matrix");
-  const stack = pulumi.getStack();
-  try {
-    const spec = clusterOfStack();
-    const { after } = await changeInProgram(spec, {
-      run: config.get("run") ?? `stack-${stack}`,
-      cell: stack,
-      expires: config.get("expires") ?? (await plannedExpiry(spec)),
-    });
-    return await declareCluster(after, false, {});
-  } catch (error) {
-    // Report expected failures without a stack trace, which would only obscure the message for the user.
-    const expected = expectedFailure(error);
-    throw expected === undefined ? error : new pulumi.RunError(expected.message);
-  }
+/** The Pulumi program: one cluster, as `mesos-matrix:cluster` in the stack's config describes it. */
+export = (): Promise<object> => {
+  const settings = readStackSettings();
+  const cluster = new Cluster(settings.name, settings);
+
+  return withoutEmpty({
+    mesos: cluster.mesosVersion,
+    leader: cluster.leader,
+    zookeeper: cluster.zookeeper,
+    masters: cluster.masterUrls,
+    agents: cluster.agentUrls,
+    marathons: cluster.marathonUrls,
+    mesosDns: cluster.mesosDns,
+    loadBalancer: cluster.loadBalancer,
+    hosts: cluster.hosts,
+    scheme: cluster.scheme,
+    caCertificate: cluster.caCertificate,
+    clientCertificate: cluster.clientCertificate,
+    login: cluster.login,
+    containerAddresses: cluster.containerAddresses,
+  });
 };

@@ -19,7 +19,7 @@ export interface ClientCertificate {
   readonly key: string;
 }
 
-/** The outputs that a client needs besides the nodes' URLs. The library's `MesosCluster` documents each property. */
+/** The outputs that a client needs besides the nodes' URLs. The library's `Cluster` documents each property. */
 export interface ClientAccess {
   readonly scheme: "http" | "https";
   readonly caCertificate: pulumi.Output<string> | undefined;

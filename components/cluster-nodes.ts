@@ -19,7 +19,7 @@ export interface ClusterNodesArgs extends ClusterInfrastructureArgs {
   readonly update?: UpdateSteps | undefined;
 }
 
-/** The outputs of a cluster. The library's `MesosCluster` documents each property. */
+/** The outputs of a cluster. The library's `Cluster` documents each property. */
 export interface ClusterNodes extends ClientAccess {
   readonly masterUrls: Readonly<Record<string, pulumi.Output<string>>>;
   readonly agentUrls: Readonly<Record<string, pulumi.Output<string>>>;

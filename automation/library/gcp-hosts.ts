@@ -1,63 +1,127 @@
 import * as pulumi from "@pulumi/pulumi";
 import { GcpHosts as PlannedHosts, type GcpHostsArgs } from "../../components/hosts/gcp-hosts";
+import type { GcpValue } from "../../components/hosts/gcp-value";
+import { knownValue } from "../../components/known-value";
+import { isMapping } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
 import { parseSettings } from "../../config/settings";
+import type { GcpTargetSpec } from "../../config/spec";
 import { isPrecondition } from "../../engine/precondition";
 import { newestRelease } from "../../mesos/versions";
-import { planGcp } from "../../plan/hosts/gcp";
+import { type GcpPlan, planGcp } from "../../plan/hosts/gcp";
 import { sshRanges } from "../clusters/hosts/gcp/ports";
 import { checkProject } from "../clusters/hosts/gcp/project-check";
 import { refusal } from "../clusters/pulumi/program-refusal";
+import { checkShape, configRefusal } from "./arguments";
+import type { GcpHostsSettings } from "./deprecated/settings";
+import { type Resolved, resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
-import type { GcpHostsSettings } from "./settings";
-import { physicalName } from "./settings-spec";
+import { physicalName, shownName } from "./settings-spec";
+import type { GcpMachinesArgs } from "./settings/args";
 
 /**
  * Google Cloud machines with Docker installed, on a dedicated network that admits only ssh connections.
  * Several clusters can share the machines.
  * @example
  * const hosts = new GcpHosts("pool", { region: "europe-west1", count: 3 });
- * new MesosCluster("ci", { mesos: "1.11.0", target: { kind: "ssh", hosts } });
+ * new Cluster("ci", { mesos: "1.11.0", target: { kind: "ssh", hosts } });
  */
 export class GcpHosts extends PlannedHosts {
-  /** @throws RunError listing every problem with the settings */
-  constructor(name: string, args: GcpHostsSettings | GcpHostsArgs, opts?: pulumi.ComponentResourceOptions) {
-    super(name, "plan" in args ? args : planned(name, args), opts);
+  /**
+   * @param args a `GcpMachinesArgs`. The other two types are those of earlier releases.
+   * @throws ConfigError with every problem. Arguments with an output are checked later, and then fail the preview or update.
+   */
+  constructor(
+    name: string,
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs pass this type
+    args: GcpMachinesArgs | GcpHostsSettings | GcpHostsArgs,
+    opts?: pulumi.ComponentResourceOptions,
+  ) {
+    super(name, isPlanned(args) ? args : planned(name, args as GcpMachinesArgs), opts);
   }
 }
 
-function planned(resource: string, settings: GcpHostsSettings): GcpHostsArgs {
-  const { name, target } = checked(resource, settings);
-  if (target.kind !== "gcp") throw new Error("the settings of GcpHosts produced a different kind of target");
-  const plan = planGcp(name, target, [], { run: `stack-${name}`, cell: name, expires: undefined });
-  // In a unit test, ask neither Google nor the service that reports this machine's address.
-  if (isMocked()) return { plan, sshFrom: [...(target.sshFrom ?? ["192.0.2.1/32"])], adoptUnprefixed: false };
-  const check = (hosts: pulumi.Resource): Promise<void> =>
-    checkProject(plan, target, hosts).catch(async (error: unknown) => {
-      if (!isPrecondition(error)) throw error;
-      // Log the error separately, because the SDK buries the message of a rejected input in its own stack
-      // trace.
-      await pulumi.log.error(error.message, hosts);
-      throw refusal("the project refuses these machines", hosts);
-    });
-  return { plan, sshFrom: sshRanges(target).then((ranges) => [...ranges]), adoptUnprefixed: false, check };
+function isPlanned(args: unknown): args is GcpHostsArgs {
+  return isMapping(args) && "plan" in args;
+}
+
+function planned(name: string, args: GcpMachinesArgs): GcpHostsArgs {
+  if (checkShape({ kind: "GcpHosts", name }, args).hasInputs) return withInputs(name, args);
+  const target = targetOf(name, { value: args, secrets: [] });
+  return {
+    plan: planOf(name, target),
+    sshFrom: rangesOf(target),
+    adoptUnprefixed: false,
+    check: (hosts) => check(name, target, hosts),
+  };
 }
 
 /**
- * Validates the settings. They have the same keys as `target: gcp`, so they are wrapped in a minimal cluster
- * config and validated as its target.
+ * Plans the resources from `count` alone, and each of their values from only the settings that it needs. A setting that a
+ * preview does not know then leaves the other values known, so the machines do not appear to be replaced.
  */
-function checked(resource: string, settings: GcpHostsSettings): ReturnType<typeof parseSettings> {
+function withInputs(name: string, args: GcpMachinesArgs): GcpHostsArgs {
+  const { count } = args;
+  if (typeof count === "object") {
+    const place = { file: shownName({ kind: "GcpHosts", name }), line: 0, column: 0 };
+    const message = "it cannot be an output or a promise, because a preview must list the machines";
+    throw configRefusal(new ConfigError([{ place, path: "count", message, cure: "pass a plain number" }]));
+  }
+  const shape = { region: "europe-west1", count };
+  const plan = planOf(name, targetOf(name, { value: shape, secrets: [] }));
+  const resolve = (settings: object): pulumi.Output<GcpTargetSpec> =>
+    pulumi.output(settings).apply(async () => targetOf(name, await resolveInputs(settings)));
+  const whole = knownValue(resolve(args));
+  // Wait for the whole, so that all problems are reported once, together.
+  const part = (keys: readonly (keyof GcpMachinesArgs)[]): pulumi.Output<GcpTargetSpec> =>
+    pulumi
+      .output(whole)
+      .apply(() => resolve({ ...shape, ...Object.fromEntries(keys.map((key) => [key, args[key]])) }));
+  const value: GcpValue = (keys, pick) =>
+    keys.every((key) => args[key] === undefined)
+      ? pick(plan)
+      : part(keys).apply((target) => pick(planOf(name, target)));
+  return {
+    plan,
+    value,
+    sshFrom: part(["sshFrom"]).apply(rangesOf),
+    adoptUnprefixed: false,
+    check: (hosts) => whole.then((target) => target && check(name, target, hosts)),
+  };
+}
+
+function planOf(resource: string, target: GcpTargetSpec): GcpPlan {
+  const name = physicalName(resource);
+  return planGcp(name, target, [], { run: `stack-${name}`, cell: name, expires: undefined });
+}
+
+async function rangesOf(target: GcpTargetSpec): Promise<string[]> {
+  // A unit test must not ask the service that reports this machine's address.
+  return [...(isMocked() ? (target.sshFrom ?? ["192.0.2.1/32"]) : await sshRanges(target))];
+}
+
+async function check(name: string, target: GcpTargetSpec, hosts: pulumi.Resource): Promise<void> {
+  if (isMocked()) return;
+  await checkProject(planOf(name, target), target, hosts).catch(async (error: unknown) => {
+    if (!isPrecondition(error)) throw error;
+    // Log the error separately, because the SDK buries the message of a rejected input in its own stack trace.
+    await pulumi.log.error(error.message, hosts);
+    throw refusal("the project refuses these machines", hosts);
+  });
+}
+
+/** Validates the settings as the target of a minimal cluster, because they have the keys of `target: gcp`. */
+function targetOf(name: string, { value, secrets }: Resolved): GcpTargetSpec {
   try {
     return parseSettings({
-      value: { mesos: newestRelease(), target: { ...settings, kind: "gcp" } },
-      secrets: [],
-      shown: `GcpHosts ${JSON.stringify(resource)}`,
-      defaultName: physicalName(resource),
-    });
+      value: { mesos: newestRelease(), target: { ...(value as object), kind: "gcp" } },
+      secrets: secrets.map((path) => ["target", ...path]),
+      shown: shownName({ kind: "GcpHosts", name }),
+      defaultName: physicalName(name),
+    }).target as GcpTargetSpec;
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const problems = error.problems.map((one) => ({ ...one, path: one.path.replace(/^target\.?/, "") }));
-    throw new pulumi.RunError(new ConfigError(problems).message);
+    throw configRefusal(new ConfigError(problems));
   }
 }

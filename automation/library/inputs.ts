@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { knownValue } from "../../components/known-value";
 import type { Path } from "../../config/problems/fault";
 
 /** A value whose Pulumi inputs have all been resolved. */
@@ -50,4 +51,13 @@ export function idsOf(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Ou
         [resources].flat().flatMap((one) => (pulumi.CustomResource.isInstance(one) ? [one.id] : [])),
       ),
     );
+}
+
+/** Leaves out the outputs that are undefined, about which Pulumi would warn, and those that are an empty object. */
+export async function withoutEmpty(outputs: Record<string, pulumi.OutputInstance<unknown>>): Promise<object> {
+  const entries = Object.entries(outputs).map(async ([key, output]) => {
+    const isEmpty = await knownValue(output.apply((value) => JSON.stringify(value ?? {}) === "{}"));
+    return isEmpty === true ? [] : [[key, output] as const];
+  });
+  return Object.fromEntries((await Promise.all(entries)).flat());
 }

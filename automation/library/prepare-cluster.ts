@@ -1,16 +1,19 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { GcpHosts } from "../../components/hosts/gcp-hosts";
 import type { ClusterInfrastructureArgs } from "../../components/infrastructure";
 import type { ClusterSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
 import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
-import { changeInProgram } from "../clusters/change/change-in-program";
+import { LABEL } from "../../plan/labels";
+import { changeInProgram, type ProgramOwner } from "../clusters/change/change-in-program";
 import { clusterArgs, machinesOf } from "../clusters/change/program";
 import type { ProgramUpdate } from "../clusters/change/program-update";
+import { readRemains } from "../clusters/inventory/deployed";
 import { plannedExpiry } from "../clusters/inventory/planned-expiry";
 import { resourceHistory } from "../clusters/inventory/resource-history";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 
-/** A planned cluster, as `prepareCluster` returns it. */
+/** A planned cluster, as `prepareCluster` returns it. The arguments of a `Cluster` are `ClusterArgs`. */
 export interface MesosClusterArgs extends ClusterInfrastructureArgs {
   /**
    * Whether to use a Docker provider from `opts`. `prepareCluster` sets this unless the cluster already
@@ -23,54 +26,49 @@ export interface MesosClusterArgs extends ClusterInfrastructureArgs {
   readonly update?: ProgramUpdate;
 }
 
-/** The ownership labels that a program puts on every resource of a cluster. */
-export interface ProgramOwnership {
-  /** The value of the run label, which must not change between updates. Default: `stack-<name of the cluster>`. */
-  readonly run?: string;
-  /**
-   * The ISO time after which `mesos-matrix gc` may remove the cluster. By default the cluster never expires.
-   */
-  readonly expires?: string;
+/** A planned cluster, and the machines that were declared for its `target: gcp`. */
+interface Prepared {
+  readonly args: MesosClusterArgs;
+  readonly machines?: GcpHosts | undefined;
 }
 
 /**
- * Resolves a cluster's images and network, and returns the arguments for `new MesosCluster(name, ...)`. If the
- * cluster already exists, this logs the changes and warns about dangerous ones.
- * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or the update
- * cannot begin
+ * Prepares the cluster of a component. Its labels and its machines' URNs stay as they are, whichever form of the
+ * component has created them.
+ * @param configured the labels from the config of this repository's program
  */
-export function prepareCluster(
+export async function prepareInside(
   spec: ClusterSpec,
-  { run, expires }: ProgramOwnership = {},
-): Promise<MesosClusterArgs> {
-  return prepare(spec, { run, expires }, undefined);
-}
-
-/**
- * Prepares the cluster for a `MesosCluster` that was created from settings rather than a plan. The component
- * becomes the parent of any machines that `target: gcp` creates.
- */
-export async function prepareInside(spec: ClusterSpec, cluster: pulumi.Resource): Promise<MesosClusterArgs> {
+  cluster: pulumi.Resource,
+  configured: ProgramOwner | undefined,
+): Promise<Prepared> {
   reserveName(spec.name);
-  return prepare(spec, { expires: isMocked() ? undefined : await plannedExpiry(spec) }, cluster);
+  if (isMocked()) return prepare(spec, {}, cluster);
+  const labels = (await readRemains(spec.name))?.labels;
+  const { run, cell } = configured ?? { run: labels?.[LABEL.run], cell: labels?.[LABEL.cell] };
+  const expires = configured?.expires ?? (await plannedExpiry(spec));
+  const atRoot = configured !== undefined || (await resourceHistory(spec.name)).atRoot;
+  return prepare(spec, { run, cell, expires }, atRoot ? undefined : cluster);
 }
 
-async function prepare(
+/**
+ * Resolves a cluster's images and network. If the cluster exists, this logs the changes and warns about dangerous ones.
+ * @param parent of the machines of `target: gcp`, and of the command that removes the keys
+ */
+export async function prepare(
   spec: ClusterSpec,
-  owner: Parameters<typeof changeInProgram>[1],
+  owner: ProgramOwner,
   parent: pulumi.Resource | undefined,
-): Promise<MesosClusterArgs> {
+): Promise<Prepared> {
   const inputs = clusterInputs(spec);
-  if (isMocked()) return { ...mockedArgs(spec), inputs, acceptsProvider: true };
+  if (isMocked()) return { args: { ...mockedArgs(spec), inputs, acceptsProvider: true } };
   const { after } = await inTurn(() => changeInProgram(spec, owner));
   const { adoptUnprefixed, ownProvider } = await resourceHistory(spec.name);
   const machines = await machinesOf(after, { adoptUnprefixed, parent });
+  const args = await clusterArgs(after, machines, { parent });
   return {
-    ...(await clusterArgs(after, machines, { parent })),
-    adoptUnprefixed,
-    acceptsProvider: !ownProvider,
-    inputs,
-    update: after.update,
+    args: { ...args, adoptUnprefixed, acceptsProvider: !ownProvider, inputs, update: after.update },
+    machines,
   };
 }
 

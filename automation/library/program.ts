@@ -2,35 +2,31 @@
 import "./node-check";
 import "./own-helpers";
 
+export { Cluster } from "./cluster-component";
 export { GcpHosts } from "./gcp-hosts";
-export { MesosCluster, type ConfiguredCluster } from "./mesos-cluster";
-export type {
-  AgentGroupSettings,
-  DeepInput,
-  GcpHostsSettings,
-  GcpTargetSettings,
-  LocalTargetSettings,
-  MasterSettings,
-  MesosClusterSettings,
-  RegistrySettings,
-  SshHostSettings,
-  SshLoginSettings,
-  SshTargetSettings,
-} from "./settings";
+export type * from "./settings/args";
+export type * from "./settings/cluster";
+export type * from "./settings/containers";
+export type * from "./settings/images";
+export type * from "./settings/rule-ids";
+export type * from "./settings/services";
+export type * from "./settings/targets";
+export type * from "./settings/values";
+export type { DangerId } from "../../mesos/dangers";
 export type { ClientCertificate, Login } from "../../components/client-access";
 export type { ClusterInputs } from "../../plan/cluster-inputs";
 export type { GcpHostsArgs, MadeHost, PoolHost } from "../../components/hosts/gcp-hosts";
 export { ConfigError, type Problem } from "../../config/problems/problem";
 export { PreconditionError } from "../../engine/precondition";
 
-// The building blocks of `MesosCluster`. They are exported for programs that need to read a cluster file,
+// The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
 // inspect the plan or declare nodes themselves.
 export { loadClusterFile as readClusterFile } from "../../config/load";
 export { clusterSpec, type ClusterConfig } from "./specs";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
 export type { ClusterWords } from "./specs";
 export type { ClusterSpec } from "../../config/spec";
-export { prepareCluster, type MesosClusterArgs, type ProgramOwnership } from "./prepare-cluster";
+export type { MesosClusterArgs } from "./prepare-cluster";
 export { planCluster } from "../../plan/cluster";
 export type { PlanInputs, ResolvedImage } from "../../plan/inputs";
 export type * from "../../plan/types";
@@ -44,3 +40,6 @@ export {
 export { ZookeeperEnsemble, type ZookeeperEnsembleArgs } from "../../components/zookeeper-ensemble";
 export { SshHost, type SshHostArgs } from "../../components/hosts/ssh-host";
 export type { HostConnection, RemoteShell } from "../../components/hosts/connection";
+
+export * from "./deprecated/mesos-cluster";
+export type * from "./deprecated/settings";

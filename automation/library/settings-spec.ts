@@ -8,8 +8,20 @@ import { parseSettings, type Settings } from "../../config/settings";
 import type { ClusterSpec } from "../../config/spec";
 import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
 import { keyFile } from "../clusters/hosts/hosts-of-stack";
-import { resolveInputs } from "./inputs";
+import { type Resolved, resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
+import { stackClusterOf } from "./stack-config";
+
+/** A component as the user's program has written it. */
+export interface Component {
+  readonly kind: "Cluster" | "MesosCluster" | "GcpHosts";
+  readonly name: string;
+}
+
+/** How an error names a component, instead of a file. */
+export function shownName({ kind, name }: Component): string {
+  return `${kind} ${JSON.stringify(name)}`;
+}
 
 /**
  * Builds the default name of a cluster or host pool, such as `ci-3f9a2c1`. As with Pulumi's auto-naming, the suffix
@@ -24,37 +36,47 @@ export function physicalName(resource: string): string {
 }
 
 /**
- * Validates the settings of the `MesosCluster` named `resource`, once its inputs are known.
+ * Validates a cluster's settings, once its inputs are known.
  * @throws ConfigError
  */
-export async function specOf(resource: string, settings: unknown): Promise<ClusterSpec> {
-  return loadSettings(await resolved(resource, settings, isMocked() ? noFile : keyFile));
+export async function specOf(component: Component, settings: object): Promise<ClusterSpec> {
+  return (
+    stackClusterOf(settings)?.spec ??
+    loadSettings(settingsOf(component, await resolveInputs(settings), isMocked() ? noFile : keyFile))
+  );
 }
 
 /**
- * Returns the inputs of the `MesosCluster` named `resource`, or undefined if its settings are invalid. It reads no file,
+ * Returns a cluster's inputs, or undefined if its settings are invalid. It reads no file,
  * because a resource in `dependsOn` may still have to write it.
  */
-export async function inputsOf(resource: string, settings: unknown): Promise<ClusterInputs | undefined> {
+export async function inputsOf(component: Component, settings: object): Promise<ClusterInputs | undefined> {
   try {
-    return clusterInputs(parseSettings(await resolved(resource, settings, noFile)));
+    return clusterInputs(
+      stackClusterOf(settings)?.spec ??
+        parseSettings(settingsOf(component, await resolveInputs(settings), noFile)),
+    );
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;
   }
 }
 
+/** Validates settings that contain no Pulumi input, without reading the files that they name. @throws ConfigError */
+export function checkPlainSettings(component: Component, value: object): void {
+  parseSettings(settingsOf(component, { value, secrets: [] }, noFile));
+}
+
 const noFile: typeof keyFile = () => "unwritten-key";
 
-async function resolved(resource: string, settings: unknown, write: typeof keyFile): Promise<Settings> {
-  const { value, secrets } = await resolveInputs(settings);
-  const defaultName = physicalName(resource);
+function settingsOf(component: Component, { value, secrets }: Resolved, write: typeof keyFile): Settings {
+  const defaultName = physicalName(component.name);
   return {
     value: withKeyFiles(value, defaultName, write),
     // Do not treat the hosts as secret. Pulumi marks the whole list as secret if it contains a private key,
     // but the hosts' addresses and public keys are not sensitive.
     secrets: secrets.filter((path) => !startsWith(path, ["target", "hosts"])),
-    shown: `MesosCluster ${JSON.stringify(resource)}`,
+    shown: shownName(component),
     defaultName,
   };
 }

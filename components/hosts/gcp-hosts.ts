@@ -6,12 +6,19 @@ import { disposable } from "../protection";
 import type { OnMachine } from "./connection";
 import { gcpMachine } from "./gcp-machine";
 import { gcpNetwork, type GcpNetwork } from "./gcp-network";
+import { type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { asUser, script } from "./script";
 import { COMMAND } from "../../plan/logical-names";
 import { Account, PrivateKey } from "./google-sdk";
 
+/** Machines that are already planned. A program passes `GcpMachinesArgs` instead. */
 export interface GcpHostsArgs {
   readonly plan: GcpPlan;
+  /**
+   * Supplies the values that depend on settings, if `plan` has only the names and addresses.
+   * @hidden
+   */
+  readonly value?: GcpValue;
   /** IPv4 ranges that may connect over SSH, overriding those in the plan. */
   readonly sshFrom?: pulumi.Input<string[]>;
   /**
@@ -53,6 +60,7 @@ export interface PoolHost extends Pick<MadeHost, "name" | "port" | "user" | "pri
 
 /** A pool of Google Cloud machines with Docker installed, on a dedicated network that admits only SSH from outside. */
 export class GcpHosts extends pulumi.ComponentResource {
+  /** The machines, with their addresses and host keys. */
   readonly hosts: readonly MadeHost[];
   /** The OpenSSH private key for all the machines. Secret. */
   readonly privateKey: pulumi.Output<string>;
@@ -63,21 +71,28 @@ export class GcpHosts extends pulumi.ComponentResource {
   constructor(name: string, args: GcpHostsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:cluster:GcpHosts", name, {}, opts);
     const { plan } = args;
+    const value: GcpValue = args.value ?? ((_, pick) => pick(plan));
     const names = new ChildNames(plan.network, args.adoptUnprefixed);
     this.#names = names;
     const login = sshKey("login-key", names, this);
-    const network = gcpNetwork({ plan, sshFrom: args.sshFrom, checked: args.check?.(this) }, names, this);
+    const network = gcpNetwork(
+      { plan, value, sshFrom: args.sshFrom, checked: args.check?.(this) },
+      names,
+      this,
+    );
     const account = new Account(
       names.name("account"),
       {
-        ...(plan.project === undefined ? {} : { project: plan.project }),
+        project: projectOf(value),
         accountId: network.named(plan.account),
         displayName: `machines of ${plan.network}, without any role`,
       },
       names.options("account", { parent: this }),
     );
     this.privateKey = pulumi.secret(login.privateKeyOpenssh);
-    this.hosts = plan.machines.map((machine) => this.#host(plan, machine, { login, network, account }));
+    this.hosts = plan.machines.map((machine) =>
+      this.#host(plan, machine, { login, network, account, value }),
+    );
     this.pool = pulumi.all(
       this.hosts.map(({ name: key, address, port, user, hostKey, privateAddress }) =>
         pulumi.all([address, hostKey, this.privateKey]).apply(([at, pinned, opens]) => ({
@@ -89,13 +104,14 @@ export class GcpHosts extends pulumi.ComponentResource {
     this.registerOutputs({ privateKey: this.privateKey, pool: this.pool });
   }
 
-  #host(plan: GcpPlan, machine: GcpMachinePlan, { login, network, account }: MachineBase): MadeHost {
+  #host(plan: GcpPlan, machine: GcpMachinePlan, { login, network, account, value }: MachineBase): MadeHost {
     const names = this.#names;
     const key = sshKey(`${machine.key}-host-key`, names, this);
     const made = gcpMachine(
       {
         plan,
         machine,
+        value,
         name: network.named(machine.name),
         subnetwork: network.subnetwork.id,
         account: account.email,
@@ -142,6 +158,7 @@ export class GcpHosts extends pulumi.ComponentResource {
         replaceWith: [made],
       }),
     );
+    const ttl = machineValue(value, machine)(["ttl"], (own) => own.ttl);
     return {
       name: machine.key,
       address,
@@ -149,9 +166,11 @@ export class GcpHosts extends pulumi.ComponentResource {
       user: gcpUser,
       hostKey: publicKey(key),
       privateAddress: machine.ip,
-      until: made.creationTimestamp.apply((at: string | undefined) =>
-        new Date((at === undefined ? 0 : Date.parse(at)) + machine.ttl * 1000).toISOString(),
-      ),
+      until: pulumi
+        .all<string | undefined, number>([made.creationTimestamp, ttl])
+        .apply(([at, seconds]) =>
+          new Date((at === undefined ? 0 : Date.parse(at)) + seconds * 1000).toISOString(),
+        ),
       // Pulumi ignores `deletedWith` if it points at a machine that is being replaced, and deletes that machine's
       // resources one by one in arbitrary order. To avoid this, point it at `prepared`, the command that waits for the
       // machine's setup and is replaced along with it.
@@ -165,6 +184,7 @@ interface MachineBase {
   readonly login: PrivateKey;
   readonly network: GcpNetwork;
   readonly account: Account;
+  readonly value: GcpValue;
 }
 
 /**

@@ -2,12 +2,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { gcpUser, startupVariables, type GcpMachinePlan, type GcpPlan } from "../../plan/hosts/gcp";
 import { hasSecureBoot } from "../../plan/hosts/gcp-policies";
 import type { ChildNames } from "../child-names";
+import { type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { script } from "./script";
 import { Instance } from "./google-sdk";
 
 export interface GcpMachineArgs {
   readonly plan: GcpPlan;
   readonly machine: GcpMachinePlan;
+  readonly value: GcpValue;
   /** The machine's name in Google Cloud. */
   readonly name: pulumi.Input<string>;
   readonly subnetwork: pulumi.Input<string>;
@@ -21,36 +23,44 @@ export interface GcpMachineArgs {
 
 /** Declares one machine with its disk and service account. Google Cloud deletes the machine when its lifetime ends. */
 export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulumi.Resource): Instance {
-  const { plan, machine } = args;
-  const { image, disk, spot } = machine;
+  const { plan, machine, value } = args;
+  const own = machineValue(value, machine);
+  const labels = value(["labels"], (known) => ({ ...known.labels }));
   return new Instance(
     names.name(machine.key),
     {
-      ...(plan.project === undefined ? {} : { project: plan.project }),
+      project: projectOf(value),
       name: args.name,
-      zone: machine.zone,
-      machineType: machine.machineType,
-      labels: { ...plan.labels },
+      zone: own(["region", "zones"], ({ zone }) => zone),
+      machineType: own(["machineType"], ({ machineType }) => machineType),
+      labels,
       tags: [plan.tag],
       bootDisk: {
         autoDelete: true,
-        initializeParams: { image, size: disk.size, type: disk.type, labels: { ...plan.labels } },
+        initializeParams: {
+          image: own(["machineImage"], ({ image }) => image),
+          size: own(["disk", "machineType"], ({ disk }) => disk.size),
+          type: own(["disk", "machineType"], ({ disk }) => disk.type),
+          labels,
+        },
       },
       // The policy compute.requireShieldedVm demands Secure Boot. Google's Debian supports it, but other images may not.
-      ...(hasSecureBoot(image) ? { shieldedInstanceConfig: { enableSecureBoot: true } } : {}),
+      shieldedInstanceConfig: own(["machineImage"], ({ image }) =>
+        hasSecureBoot(image) ? { enableSecureBoot: true } : undefined,
+      ),
       // An access config gives the machine a public address.
       networkInterfaces: [{ subnetwork: args.subnetwork, networkIp: machine.ip, accessConfigs: [{}] }],
       // The service account has no scopes and no roles, so code on the machine has no access to the project.
       serviceAccount: { email: args.account, scopes: [] },
-      scheduling: {
+      scheduling: own(["spot", "ttl"], ({ spot, ttl }) => ({
         provisioningModel: spot ? "SPOT" : "STANDARD",
         preemptible: spot,
         // Disable automatic restarts, because a restart would reset the machine's time limit.
         automaticRestart: false,
         onHostMaintenance: spot ? "TERMINATE" : "MIGRATE",
-        maxRunDuration: { seconds: machine.ttl },
+        maxRunDuration: { seconds: ttl },
         instanceTerminationAction: "DELETE",
-      },
+      })),
       metadata: {
         "ssh-keys": pulumi.interpolate`${gcpUser}:${args.loginKey} ${gcpUser}`,
         "block-project-ssh-keys": "true",

@@ -2,10 +2,12 @@ import { randomBytes } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { nameOn, type GcpPlan } from "../../plan/hosts/gcp";
 import type { ChildNames } from "../child-names";
+import { type GcpValue, projectOf } from "./gcp-value";
 import { Firewall, Network, Subnetwork } from "./google-sdk";
 
 interface GcpNetworkArgs {
   readonly plan: GcpPlan;
+  readonly value: GcpValue;
   readonly sshFrom: pulumi.Input<string[]> | undefined;
   /** The network is not created until this promise resolves. All other resources depend on the network. */
   readonly checked: Promise<void> | undefined;
@@ -20,27 +22,27 @@ export interface GcpNetwork {
 
 /** Declares a dedicated network for the machines, with its firewall rules. Incoming traffic is denied by default. */
 export function gcpNetwork(
-  { plan, sshFrom, checked }: GcpNetworkArgs,
+  { plan, value, sshFrom, checked }: GcpNetworkArgs,
   names: ChildNames,
   parent: pulumi.Resource,
 ): GcpNetwork {
-  const project = plan.project === undefined ? {} : { project: plan.project };
+  const project = projectOf(value);
   // Add a random suffix, because names must be unique in a project and two people may both call their stack `dev`. An
   // existing network keeps its name, even if an earlier release created it without a suffix. All other resource names
   // are derived from the network's name.
   const unique = `${plan.network}-${randomBytes(3).toString("hex")}`;
   const network = new Network(
     names.name("network"),
-    { ...project, name: checked?.then(() => unique) ?? unique, autoCreateSubnetworks: false },
+    { project, name: checked?.then(() => unique) ?? unique, autoCreateSubnetworks: false },
     names.options("network", { parent, ignoreChanges: ["name"] }),
   );
   const named: GcpNetwork["named"] = (planned) => network.name.apply((name) => nameOn(name, plan, planned));
   const subnetwork = new Subnetwork(
     names.name("subnetwork"),
     {
-      ...project,
+      project,
       name: named(plan.subnetwork.name),
-      region: plan.region,
+      region: value(["region"], ({ region }) => region),
       network: network.id,
       ipCidrRange: plan.subnetwork.range,
     },
@@ -51,7 +53,7 @@ export function gcpNetwork(
       new Firewall(
         names.name(`firewall-${key}`),
         {
-          ...project,
+          project,
           name: named(name),
           description,
           network: network.id,

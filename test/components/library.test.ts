@@ -1,11 +1,20 @@
+/* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 // Import only what the package exports, so that each test is a program that a user could write.
 import * as library from "../../automation/library/program";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "./graph";
 
-const { ClusterInfrastructure, GcpHosts, MesosAgent, MesosCluster, MesosMaster, SshHost, ZookeeperEnsemble } =
-  library;
+const {
+  Cluster,
+  ClusterInfrastructure,
+  GcpHosts,
+  MesosAgent,
+  MesosCluster,
+  MesosMaster,
+  SshHost,
+  ZookeeperEnsemble,
+} = library;
 
 const image: library.ResolvedImage = {
   ...{ asked: "mine", reference: "mine:1", id: `sha256:${"ab".repeat(32)}`, digest: undefined },
@@ -87,6 +96,25 @@ describe("resource naming in a stack with several components", () => {
 describe("component construction through the package's public exports", () => {
   const args = planned("own");
   const programs: Record<string, () => Promise<void>> = {
+    async Cluster() {
+      const settings = { name: "own", mesos: "1.11.0" };
+      const graphFor = async (make: () => Pick<library.Cluster, "leader">): Promise<object> => {
+        const graph = await graphOf(async () => {
+          await promiseOf(make().leader);
+        });
+        assert.equal(containers(graph).length, 3);
+        return Object.fromEntries(graph.map(({ urn, inputs }) => [urn, inputs]));
+      };
+      let cluster!: library.Cluster;
+      assert.deepEqual(
+        await graphFor(() => (cluster = new Cluster("ci", settings))),
+        await graphFor(() => new MesosCluster("ci", settings)),
+      );
+      assert.deepEqual(await promiseOf(pulumi.all([cluster.mesosVersion, cluster.leaderUrl])), [
+        "1.11.0",
+        "http://127.0.0.1:32768",
+      ]);
+    },
     async MesosCluster() {
       let cluster!: library.MesosCluster;
       const graph = await graphOf(() => void (cluster = new MesosCluster("mesos", args)));
@@ -182,4 +210,85 @@ describe("GcpHosts settings validation", () => {
       /GcpHosts "pool": region: .*Mars.*\n.*\nGcpHosts "pool": count: /,
     );
   });
+});
+
+describe("GcpHosts with outputs among its arguments", () => {
+  const settings = {
+    ...{
+      region: "us-east1",
+      project: "my-project",
+      machineType: "n2-standard-4",
+      machineImage: "mine/debian-11",
+    },
+    ...{
+      disk: { size: 50 },
+      spot: true,
+      ttl: "2h",
+      labels: { team: "a" },
+      sshFrom: pool.sshFrom,
+      zones: ["us-east1-d"],
+    },
+  };
+  const inputsFor = async (args: object): Promise<object> => {
+    const graph = await graphOf(
+      async () => {
+        await promiseOf(new GcpHosts("pool", { ...pool, ...args }).pool);
+      },
+      { network: { name: "fixed" } },
+    );
+    // The network's name is random.
+    return Object.fromEntries(
+      graph.map(({ name, inputs }) => [name, name === "network" ? inputs.project : inputs]),
+    );
+  };
+
+  it("declares the same resources as for plain values", async () => {
+    const outputs = Object.entries(settings).map(([key, value]) => [key, pulumi.output(value)] as const);
+    assert.deepEqual(await inputsFor(Object.fromEntries(outputs)), await inputsFor(settings));
+  });
+});
+
+describe("a wrong argument from JavaScript", () => {
+  const circular: Record<string, unknown> = {};
+  circular.self = circular;
+  const mesos = "1.11.0";
+  const cases: [typeof Cluster | typeof GcpHosts | typeof MesosCluster, () => unknown[], RegExp][] = [
+    [Cluster, () => [{ mesos }], /^Cluster: the first argument must be the resource's name/],
+    [Cluster, () => ["ci"], /^Cluster "ci": the second argument must be an object/],
+    [Cluster, () => ["ci", mesos], /^Cluster "ci": the second argument must be an object/],
+    [Cluster, () => ["ci", {}], /^Cluster "ci": mesos/],
+    [
+      Cluster,
+      () => ["ci", { mesos, agents: [{ cuont: 2 }] }],
+      /^Cluster "ci": agents\[0\]\.cuont: .*\n.*count/,
+    ],
+    [Cluster, () => ["ci", { mesos, masters: { count: 3n } }], /^Cluster "ci": masters\.count: .*BigInt/],
+    [Cluster, () => ["ci", { mesos, masters: { count: NaN } }], /^Cluster "ci": masters\.count: /],
+    [Cluster, () => ["ci", { mesos, tls: () => true }], /^Cluster "ci": tls: .*Function/],
+    [Cluster, () => ["ci", { mesos, flags: new Map() }], /^Cluster "ci": flags: .*Map/],
+    [Cluster, () => ["ci", { mesos, flags: circular }], /^Cluster "ci": flags\.self: .*contains itself/],
+    [
+      Cluster,
+      () => ["ci", { mesos, target: new pulumi.ComponentResource("a:b:C", "vm") }],
+      /^Cluster "ci": target: a resource/,
+    ],
+    [MesosCluster, () => ["ci", null], /^MesosCluster "ci": the second argument/],
+    [GcpHosts, () => ["pool"], /^GcpHosts "pool": the second argument/],
+    [
+      GcpHosts,
+      () => ["pool", { ...pool, count: pulumi.output(2) }],
+      /^GcpHosts "pool": count: it cannot be an output/,
+    ],
+  ];
+  for (const [component, args, message] of cases) {
+    it(`gets a ConfigError like ${message.source}`, async () => {
+      await graphOf(() => {
+        const construct = (): unknown => Reflect.construct(component, args());
+        assert.throws(
+          construct,
+          (error) => error instanceof library.ConfigError && message.test(error.message),
+        );
+      });
+    });
+  }
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MesosCluster } from "../../automation/library/program";
+import { Cluster } from "../../automation/library/program";
 import { openStack } from "../../automation/clusters/pulumi/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
@@ -49,7 +49,7 @@ needsLab.describe("a process that a crashed engine has lost track of @long", fun
     const hosts = [{ address: host.address, hostKey: host.hostKey }];
     let cpus = 1;
     const { stack } = await openStack(name, () => {
-      new MesosCluster("ci", {
+      new Cluster("ci", {
         name,
         target: { kind: "ssh", identity: lab.identity, hosts },
         mesos: { version: "1.11.0", image: "apache" },

@@ -143,7 +143,7 @@ describe("the npm package installed in an empty project", function () {
     }
   }
 
-  it("runs the TypeScript example that puts two real clusters in one stack @long", async () => {
+  it("runs the TypeScript example that puts two real clusters in one stack", async () => {
     const folder = path.join(project, "two-clusters");
     cpSync(example("library"), folder, { recursive: true });
     let clusters: string[] = [];
@@ -197,11 +197,12 @@ describe("the npm package installed in an empty project", function () {
     assert.deepEqual(left, []);
   });
 
-  it("ships type declarations that work for both current programs and release 0.2.0 programs", async () => {
+  it("ships type declarations that work for current programs and for those of every release", async () => {
     const folder = path.join(project, "types");
     cpSync(example("library"), folder, { recursive: true });
-    for (const file of ["released.ts", "settings.ts"]) cpSync(userProgram(file), path.join(folder, file));
-    const config = { extends: "./tsconfig.json", files: ["index.ts", "released.ts", "settings.ts"] };
+    const programs = ["released.ts", "settings.ts", "annotated.ts", "two-clusters.ts", "cluster.ts"];
+    for (const file of programs) cpSync(userProgram(file), path.join(folder, file));
+    const config = { extends: "./tsconfig.json", files: ["index.ts", ...programs] };
     writeFileSync(path.join(folder, "all.json"), JSON.stringify(config));
     const tsc = path.join(project, "node_modules", ".bin", "tsc");
     const { code, stdout } = await outside(folder, [tsc, "--noEmit", "--project", "all.json"]);

@@ -7,7 +7,7 @@ import { fails, Project, succeeds } from "./library-project";
 
 const clusterType = "mesos:cluster:MesosCluster";
 
-describe("a MesosCluster after an unsuccessful update", function () {
+describe("a Cluster after an unsuccessful update", function () {
   this.timeout(900_000);
 
   it("keeps its containers and its plan, and rebuilds a plan that is missing @long", async () => {
@@ -76,10 +76,7 @@ describe("a MesosCluster after an unsuccessful update", function () {
     using project = new Project("forgot");
     await project.must("stack", "init", "dev");
     await project.load(stateOf(withPlan));
-    const { stdout } = await fails(
-      project.update({ agents: [{ count: -1 }] }),
-      /error: MesosCluster "ci".*count/,
-    );
+    const { stdout } = await fails(project.update({ agents: [{ count: -1 }] }), /error: Cluster "ci".*count/);
     assert.doesNotMatch(stdout, /error serializing|\n\s+at /);
     assert.equal(await project.plannedVersion(), "1.11.0");
   });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { mock } from "node:test";
-import { GcpHosts, MesosCluster } from "../../automation/library/program";
+import { GcpHosts, Cluster } from "../../automation/library/program";
 import { graphOf } from "../components/graph";
 import { Scratch, uniqueName } from "../e2e/harness";
 import { Lab } from "../lab/lab";
@@ -36,7 +36,7 @@ describe("a Pulumi program that uses GcpHosts", () => {
       async () => {
         pool = new GcpHosts("pool", { region: "europe-west1", count: 1, sshFrom: ["192.0.2.7/32"] });
         const target = { kind: "ssh", hosts: pool, firewall: "unmanaged" } as const;
-        const cluster = new MesosCluster("ci", { mesos, name, target });
+        const cluster = new Cluster("ci", { mesos, name, target });
         // Await the output with `promise()` rather than `apply`, because only `promise()` rejects on failure.
         // Waiting here also keeps the mocks active until the cluster is declared.
         zookeeper = await (cluster.zookeeper as unknown as { promise(): Promise<string> }).promise();

@@ -8,7 +8,7 @@ import type { ClusterPlan } from "../../plan/types";
 import { type Ended, root, type Running, Scratch, start } from "../e2e/harness";
 import { settings as usual } from "./library-stack";
 
-/** A user's Pulumi project with one `MesosCluster`, and a backend of its own. */
+/** A user's Pulumi project with one `Cluster`, and a backend of its own. */
 export class Project extends Scratch {
   constructor(readonly cluster: string) {
     super();
@@ -31,7 +31,7 @@ export class Project extends Scratch {
     const all = JSON.stringify({ name: this.cluster, ...usual, ...settings });
     const lines = [
       'const source = new (require("@pulumi/command").local.Command)("source", { create: "printf fast" });',
-      `const cluster = new (require(${library}).MesosCluster)("ci", { ...${all}, timings: source.stdout });`,
+      `const cluster = new (require(${library}).Cluster)("ci", { ...${all}, timings: source.stdout });`,
       "const { masterUrls, scheme, caCertificate, login } = cluster;",
       "exports.client = { masterUrls, scheme, caCertificate, login };",
     ];

@@ -1,3 +1,4 @@
+/* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";

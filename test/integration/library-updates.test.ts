@@ -40,7 +40,7 @@ function withDescendants(pid: number): number[] {
   }
 }
 
-describe("the updates of a MesosCluster", function () {
+describe("the updates of a Cluster", function () {
   inOrder(this);
   this.timeout(600_000);
   const secured = { tls: true, authentication: true };
@@ -95,7 +95,7 @@ describe("the updates of a MesosCluster", function () {
   });
 });
 
-describe("a MesosCluster whose containers differ from its plan @long", function () {
+describe("a Cluster whose containers differ from its plan @long", function () {
   inOrder(this);
   this.timeout(600_000);
   const on = (version: string, more = agents(2)): object => ({

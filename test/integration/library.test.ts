@@ -7,7 +7,7 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import type { KnownCluster } from "../../automation/clusters/inventory/known-clusters";
 import { recordedHosts } from "../../automation/clusters/inventory/host-record";
 import { programPlan } from "../../automation/clusters/inventory/program-record";
-import { MesosCluster } from "../../automation/library/program";
+import { Cluster } from "../../automation/library/program";
 import { openStack } from "../../automation/clusters/pulumi/stack";
 import { cli, labelled, uniqueName } from "../e2e/harness";
 import { clusterImages } from "../lab/images";
@@ -15,7 +15,7 @@ import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
 import { remove, resourcesOf, settings } from "./library-stack";
 
-needsLab.describe("MesosCluster with a remote machine", () => {
+needsLab.describe("Cluster with a remote machine", () => {
   const name = uniqueName("lib-hosts");
   const names = [`${name}-a`, `${name}-b`];
   let lab: Lab;
@@ -35,7 +35,7 @@ needsLab.describe("MesosCluster with a remote machine", () => {
     ({ stack } = await openStack(name, () => {
       const sshOpts = ["-i", lab.identity, `-oUserKnownHostsFile=${lab.knownHosts()}`];
       const provider = new docker.Provider("far", { host: `ssh://root@${lab.host(1).address}`, sshOpts });
-      new MesosCluster("ci", { ...settings, name }, { providers: [provider] });
+      new Cluster("ci", { ...settings, name }, { providers: [provider] });
       return Promise.resolve();
     }));
     // Ignore unhandled rejections. Pulumi's runner normally reports them in its own process, but here they
@@ -60,7 +60,7 @@ needsLab.describe("MesosCluster with a remote machine", () => {
       const clusters = names.map((own, i) => {
         const login = i === 0 ? { privateKey } : { identity: lab.identity };
         const hosts = [{ address: machine.stdout, hostKey, ...login }];
-        return new MesosCluster(own, { ...settings, name: own, target: { kind: "ssh", hosts } });
+        return new Cluster(own, { ...settings, name: own, target: { kind: "ssh", hosts } });
       });
       return Promise.resolve({
         masters: pulumi.all(clusters.map(({ masterUrls }) => masterUrls["master-1"])),

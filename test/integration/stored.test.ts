@@ -1,3 +1,4 @@
+/* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import { type Deployment, LocalWorkspace, PulumiCommand, Stack } from "@pulumi/pulumi/automation";
 import { clusterArgs, declareCluster } from "../../automation/clusters/change/program";

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import type { Stack } from "@pulumi/pulumi/automation";
-import { MesosCluster } from "../../automation/library/program";
+import { Cluster } from "../../automation/library/program";
 import { openStack } from "../../automation/clusters/pulumi/stack";
 import { uniqueName } from "../e2e/harness";
 import { remove, resourcesOf, settings } from "../integration/library-stack";
 import { withImages } from "./images";
 
-describe("MesosCluster in a user's Pulumi program", () => {
+describe("Cluster in a user's Pulumi program", () => {
   const name = uniqueName("lib-own");
   let stack: Stack | undefined;
   withImages();
@@ -17,7 +17,7 @@ describe("MesosCluster in a user's Pulumi program", () => {
   it("becomes ready before the resources that depend on it are created", async () => {
     ({ stack } = await openStack(name, () => {
       const providers = [new docker.Provider("mine")];
-      const cluster = new MesosCluster("ci", { ...settings, name }, { providers });
+      const cluster = new Cluster("ci", { ...settings, name }, { providers });
       // This command uses none of the cluster's outputs, so only `dependsOn` makes it wait.
       new command.local.Command(
         "after",

@@ -1,8 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { ClientAccess } from "../../../components/client-access";
-import { MesosCluster, type MesosClusterArgs } from "../../../components/mesos-cluster";
+import type { ClusterNodesArgs } from "../../../components/cluster-nodes";
+import { PlannedCluster } from "../../../components/mesos-cluster";
 import type { GcpHosts, PoolHost } from "../../../components/hosts/gcp-hosts";
-import { clusterInputs } from "../../../plan/cluster-inputs";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { gcpConnections } from "../hosts/gcp/connections";
 import { declareMachines, type MachineOptions } from "../hosts/gcp/machines";
@@ -17,12 +16,10 @@ import { refuseProtectedRemoval } from "../inventory/resource-history";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
 import { usesTls } from "../../../plan/scheme";
-import type { ProgramCluster } from "./change-in-program";
 import { earlierCredentials, generatedInProgram } from "../security/generated";
-import { storePlan } from "./store-plan";
 
-/** A stack's outputs once its cluster is ready. Only a user's own stack has those of `ClientAccess`. */
-export interface ClusterOutputs extends Partial<ClientAccess> {
+/** The outputs of a stack of the CLI, once its cluster is ready. */
+export interface ClusterOutputs {
   readonly mesos: string;
   readonly leader: pulumi.Output<string>;
   readonly zookeeper: string;
@@ -45,14 +42,14 @@ export interface InOwnStack {
 }
 
 /**
- * Builds the arguments of `new MesosCluster(name, ...)` for a prepared cluster.
+ * Builds the arguments of `declareNodes` for a prepared cluster.
  * @param given the machines for the gcp target, if the caller has created them
  */
 export async function clusterArgs(
   prepared: PreparedCluster,
   given?: GcpHosts,
   own?: InOwnStack,
-): Promise<MesosClusterArgs> {
+): Promise<ClusterNodesArgs> {
   const { spec, plan } = prepared;
   if (own !== undefined) await refuseProtectedRemoval(plan);
   const made = given ?? (await machinesOf(prepared));
@@ -80,25 +77,13 @@ export async function clusterArgs(
 }
 
 /**
- * Declares the cluster's resources. Call this from a Pulumi program.
+ * Declares the cluster's resources in a stack of the CLI.
  * @param isNew true if none of the resources exists yet; the flag is passed to helper programs in `newClusterVariable`
  */
-export async function declareCluster(
-  prepared: PreparedCluster | ProgramCluster,
-  isNew = false,
-  own?: InOwnStack,
-): Promise<ClusterOutputs> {
+export async function declareCluster(prepared: PreparedCluster, isNew = false): Promise<ClusterOutputs> {
   const { spec } = prepared;
   const made = await machinesOf(prepared);
-  const args = await clusterArgs(prepared, made, own);
-  const update = "update" in prepared ? prepared.update : undefined;
-  const inProgram: Partial<MesosClusterArgs> | undefined = update && {
-    inputs: clusterInputs(spec),
-    update,
-    store: (parent, declared) =>
-      storePlan(parent, spec.name, Promise.resolve({ ...declared, plan: args.plan, update })),
-  };
-  const cluster = new MesosCluster(spec.name, { ...args, ...inProgram, isNew });
+  const cluster = new PlannedCluster(spec.name, { ...(await clusterArgs(prepared, made)), isNew }).nodes;
   return {
     mesos: spec.masters.version,
     leader: cluster.leader,
@@ -109,19 +94,6 @@ export async function declareCluster(
     ...(cluster.mesosDns === undefined ? {} : { mesosDns: cluster.mesosDns }),
     ...(cluster.loadBalancer === undefined ? {} : { loadBalancer: cluster.loadBalancer }),
     ...(made === undefined ? {} : { hosts: made.pool }),
-    ...(own === undefined ? {} : accessOutputs(cluster)),
-  };
-}
-
-/** Leaves out what a cluster lacks, because Pulumi warns about a stack output that is undefined. */
-function accessOutputs(access: ClientAccess): Partial<ClientAccess> {
-  const { scheme, caCertificate, clientCertificate, login, containerAddresses } = access;
-  return {
-    scheme,
-    ...(caCertificate && { caCertificate }),
-    ...(clientCertificate && { clientCertificate }),
-    ...(login && { login }),
-    ...(Object.keys(containerAddresses).length === 0 ? {} : { containerAddresses }),
   };
 }
 

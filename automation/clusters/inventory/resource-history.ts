@@ -1,16 +1,32 @@
 import { protectedError } from "../../../engine/retire";
 import { hostsInState, knownFiles, type LoginFiles } from "../../../engine/ssh/stored-login";
 import { LABEL } from "../../../plan/labels";
-import { kindOf, ownerOf, typeAndName } from "../../../plan/logical-names";
+import { kindOf, ownerOf, scopedName, typeAndName } from "../../../plan/logical-names";
 import type { ClusterPlan, HostLogin, RetirementPlan } from "../../../plan/types";
 import { ownState, type OwnResource } from "../pulumi/program-state";
 
 /** Finds out how earlier updates of the current stack declared a cluster's resources. */
 export async function resourceHistory(
   cluster: string,
-): Promise<{ readonly adoptUnprefixed: boolean; readonly ownProvider: boolean }> {
+): Promise<{ readonly adoptUnprefixed: boolean; readonly ownProvider: boolean; readonly atRoot: boolean }> {
   const state = await ownState();
-  return { adoptUnprefixed: adoptsUnprefixed(state, cluster), ownProvider: hasOwnProvider(state, cluster) };
+  return {
+    adoptUnprefixed: adoptsUnprefixed(state, cluster),
+    ownProvider: hasOwnProvider(state, cluster),
+    atRoot: hasPartsAtRoot(state, cluster),
+  };
+}
+
+/**
+ * Whether the cluster's machines or the command that removes its keys have no parent, as after `prepareCluster`. They
+ * must stay there: under a new URN, the old command would be deleted, and remove the keys of a running cluster.
+ */
+export function hasPartsAtRoot(state: readonly OwnResource[], cluster: string): boolean {
+  const endings = [
+    `::command:local:Command::${scopedName(cluster, "keys")}`,
+    `::mesos:cluster:GcpHosts::${cluster}-hosts`,
+  ];
+  return state.some(({ urn }) => endings.some((ending) => urn.endsWith(ending)));
 }
 
 /**

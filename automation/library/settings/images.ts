@@ -4,14 +4,10 @@ import type { SecretSource } from "./values";
  * Where Mesos comes from (docs/images.md). `apache` is built from Apache's published files and needs no registry,
  * `clusterd` is the fork of that name, and `simulator` is not Mesos. The other names are publishers on Docker Hub.
  */
-export type MesosImage =
-  | "apache"
-  | "clusterd"
-  | "simulator"
-  | "mesosphere"
-  | "redjack"
-  | "mesos"
-  | OwnMesosImage;
+export type MesosImageName = "apache" | "clusterd" | "simulator" | "mesosphere" | "redjack" | "mesos";
+
+/** A named source of Mesos, or your own image or build. */
+export type MesosImage = MesosImageName | OwnMesosImage;
 
 /** Your own image. Give exactly one key. In a path, tag or build argument, `{version}` stands for the version. */
 export interface OwnImage {

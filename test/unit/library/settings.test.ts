@@ -3,36 +3,40 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import * as os from "node:os";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import type {
-  AgentGroupSettings,
-  GcpTargetSettings,
-  LocalTargetSettings,
-  MasterSettings,
-  MesosClusterSettings,
-  SshHostSettings,
-  SshTargetSettings,
-} from "../../../automation/library/settings";
+import type * as library from "../../../automation/library/program";
 import { physicalName, specOf } from "../../../automation/library/settings-spec";
 import { clusterSpec, type ClusterConfig } from "../../../automation/library/specs";
+import type { ContainerInput } from "../../../config/containers/container-schema";
+import type { ignoredShape } from "../../../config/containers/container-settings";
 import { nameRule } from "../../../config/fields/name";
+import type { OwnMesosImageInput } from "../../../config/images/image-schema";
 
 type SameKeys<A, B> = [Exclude<A, B> | Exclude<B, A>] extends [never] ? true : never;
 type Key<Name extends keyof ClusterConfig> = Exclude<ClusterConfig[Name], string | undefined>;
 type Host = Exclude<NonNullable<Key<"target">["hosts"]>[number], string>;
 
 // These assertions stop compiling if the config schema and the documented settings types have different keys.
-true satisfies SameKeys<keyof MesosClusterSettings, keyof ClusterConfig>;
-true satisfies SameKeys<keyof MasterSettings, keyof Key<"masters">>;
-true satisfies SameKeys<keyof AgentGroupSettings, keyof Key<"agents">[number]>;
+true satisfies SameKeys<keyof library.ClusterArgs, keyof ClusterConfig>;
+true satisfies SameKeys<keyof library.Masters, keyof Key<"masters">>;
+true satisfies SameKeys<keyof library.AgentGroup, keyof Key<"agents">[number]>;
 true satisfies SameKeys<
-  keyof LocalTargetSettings | keyof SshTargetSettings | keyof GcpTargetSettings,
+  keyof library.LocalTargetArgs | keyof library.SshTargetArgs | keyof library.GcpTargetArgs,
   keyof Key<"target">
 >;
-true satisfies SameKeys<keyof SshHostSettings, keyof Host | "privateKey">;
+true satisfies SameKeys<keyof library.HostArgs, keyof Host | "privateKey">;
+true satisfies SameKeys<keyof library.MesosBuild, keyof Key<"mesos">>;
+true satisfies SameKeys<keyof library.Zookeeper, keyof Key<"zookeeper">>;
+true satisfies SameKeys<keyof library.Marathon, keyof Key<"marathon">>;
+true satisfies SameKeys<keyof library.MesosDns, keyof Key<"mesosDns">>;
+true satisfies SameKeys<keyof library.LoadBalancer, keyof Key<"loadBalancer">>;
+true satisfies SameKeys<keyof library.Registry, keyof Key<"registry">>;
+true satisfies SameKeys<keyof library.OwnMesosImage, keyof OwnMesosImageInput>;
+true satisfies SameKeys<keyof library.Container | keyof typeof ignoredShape, keyof ContainerInput>;
 
-const spec = (settings: MesosClusterSettings): ReturnType<typeof specOf> => specOf("ci", settings);
+const spec = (settings: library.ClusterArgs): ReturnType<typeof specOf> =>
+  specOf({ kind: "Cluster", name: "ci" }, settings);
 
-describe("MesosCluster settings parsing", () => {
+describe("Cluster settings parsing", () => {
   const home = process.env.XDG_STATE_HOME;
   let scratch: string;
   before(() => {
@@ -75,7 +79,7 @@ describe("MesosCluster settings parsing", () => {
   it("reports validation errors with the resource name instead of line numbers", async () => {
     await assert.rejects(spec({ mesos: "1.11.7", agents: [{ count: 0 }] }), {
       name: "ConfigError",
-      message: /^MesosCluster "ci": mesos: .*1\.11\.7.*\n.*\nMesosCluster "ci": agents\[0\]\.count: /,
+      message: /^Cluster "ci": mesos: .*1\.11\.7.*\n.*\nCluster "ci": agents\[0\]\.count: /,
     });
   });
 

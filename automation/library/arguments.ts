@@ -1,0 +1,76 @@
+// The checks in a component's constructor, for the mistakes that JavaScript lets a program make.
+import * as pulumi from "@pulumi/pulumi";
+import type { GcpHosts } from "../../components/hosts/gcp-hosts";
+import { isMapping, valueAt } from "../../config/problems/document-part";
+import { formatPath, type Path } from "../../config/problems/fault";
+import { ConfigError } from "../../config/problems/problem";
+import { refusal } from "../clusters/pulumi/program-refusal";
+import { stackClusterOf } from "./stack-config";
+import { checkPlainSettings, type Component, shownName } from "./settings-spec";
+
+/** Validates as much of a `Cluster`'s arguments as is known already. @throws ConfigError */
+export function checkClusterArguments(name: string, args: object): void {
+  const component = { kind: "Cluster", name } as const;
+  const { hasInputs } = checkShape(component, args);
+  // Another resource may still have to write a Compose file.
+  const containers = valueAt(args, ["containers"]);
+  const hasFile = typeof containers === "string" || valueAt(containers, ["file"]) !== undefined;
+  if (hasInputs || hasFile || stackClusterOf(args) !== undefined) return;
+  try {
+    checkPlainSettings(component, args);
+  } catch (error) {
+    throw error instanceof ConfigError ? configRefusal(error) : error;
+  }
+}
+
+/**
+ * Refuses what is neither data nor a Pulumi input. The schema sees the arguments as JSON, which would drop such a value.
+ * @throws ConfigError
+ */
+export function checkShape(component: Component, args: unknown): { readonly hasInputs: boolean } {
+  const { kind, name } = component;
+  const isNamed = typeof name === "string" && name !== "";
+  const problem = (path: Path, message: string, cure: string): ConfigError => {
+    const place = { file: isNamed ? shownName(component) : kind, line: 0, column: 0 };
+    return configRefusal(new ConfigError([{ place, path: formatPath(path), message, cure }]));
+  };
+  const usage = `write new ${kind}("ci", { ${kind === "GcpHosts" ? 'region: "europe-west1"' : 'mesos: "1.11.0"'} })`;
+  if (!isNamed) throw problem([], "the first argument must be the resource's name", usage);
+  if (!isMapping(args)) throw problem([], "the second argument must be an object with the settings", usage);
+
+  const visit = (value: unknown, path: Path, above: readonly unknown[]): boolean => {
+    if (value instanceof Promise || pulumi.Output.isInstance(value)) return true;
+    if (isPool(value) && formatPath(path) === "target.hosts") return true;
+    if (pulumi.Resource.isInstance(value))
+      throw problem(path, "a resource is not a value", "pass one of its outputs");
+    if (above.includes(value)) throw problem(path, "this object contains itself", "pass plain data");
+    const type = Object.prototype.toString.call(value).slice("[object ".length, -1);
+    // A released program may have a value here that was always ignored.
+    if (kind === "Cluster" && !dataTypes.includes(type))
+      throw problem(
+        path,
+        `a value of type ${type} is not a setting`,
+        "pass a string, number, boolean, array or plain object",
+      );
+    if (typeof value !== "object" || value === null) return false;
+    const parts = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
+    return parts.map(([key, part]) => visit(part, [...path, key], [...above, value])).includes(true);
+  };
+  return { hasInputs: visit(args, [], []) };
+}
+
+const dataTypes = ["String", "Number", "Boolean", "Array", "Object", "Null", "Undefined"];
+
+/** Recognises a `GcpHosts` without importing it, because that would load Google's SDK for every cluster. */
+export function isPool(value: unknown): value is GcpHosts {
+  return pulumi.ComponentResource.isInstance(value) && "pool" in value && "hosts" in value;
+}
+
+/** Returns a ConfigError that Pulumi reports without a stack trace. Its SDK recognises errors by their fields. */
+export function configRefusal(
+  { name, message, problems }: ConfigError,
+  resource?: pulumi.Resource,
+): ConfigError {
+  const error = Object.assign(refusal(message, resource), { name, problems });
+  return Object.setPrototypeOf(error, ConfigError.prototype) as ConfigError;
+}

@@ -1,0 +1,116 @@
+/* eslint-disable @typescript-eslint/no-deprecated -- the deprecated forms refer to each other */
+import type * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import type { ClientAccess, ClientCertificate, Login } from "../../../components/client-access";
+import { declareNodes } from "../../../components/cluster-nodes";
+import { isMapping } from "../../../config/problems/document-part";
+import type { ClusterSpec } from "../../../config/spec";
+import { storePlan } from "../../clusters/change/store-plan";
+import { checkShape } from "../arguments";
+import { ClusterResource, type Definition, fromSettings, refuse } from "../cluster-resource";
+import { withDockerProvider } from "../docker-provider";
+import { type MesosClusterArgs, prepare } from "../prepare-cluster";
+import type { MesosClusterSettings } from "./settings";
+
+type ArgumentKey = keyof MesosClusterArgs | keyof MesosClusterSettings;
+
+/**
+ * The type of a cluster's property. It is the plain `Prepared` type if the cluster was created from a plan, and a
+ * Pulumi output if it was created from settings. We avoid the simpler condition `"plan" extends Keys`, because
+ * clusters with different argument keys could then not be assigned to each other.
+ */
+type Known<Keys extends ArgumentKey, Prepared, Value = Prepared> =
+  Required<Record<Keys, unknown>> extends { plan: unknown } ? Prepared : pulumi.Output<Value>;
+type Urls<Keys extends ArgumentKey> = Known<
+  Keys,
+  Readonly<Record<string, pulumi.Output<string>>>,
+  Record<string, string>
+>;
+type Optional<Keys extends ArgumentKey, Value = string> = Known<
+  Keys,
+  pulumi.Output<Value> | undefined,
+  Value | undefined
+>;
+
+/** @deprecated Use `Cluster`. */
+export type ConfiguredCluster = MesosCluster<keyof MesosClusterSettings>;
+
+/**
+ * A `Cluster` that also takes the result of `prepareCluster`, and then has some plain values instead of outputs.
+ * @typeParam Keys inferred from the arguments, to tell the two forms apart
+ * @deprecated Use `Cluster`, which is the same Pulumi resource.
+ */
+export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs> extends ClusterResource {
+  declare readonly clusterName: Known<Keys, string>;
+  declare readonly masterUrls: Urls<Keys>;
+  declare readonly agentUrls: Urls<Keys>;
+  declare readonly marathonUrls: Urls<Keys>;
+  declare readonly mesosDns: Optional<Keys>;
+  declare readonly loadBalancer: Optional<Keys>;
+  declare readonly zookeeper: Known<Keys, string>;
+  declare readonly leader: pulumi.Output<string>;
+  declare readonly containers: Known<Keys, Readonly<Record<string, docker.Container>>>;
+  declare readonly network: Known<Keys, docker.Network | undefined>;
+  declare readonly scheme: Known<Keys, ClientAccess["scheme"]>;
+  declare readonly caCertificate: Optional<Keys>;
+  declare readonly clientCertificate: Optional<Keys, ClientCertificate>;
+  declare readonly login: Optional<Keys, Login>;
+  declare readonly containerAddresses: Known<Keys, ClientAccess["containerAddresses"]>;
+
+  constructor(
+    name: string,
+    args: (MesosClusterSettings | MesosClusterArgs) & Partial<Record<Keys, unknown>>,
+    opts?: pulumi.ComponentResourceOptions,
+  ) {
+    const component = { kind: "MesosCluster", name } as const;
+    if (!isPlanned(args)) checkShape(component, args);
+    super(name, isPlanned(args) ? fromPlan(name, args, opts) : fromSettings(component, args, opts));
+  }
+}
+
+/**
+ * The ownership labels that `prepareCluster` puts on every resource of a cluster.
+ * @deprecated Use `Cluster`, with `ttl` instead of `expires`.
+ */
+export interface ProgramOwnership {
+  /** The value of the run label, which must not change between updates. Default: `stack-<name of the cluster>`. */
+  readonly run?: string;
+  /** The ISO time after which `mesos-matrix gc` may remove the cluster. By default the cluster never expires. */
+  readonly expires?: string;
+}
+
+/**
+ * Resolves a cluster's images and network, and returns the arguments for `new MesosCluster(name, ...)`. It ignores `ttl`.
+ * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or the update cannot begin
+ * @deprecated Pass the settings to `Cluster`. To keep an existing cluster, give it the spec's `name`, and a `ttl` if it expires.
+ */
+export async function prepareCluster(
+  spec: ClusterSpec,
+  { run, expires }: ProgramOwnership = {},
+): Promise<MesosClusterArgs> {
+  return (await prepare(spec, { run, expires }, undefined)).args;
+}
+
+function isPlanned(args: unknown): args is MesosClusterArgs {
+  return isMapping(args) && "plan" in args;
+}
+
+function fromPlan(name: string, given: MesosClusterArgs, opts?: pulumi.ComponentResourceOptions): Definition {
+  const { plan, update } = given;
+  return {
+    inputs: { ...given.inputs },
+    // If a component's inputs change, Pulumi drops its outputs until they are registered again. A cluster that the user
+    // planned without `prepareCluster` has its plan only there.
+    options: pulumi.mergeOptions(opts, update === undefined ? { ignoreChanges: ["*"] } : {}),
+    declare(cluster) {
+      const { args, checked } = withDockerProvider(given, cluster);
+      const nodes = declareNodes(
+        args,
+        cluster,
+        checked.catch((error: unknown) => refuse(error, cluster)),
+      );
+      const stored = update && storePlan(cluster, name, Promise.resolve({ ...nodes, plan, update }));
+      return { outputs: { ...nodes.outputs, clusterName: plan.cluster }, plan: stored ?? plan };
+    },
+  };
+}
