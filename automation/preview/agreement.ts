@@ -32,8 +32,11 @@ export function compare(
   const ours = new Map(explained.map((found) => [`${found.kind} ${found.key}`, found]));
   const more: Change[] = [];
   const disagreements: string[] = [];
-  // Track whether any container is recreated. If so, Pulumi reruns the readiness check even if the plan is unchanged.
-  let touched = false;
+  // If any container is recreated, Pulumi reruns the readiness check even if the plan is unchanged. It may list the check
+  // first, because it deletes a container's dependents before the container.
+  const touched = pulumi.some(
+    (found) => found.kind === "container" && explanation(found, uncertain, circumstances) !== undefined,
+  );
   for (const [id, found] of theirs) {
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
@@ -41,10 +44,8 @@ export function compare(
     // An agent that was created anew after an upgrade is cleaned up with another image. The update runs nothing.
     if (found.kind === "tasks" && found.operation === "update" && our === undefined) continue;
     const change = explanation(found, uncertain, circumstances);
-    if (change !== undefined) {
-      more.push(change);
-      touched ||= found.kind === "container";
-    } else if (!isFollowUp(found) || !(touched || unknown.length > 0)) {
+    if (change !== undefined) more.push(change);
+    else if (!isFollowUp(found) || !(touched || unknown.length > 0)) {
       disagreements.push(
         our === undefined
           ? `Pulumi would ${found.operation} the ${found.kind ?? found.type} ${found.name}${because(found)}, and nothing explains it`
@@ -133,6 +134,19 @@ function explanation(
           },
         ],
         consequences: [{ about: "tasks", text: "it is brought back as planned" }],
+      };
+    }
+    const owner = container.networkOf && name.replace(/^[^@]+/, container.networkOf);
+    if (operation === "replace" && owner !== undefined && running.get(owner) !== "running") {
+      return {
+        ...about,
+        reasons: [
+          {
+            what: `it uses the network of ${owner}, which is down`,
+            key: "nothing: done by hand, or it ended",
+          },
+        ],
+        consequences: [{ about: "tasks", text: `${name} is recreated; what runs on it now may end` }],
       };
     }
   }

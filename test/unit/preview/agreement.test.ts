@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { compare } from "../../../automation/preview/agreement";
 import type { PulumiOperation } from "../../../automation/preview/pulumi";
+import { planCluster } from "../../../plan/cluster";
+import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 
 /**
  * Returns the comparison for a case in which no change was predicted, but Pulumi's preview updates the given
@@ -20,6 +22,27 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
   it("reports a change that Pulumi would make but that was not predicted", () => {
     const { disagreements } = unexplained("stdin");
     assert.match(disagreements.join(), /update the readiness ready for stdin, and nothing/);
+  });
+
+  it("explains a stopped container, and the agent in its network, even if the readiness check comes first", () => {
+    const replaced = (kind: "readiness" | "container", name: string): PulumiOperation => {
+      const type = kind === "container" ? "docker:index/container:Container" : "command:local:Command";
+      return { kind, type, name, operation: "replace", properties: ["any"] };
+    };
+    const group = agentGroup({ image: { kind: "apache" }, flags: { containerizers: "docker,mesos" } });
+    const images = { ...planInputs().images, dockerProxy: image("proxy") };
+    const after = planCluster(clusterSpec({ agents: [group] }), planInputs(1, { images })).containers;
+    const running = new Map(Object.entries({ "agent-1": "running", "agent-1-docker": "exited" }));
+    const found = [
+      replaced("readiness", "ready"),
+      ...[...running.keys()].map((key) => replaced("container", key)),
+    ];
+    const { more, disagreements } = compare([], found, { after, unknown: [], running });
+    assert.deepEqual(disagreements, []);
+    assert.deepEqual(
+      more.map(({ reasons }) => reasons[0]?.what),
+      ["it uses the network of agent-1-docker, which is down", "it is exited"],
+    );
   });
 
   it("ignores a setup script that becomes a local command, but not one that is removed", () => {
