@@ -61,6 +61,42 @@ for (const buildKit of ["0", "1"]) {
       await build(`RUN true # ${uniqueName("x")}`);
     });
 
+    it("leaves our runs out of the user's image and its name, and still applies .dockerignore", async () => {
+      using scratch = new Scratch();
+      const write = (name: string, text = ""): void => {
+        mkdirSync(path.dirname(path.join(scratch.path, name)), { recursive: true });
+        scratch.file(name, text);
+      };
+      const report = (run: string): string => JSON.stringify({ schema: 1, run, matrix: "m" }, null, 2);
+      const addRun = (id: string): void => {
+        for (const out of [".mesos-matrix/runs", "src/.mesos-matrix/runs", "#out [1] (c++)/ci", "src"]) {
+          write(`${out}/${id}/report.json`, report(id));
+          write(`${out}/.lock`, id);
+        }
+      };
+      write("ci/Dockerfile", `FROM ${localBase}\nLABEL test=${uniqueName("x")}\nCOPY . /app\n`);
+      write(".dockerignore", "ci/Dockerfile\nkey[0-9]");
+      write("key1");
+      write("src/fixture/report.json", report("00000000"));
+      chmodSync(scratch.file("src/start", ""), 0o751);
+      symlinkSync("src/start", path.join(scratch.path, "link"));
+      const source = { kind: "build", context: scratch.path, dockerfile: "ci/Dockerfile", args: {} } as const;
+      addRun("00000001");
+      const { id, reference } = await userBuild(source, quietOptions);
+      try {
+        const list = "cd /app; find . -mindepth 1 -printf '%P\\n' | sort; stat -Lc %a link";
+        assert.equal(
+          (await docker(["run", "--rm", "--network", "none", id, "sh", "-c", list])).replaceAll("\n", " "),
+          ".dockerignore ci link src src/fixture src/fixture/report.json src/start 751 ",
+        );
+        addRun("00000002");
+        const say = (line: string): never => assert.fail(line);
+        assert.equal((await userBuild(source, { ...quietOptions, say })).reference, reference);
+      } finally {
+        await docker(["rmi", "--force", id]);
+      }
+    });
+
     it("reports a syntax error in the Dockerfile", () =>
       assert.rejects(build("RNU true"), /cannot be built:\n[^]*unknown instruction: RNU/));
 

@@ -4,7 +4,7 @@ import { lstat, readdir, readlink } from "node:fs/promises";
 import * as path from "node:path";
 
 /** Decides whether to include a path, given relative to the folder. Excluded subfolders are not searched. */
-export type Counts = (relative: string) => boolean;
+export type Counts = (relative: string, isFolder: boolean) => boolean;
 
 /** Lists the regular files and links under a folder, sorted. Links are not followed. */
 export async function filesBelow(
@@ -17,7 +17,7 @@ export async function filesBelow(
   for (let at = open.pop(); at !== undefined; at = open.pop()) {
     for (const entry of await readdir(path.join(folder, at), { withFileTypes: true })) {
       const relative = path.join(at, entry.name);
-      if (!counts(relative)) continue;
+      if (!counts(relative, entry.isDirectory())) continue;
       if (entry.isDirectory()) open.push(relative);
       if (entry.isDirectory() ? withFolders : entry.isFile() || entry.isSymbolicLink()) found.push(relative);
     }

@@ -35,11 +35,11 @@ export async function copyIntoContext(
   await openFolders(folder);
 }
 
-/** Sets the mode of a folder and all its subfolders to 755. Symbolic links are not followed. */
-export async function openFolders(folder: string): Promise<void> {
-  await chmod(folder, 0o755);
+/** Sets the mode of a folder and all its subfolders. Symbolic links are not followed. */
+export async function openFolders(folder: string, mode = 0o755): Promise<void> {
+  await chmod(folder, mode);
   for (const entry of await readdir(folder, { withFileTypes: true })) {
-    if (entry.isDirectory()) await openFolders(path.join(folder, entry.name));
+    if (entry.isDirectory()) await openFolders(path.join(folder, entry.name), mode);
   }
 }
 

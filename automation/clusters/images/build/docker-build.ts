@@ -11,6 +11,7 @@ import { containerProxy } from "../proxy/container-proxy";
 import { proxyRemedy, type ProxySettings } from "../proxy/settings";
 import { BuildError, shortened } from "./build-error";
 import { BuildLog, type BuildStep } from "./build-log";
+import { withoutRuns } from "./without-runs";
 
 /** The name prefix of all locally built images. */
 export const buildPrefix = "mesos-matrix/";
@@ -30,6 +31,8 @@ export interface DockerBuild {
   readonly context: string;
   /** The Dockerfile's path. Defaults to `Dockerfile` in the build context. */
   readonly dockerfile?: string;
+  /** Whether the context is a folder of the user's, to which runs may have written. */
+  readonly isProject?: boolean;
   /** The id or name of the base image, which is passed to our Dockerfiles as the `BASE` argument. */
   readonly base?: string | undefined;
   /** The argument that gets the base image's name. Default: `BASE`. */
@@ -60,10 +63,10 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
     ...build.args,
     ...(base === undefined ? {} : { [build.baseArgument ?? "BASE"]: base.name }),
   };
-  const args = [
+  const argsFor = ({ context, dockerfile }: Pick<DockerBuild, "context" | "dockerfile">): string[] => [
     // Without --force-rm the legacy builder keeps the container of a failed step.
     ...["build", "--force-rm", "--tag", build.reference],
-    ...(build.dockerfile === undefined ? [] : ["--file", build.dockerfile]),
+    ...(dockerfile === undefined ? [] : ["--file", dockerfile]),
     ...(build.target === undefined ? [] : [`--target=${build.target}`]),
     ...(platform === undefined ? [] : ["--platform", platform]),
     ...(build.network === "host" || proxy.loopback ? ["--network", "host"] : []),
@@ -71,7 +74,7 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
     // leaves them out of the image's history.
     ...Object.keys(proxy.env).flatMap((name) => ["--build-arg", name]),
     ...Object.entries(buildArgs).flatMap(([name, value]) => ["--build-arg", `${name}=${value}`]),
-    ...["--", build.context],
+    ...["--", context],
   ];
   const env = {
     ...proxy.env,
@@ -84,12 +87,18 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
     // Podman has no BuildKit, so buildx would pull one and build in a container. Its own builder serves the legacy API.
     ...((await engineVersion().then(isPodman, () => false)) ? { DOCKER_BUILDKIT: "0" } : {}),
   };
+  const { context, dockerfile = path.join(context, "Dockerfile") } = build;
+  const attempt = (variables: Command["env"]): Promise<void> => {
+    const from = (files: Parameters<typeof argsFor>[0]): Promise<void> =>
+      run({ args: argsFor(files), env: variables }, build, proxy, options);
+    return build.isProject === true ? withoutRuns({ context, dockerfile }, variables, from) : from(build);
+  };
   try {
-    await run({ args, env }, build, proxy, options);
+    await attempt(env);
   } catch (error) {
     if (!lacksBuildx(error)) throw error;
     options.say(`building ${build.name}: the docker client has no buildx, so the legacy builder is used`);
-    await run({ args, env: { ...env, DOCKER_BUILDKIT: "0" } }, build, proxy, options);
+    await attempt({ ...env, DOCKER_BUILDKIT: "0" });
   }
 }
 

@@ -1,4 +1,4 @@
-import { cp, realpath, stat, writeFile } from "node:fs/promises";
+import { cp, lstat, realpath, stat, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { ContainerSpec, MountSpec, OwnImage } from "../../../../config/spec";
 import { docker } from "../../../../engine/docker";
@@ -13,7 +13,7 @@ import { sectionOf } from "../../../../plan/containers/user-containers";
 import { withContextFolder } from "../build/context";
 import { contentHash } from "../content-hash";
 import { build } from "../engine-images";
-import { neverInImages, unignoredFiles } from "./build-context";
+import { ownFilesOf, unignoredFiles } from "./build-context";
 import { userBuild } from "./user-build";
 
 /**
@@ -59,7 +59,8 @@ function withCopies(base: Found, copies: readonly MountSpec[], options: ImageOpt
     const lines = ["ARG BASE", "FROM ${BASE}"];
     for (const [i, { source: written, target }] of copies.entries()) {
       const source = await realpath(written);
-      const filter = (file: string): boolean => !neverInImages.includes(path.relative(source, file));
+      const filter = async (file: string): Promise<boolean> =>
+        file === source || ownFilesOf(source)(path.relative(source, file), (await lstat(file)).isDirectory());
       await cp(source, path.join(context, String(i)), { recursive: true, verbatimSymlinks: true, filter });
       const { uid, gid } = await stat(source);
       lines.push(`COPY --chown=${uid}:${gid} ${JSON.stringify([String(i), target.replaceAll("$", "\\$")])}`);

@@ -90,6 +90,7 @@ async function buildFrom(
       headline,
       context,
       dockerfile: file,
+      isProject: true,
       args,
       platform,
       target,
