@@ -5,6 +5,7 @@ import type {
   DockerContainer,
   DockerContainerRow,
   DockerImage,
+  DockerImageStep,
   DockerInfo,
   DockerNetwork,
   DockerVersion,
@@ -114,6 +115,35 @@ export async function inspectImages(
   options: QueryOptions = {},
 ): Promise<DockerImage[]> {
   return (await inspect("image", names, options)).map(withShortNames);
+}
+
+/** Lists the steps that built an image, newest first. Empty if the image does not exist. */
+export function imageHistory(id: string, options: QueryOptions = {}): Promise<DockerImageStep[]> {
+  return query(
+    options,
+    async (get) => ((await get(`/images/${id}/history`)) ?? []) as DockerImageStep[],
+    async () => {
+      const args = ["image", "history", "--no-trunc", "--human=false", "--format", "{{json .}}", id];
+      const lines = (await docker(args, { ...options, ignoreError: /no such image/i })).match(/^.+$/gm) ?? [];
+      return lines.map((line) => {
+        const step = JSON.parse(line) as Record<"CreatedAt" | "CreatedBy" | "Size", string>;
+        return {
+          Created: Date.parse(step.CreatedAt) / 1000,
+          CreatedBy: step.CreatedBy,
+          Size: Number(step.Size),
+        };
+      });
+    },
+  );
+}
+
+/** Returns the log driver that a container gets unless it names another. */
+export function defaultLogDriver(options: QueryOptions = {}): Promise<string | undefined> {
+  return query(
+    options,
+    async (get) => ((await get("/info")) as DockerInfo).LoggingDriver,
+    async () => (await engineInfo(options)).LoggingDriver,
+  );
 }
 
 export function inspectNetworks(

@@ -38,6 +38,7 @@ export interface DockerContainer {
   };
   readonly HostConfig: {
     readonly NetworkMode: string;
+    readonly LogConfig?: { readonly Type: string; readonly Config: Labels | null };
     readonly PidMode?: string;
     readonly Runtime?: string;
     readonly RestartPolicy?: { readonly Name: string };
@@ -88,6 +89,14 @@ export interface DockerImage {
   } | null;
 }
 
+/** One step of an image's build. */
+export interface DockerImageStep {
+  /** The time in seconds since the Unix epoch. */
+  readonly Created: number;
+  readonly CreatedBy: string;
+  readonly Size: number;
+}
+
 export interface DockerNetwork {
   readonly Id: string;
   readonly Name: string;
@@ -130,6 +139,7 @@ export interface DockerInfo {
   readonly CgroupVersion?: string;
   readonly CgroupDriver?: string;
   readonly Driver?: string;
+  readonly LoggingDriver?: string;
   readonly DockerRootDir?: string;
   /** Entries such as `name=rootless` or `name=seccomp,profile=builtin`. */
   readonly SecurityOptions?: readonly string[] | null;

@@ -1,5 +1,6 @@
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { claimIds, drillMoments, drillNames } from "../../../config/drills/drill-spec";
+import { defaultOut } from "../../system/paths";
 import {
   type Act,
   checkedName,
@@ -254,14 +255,22 @@ export function addClusterCommands(root: Command, act: Act): void {
     );
   root
     .command("gc")
-    .description("remove expired clusters, and what crashed runs left behind; nothing else")
+    .description("remove expired clusters, and what crashed runs left behind; show what else takes space")
     .argument("[names...]", "only these clusters (default: all, and temporary folders)")
     .option("--run <id>", "only the clusters of this run")
+    .option("--images [kinds...]", "instead, remove our unused images")
+    .option("--old-runs", "instead, remove runs whose cells all have newer results")
+    .option("--out <dir>", "folder of the runs", defaultOut)
     .option("--dry-run", "only show what would be removed, and why the rest stays")
     .addOption(json)
     .action((names: string[], options: GcCommandOptions, gc: Command) => {
       if (names.length > 0 && options.run !== undefined)
         gc.error("error: give either names or --run, not both");
+      if (options.images !== undefined || options.oldRuns === true) {
+        if (names.length > 0 || options.run !== undefined)
+          gc.error("error: --images and --old-runs remove no clusters, so give neither names nor --run");
+        return act(async (i) => (await import("./gc-storage.js")).gcStorageCommand(options, i));
+      }
       return act(async (i) => (await import("./gc.js")).gcCommand(names.map(checkedName), options, i));
     });
   root

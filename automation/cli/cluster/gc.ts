@@ -8,14 +8,13 @@ import { removeUnusedLoginFiles } from "../../clusters/inventory/login-files";
 import { requireOwnEngine } from "../../clusters/inventory/own-engine";
 import { abandonedTempFolders, removeTempFolder } from "../../system/temp-folders";
 import { remove } from "./down";
+import { showStorage, type StorageOptions } from "./gc-storage";
 import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
 
-export interface GcCommandOptions {
+export interface GcCommandOptions extends StorageOptions {
   /** Only consider the clusters of the run with this id. */
   readonly run?: string;
-  readonly dryRun?: boolean;
-  readonly json?: boolean;
 }
 
 /** The result of garbage-collecting one cluster or folder. */
@@ -79,7 +78,8 @@ export async function gcCommand(
     tell({ kind: "folder", name, outcome: dry ? "would be removed" : "removed", why });
   }
   if (options.json === true) process.stdout.write(`${JSON.stringify(done, null, 2)}\n`);
-  else if (done.length === 0) say("nothing to remove");
+  else if (done.length === 0) say("nothing has expired or was left behind");
+  if (everything) await showStorage(options);
   return done.some(({ outcome }) => outcome.startsWith("could not")) ? 1 : 0;
 }
 

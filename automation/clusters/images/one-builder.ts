@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
+import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { WorkOptions } from "../../../engine/docker-stream";
-import { LockedError, takeLock, type Lock } from "../../system/lock-file";
+import { LockedError, lockHolderOf, takeLock, type Lock, type LockHolder } from "../../system/lock-file";
 import { stateDir } from "../../system/paths";
 import { livenessOf } from "../../system/process-name";
 
@@ -26,13 +27,23 @@ export async function withBuildLock<T>(
   }
 }
 
+/** Lists the processes that are building or pulling an image. */
+export function builders(): LockHolder[] {
+  const files = existsSync(buildLocks()) ? readdirSync(buildLocks()) : [];
+  return files.flatMap((file) => lockHolderOf(path.join(buildLocks(), file)) ?? []);
+}
+
+function buildLocks(): string {
+  return path.join(stateDir(), "builds");
+}
+
 /**
  * Waits for the build lock. Returns undefined if we cannot tell whether the lock's holder is alive. Two processes may
  * then build the same image, which is harmless.
  */
 async function waitForLock(reference: string, { say, signal }: WorkOptions): Promise<Lock | undefined> {
   const name = createHash("sha256").update(reference).digest("hex").slice(0, 16);
-  const file = path.join(stateDir(), "builds", `${name}.lock`);
+  const file = path.join(buildLocks(), `${name}.lock`);
   for (let reported = false; ; reported = true) {
     signal?.throwIfAborted();
     try {
