@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { serviceAddress } from "../plan/cluster";
 import { privateEnvFile, privateVariables } from "../plan/containers/user-containers";
 import { asCreated, asRecreated } from "../plan/living-containers";
+import { logSettings } from "../plan/log-rotation";
 import type { ContainerPlan, Role, UploadPlan } from "../plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
@@ -58,7 +59,8 @@ export function planContainer(
   const openFiles = Math.min(mostOpenFiles, host.connection.openFiles ?? Infinity);
   const ignored = ignoredSettings(plan, host.connection.onPodman === true);
   const ignoreChanges = [
-    // Keep a container that was created without the limit. It gets the limit when something else replaces it.
+    // Keep a container that was created without these limits. It gets them when something else replaces it.
+    ...["logDriver", "logOpts"],
     ...(isLimited ? ["ulimits"] : []),
     ...(planned.madeWith === undefined ? [] : changedInPlace),
     ...ignored.ignoreChanges,
@@ -120,6 +122,7 @@ export function planContainer(
         ["base64" in upload ? "contentBase64" : "content"]: contentOf(upload, infrastructure),
         permissions: "executable" in upload ? "0755" : "0644",
       })),
+      ...logSettings(planned, host.connection),
       restart: plan.restart,
       destroyGraceSeconds: plan.stopGraceSeconds,
       // This checks only that the container starts. The readiness resource later checks that the process stays up,
@@ -129,7 +132,7 @@ export function planContainer(
     },
     host.names.options(host.key(plan.key), {
       ...containerOptions,
-      ...(ignoreChanges.length === 0 ? {} : { ignoreChanges }),
+      ignoreChanges,
       ...((plan.secretEnv ?? plan.privateEnv) === undefined ? {} : { additionalSecretOutputs: ["envs"] }),
       ...host.options,
       parent,

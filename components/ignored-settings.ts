@@ -37,10 +37,23 @@ function userSettings(plan: ContainerPlan): Kind {
   const passedOn = Object.entries(settingsArguments(plan));
   // Docker derives a limit for swap from the one for memory.
   const derived = plan.settings?.mem_limit === undefined ? [] : ["memorySwap"];
+  // A stored plan may have the keys in another order.
+  const limits = Object.entries(plan.logging ?? {}).sort();
   return {
     ignored: [...new Set(["ports", "healthcheck", ...passedOn.map(([name]) => name), ...derived])],
     label: "mesos-matrix.settings",
-    planned: [entrypoint, argv, publish, healthcheck, user, mounts, hostMounts, paths, ...passedOn],
+    planned: [
+      entrypoint,
+      argv,
+      publish,
+      healthcheck,
+      user,
+      mounts,
+      hostMounts,
+      paths,
+      ...passedOn,
+      ...limits,
+    ],
   };
 }
 

@@ -1,6 +1,7 @@
 import type { ImageVendor } from "../mesos/images/images";
 import type { DrillSpec } from "./drills/drill-spec";
 import type { ContainerSettings } from "./containers/container-settings";
+import type { LogLimits } from "./containers/logging";
 import type { Condition, HealthcheckSpec } from "./containers/container-spec";
 
 /**
@@ -236,6 +237,7 @@ export interface ContainerSpec {
   /** Its other names on the network. */
   readonly aliases?: readonly string[];
   readonly settings?: ContainerSettings;
+  readonly logging?: LogLimits;
   /** The keys that have no effect, such as `logging`. */
   readonly ignored?: readonly string[];
   /** How else it differs from the service in its Compose file. */

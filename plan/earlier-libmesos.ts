@@ -1,4 +1,5 @@
 import { same } from "./changes/same";
+import { asCreated } from "./living-containers";
 import type { ClusterPlan, ContainerPlan, HostMountPlan } from "./types";
 
 /** The path of the libmesos folder inside a container. */
@@ -28,7 +29,7 @@ export function withEarlierLibmesos(
       ...now,
       hostMounts: now.hostMounts.map((one) => (one === library ? { ...one, source } : one)),
     };
-    return same(kept, old) && isAvailable(source) ? kept : now;
+    return same(asCreated(kept), asCreated(old)) && isAvailable(source) ? kept : now;
   });
   return { ...plan, containers };
 }

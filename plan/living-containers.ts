@@ -101,8 +101,8 @@ export function changingPrograms(before: ClusterPlan, after: ClusterPlan): Reado
 
 /** Returns a container's plan as it was when the container was created, before any in-place upgrade or flag change. */
 export function asCreated(container: ContainerPlan): ContainerPlan {
-  const { madeWith: made, ...plan } = container;
-  return made === undefined ? container : { ...plan, ...made };
+  const { madeWith: made, nextLogging: _, ...plan } = container;
+  return { ...plan, ...made };
 }
 
 /**

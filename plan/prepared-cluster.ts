@@ -4,6 +4,7 @@ import { planCluster } from "./cluster";
 import { earlierAgents } from "./earlier-agents";
 import { keepingEarlierSettings, withEarlierSettings } from "./earlier-settings";
 import { hasFixedEnsemble } from "./living-containers";
+import { keepingEarlierLogs } from "./log-rotation";
 import type { Ownership, PlanInputs } from "./inputs";
 import type { ClusterPlan } from "./types";
 import { keepingVarRun } from "./var-run";
@@ -23,6 +24,8 @@ export interface PreparedCluster {
   readonly plan: ClusterPlan;
   /** Kept out of the plan, because these traits change no existing container. */
   readonly localEngine?: EngineTraits;
+  /** The same for ssh hosts, by their IP address. */
+  readonly hostEngines?: Readonly<Record<string, EngineTraits>>;
 }
 
 /** The properties of an engine that affect how containers are declared. */
@@ -31,6 +34,8 @@ export interface EngineTraits {
   readonly openFiles?: number | undefined;
   /** Whether the engine is Podman. */
   readonly onPodman?: boolean | undefined;
+  /** The engine's default log driver. Default: json-file, as on a new installation. */
+  readonly logDriver?: string | undefined;
 }
 
 /**
@@ -56,7 +61,10 @@ function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs
   const asDeployed = { fixedEnsemble, earlierDefaults, userAddresses: userAddressesIn(deployed) };
   const planWith = (earlier: readonly string[]): ClusterPlan => {
     const planned = (keepVarRun: readonly string[]): ClusterPlan =>
-      planCluster(spec, { ...inputs, ...asDeployed, keepVarRun, earlierAgents: earlier });
+      keepingEarlierLogs(
+        planCluster(spec, { ...inputs, ...asDeployed, keepVarRun, earlierAgents: earlier }),
+        deployed,
+      );
     const keepVarRun = keepingVarRun(deployed, (keys) =>
       withEarlierSettings(planned(keys), deployed, inputs),
     );

@@ -3,6 +3,7 @@ import type { ResolvedImage } from "./inputs";
 import type { FirewallPlan } from "./hosts/firewall";
 import type { HostNeeds } from "./hosts/needs";
 import type { ContainerSettings } from "../config/containers/container-settings";
+import type { LogLimits } from "../config/containers/logging";
 import type { Condition, HealthcheckSpec } from "../config/containers/container-spec";
 
 /**
@@ -156,6 +157,10 @@ export interface ContainerPlan {
   readonly aliases?: readonly string[];
   /** For one of the user's containers: the settings that are only passed on to Docker. */
   readonly settings?: ContainerSettings;
+  /** For one of the user's containers: its own limits, which may be empty. Absent if its release ignored them. */
+  readonly logging?: LogLimits;
+  /** The limits that a container of such a release gets when it is next created. */
+  readonly nextLogging?: LogLimits;
   /** The user to run as, if not the image's. */
   readonly user?: string;
   readonly healthcheck?: HealthcheckSpec;

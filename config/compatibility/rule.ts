@@ -45,6 +45,8 @@ export interface HostFacts {
   readonly hybridCgroups?: boolean | undefined;
   /** The version of the Docker engine, such as `28.2.1`. */
   readonly engine?: string | undefined;
+  /** The engine's default log driver. */
+  readonly logDriver?: string | undefined;
   /** The oldest API version that the engine supports, such as `1.24`. */
   readonly oldestApi?: string | undefined;
   /** The CPU architecture, as the engine reports it: `x86_64`, `aarch64`. */

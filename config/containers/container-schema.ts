@@ -10,7 +10,13 @@ import { field, recordWithKeyRule, withRule, type Hint } from "../problems/hints
 import { show } from "../problems/wording";
 import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
 import { anyText, duration, flag, namedTexts, text, wordRule } from "./container-fields";
-import { deploySchema, ignoredShape, networksSchema, settingsShape } from "./container-settings";
+import {
+  deploySchema,
+  ignoredShape,
+  loggingSchema,
+  networksSchema,
+  settingsShape,
+} from "./container-settings";
 import { conditions } from "./container-spec";
 import { aliasRule, containerNameRule, otherKeyRemedy } from "./names";
 import { variablesIn } from "./variables";
@@ -159,6 +165,7 @@ const container = field(
     deploy: deploySchema.optional(),
     ...settingsShape,
     ...ignoredShape,
+    logging: loggingSchema.optional(),
   }),
   { wanted: "a mapping with an image or a build", example: '{ image: "postgres:16" }', otherKeyRemedy },
 );

@@ -55,7 +55,7 @@ const anything = field(z.unknown(), { wanted: "anything, because it is ignored",
 const withoutEffect = [
   ...["annotations", "attach", "blkio_config", "cgroup", "cpu_count", "cpu_percent", "cpu_rt_period"],
   ...["cpu_rt_runtime", "credential_spec", "develop", "device_cgroup_rules", "external_links", "gpus"],
-  ...["isolation", "logging", "mac_address", "mem_swappiness", "oom_kill_disable", "oom_score_adj"],
+  ...["isolation", "mac_address", "mem_swappiness", "oom_kill_disable", "oom_score_adj"],
   ...["pids_limit", "post_start", "pre_stop", "pull_policy", "scale", "storage_opt", "uts", "volumes_from"],
 ] as const;
 
@@ -91,6 +91,11 @@ export const ignoredShape = {
       : undefined,
   ).optional(),
 };
+
+export const loggingSchema = field(z.unknown(), {
+  wanted: "a mapping whose options max-size and max-file limit the log",
+  example: "{ options: { max-size: 10m } }",
+});
 
 export const networksSchema = field(
   z.union([

@@ -7,6 +7,7 @@ import type { BuildInput, ContainerInput } from "./container-schema";
 import { settingsOf, withDeploy } from "./container-settings";
 import type { Condition, HealthcheckSpec } from "./container-spec";
 import { ignoredKeys, portEntries } from "./ignored-keys";
+import { readLogging } from "./logging";
 import { interpolated, unescaped } from "./variables";
 import { withoutEmpty } from "./without-empty";
 
@@ -58,6 +59,7 @@ export function buildContainers(
         labels: Object.fromEntries(entriesOf(one.labels).map(([label, value]) => [label, value ?? ""])),
         aliases: aliasesOf(name, all),
         settings: settingsOf(one),
+        logging: readLogging(one.logging).limits,
         ignored: ignoredKeys(written, Object.values(all)),
       }),
     };

@@ -6,6 +6,7 @@ import type { ClusterSpec, ContainerSpec } from "../spec";
 import { isFixedPort, portIn, type PortEntry } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";
 import { ignoredShape } from "./container-settings";
+import { readLogging } from "./logging";
 import { variablePrefix } from "./variables";
 
 const hostPorts = "host ports";
@@ -28,6 +29,7 @@ export function ignoredKeys(one: ContainerInput, all: readonly ContainerInput[])
   return [
     ...Object.entries(conditions).flatMap(([key, holds]) => (holds ? key : [])),
     ...Object.keys(one).filter((key) => Object.hasOwn(ignoredShape, key) && !harmless.has(key)),
+    ...readLogging(one.logging).ignored,
     ...withKnownKeys(one).unknown,
   ];
 }

@@ -37,6 +37,7 @@ const coveredElsewhere: ReadonlySet<string> = new Set([
   "uploads",
   "labels",
   "madeWith",
+  "nextLogging",
   "privateImage",
   "privateNames",
 ]);

@@ -19,6 +19,7 @@ const composeKeys: Readonly<Record<string, string>> = {
   secretEnv: "environment",
   privateEnv: "environment",
   restart: "restart",
+  logging: "logging",
   aliases: "networks",
 };
 

@@ -162,6 +162,7 @@ function planContainer(
       privateImage: hasPrivateValue(stringsOf(own.image).join(":"), own) || undefined,
       privateNames: names.filter((one) => hasPrivateValue(one, own)),
     }),
+    logging: own.logging ?? {},
     publish,
     mounts: own.volumes.map((volume) => ({
       volume: volumeKey(name, volume),

@@ -230,7 +230,11 @@ describe("PlannedCluster with Marathon", () => {
     assert.deepEqual(roles, new Set(["zookeeper", "master", "agent", "marathon"]));
     for (const { inputs, options } of limited) {
       assert.deepEqual(inputs.ulimits, [{ name: "nofile", soft: 16_384, hard: 16_384 }]);
-      assert.deepEqual((options as pulumi.CustomResourceOptions).ignoreChanges, ["ulimits"]);
+      assert.deepEqual((options as pulumi.CustomResourceOptions).ignoreChanges, [
+        "logDriver",
+        "logOpts",
+        "ulimits",
+      ]);
     }
   });
 
@@ -316,6 +320,8 @@ describe("PlannedCluster after a change in place", () => {
     const upgraded = await master("master-1", planOf("1.11.0", 3, planOf("1.8.1", 1)));
     assert.deepEqual(upgraded.inputs, (await master("master-1", planOf("1.11.0", 3))).inputs);
     assert.deepEqual(upgraded.options.ignoreChanges, [
+      "logDriver",
+      "logOpts",
       "ulimits",
       "image",
       "entrypoints",

@@ -34,7 +34,7 @@ async function agentOn(onPodman: boolean, change: Partial<PlanInputs> = {}): Pro
 describe("an agent with Docker tasks", () => {
   it("is replaced on Podman by a change in its planned privileges, not in the reported ones", async () => {
     const { ignored, labels } = await agentOn(true);
-    assert.deepEqual(ignored, ["ulimits", "capabilities", "securityOpts", "mounts"]);
+    assert.deepEqual(ignored, ["logDriver", "logOpts", "ulimits", "capabilities", "securityOpts", "mounts"]);
     assert.notDeepEqual((await agentOn(true, { unavailableRights: ["shared-mounts"] })).labels, labels);
   });
 
@@ -44,7 +44,7 @@ describe("an agent with Docker tasks", () => {
 
   it("gets no label or trigger on Docker that would replace it or end its tasks", async () => {
     const { ignored, labels, cleanupTriggers } = await agentOn(false);
-    assert.deepEqual([ignored, cleanupTriggers.length], [["ulimits"], 1]);
+    assert.deepEqual([ignored, cleanupTriggers.length], [["logDriver", "logOpts", "ulimits"], 1]);
     assert.doesNotMatch(JSON.stringify(labels), /privileges/);
   });
 });

@@ -8,6 +8,7 @@ import { inspectContainers, listVolumes } from "../../../engine/docker-queries";
 import type { DockerContainer, Labels } from "../../../engine/docker-types";
 import { PreconditionError } from "../../../engine/precondition";
 import { LABEL } from "../../../plan/labels";
+import { logSettings } from "../../../plan/log-rotation";
 import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
 import { stackFolder } from "../pulumi/stack-folder";
 import { replaceFile } from "../../system/replace-file";
@@ -109,17 +110,21 @@ export async function buildFrom(
 /** Builds the body of a container creation request. Source: moby/moby api/swagger.yaml, ContainerCreate. */
 function creationBody(
   { Config, HostConfig: reported }: ContainerSettings,
-  { key, hostname = key, aliases = [], address, publish }: ContainerPlan,
+  container: ContainerPlan,
   network: string,
   networkOwner: string | undefined,
 ): object {
+  const { key, hostname = key, aliases = [], address, publish } = container;
   // Podman reports the ports that it chose, which may be taken by now, and a swappiness that it refuses on cgroup v2.
   const bindings = publish.map(({ port, protocol, at = 0, on = "127.0.0.1" }): [string, object[]] => [
     `${port}/${protocol}`,
     [{ HostIp: on, HostPort: String(at) }],
   ]);
   const ports = bindings.length === 0 ? {} : { PortBindings: Object.fromEntries(bindings) };
-  const HostConfig = { ...reported, ...ports, MemorySwappiness: undefined };
+  // Podman, which calls every runtime `oci`, does not report the limit of a log.
+  const { logOpts } = logSettings(container, { onPodman: true });
+  const log = reported.Runtime === "oci" ? { LogConfig: { ...reported.LogConfig, Config: logOpts } } : {};
+  const HostConfig = { ...reported, ...ports, ...log, MemorySwappiness: undefined };
   // Omit the host name and exposed ports if the container shares another container's network. Docker reports these
   // settings for such a container, but rejects them in a creation request.
   if (networkOwner !== undefined)

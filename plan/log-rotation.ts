@@ -1,0 +1,53 @@
+import type { LogLimits } from "../config/containers/logging";
+import { withoutEmpty } from "../config/containers/without-empty";
+import { same } from "./changes/same";
+import type { ClusterPlan, ContainerPlan } from "./types";
+
+/** Even just after a rotation, 80 MB remain. That is 4 kB for each of the 20,000 lines that a cell's evidence takes. */
+const usualLimits = { "max-size": "20m", "max-file": "5" };
+
+export interface LogSettings {
+  readonly logDriver?: string;
+  readonly logOpts?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Chooses how a new container logs. Of Docker's drivers, only json-file grows without bound. If the engine has another
+ * as its default, its administrator chose that, so it stays unless a service has limits of its own.
+ */
+export function logSettings(
+  { logging, nextLogging }: ContainerPlan,
+  engine: { readonly logDriver?: string | undefined; readonly onPodman?: boolean | undefined },
+): LogSettings {
+  const own = nextLogging ?? logging ?? {};
+  const limits = { ...usualLimits, ...own };
+  const hasOwn = Object.keys(own).length > 0;
+  if (engine.onPodman === true) {
+    // Podman has a single file, which it empties at the limit, so ours is far beyond what a cell writes. The limit has
+    // no effect with journald, which rotates by itself.
+    return hasOwn
+      ? { logDriver: "json-file", logOpts: { "max-size": totalSize(limits) } }
+      : { logOpts: { "max-size": "1g" } };
+  }
+  const { logDriver = "json-file" } = engine;
+  return hasOwn || logDriver === "json-file" ? { logDriver: "json-file", logOpts: limits } : {};
+}
+
+function totalSize(limits: Required<LogLimits>): string {
+  return limits["max-size"].replace(/^[\d.]+/, (size) => String(Number(size) * Number(limits["max-file"])));
+}
+
+/**
+ * Keeps the containers of releases that ignored `logging`. Such a container gets its limits when it is next created, or
+ * when the user changes them.
+ */
+export function keepingEarlierLogs(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
+  const earlier = deployed.containers.filter(({ role, logging }) => role === "user" && logging === undefined);
+  const containers = plan.containers.map((now) => {
+    const old = earlier.find(({ key }) => key === now.key);
+    const { logging, ...rest } = now;
+    if (old === undefined || !same(old.nextLogging ?? logging, logging)) return now;
+    return { ...rest, ...withoutEmpty({ nextLogging: logging }) };
+  });
+  return { ...plan, containers };
+}
