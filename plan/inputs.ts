@@ -100,6 +100,8 @@ export interface RemoteHost {
   readonly login: SshLogin;
   /** True if the host has only cgroup v2 and is not going to be switched to v1. */
   readonly cgroupV2?: boolean;
+  /** The default log driver of the host's engine, if it has one yet. */
+  readonly logDriver?: string | undefined;
   /** The entries of the host's /etc/hosts: name -> IPv4 address. Absent for machines that we create. */
   readonly hostsFile?: Readonly<Record<string, string>>;
 }

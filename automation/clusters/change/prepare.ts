@@ -76,10 +76,14 @@ export async function prepareCluster(
   const localEngine = {
     openFiles: await openFilesLimit(spec, imageOf(images, "masters").id, work.signal),
     onPodman: spec.target.kind === "local" && (await engineFacts()).podman !== undefined,
+    logDriver: spec.target.kind === "local" ? (await engineFacts()).logDriver : undefined,
   };
-  if (before === undefined || work.refresh) return { ...prepared, localEngine, plan };
+  const hostEngines = Object.fromEntries(
+    (place.remote?.hosts ?? []).map(({ ip, logDriver }) => [ip, { logDriver }]),
+  );
+  if (before === undefined || work.refresh) return { ...prepared, localEngine, hostEngines, plan };
   const reusing = await reuseResponsiveContainers(plan, before);
-  return { ...prepared, localEngine, plan: keepingLibmesos(spec, reusing, before, work) };
+  return { ...prepared, localEngine, hostEngines, plan: keepingLibmesos(spec, reusing, before, work) };
 }
 
 /**

@@ -19,6 +19,7 @@ export function ownStack(): string {
 export async function connections({
   plan,
   localEngine,
+  hostEngines = {},
 }: PreparedCluster): Promise<Record<string, HostConnection>> {
   const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
   if (remote.length === 0) return { [localHost]: { engine: await engineAddress(), ...localEngine } };
@@ -30,10 +31,8 @@ export async function connections({
       const { address, ...login } = host.login;
       const files = login.stored && JSON.stringify(await filesToStore(own, host.login));
       const shell = { ...login, host: address, privateKey: undefined, outputs: { host, files } };
-      return [
-        host.key,
-        { engine: engineUrl(host), sshOptions: providerOptions(cluster, host), login: host.login, shell },
-      ];
+      const provider = { engine: engineUrl(host), sshOptions: providerOptions(cluster, host) };
+      return [host.key, { ...provider, login: host.login, shell, ...hostEngines[host.ip] }];
     }),
   );
   return Object.fromEntries(entries);

@@ -5,7 +5,7 @@ import type { PortsOf, RemoteHost, RemoteInputs } from "../../../plan/inputs";
 import { hostNeeds } from "../../../plan/hosts/needs";
 import { trafficOf } from "../../../plan/hosts/traffic";
 import { choosePorts, covers, portsFrom, type PortTaken, type TakenPorts } from "../../../plan/ports";
-import { listContainers } from "../../../engine/docker-queries";
+import { defaultLogDriver, listContainers } from "../../../engine/docker-queries";
 import { throwCombined, withOpenedLinks } from "../../../engine/hosts";
 import { engineProblem, forwardingProblem } from "../../../engine/ssh/forwarding";
 import { HostError, type SshLink } from "../../../engine/ssh/link";
@@ -161,10 +161,12 @@ async function inspectHost(
   spec: ClusterSpec,
   { name, roles, privateAddress }: SshHostSpec,
 ): Promise<InspectedHost> {
-  const [found, lacks, unmounted] = await Promise.all([
+  const [found, lacks, unmounted, logDriver] = await Promise.all([
     survey(link),
     checkHost(link, spec),
     mountProblems(link, spec, { name, roles }),
+    // The check reports an engine that is missing or does not answer.
+    defaultLogDriver({ engine: link.engine }).catch(() => undefined),
   ]);
   const ip = privateAddress ?? (await hostAddress(link, spec.name, found));
   const expectsEngine = lacks.problems.length + lacks.plans.length === 0;
@@ -184,7 +186,7 @@ async function inspectHost(
   // If the cluster needs cgroup v1, treat the host as a cgroup v1 host. This is safe, because a cgroup v2 host will
   // either be rebooted with cgroup v1 or be rejected.
   const cgroupV2 = found.cgroupV2 && !hostNeeds(spec).cgroupV1;
-  const host = { name, roles, ip, login: link.host.login, cgroupV2, hostsFile: found.hostsFile };
+  const host = { name, roles, ip, login: link.host.login, cgroupV2, logDriver, hostsFile: found.hostsFile };
   return { link, host, survey: found, check, containers };
 }
 
