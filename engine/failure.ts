@@ -1,9 +1,11 @@
+import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { errorMessage } from "./error-message";
 import { ConfigError } from "../config/problems/problem";
 import { DockerError } from "./docker";
 import { isPrecondition } from "./precondition";
+import { stateDir } from "./state-folder";
 
 /** A failure that is not a bug in mesos-matrix, and is therefore reported without a stack trace. */
 export interface ExpectedFailure {
@@ -21,7 +23,7 @@ const fileProblems: Readonly<Record<string, readonly [problem: string, remedy: s
   EPERM: ["operation not permitted", "change its owner"],
   EROFS: ["the file system is read-only", "use another path"],
   ENOTDIR: ["a part of the path is a file", "remove that file, or use another path"],
-  ENOSPC: ["the disk is full", "free some space and try again"],
+  ENOSPC: ["the disk is full", "free some space there (see mesos-matrix gc)"],
   EDQUOT: ["the disk quota is used up", "free some space and try again"],
   EMFILE: ["too many open files", "raise the limit with ulimit -n"],
 };
@@ -39,7 +41,8 @@ export function expectedFailure(error: unknown): ExpectedFailure | undefined {
   return problem === undefined ? undefined : { kind: "precondition", message: problem };
 }
 
-function fileProblem({ code = "", syscall, path = "a file" }: NodeJS.ErrnoException): string | undefined {
+function fileProblem({ code = "", syscall, path: named }: NodeJS.ErrnoException): string | undefined {
+  const path = named ?? (code === "ENOSPC" ? fullFolder() : undefined) ?? "a file";
   if (syscall === "mkdtemp" && path.startsWith(tmpdir()))
     return `cannot create a temporary folder in ${tmpdir()} (${code})\npoint TMPDIR at a folder that you can write to`;
   const [problem, remedy] = fileProblems[code] ?? [];
@@ -47,6 +50,20 @@ function fileProblem({ code = "", syscall, path = "a file" }: NodeJS.ErrnoExcept
   const verb = syscall.startsWith("spawn") ? "run" : syscall === "mkdir" ? "create" : "use";
   const elsewhere = path.startsWith(stateHome()) ? ", or point XDG_STATE_HOME or HOME at another folder" : "";
   return `cannot ${verb} ${path}: ${problem}\n${remedy ?? ""}${elsewhere}`;
+}
+
+/** Node names no file if a write fails, so this checks the folders that we write to. */
+function fullFolder(): string | undefined {
+  const { XDG_CACHE_HOME = "", HOME = "" } = process.env;
+  const cache = XDG_CACHE_HOME === "" ? join(HOME, ".cache") : XDG_CACHE_HOME;
+  return [stateDir(), tmpdir(), cache, process.cwd()].find((folder) => {
+    try {
+      const { bavail, bsize } = statfsSync(folder);
+      return bavail * bsize < 1024 * 1024;
+    } catch {
+      return false;
+    }
+  });
 }
 
 function stateHome(): string {

@@ -26,8 +26,8 @@ const longestTakeover = 10_000;
 function tryLock(file, text, liveHolder) {
   fs.mkdirSync(path.dirname(file), { recursive: true });
   const draft = `${file}.${randomBytes(4).toString("hex")}`;
-  fs.writeFileSync(draft, text);
   try {
+    fs.writeFileSync(draft, text);
     while (!created(() => fs.linkSync(draft, file))) {
       const seen = lockText(file);
       // The lock has just been released, so try again.
@@ -37,6 +37,10 @@ function tryLock(file, text, liveHolder) {
       removeStale(file, seen);
     }
     return undefined;
+  } catch (error) {
+    // Node names no file if a write fails.
+    /** @type {NodeJS.ErrnoException} */ (error).path ??= file;
+    throw error;
   } finally {
     fs.rmSync(draft, { force: true });
   }

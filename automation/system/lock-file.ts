@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import * as os from "node:os";
 import { PreconditionError } from "../../engine/precondition";
+import { unlessDiskFull } from "./full-disk";
 import { launchScript } from "./launch";
 import { livenessOf, isFromAnotherBoot, ownProcess, pidOf } from "./process-name";
 
@@ -85,11 +86,23 @@ const longestWait = 15_000;
  * @throws PreconditionError if the holder is stuck, or died on another machine
  */
 export function waitForLock(file: string, work: string): Disposable {
+  const lock = retryWhileLocked(() => takeLock(file, work));
+  return { [Symbol.dispose]: () => lock.release() };
+}
+
+/** Like `waitForLock`, but does not take the lock, and so writes nothing. */
+export function waitUntilFree(file: string): void {
+  retryWhileLocked(() => {
+    const holder = lockHolderOf(file);
+    if (holder !== undefined) throw new LockedError(holder, file);
+  });
+}
+
+function retryWhileLocked<T>(attempt: () => T): T {
   const started = performance.now();
   for (;;) {
     try {
-      const lock = takeLock(file, work);
-      return { [Symbol.dispose]: () => lock.release() };
+      return attempt();
     } catch (error) {
       if (!(error instanceof LockedError)) throw error;
       if (performance.now() - started > longestWait)
@@ -109,7 +122,7 @@ export function removeIfStale(file: string): void {
   const holder = parseHolder(lockText(file) ?? "");
   if (holder === undefined || !isDead(holder)) return;
   // Take the lock instead of deleting its file, because another process may be taking it over right now.
-  freeLock(file, "")?.release();
+  unlessDiskFull(() => freeLock(file, ""))?.release();
 }
 
 function liveHolder(text: string): LockHolder | undefined {

@@ -8,6 +8,8 @@ export function replaceFile(file: string, text: string, mode = 0o666): void {
     renameSync(draft, file);
   } catch (error) {
     rmSync(draft, { force: true });
+    // Node names no file if a write fails.
+    (error as NodeJS.ErrnoException).path ??= file;
     throw error;
   }
 }

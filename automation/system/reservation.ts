@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { stateDir } from "./paths";
 
@@ -28,6 +28,8 @@ export function block(kind: string, thing: string): void {
 }
 
 export function release(kind: string, cluster: string): void {
+  // A full disk has no room for a new folder.
+  if (!existsSync(path.join(stateDir(), kind))) return;
   const folder = freshFolder(kind);
   for (const thing of readdirSync(folder)) {
     if (holderOf(path.join(folder, thing)) === cluster) rmSync(path.join(folder, thing), { force: true });

@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { isNearlyFull, spareRoot } from "./full-disk";
 import { startGuard } from "./guard";
 import { livenessOf, ownProcess } from "./process-name";
 
@@ -11,10 +12,26 @@ const prefix = "mesos-matrix-";
  */
 const marker = ".mesos-matrix-owner";
 
+/** The user's TMPDIR, if this process has had to leave it. */
+let fullTmpdir: string | undefined;
+
+/** If TMPDIR is full, points it elsewhere for this process and its children. ssh needs files there to reach a host. */
+export function avoidFullTmpdir(): void {
+  if (!isNearlyFull(os.tmpdir())) return;
+  fullTmpdir ??= os.tmpdir();
+  process.env.TMPDIR = spareRoot;
+}
+
 /** Creates a temporary folder. The caller must remove it. If the caller crashes, `gc` removes it. */
 export function tempFolder(kind: string): string {
   const folder = mkdtempSync(path.join(os.tmpdir(), `${prefix}${kind}-`));
-  writeFileSync(path.join(folder, marker), ownProcess());
+  try {
+    writeFileSync(path.join(folder, marker), ownProcess());
+  } catch (error) {
+    // Without its marker, `gc` would never remove the folder.
+    removeTempFolder(folder);
+    throw error;
+  }
   return folder;
 }
 
@@ -33,10 +50,10 @@ export function guardedFolder(kind: string): Disposable & { readonly path: strin
 
 /** Lists the temporary folders that were created by a mesos-matrix process that has since exited. */
 export function abandonedTempFolders(): string[] {
-  const all = readdirSync(os.tmpdir(), { withFileTypes: true });
-  return all
+  const parent = fullTmpdir ?? os.tmpdir();
+  return readdirSync(parent, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && entry.name.startsWith(prefix))
-    .map(({ name }) => path.join(os.tmpdir(), name))
+    .map(({ name }) => path.join(parent, name))
     .filter((folder) => {
       const owner = ownerOf(folder);
       return owner !== undefined && livenessOf(owner) === "dead";

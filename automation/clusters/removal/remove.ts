@@ -1,5 +1,6 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../../engine/precondition";
+import { unlessDiskFull } from "../../system/full-disk";
 import { changeRecord } from "../inventory/cluster-record";
 import { holdCluster, removeStaleHolds } from "../inventory/holds/hold";
 import { namesNoEngine, requireRemovableHere, selectedEngine } from "../inventory/own-engine";
@@ -43,9 +44,12 @@ async function removeHeld(
 ): Promise<string[]> {
   await requireRemovableHere(name);
   // Record where the cluster was found, so that an interrupted removal can be finished after its last object is gone.
-  if (namesNoEngine(name)) changeRecord(name, { engine: await selectedEngine() });
+  if (namesNoEngine(name)) {
+    const engine = await selectedEngine();
+    unlessDiskFull(() => changeRecord(name, { engine }));
+  }
   // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
-  changeWarm(name, { state: "resetting" });
+  unlessDiskFull(() => changeWarm(name, { state: "resetting" }));
   const left = await takeDown(name, onProgress, stack, options);
   removeStaleHolds(name);
   return left;

@@ -6,12 +6,14 @@ import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { nameRule } from "../../../../config/fields/name";
 import { PreconditionError } from "../../../../engine/precondition";
+import { isDiskFull, spareLocksFolder } from "../../../system/full-disk";
 import {
   holderText,
   lockHolderOf,
   removeIfStale,
   takeLock,
   waitForLock,
+  waitUntilFree,
   type Lock,
 } from "../../../system/lock-file";
 import { locksFolder, warmFolder } from "../../../system/paths";
@@ -60,11 +62,17 @@ export function workFor(process: string): void {
  * Holds a cluster, which need not exist yet. Does not wait for other holders.
  * @throws ClusterHeldError naming the holder that is in the way
  */
-export function holdCluster(
-  name: string,
-  purpose: Purpose,
-  { work = "", nested = false }: HoldOptions = {},
-): Hold {
+export function holdCluster(name: string, purpose: Purpose, options: HoldOptions = {}): Hold {
+  try {
+    return holdOnDisk(name, purpose, options);
+  } catch (error) {
+    const spare = purpose === "removal" && isDiskFull(error) ? spareLocksFolder({ create: true }) : undefined;
+    if (spare === undefined) throw error;
+    return holdOnFullDisk(name, spare, options);
+  }
+}
+
+function holdOnDisk(name: string, purpose: Purpose, { work = "", nested = false }: HoldOptions): Hold {
   // The gate makes checking the holders and joining them one step.
   using _gate = waitForLock(path.join(locksFolder(), `${name}.gate`), `about to hold ${name}`);
   const holders = holdersOf(name);
@@ -77,15 +85,38 @@ export function holdCluster(
     !holders.some((one) => one.process === earlier.process)
   )
     refuseIfExcluded(name, purpose, [...holders, earlier], nested);
-  const own = takeLock(
-    path.join(locksFolder(), `${name}.${randomBytes(4).toString("hex")}.${purpose}`),
-    work,
-  );
-  const release = (): void => {
-    if (earlier !== undefined && "release" in earlier) earlier.release();
-    own.release();
-  };
+  const locks = earlier !== undefined && "release" in earlier ? [earlier] : [];
+  const release = (): void => locks.forEach((lock) => lock.release());
+  try {
+    locks.push(takeLock(holdFile(locksFolder(), name, purpose), work));
+  } catch (error) {
+    release();
+    throw error;
+  }
   return { release, [Symbol.dispose]: release };
+}
+
+/**
+ * Holds a cluster for its removal without the usual gate, by joining the holders before checking them. A process that
+ * enters that gate later sees this hold, and one that is already inside is waited for.
+ */
+function holdOnFullDisk(name: string, spare: string, { work = "", nested = false }: HoldOptions): Hold {
+  using _gate = waitForLock(path.join(spare, `${name}.gate`), `about to hold ${name}`);
+  const file = holdFile(spare, name, "removal");
+  const own = takeLock(file, work);
+  try {
+    waitUntilFree(path.join(locksFolder(), `${name}.gate`));
+    const others = holdersOf(name).filter((one) => one.file !== file);
+    refuseIfExcluded(name, "removal", others, nested);
+  } catch (error) {
+    own.release();
+    throw error;
+  }
+  return { ...own, [Symbol.dispose]: () => own.release() };
+}
+
+function holdFile(folder: string, name: string, purpose: Purpose): string {
+  return path.join(folder, `${name}.${randomBytes(4).toString("hex")}.${purpose}`);
 }
 
 /**
@@ -129,7 +160,7 @@ export function holdersOf(name: string): Holder[] {
   // Read these first. A holder that has both kinds of lock releases this one first, so it is never mistaken for
   // an earlier release while it lets go.
   const earlier = earlierHolders(name);
-  const holders = lockFiles(locksFolder(), name).flatMap((file): Holder[] => {
+  const holders = holdFiles(name).flatMap((file): Holder[] => {
     const purpose = path.extname(file).slice(1);
     if (!isPurpose(purpose)) return [];
     const holder = lockHolderOf(file);
@@ -141,7 +172,7 @@ export function holdersOf(name: string): Holder[] {
 
 /** Deletes the lock files that killed processes left for one cluster, or for all. */
 export function removeStaleHolds(name?: string): void {
-  for (const folder of [locksFolder(), warmFolder()]) lockFiles(folder, name).forEach(removeIfStale);
+  [...holdFiles(name), ...lockFiles(warmFolder(), name)].forEach(removeIfStale);
 }
 
 function refuseIfExcluded(name: string, purpose: Purpose, holders: readonly Holder[], nested: boolean): void {
@@ -163,6 +194,10 @@ function refuseIfExcluded(name: string, purpose: Purpose, holders: readonly Hold
 function endsSoon({ purpose, process }: Holder): boolean {
   // A process on another machine may have died long ago.
   return ["reset", "removal", "extension"].includes(purpose) && livenessOf(process) !== "elsewhere";
+}
+
+function holdFiles(name: string | undefined): string[] {
+  return [locksFolder(), spareLocksFolder() ?? []].flat().flatMap((folder) => lockFiles(folder, name));
 }
 
 function lockFiles(folder: string, name: string | undefined): string[] {
