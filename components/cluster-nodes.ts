@@ -17,6 +17,8 @@ export const clusterType = "mesos:cluster:MesosCluster";
 export interface ClusterNodesArgs extends ClusterInfrastructureArgs {
   /** Set in a Pulumi program. */
   readonly update?: UpdateSteps | undefined;
+  /** Whether a diff shows only a digest of the readiness check. Default: false. */
+  readonly shortDiff?: boolean;
 }
 
 /** The outputs of a cluster. The library's `Cluster` documents each property. */
@@ -93,7 +95,13 @@ export function declareNodes(
   ]);
   const ready = new Readiness(
     names.name("readiness"),
-    { plan: plan.readiness, names, hosts, containers: Object.values(containers) },
+    {
+      plan: plan.readiness,
+      names,
+      hosts,
+      containers: Object.values(containers),
+      shortDiff: args.shortDiff === true,
+    },
     child("readiness"),
   );
   const marathon = marathons[0]?.node.container;

@@ -1,4 +1,3 @@
-import type * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 /**
@@ -16,7 +15,10 @@ export const disposable = { protect: false, retainOnDelete: false } as const;
 export function rerunOn(
   triggers: pulumi.Input<string>[],
   parent: pulumi.Resource | undefined,
-): { readonly args: command.local.CommandArgs; readonly options: pulumi.CustomResourceOptions } {
+): {
+  readonly args: { triggers: pulumi.Input<string>[]; environment?: Record<string, pulumi.Input<string>> };
+  readonly options: pulumi.CustomResourceOptions;
+} {
   if (!isProtected(parent)) return { args: { triggers }, options: disposable };
   const environment = { MESOS_MATRIX_TRIGGERS: pulumi.all(triggers).apply((values) => values.join(" ")) };
   return { args: { triggers, environment }, options: { ...disposable, ignoreChanges: ["triggers"] } };

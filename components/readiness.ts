@@ -7,6 +7,7 @@ import type { ChildNames } from "./child-names";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
 import { rerunOn } from "./protection";
+import { digestEnvironment } from "./short-diff";
 import { COMMAND } from "../plan/logical-names";
 
 export interface ReadinessArgs {
@@ -16,6 +17,8 @@ export interface ReadinessArgs {
   readonly hosts: Readonly<Record<string, HostConnection>>;
   /** Readiness is checked once all these containers exist, and again whenever one of them is replaced. */
   readonly containers: readonly docker.Container[];
+  /** Whether a diff shows a digest instead of the plan (see short-diff.ts). */
+  readonly shortDiff: boolean;
 }
 
 /**
@@ -34,6 +37,7 @@ export class Readiness extends pulumi.ComponentResource {
       args.containers.map(({ id }) => id),
       this,
     );
+    const digest = digestEnvironment(JSON.stringify([args.plan.nodes, args.plan.timeoutSeconds]));
     const proof = new command.local.Command(
       args.names.name(COMMAND.readiness),
       {
@@ -41,8 +45,13 @@ export class Readiness extends pulumi.ComponentResource {
         create: "wait",
         stdin: withLogins(args.plan, args.hosts),
         ...rerun.args,
+        ...(args.shortDiff && { environment: { ...rerun.args.environment, ...digest } }),
       },
-      args.names.options(COMMAND.readiness, { parent: this, ...rerun.options }),
+      args.names.options(COMMAND.readiness, {
+        parent: this,
+        ...rerun.options,
+        ...(args.shortDiff && { hideDiffs: ["stdin"] }),
+      }),
     );
     // Pulumi's mocks run no command, so they may give no output.
     this.leader = proof.stdout.apply((text: string | undefined) =>

@@ -8,6 +8,8 @@ import { disposable } from "./protection";
 export interface StoredPlanArgs {
   /** The `AppliedPlan` as JSON, or an empty object as long as no update has applied a plan. */
   readonly applied: pulumi.Input<string>;
+  /** Stands for `applied` in a diff (see short-diff.ts). */
+  readonly digest: pulumi.Input<Record<string, string> | undefined>;
   /** The plan that an earlier release left in the cluster's own outputs, until `applied` has been stored once. */
   readonly inherited: Promise<ClusterPlan | undefined>;
   readonly after: pulumi.Input<pulumi.Resource[]>;
@@ -26,7 +28,7 @@ export class StoredPlan extends pulumi.ComponentResource {
     super(storedPlanType, scopedName(cluster, "plan"), {}, { ...opts, ...disposable });
     this.command = new command.local.Command(
       scopedName(cluster, COMMAND.appliedPlan),
-      { stdin: args.applied },
+      { stdin: args.applied, environment: args.digest as pulumi.Input<Record<string, string>> },
       {
         parent: this,
         dependsOn: args.after,

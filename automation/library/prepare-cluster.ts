@@ -10,7 +10,7 @@ import { clusterArgs, machinesOf } from "../clusters/change/program";
 import type { ProgramUpdate } from "../clusters/change/program-update";
 import { readRemains } from "../clusters/inventory/deployed";
 import { plannedExpiry } from "../clusters/inventory/planned-expiry";
-import { resourceHistory } from "../clusters/inventory/resource-history";
+import { allowsShortDiff, resourceHistory } from "../clusters/inventory/resource-history";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 
 /** A planned cluster, as `prepareCluster` returns it. The arguments of a `Cluster` are `ClusterArgs`. */
@@ -65,7 +65,10 @@ export async function prepare(
   const { after } = await inTurn(() => changeInProgram(spec, owner));
   const { adoptUnprefixed, ownProvider } = await resourceHistory(spec.name);
   const machines = await machinesOf(after, { adoptUnprefixed, parent });
-  const args = await clusterArgs(after, machines, { parent });
+  const args = {
+    ...(await clusterArgs(after, machines, { parent })),
+    shortDiff: await allowsShortDiff(after.plan),
+  };
   return {
     args: { ...args, adoptUnprefixed, acceptsProvider: !ownProvider, inputs, update: after.update },
     machines,

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { DeclaredCluster } from "../../../components/cluster-nodes";
 import { knownValue, storedInput } from "../../../components/known-value";
+import { digestEnvironment } from "../../../components/short-diff";
 import { StoredPlan } from "../../../components/stored-plan";
 import type { AppliedPlan, Outcome } from "../../../plan/applied-plan";
 import { same } from "../../../plan/changes/same";
@@ -34,10 +35,17 @@ export async function storePlan(
     // Keep the text of an equal plan, whose keys may be in another order.
     return JSON.stringify((same(old, now) ? old : (now ?? old)) ?? {});
   };
+  const digest = async (): Promise<Record<string, string> | undefined> => {
+    const [old, now] = [await earlier, await text()];
+    return old.hasDigest || now !== JSON.stringify(old.applied) ? digestEnvironment(now) : undefined;
+  };
+  const whenKnown = <Value>(make: () => Promise<Value>): pulumi.Input<Value> =>
+    isPreview ? pulumi.output(declaration.then(evidenceOf)).apply(make) : make();
   const { command } = new StoredPlan(
     name,
     {
-      applied: isPreview ? pulumi.output(declaration.then(evidenceOf)).apply(text) : text(),
+      applied: whenKnown(text),
+      digest: whenKnown(digest),
       inherited: earlier.then(({ inherited }) => inherited && portablePlan(inherited, ownStack())),
       after: declaration.then((declared) => (declared === undefined ? [] : [declared.ready])),
     },

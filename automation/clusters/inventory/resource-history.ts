@@ -1,8 +1,10 @@
+import { hasDigest } from "../../../components/short-diff";
 import { protectedError } from "../../../engine/retire";
 import { hostsInState, knownFiles, type LoginFiles } from "../../../engine/ssh/stored-login";
+import { same } from "../../../plan/changes/same";
 import { LABEL } from "../../../plan/labels";
 import { kindOf, ownerOf, scopedName, typeAndName } from "../../../plan/logical-names";
-import type { ClusterPlan, HostLogin, RetirementPlan } from "../../../plan/types";
+import type { ClusterPlan, HostLogin, ReadinessPlan, RetirementPlan } from "../../../plan/types";
 import { ownState, type OwnResource } from "../pulumi/program-state";
 
 /** Finds out how earlier updates of the current stack declared a cluster's resources. */
@@ -50,6 +52,17 @@ export function hasOwnProvider(state: readonly OwnResource[], cluster: string): 
     const owner = ownerOf(urn);
     return owner === undefined ? adoptsUnprefixed(state, cluster) : owner === cluster;
   });
+}
+
+/** Whether the readiness check can have a digest without running again only for that. */
+export async function allowsShortDiff({ cluster, readiness }: ClusterPlan): Promise<boolean> {
+  const check = (await ownState()).find(
+    ({ urn }) =>
+      isOurs(urn) && (ownerOf(urn) ?? cluster) === cluster && kindOf(...typeAndName(urn)) === "readiness",
+  );
+  if (check === undefined || hasDigest(check)) return true;
+  const stdin = check.outputs?.stdin;
+  return typeof stdin === "string" && !same((JSON.parse(stdin) as ReadinessPlan).nodes, readiness.nodes);
 }
 
 /** Whether an earlier release has set up the cluster's hosts, with remote commands. */

@@ -1,4 +1,5 @@
 import type { AppInput } from "../../../components/apps/input";
+import { hasDigest } from "../../../components/short-diff";
 import { noteVariable } from "../../../engine/orphans";
 import { type AppliedPlan, storedPlanType } from "../../../plan/applied-plan";
 import { COMMAND, kindOf, ownerOf, scopedName, typeAndName } from "../../../plan/logical-names";
@@ -12,6 +13,7 @@ export interface StoredForComponent {
   readonly applied: AppliedPlan | undefined;
   /** Set if the plan is only in a component's outputs, as earlier releases stored it. */
   readonly inherited: ClusterPlan | undefined;
+  readonly hasDigest: boolean;
 }
 
 /** How far the updates of a program's cluster got. Both numbers are 0 before the first. */
@@ -48,7 +50,11 @@ export function storedFor(resources: readonly Resource[], urn: string, name: str
   ];
   const own = resources.filter((resource) => urns.includes(resource.urn));
   const [applied] = plansIn(own);
-  return { applied, inherited: inCommands(own).length === 0 ? applied?.plan : undefined };
+  return {
+    applied,
+    inherited: inCommands(own).length === 0 ? applied?.plan : undefined,
+    hasDigest: own.some(hasDigest),
+  };
 }
 
 export function updatesIn(resources: readonly Resource[], cluster: string): Updates {
