@@ -12,6 +12,8 @@ inputs:
     description: The part of the matrix to run, such as 2/3.
   against:
     description: The git revision that a preview compares with. By default, the base of the pull request. Check out with fetch-depth 0.
+  stack:
+    description: A Pulumi stack to preview against what is deployed, instead of a file. The job needs the program's packages, and access to its backend and hosts.
   working-directory:
     description: The folder in which the command runs.
     default: .

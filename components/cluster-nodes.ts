@@ -7,10 +7,10 @@ import { ChildNames } from "./child-names";
 import { clientAccess, type ClientAccess } from "./client-access";
 import { ClusterInfrastructure, type ClusterInfrastructureArgs } from "./infrastructure";
 import { MarathonApp } from "./marathon-app";
-import { MesosNode, type NodeRole } from "./mesos-node";
+import { MesosNode, type NodeRole } from "./nodes/mesos-node";
 import { Readiness } from "./readiness";
 import { beginUpdate, type UpdateSteps } from "./update-start";
-import { ZookeeperEnsemble } from "./zookeeper-ensemble";
+import { ZookeeperEnsemble } from "./nodes/zookeeper-ensemble";
 
 export const clusterType = "mesos:cluster:MesosCluster";
 

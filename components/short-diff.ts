@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
  * only change, Pulumi 3.259 prints all of the old inputs instead. A command of an earlier release gets the variable only
  * when its stdin changes, so that an update without a change stays empty.
  */
-export const digestVariable = "MESOS_MATRIX_DIGEST";
+const digestVariable = "MESOS_MATRIX_DIGEST";
 
 export function digestEnvironment(text: string): Record<string, string> {
   return { [digestVariable]: createHash("sha256").update(text).digest("hex").slice(0, 12) };
@@ -17,5 +17,5 @@ export function hasDigest({
 }: {
   readonly outputs?: Readonly<Record<string, unknown>> | undefined;
 }): boolean {
-  return digestVariable in ((outputs?.environment ?? {}) as object);
+  return Object.hasOwn(outputs?.environment ?? {}, digestVariable);
 }

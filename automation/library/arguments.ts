@@ -5,6 +5,7 @@ import { isMapping, valueAt } from "../../config/problems/document-part";
 import { formatPath, type Path } from "../../config/problems/fault";
 import { ConfigError } from "../../config/problems/problem";
 import { refusal } from "../clusters/pulumi/program-refusal";
+import { noteProblems } from "../preview/program-notes";
 import { stackClusterOf } from "./stack-config";
 import { checkPlainSettings, type Component, shownName } from "./settings-spec";
 
@@ -71,6 +72,7 @@ export function configRefusal(
   { name, message, problems }: ConfigError,
   resource?: pulumi.Resource,
 ): ConfigError {
+  noteProblems(problems);
   const error = Object.assign(refusal(message, resource), { name, problems });
   return Object.setPrototypeOf(error, ConfigError.prototype) as ConfigError;
 }

@@ -11,6 +11,7 @@ import type { ProgramUpdate } from "../clusters/change/program-update";
 import { readRemains } from "../clusters/inventory/deployed";
 import { plannedExpiry } from "../clusters/inventory/planned-expiry";
 import { allowsShortDiff, resourceHistory } from "../clusters/inventory/resource-history";
+import { noteChange } from "../preview/program-notes";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 
 /** A planned cluster, as `prepareCluster` returns it. The arguments of a `Cluster` are `ClusterArgs`. */
@@ -24,6 +25,28 @@ export interface MesosClusterArgs extends ClusterInfrastructureArgs {
   readonly inputs?: ClusterInputs;
   /** Decides whether an update has applied the plan. Without it, every update that succeeds stores the plan. */
   readonly update?: ProgramUpdate;
+}
+
+/**
+ * The ownership labels that `prepareCluster` puts on every resource of a cluster.
+ */
+export interface ProgramOwnership {
+  /** The value of the run label, which must not change between updates. Default: `stack-<name of the cluster>`. */
+  readonly run?: string;
+  /** The ISO time after which `mesos-matrix gc` may remove the cluster. By default the cluster never expires. */
+  readonly expires?: string;
+}
+
+/**
+ * Resolves a cluster's images and network, for a program that declares `ClusterInfrastructure` and the nodes itself.
+ * `Cluster` does not need it. It ignores `ttl`.
+ * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or the update cannot begin
+ */
+export async function prepareCluster(
+  spec: ClusterSpec,
+  { run, expires }: ProgramOwnership = {},
+): Promise<MesosClusterArgs> {
+  return (await prepare(spec, { run, expires }, undefined)).args;
 }
 
 /** A planned cluster, and the machines that were declared for its `target: gcp`. */
@@ -55,14 +78,16 @@ export async function prepareInside(
  * Resolves a cluster's images and network. If the cluster exists, this logs the changes and warns about dangerous ones.
  * @param parent of the machines of `target: gcp`, and of the command that removes the keys
  */
-export async function prepare(
+async function prepare(
   spec: ClusterSpec,
   owner: ProgramOwner,
   parent: pulumi.Resource | undefined,
 ): Promise<Prepared> {
   const inputs = clusterInputs(spec);
   if (isMocked()) return { args: { ...mockedArgs(spec), inputs, acceptsProvider: true } };
-  const { after } = await inTurn(() => changeInProgram(spec, owner));
+  const change = await inTurn(() => changeInProgram(spec, owner));
+  noteChange(change);
+  const { after } = change;
   const { adoptUnprefixed, ownProvider } = await resourceHistory(spec.name);
   const machines = await machinesOf(after, { adoptUnprefixed, parent });
   const args = {

@@ -26,7 +26,7 @@ export { clusterSpec, type ClusterConfig } from "./specs";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
 export type { ClusterWords } from "./specs";
 export type { ClusterSpec } from "../../config/spec";
-export type { MesosClusterArgs } from "./prepare-cluster";
+export { prepareCluster, type MesosClusterArgs, type ProgramOwnership } from "./prepare-cluster";
 export { planCluster } from "../../plan/cluster";
 export type { PlanInputs, ResolvedImage } from "../../plan/inputs";
 export type * from "../../plan/types";
@@ -36,8 +36,8 @@ export {
   MesosMaster,
   type MesosAgentArgs,
   type MesosMasterArgs,
-} from "../../components/mesos-node";
-export { ZookeeperEnsemble, type ZookeeperEnsembleArgs } from "../../components/zookeeper-ensemble";
+} from "../../components/nodes/mesos-node";
+export { ZookeeperEnsemble, type ZookeeperEnsembleArgs } from "../../components/nodes/zookeeper-ensemble";
 export { SshHost, type SshHostArgs } from "../../components/hosts/ssh-host";
 export type { HostConnection, RemoteShell } from "../../components/hosts/connection";
 

@@ -17,8 +17,9 @@ import { newOwnership } from "../clusters/inventory/ownership";
 import { located } from "../clusters/inventory/host-addresses";
 import { catchRefusal } from "../clusters/pulumi/program-refusal";
 import { configuredOwnership, findStack, projectStack } from "../clusters/pulumi/stack";
-import { compare } from "./agreement";
+import { type Agreement, compare } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
+import { shortName } from "./stack-source";
 
 /** A proposed cluster compared with an earlier one. */
 export interface ClusterComparison {
@@ -35,8 +36,10 @@ export interface ClusterComparison {
 /** The name that a preview shows for its default base, the deployed cluster. */
 export const deployedLabel = "what is deployed";
 
-interface Asked {
+export interface Asked {
   readonly file: string;
+  /** The full name of the stack whose config `file` is. Default: the name in the file's name. */
+  readonly stack?: string | undefined;
   readonly say: (line: string) => void;
   readonly signal: AbortSignal;
   /** Whether to query the registries again, so that a tag that now points to a different image counts as a change. */
@@ -50,25 +53,36 @@ interface Asked {
  * @throws Error if Pulumi's preview disagrees with our comparison
  */
 export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<ClusterComparison> {
-  const own = stackOf(asked.file) === undefined;
-  const stack = own ? await findStack(spec.name) : await projectStack(spec.name);
+  const named = asked.stack ?? stackOf(asked.file);
+  const own = named === undefined;
+  const stack = own ? await findStack(spec.name) : await projectStack(named);
   const source = own ? "cli" : stack;
   const deployed = source === undefined ? undefined : await readDeployed(spec.name, source);
   const ownership = own
     ? (deployed?.ownership ?? newOwnership(spec))
-    : await ownershipInProject(spec, stack, deployed);
+    : await ownershipInProject(shortName(named), spec, stack, deployed);
   const change = await planChange(spec, { ...asked, deployed, ownership, reportOnly: true });
   const { changes, steps, operations } = change.diff;
   const compared = { against: deployedLabel, steps, review: change.review };
   if (stack === undefined) {
-    const remarks = [`there is no stack ${spec.name} yet: everything will be created`];
+    const remarks = [`there is no stack ${named ?? spec.name} yet: everything will be created`];
     return { ...compared, doubts: [], changes, remarks, pulumi: undefined };
   }
   if (own) stack.workspace.program = catchRefusal(async () => ({ ...(await declareCluster(change.after)) }));
   if (asked.refresh === true)
     stack.workspace.envVars = { ...stack.workspace.envVars, [refreshVariable]: "true" };
   const pulumi = await pulumiPreview(stack, { refresh: !own || change.needsRefresh, signal: asked.signal });
-  const more = await explainRest(operations, pulumi, deployed?.unknown ?? [], change.after.plan);
+  const { more, disagreements } = await agreementOf(
+    operations,
+    pulumi,
+    deployed?.unknown ?? [],
+    change.after.plan,
+  );
+  if (disagreements.length > 0) {
+    throw new Error(
+      `this preview and Pulumi's own disagree, which is a bug in mesos-matrix:\n${disagreements.map((line) => `  - ${line}`).join("\n")}`,
+    );
+  }
   return {
     ...compared,
     doubts: deployed?.doubts ?? [],
@@ -81,7 +95,8 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
 
 /** Returns the ownership labels for a cluster that is deployed with `pulumi up`, using the same logic as index.ts. */
 async function ownershipInProject(
-  { name, ttl }: ClusterSpec,
+  name: string,
+  { ttl }: ClusterSpec,
   stack: Stack | undefined,
   deployed: Deployed | undefined,
 ): Promise<Ownership> {
@@ -90,28 +105,18 @@ async function ownershipInProject(
   return stack === undefined ? usual : configuredOwnership(stack, usual);
 }
 
-/**
- * Returns the additional changes that only Pulumi's preview can detect.
- * @throws Error if Pulumi's preview contradicts the operations that mesos-matrix predicted, because the user would
- * otherwise be misled
- */
-async function explainRest(
+/** Compares the predicted operations with Pulumi's, given the containers' present states. */
+export async function agreementOf(
   operations: readonly ResourceOperation[],
   pulumi: readonly PulumiOperation[],
   unknown: readonly string[],
   plan: ClusterPlan,
-): Promise<readonly Change[]> {
+): Promise<Agreement> {
   const after = plan.containers.map((container) => ({ ...container, key: logicalName(plan, container) }));
   // Skip machines that have not been created yet, because they have no address.
   const hosts = located(plan).hosts.filter((host) => host.kind === "local" || host.login.address !== "");
   const running = await statesOf(hosts, after);
-  const { more, disagreements } = compare(operations, pulumi, { after, unknown, running });
-  if (disagreements.length > 0) {
-    throw new Error(
-      `this preview and Pulumi's own disagree, which is a bug in mesos-matrix:\n${disagreements.map((line) => `  - ${line}`).join("\n")}`,
-    );
-  }
-  return more;
+  return compare(operations, pulumi, { after, unknown, running });
 }
 
 /** Returns the Docker state of every existing container, keyed by node. */

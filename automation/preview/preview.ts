@@ -1,6 +1,13 @@
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { MissingFileError } from "../../config/compose/run";
-import { type AnyFile, diskFiles, parseWithoutFiles, readConfigText, withFiles } from "../../config/load";
+import {
+  type AnyFile,
+  diskFiles,
+  parseWithoutFiles,
+  readConfigText,
+  stackOf,
+  withFiles,
+} from "../../config/load";
 import { stemOf } from "../../config/cluster-file";
 import { noteLine } from "../../config/compatibility/review";
 import { ConfigError, formatProblem } from "../../config/problems/problem";
@@ -17,10 +24,13 @@ import { annotate, annotateProblems, type Remark, withFileAnnotations } from "./
 import { withoutHiddenValues } from "./problems";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
 import { parsedAmong } from "./side";
+import { hasOwnProgram } from "./stack-source";
 
 export interface PreviewRequest {
   /** The config: a cluster file, a matrix file or `Pulumi.<stack>.yaml`. */
   readonly file: string;
+  /** The full name of the stack whose config `file` is, such as `acme/dev`. Default: the name in the file's name. */
+  readonly stack?: string | undefined;
   /**
    * The base to compare with: `deployed`, a git revision or a file. Defaults to `deployed`, or to HEAD
    * for a matrix.
@@ -46,7 +56,13 @@ const deployed = "deployed";
  */
 export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;
+  const stack = request.stack ?? (dirname(resolve(file)) === process.cwd() ? stackOf(file) : undefined);
+  let subject = file;
   try {
+    if (stack !== undefined && hasOwnProgram(file)) {
+      subject = `stack ${stack}`;
+      return await previewOwnProgram(stack, subject, request);
+    }
     const text = readConfigText(file);
     const written = await parsed(text, request);
     const report =
@@ -59,9 +75,9 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
     if (!(error instanceof ConfigError)) throw error;
     const shown = withoutHiddenValues(error);
     return {
-      ...emptyReport(file, request.against ?? deployed),
+      ...emptyReport(subject, request.against ?? deployed),
       problems: shown.problems.map(formatProblem),
-      annotations: annotateProblems(shown),
+      annotations: subject === file ? annotateProblems(shown) : [],
     };
   }
 }
@@ -102,6 +118,23 @@ export async function previewDeployed(spec: ClusterSpec, request: PreviewRequest
     doubts: compared.doubts,
     cluster: clusterPreview(spec, compared, request.yes),
   };
+}
+
+async function previewOwnProgram(
+  stack: string,
+  subject: string,
+  request: PreviewRequest,
+): Promise<PreviewReport> {
+  if ((request.against ?? deployed) !== deployed) {
+    const message = "its program declares the clusters, so it can only be compared with what is deployed";
+    const cure = `leave out --against; in the GitHub Action, set stack: ${stack}`;
+    throw new ConfigError([{ place: { file: subject, line: 0, column: 0 }, path: "", message, cure }]);
+  }
+  const [{ previewProgram }, { deployedLabel }] = await Promise.all([
+    import("./own-program.js"),
+    import("./against-deployed.js"),
+  ]);
+  return { ...emptyReport(subject, deployedLabel), ...(await previewProgram(stack, request)) };
 }
 
 async function previewEarlier(config: AnyFile, request: PreviewRequest): Promise<PreviewReport> {

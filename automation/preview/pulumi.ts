@@ -1,4 +1,5 @@
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
+import { clusterType } from "../../components/cluster-nodes";
 import type { Operation, ResourceKind } from "../../plan/changes/types";
 import { COMMAND, kindOf, typeAndName } from "../../plan/logical-names";
 import { idOf, isComponent } from "../clusters/inventory/resource-ids";
@@ -27,27 +28,48 @@ const operations: Readonly<Record<string, Operation>> = {
 /** The commands that run nothing when they are created or updated. */
 const bookkeeping: readonly string[] = [COMMAND.update, COMMAND.appliedPlan, COMMAND.orphans];
 
-/**
- * Runs `pulumi preview`.
- * @param options refresh: whether to read the actual state from the engines first
- * @throws errors from the program or from Pulumi
- */
-export async function pulumiPreview(
-  stack: Stack,
-  { refresh, signal }: { readonly refresh: boolean; readonly signal: AbortSignal },
-): Promise<PulumiOperation[]> {
+export interface PulumiStep {
+  readonly urn: string;
+  readonly operation: PulumiOperation;
+}
+
+export interface PulumiSteps {
+  readonly steps: readonly PulumiStep[];
+  /** The number of clusters that the program has declared. */
+  readonly declared: number;
+}
+
+interface Options {
+  /** Whether to read the actual state from the engines first. */
+  readonly refresh: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Runs `pulumi preview` on a stack with one cluster. @throws errors from the program or from Pulumi */
+export async function pulumiPreview(stack: Stack, options: Options): Promise<PulumiOperation[]> {
+  const { steps } = await pulumiSteps(stack, options);
+  return [
+    ...new Map(steps.map(({ operation }) => [idOf(operation.type, operation.name), operation])).values(),
+  ];
+}
+
+/** Runs `pulumi preview` on any stack. @throws errors from the program or from Pulumi */
+export async function pulumiSteps(stack: Stack, { refresh, signal }: Options): Promise<PulumiSteps> {
   signal.throwIfAborted();
-  const found = new Map<string, PulumiOperation>();
+  const found = new Map<string, PulumiStep>();
+  const clusters = new Set<string>();
   await stack.preview({
     refresh,
     signal,
     suppressOutputs: true,
     onEvent: (event) => {
+      const { urn = "", type, op } = event.resourcePreEvent?.metadata ?? {};
+      if (type === clusterType && op !== "delete" && op !== "refresh") clusters.add(urn);
       const operation = operationOf(event);
-      if (operation !== undefined) found.set(idOf(operation.type, operation.name), operation);
+      if (operation !== undefined) found.set(urn, { urn, operation });
     },
   });
-  return [...found.values()];
+  return { steps: [...found.values()], declared: clusters.size };
 }
 
 function operationOf(event: EngineEvent): PulumiOperation | undefined {
@@ -56,7 +78,8 @@ function operationOf(event: EngineEvent): PulumiOperation | undefined {
   const operation = operations[metadata.op];
   if (operation === undefined) return undefined;
   const [type, name] = typeAndName(metadata.urn);
-  if (type === "command:local:Command" && bookkeeping.includes(name.replace(/@.*$/, ""))) return undefined;
+  const isOurCommand = type === "command:local:Command" && metadata.urn.includes("mesos:cluster:");
+  if (isOurCommand && bookkeeping.includes(name.replace(/@.*$/, ""))) return undefined;
   const properties = metadata.diffs ?? [];
   if (operation === "update" && onlyPluginChanged(type, properties)) return undefined;
   return {

@@ -23,7 +23,7 @@ export interface PreviewReport {
   readonly notCompared?: readonly string[];
   /** The formatted config problems. If there are any, the report lists no changes. */
   readonly problems: readonly string[];
-  /** Set if the config describes a cluster. */
+  /** Set if the config describes a cluster. For a user's own program, it combines all of its clusters. */
   readonly cluster: ClusterPreview | undefined;
   /** Set if the config describes a matrix. */
   readonly matrix: MatrixPreview | undefined;

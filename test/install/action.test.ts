@@ -6,10 +6,11 @@ import { readReport } from "../../automation/runs/results/run-folder";
 import { toolPrograms } from "../build-tools/sample-project";
 import { read } from "../e2e/ci-examples";
 import { UserRepository } from "../e2e/ci-steps";
-import { root, Scratch } from "../e2e/harness";
+import { root, Scratch, uniqueName } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";
 import { outside } from "../e2e/outside";
 import { inOrder } from "../in-order";
+import { Project } from "../integration/library-project";
 import { Act } from "./act";
 
 const guide = read("examples/ci/github.yml");
@@ -94,6 +95,34 @@ describe("the GitHub Action under act", function () {
     );
     const fileOf = (wanted: string): unknown => annotations.find(({ level }) => level === wanted)?.file;
     assert.deepEqual(["notice", "error"].map(fileOf), ["cluster.yaml", file]);
+  });
+
+  it("previews a stack of the user's own program", async () => {
+    using repository = projectWith("");
+    using program = new Project(uniqueName("action"));
+    const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+    const settings = JSON.stringify({ name: program.cluster, mesos: { version: "1.11.0", image: "apache" } });
+    program.file("index.js", `new (require(${library}).Cluster)("ci", ${settings});`);
+    await program.must("stack", "init", "dev");
+    const step = {
+      uses: "<owner>/mesos-matrix@<commit>",
+      with: { command: "preview", stack: "dev", "working-directory": program.path },
+      env: {
+        PULUMI_BACKEND_URL: `file://${program.path}`,
+        PULUMI_CONFIG_PASSPHRASE_FILE: process.env.PULUMI_CONFIG_PASSPHRASE_FILE,
+      },
+    };
+    const workflow = stringify({
+      on: "push",
+      jobs: { preview: { "runs-on": "ubuntu-latest", steps: [step] } },
+    });
+    const { code, log, summaries } = await act.run(repository.folder, workflow);
+
+    assert.equal(code, 0, log);
+    assert.match(
+      summaries.join(),
+      new RegExp(`stack dev against what is deployed[^]*${program.cluster}: masters`),
+    );
   });
 
   it("merges the reports of shards, even if one has no cell", async () => {

@@ -74,7 +74,12 @@ describe("pulumi up", function () {
   });
 
   it("creates a stack that `mesos-matrix preview --stack` can inspect", async () => {
-    const previewArgs = ["preview", "--stack", stack.name, "--detailed-exitcode"];
+    const previewArgs = [
+      "preview",
+      "--stack",
+      `organization/mesos-matrix/${stack.name}`,
+      "--detailed-exitcode",
+    ];
     const none = await cli(previewArgs);
     assert.equal(none.code, 0, none.stdout + none.stderr);
     assert.match(none.stdout, /against what is deployed: no change$/m);

@@ -1,9 +1,9 @@
-import * as path from "node:path";
 import { InvalidArgumentError } from "commander";
 import { annotationLines } from "../../preview/formats/github-annotations";
 import { markdownPreview } from "../../preview/formats/markdown";
 import { preview } from "../../preview/preview";
 import { previewExitCode, type PreviewReport } from "../../preview/report";
+import { stackFile } from "../../preview/stack-source";
 import { textPreview } from "../../preview/formats/text";
 import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
@@ -38,6 +38,7 @@ export async function previewCommand(
 ): Promise<number> {
   const report = await preview({
     file: subject(file, options.stack),
+    stack: options.stack,
     against: options.against,
     yes: options.yes ?? false,
     refresh: options.refreshImages ?? false,
@@ -54,7 +55,11 @@ function subject(file: string | undefined, stack: string | undefined): string {
   if (file !== undefined && stack !== undefined) {
     throw new InvalidArgumentError(`write FILE or --stack, not both (${file} and ${stack})`);
   }
-  if (stack !== undefined) return path.join(process.cwd(), `Pulumi.${stack}.yaml`);
+  if (stack !== undefined && !/^(?:[^/]+\/){0,2}[^/]+$/.test(stack))
+    throw new InvalidArgumentError(
+      `${JSON.stringify(stack)} is not a stack's name\nwrite STACK, ORG/STACK or ORG/PROJECT/STACK`,
+    );
+  if (stack !== undefined) return stackFile(stack);
   if (file !== undefined) return file;
   throw new InvalidArgumentError(
     "write the FILE to preview, or --stack with the name of a stack of this folder",

@@ -4,12 +4,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ClientAccess, ClientCertificate, Login } from "../../../components/client-access";
 import { declareNodes } from "../../../components/cluster-nodes";
 import { isMapping } from "../../../config/problems/document-part";
-import type { ClusterSpec } from "../../../config/spec";
 import { storePlan } from "../../clusters/change/store-plan";
 import { checkShape } from "../arguments";
 import { ClusterResource, type Definition, fromSettings, refuse } from "../cluster-resource";
 import { withDockerProvider } from "../docker-provider";
-import { type MesosClusterArgs, prepare } from "../prepare-cluster";
+import type { MesosClusterArgs } from "../prepare-cluster";
 import type { MesosClusterSettings } from "./settings";
 
 type ArgumentKey = keyof MesosClusterArgs | keyof MesosClusterSettings;
@@ -38,7 +37,8 @@ export type ConfiguredCluster = MesosCluster<keyof MesosClusterSettings>;
 /**
  * A `Cluster` that also takes the result of `prepareCluster`, and then has some plain values instead of outputs.
  * @typeParam Keys inferred from the arguments, to tell the two forms apart
- * @deprecated Use `Cluster`, which is the same Pulumi resource.
+ * @deprecated Use `Cluster`, which is the same Pulumi resource. After `prepareCluster`, give it the spec's `name`, and a
+ * `ttl` if the cluster expires.
  */
 export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs> extends ClusterResource {
   declare readonly clusterName: Known<Keys, string>;
@@ -66,29 +66,6 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs> ext
     if (!isPlanned(args)) checkShape(component, args);
     super(name, isPlanned(args) ? fromPlan(name, args, opts) : fromSettings(component, args, opts));
   }
-}
-
-/**
- * The ownership labels that `prepareCluster` puts on every resource of a cluster.
- * @deprecated Use `Cluster`, with `ttl` instead of `expires`.
- */
-export interface ProgramOwnership {
-  /** The value of the run label, which must not change between updates. Default: `stack-<name of the cluster>`. */
-  readonly run?: string;
-  /** The ISO time after which `mesos-matrix gc` may remove the cluster. By default the cluster never expires. */
-  readonly expires?: string;
-}
-
-/**
- * Resolves a cluster's images and network, and returns the arguments for `new MesosCluster(name, ...)`. It ignores `ttl`.
- * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or the update cannot begin
- * @deprecated Pass the settings to `Cluster`. To keep an existing cluster, give it the spec's `name`, and a `ttl` if it expires.
- */
-export async function prepareCluster(
-  spec: ClusterSpec,
-  { run, expires }: ProgramOwnership = {},
-): Promise<MesosClusterArgs> {
-  return (await prepare(spec, { run, expires }, undefined)).args;
 }
 
 function isPlanned(args: unknown): args is MesosClusterArgs {

@@ -43,11 +43,20 @@ function planStep() {
   });
   if (!fs.existsSync(plan.folder))
     throw new Error(`there is no folder ${plan.folder}\ncorrect working-directory, or add actions/checkout`);
-  if (plan.command !== "merge" && !fs.statSync(plan.file, { throwIfNoEntry: false })?.isFile())
+  if (
+    plan.command !== "merge" &&
+    plan.file !== "" &&
+    !fs.statSync(plan.file, { throwIfNoEntry: false })?.isFile()
+  )
     throw new Error(`there is no file ${plan.file}\ncorrect the input file, or add actions/checkout`);
 
   // A later use in a job caches only the images that the earlier ones have not built.
-  const images = plan.command === "run" ? [use, plan.args, fs.readFileSync(plan.file, "utf8")] : [];
+  const images =
+    plan.command === "run"
+      ? [use, plan.args, fs.readFileSync(plan.file, "utf8")]
+      : plan.file === ""
+        ? [use, plan.args]
+        : [];
   const cachePrefix = `mesos-matrix-${digest([currentKey(), images])}-`;
   const out = path.join(temp, `${plan.command}-${use}`);
   for (const folder of [cache, upload]) fs.rmSync(folder, { recursive: true, force: true });
@@ -88,6 +97,8 @@ async function runCommand(state) {
       const markdown = await run([...argv, "--format=markdown"], options);
       if (markdown.stdout === "") return markdown;
       fs.writeFileSync(path.join(out, "preview.md"), markdown.stdout);
+      // Annotations belong to the lines of a file, and a second preview would run the program again.
+      if (plan.file === "") return markdown;
       const { stdout } = await run([...argv, "--format=annotations"], { ...options, tee: false });
       state.annotations = rebaseAnnotations(stdout, plan.folder);
       return markdown;

@@ -4,7 +4,7 @@
 const crypto = require("node:crypto");
 const path = require("node:path");
 
-/** @typedef {Partial<Record<"file" | "command" | "shard" | "against" | "working-directory" | "artifact", string>>} Inputs */
+/** @typedef {Partial<Record<"file" | "command" | "shard" | "against" | "stack" | "working-directory" | "artifact", string>>} Inputs */
 
 /**
  * @typedef {object} Job
@@ -21,21 +21,26 @@ const path = require("node:path");
  * @property {string[]} args
  * @property {string[]} setupArgs
  * @property {string} folder the working directory, relative to the workspace
- * @property {string} file relative to the workspace
+ * @property {string} file relative to the workspace; empty for a stack
  * @property {string} artifact
  */
 
 /** @param {Inputs} inputs @param {Job} job @returns {Plan} @throws if the inputs are wrong */
 function planAction(inputs, job) {
-  const { command, file = "", shard, artifact } = inputs;
+  const { command, file = "", shard, stack, artifact } = inputs;
   if (command !== "run" && command !== "preview" && command !== "merge")
     throw new Error(`there is no command ${JSON.stringify(command)}\nuse run, preview or merge`);
   const against = inputs.against || job.base;
   const problems = [
-    !file && command !== "merge" && "file is empty\nname a file, such as matrix.yaml",
+    !file && !stack && command !== "merge" && "file is empty\nname a file, such as matrix.yaml",
     shard && command !== "run" && `${command} takes no shard\nremove the input shard`,
     inputs.against && command !== "preview" && "against is only for a preview\nadd command: preview",
-    !against && command === "preview" && "there is no pull request to preview\nset against to a git revision",
+    stack && command !== "preview" && "stack is only for a preview\nadd command: preview",
+    stack && inputs.against && "a stack is compared with what is deployed\nremove the input against",
+    !against &&
+      !stack &&
+      command === "preview" &&
+      "there is no pull request to preview\nset against to a git revision",
     /[^\w.-]/.test(artifact ?? "") &&
       `the artifact cannot be named ${JSON.stringify(artifact)}\nuse letters, digits, dots, dashes and underscores`,
   ].filter(Boolean);
@@ -45,7 +50,7 @@ function planAction(inputs, job) {
   const operand = file.startsWith("-") ? `./${file}` : file;
   const args = {
     run: ["run", operand, "--strict", "--retry", "1", ...(shard ? [`--shard=${shard}`] : [])],
-    preview: ["preview", operand, `--against=${against}`],
+    preview: stack ? ["preview", `--stack=${stack}`] : ["preview", operand, `--against=${against}`],
     merge: ["merge"],
   }[command];
   const cwd = path.resolve(job.workspace, inputs["working-directory"] ?? "");
@@ -53,9 +58,9 @@ function planAction(inputs, job) {
   return {
     command,
     args,
-    setupArgs: command === "run" ? ["--pinned-pulumi"] : ["--only", "packages"],
+    setupArgs: command === "run" || stack ? ["--pinned-pulumi"] : ["--only", "packages"],
     folder,
-    file: path.relative(job.workspace, path.resolve(cwd, file)),
+    file: stack ? "" : path.relative(job.workspace, path.resolve(cwd, file)),
     artifact: artifact || artifactName(job, [folder, ...args]),
   };
 }

@@ -46,6 +46,15 @@ describe("the GitHub Action", () => {
     assert.equal(plan({ command: "preview", against: "--yes" }).args.at(-1), "--against=--yes");
   });
 
+  it("previews a stack against what is deployed, also outside a pull request", () => {
+    assert.deepEqual(plan({ command: "preview", stack: "acme/dev" }).args, ["preview", "--stack=acme/dev"]);
+    assert.throws(() => plan({ stack: "dev" }), /only for a preview/);
+    assert.throws(
+      () => plan({ command: "preview", stack: "dev", against: "main" }),
+      /remove the input against/,
+    );
+  });
+
   it("refuses inputs that do not fit the command", () => {
     assert.throws(() => plan({ command: "down" }), /no command "down"/);
     assert.throws(() => plan({ command: "preview", shard: "1/2" }), /takes no shard[^]*no pull request/);

@@ -1,8 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerPlan } from "../plan/types";
-import { planContainer, serviceUrl } from "./container";
-import { infrastructureOf, type OnInfrastructure } from "./infrastructure";
+import type { ContainerPlan } from "../../plan/types";
+import { planContainer, serviceUrl } from "../container";
+import { infrastructureOf, type OnInfrastructure } from "../infrastructure";
 
 /** The Pulumi type token for each role. Do not change these, because they are part of the URNs in existing stacks. */
 const types = {

@@ -1,8 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerPlan } from "../plan/types";
-import { planContainer } from "./container";
-import { infrastructureOf, type OnInfrastructure } from "./infrastructure";
+import type { ContainerPlan } from "../../plan/types";
+import { planContainer } from "../container";
+import { infrastructureOf, type OnInfrastructure } from "../infrastructure";
 
 export type ZookeeperEnsembleArgs = OnInfrastructure & {
   /** The containers in the cluster's plan whose role is `zookeeper`. */

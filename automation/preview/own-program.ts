@@ -1,0 +1,44 @@
+import { ConfigError } from "../../config/problems/problem";
+import { PreconditionError } from "../../engine/precondition";
+import { refreshVariable } from "../clusters/change/change-in-program";
+import { projectStack } from "../clusters/pulumi/stack";
+import { guardedFolder } from "../system/temp-folders";
+import { agreementOf, type Asked } from "./against-deployed";
+import { combine, type ProgramPreview, stepsOf } from "./program-changes";
+import { notesVariable, readNotes } from "./program-notes";
+import { pulumiSteps } from "./pulumi";
+
+/**
+ * Previews a stack whose program declares its clusters itself. Only the program knows their settings, so it plans their
+ * changes during Pulumi's preview.
+ * @throws ConfigError if a component's arguments are invalid
+ * @throws PreconditionError if there is no such stack
+ */
+export async function previewProgram(
+  name: string,
+  { signal, refresh, yes }: Asked & { readonly yes: boolean },
+): Promise<ProgramPreview> {
+  const stack = await projectStack(name);
+  if (stack === undefined)
+    throw new PreconditionError(
+      `this project has no stack ${name}\ncheck the name and the backend, or create it: pulumi stack init ${name}`,
+    );
+  using folder = guardedFolder("preview");
+  stack.workspace.envVars = {
+    ...stack.workspace.envVars,
+    [notesVariable]: folder.path,
+    ...(refresh === true && { [refreshVariable]: "true" }),
+  };
+  const found = await pulumiSteps(stack, { refresh: true, signal }).catch((error: unknown) => {
+    signal.throwIfAborted();
+    const { problems } = readNotes(folder.path);
+    throw problems.length === 0 ? error : new ConfigError(problems);
+  });
+  // Pulumi reports its steps in no fixed order.
+  const steps = found.steps.toSorted((a, b) => (a.urn < b.urn ? -1 : 1));
+  const clusters = readNotes(folder.path).planned.map(async (note) => {
+    const own = stepsOf(note.plan.cluster, steps).map(({ operation }) => operation);
+    return { ...note, ...(await agreementOf(note.diff.operations, own, [], note.plan)) };
+  });
+  return combine(await Promise.all(clusters), { ...found, steps }, yes);
+}

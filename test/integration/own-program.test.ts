@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import * as path from "node:path";
+import { parse } from "yaml";
+import { read } from "../docs/pages";
+import { cli, type Ended, root, uniqueName } from "../e2e/harness";
+import { inOrder } from "../in-order";
+import { Project } from "./library-project";
+
+describe("a user's own program", function () {
+  this.timeout(600_000);
+  inOrder(this);
+  const name = uniqueName("own");
+  const { config } = parse(read("Pulumi.dev.yaml")) as { config: Record<string, object> };
+  // With TLS, a cluster has the command that removes its keys, which `prepareCluster` declares outside the component.
+  const settings = (more: object = {}): string =>
+    JSON.stringify({ ...config["mesos-matrix:cluster"], tls: true, ...more });
+  const cluster = (more: object = {}): string => `new mesos.Cluster("ci", ${settings({ name, ...more })});`;
+  let project: Project;
+
+  const write = (body: string): void => {
+    const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+    project.file("index.js", `const mesos = require(${library}); module.exports = async () => { ${body} };`);
+  };
+  const preview = async (body: string, expected: number, ...options: string[]): Promise<Ended> => {
+    write(body);
+    const place = { cwd: project.path, env: { PULUMI_BACKEND_URL: `file://${project.path}` }, seconds: 300 };
+    const ended = await cli(
+      ["preview", "--stack", "organization/shop/dev", "--detailed-exitcode", ...options],
+      place,
+    );
+    assert.equal(ended.code, expected, ended.stdout + ended.stderr);
+    return ended;
+  };
+
+  before(async () => {
+    project = new Project(name);
+    await project.must("stack", "init", "dev");
+    write(
+      `new mesos.MesosCluster("ci", await mesos.prepareCluster(mesos.clusterSpec(${settings()}, "${name}"), { run: "${name}" }));`,
+    );
+    await project.must("up", "--yes", "--skip-preview");
+  });
+  after(async () => {
+    await project.must("destroy", "--yes", "--skip-preview");
+    project[Symbol.dispose]();
+  });
+
+  it("changes nothing when it moves from prepareCluster to Cluster", async () => {
+    write(cluster());
+    await project.must("up", "--yes", "--skip-preview", "--expect-no-changes");
+  });
+
+  it("has a diff of at most 150 lines for another version, which names both", async () => {
+    write(cluster({ mesos: { version: "1.8.1", image: "apache" } }));
+    const diff = await project.must("preview", "--diff");
+    assert.match(diff, /version *: "1\.11\.0" => "1\.8\.1"/);
+    assert.ok(diff.split("\n").length <= 150, diff);
+  });
+
+  it("gets a preview of each cluster, with its dangers, and of its other resources", async () => {
+    const { stdout } = await preview(
+      `${cluster({ agents: [{ count: 2, resources: "cpus:2;mem:512", attributes: { rack: "a" } }] })}
+      new mesos.Cluster("second", ${settings({ name: `${name}-b`, confirm: ["tasks-lost"] })});
+      new (require("@pulumi/command").local.Command)("update", { create: "true" });`,
+      11,
+    );
+    assert.match(stdout, new RegExp(`^${name}: agents\\[0\\]\\n +--resources cpus:1;mem:512 -> cpus:2`, "m"));
+    assert.match(stdout, new RegExp(`^${name}-b: masters`, "m"));
+    assert.match(stdout, /^ {2}create update /m);
+    assert.doesNotMatch(stdout, /incomplete information/);
+  });
+
+  it("gets a preview without a change @long", async () => {
+    assert.match((await preview(cluster(), 0)).stdout, /against what is deployed: no change$/m);
+  });
+
+  it("gets a danger for a cluster that it no longer declares @long", async () => {
+    const { stdout } = await preview("", 11);
+    assert.match(stdout, /the cluster is removed or renamed[^]*tasks-lost/);
+    assert.doesNotMatch(stdout, /incomplete information/);
+  });
+
+  it("is told that a cluster with an unknown setting could not be planned @long", async () => {
+    const timings =
+      'new (require("@pulumi/command").local.Command)("source", { create: "printf fast" }).stdout';
+    const { stdout } = await preview(
+      `new mesos.Cluster("ci", { ...${settings({ name })}, timings: ${timings} });`,
+      11,
+    );
+    assert.match(stdout, /^incomplete information: the program reported no plan for 1 cluster/m);
+  });
+
+  it("gets its wrong arguments as problems, and from Pulumi without a stack trace @long", async () => {
+    const problem = /Cluster "ci": masters\.count: /;
+    assert.match((await preview(cluster({ masters: { count: 0 } }), 2)).stdout, problem);
+    const { stdout, stderr } = await project.start("preview").ended;
+    assert.match(stdout + stderr, problem);
+    assert.doesNotMatch(stdout + stderr, /^ +at |unhandled/m);
+  });
+
+  it("is told that it cannot be compared with a revision", async () => {
+    assert.match((await preview(cluster(), 2, "--against", "HEAD")).stdout, /leave out --against/);
+  });
+});
