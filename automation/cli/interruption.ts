@@ -1,52 +1,10 @@
+import * as terminal from "../terminal/interruption";
 import { warn } from "./messages";
+import { withInvokedName } from "./typed";
 
-/**
- * Handles Ctrl-C, SIGTERM and SIGHUP. The first interruption aborts `signal`, which tells the command to stop, clean up
- * and report. The second aborts `giveUp`, which tells it to exit at once and report what was not removed.
- */
-export class Interruption {
-  /**
-   * Signals that arrive within this many seconds count as one. A single Ctrl-C may arrive twice: through the
-   * process group, and again from a parent such as npm or timeout.
-   */
-  static readonly #sameSeconds = 0.3;
-  #at = 0;
-  readonly #first = new AbortController();
-  readonly #second = new AbortController();
-  readonly signal: AbortSignal = this.#first.signal;
-  readonly giveUp: AbortSignal = this.#second.signal;
-  /** Prints a message. The live terminal view replaces this function with its own. */
-  say: (text: string) => void = warn;
-  /** Returns a message about the cleanup that follows the first Ctrl-C. Undefined if the command has no cleanup. */
-  cleaning: (() => string) | undefined;
-  readonly #onSignal = (): void => {
-    const now = performance.now() / 1000;
-    if (!this.signal.aborted) {
-      this.#at = now;
-      if (this.cleaning !== undefined) this.say(`interrupted: ${this.cleaning()}`);
-      this.#first.abort();
-    } else if (now - this.#at > Interruption.#sameSeconds) this.#second.abort();
-  };
-
-  /** A closing terminal may send SIGHUP several times, and none of them asks us to abandon the cleanup. */
-  readonly #onHangUp = (): void => {
-    if (!this.signal.aborted) this.#onSignal();
-  };
-
+/** Handles a command's Ctrl-C, and reports it through the command's logger. */
+export class Interruption extends terminal.Interruption {
   constructor() {
-    process.on("SIGINT", this.#onSignal);
-    process.on("SIGTERM", this.#onSignal);
-    process.on("SIGHUP", this.#onHangUp);
-  }
-
-  /** Simulates Ctrl-C. This is needed because a terminal in raw mode does not send SIGINT. */
-  interrupt(): void {
-    this.#onSignal();
-  }
-
-  close(): void {
-    process.off("SIGINT", this.#onSignal);
-    process.off("SIGTERM", this.#onSignal);
-    process.off("SIGHUP", this.#onHangUp);
+    super(warn, withInvokedName);
   }
 }

@@ -1,7 +1,9 @@
 import type { Caller } from "../operations/caller";
 import { chooseLogger, type ViewOptions, type Logger } from "./progress/choose";
 import { withInvokedName } from "./typed";
-import { widthOf, wrapped } from "./wrap";
+import { widthOf, wrapped } from "../terminal/wrap";
+
+export { ignoreBrokenPipes } from "../terminal/interruption";
 
 /** The global logger. One is enough, because a process runs only one command. */
 let logger: Logger = chooseLogger({});
@@ -9,18 +11,6 @@ let logger: Logger = chooseLogger({});
 /** Chooses the logger for standard error, once the options are known. */
 export function configureLogger(options: ViewOptions): void {
   logger = chooseLogger(options);
-}
-
-/**
- * Keeps the command running if its terminal or output pipe is closed, for example by `| head -1` or because Ctrl-C
- * killed `tee`. Without an error listener, the next write would crash the process and leave its resources behind.
- */
-export function ignoreBrokenPipes(): void {
-  for (const stream of [process.stdout, process.stderr]) {
-    stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE" && error.code !== "EIO") throw error;
-    });
-  }
 }
 
 /** Prints a command's result on standard output, as text or, with `--json`, as JSON. */

@@ -1,13 +1,15 @@
-/** The exports of `mesos-matrix/automation`: matrices and clusters for scripts and tests. */
+/**
+ * Matrices and clusters for scripts and tests. Start with {@link runMatrix}, {@link startCluster} or {@link upCluster}.
+ * @packageDocumentation
+ */
 import "./node-check";
 
-export { loadClusterFile as readClusterFile } from "../../config/load";
-export { ConfigError, type Problem } from "../../config/problems/problem";
-export type { ClusterSpec, TestSpec } from "../../config/spec";
-export type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
-export { readMatrixFile, runMatrix, type RunOptions } from "./matrix";
-export { PreconditionError } from "../../engine/precondition";
+export { readMatrixFile, runMatrix } from "./matrix";
+export type * from "./matrix-settings";
+export type { RunMatrixOptions } from "./run-options";
+export { formatReport, readReport } from "./report";
 export type { CellResult, DrillResult, RunReport, Verdict } from "../report/run-report";
+export type { ReportFormat } from "../runs/results/renderers";
 export type { Selection } from "../runs/selection";
 export type { Shard } from "../runs/shard";
 export type {
@@ -15,8 +17,36 @@ export type {
   ReleasedEvent as RunEvent,
   ReleasedMatrix as MatrixSpec,
 } from "../runs/released";
-export { ClusterError, withCluster, type RunningCluster, type WithClusterOptions } from "./cluster";
+
+export { startCluster, withCluster, type StartClusterOptions, type WithClusterOptions } from "./cluster";
+export type { KillOptions, KillResult, LogOptions, RunningCluster, StartedCluster } from "./started-cluster";
 export { DrillError, type DrillConfig, type DrillOptions } from "./drill";
-export { clusterSpec, matrixSpec, type ClusterConfig, type MatrixConfig } from "./specs";
+export type {
+  ClaimId,
+  DifferenceKind,
+  DrillMoment,
+  DrillName,
+  Guarantee,
+} from "../../config/drills/drill-spec";
+export type { Endpoints, NodeEndpoint, ServiceEndpoint } from "../clusters/access/endpoints";
+
+export { ConfigError, type Problem } from "../../config/problems/problem";
+export { PreconditionError } from "../../engine/precondition";
+export { ClusterError } from "./lending/cluster-error";
+
+export type { ProgressOptions } from "./progress";
+export type * from "./settings/args";
+export type * from "./settings/cluster";
+export type * from "./settings/containers";
+export type * from "./settings/images";
+export type * from "./settings/rule-ids";
+export type * from "./settings/services";
+export type * from "./settings/targets";
+export type * from "./settings/values";
+export type { ClusterSource, MatrixSource } from "./sources";
+export type { ClusterSpec, TestSpec } from "../../config/spec";
+export { clusterSpec, matrixSpec, readClusterFile, type ClusterConfig, type MatrixConfig } from "./specs";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
 export type { ClusterWords, MatrixWords } from "./specs";
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
+export type { RunOptions } from "./run-options";

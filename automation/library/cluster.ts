@@ -1,94 +1,88 @@
 import * as path from "node:path";
-import type { ClusterSpec } from "../../config/spec";
-import type { Endpoints } from "../clusters/access/endpoints";
-import { defaultIdleTimeout } from "../clusters/warm/policy";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
-import type { DrillResult } from "../report/run-report";
-import type { DrillConfig, DrillOptions } from "./drill";
+import { defaultIdleTimeout } from "../clusters/warm/policy";
+import { callback, checkArgument, flag, objectOf, seconds, text } from "./argument-checks";
 import { lendCluster, type Loan } from "./lending/lend";
+import { keepOpen } from "./lending/open";
+import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
+import { clusterFrom, type ClusterSource, isClusterSpec } from "./sources";
+import { type StartedCluster, startedCluster } from "./started-cluster";
 
-export { ClusterError } from "./lending/cluster-error";
-
-/** A cluster that is ready. */
-export interface RunningCluster {
-  /** The addresses of its nodes and services. */
-  readonly endpoints: Endpoints;
-  /** The environment that a test command would get: `MESOS_MATRIX_MASTER`, `MESOS_MATRIX_ZK`, ... */
-  readonly env: Readonly<Record<string, string>>;
-  /** Whether the cluster was warm (see `reuse`). */
-  readonly reused?: boolean;
-  /**
-   * Injects a fault once a task is running, undoes it, and checks that the cluster and its frameworks recover
-   * (docs/drills.md).
-   * @throws DrillError if a recovery check fails or the drill is never triggered; with `strict`, also if a claim
-   * could not be checked
-   * @throws PreconditionError if the drill is impossible on this cluster
-   */
-  readonly drill: (drill: DrillConfig, options?: DrillOptions) => Promise<DrillResult>;
-}
-
-export interface WithClusterOptions {
-  /**
-   * If this signal aborts while the cluster starts, the cluster is removed and the promise rejects. `fn` must check
-   * the signal itself.
-   */
+export interface StartClusterOptions extends ProgressOptions {
+  /** Stops the start, and removes the cluster. Later it stops only drills and other waiting, not the cluster or your code. */
   readonly signal?: AbortSignal;
-  /** Receives progress lines during creation and removal. */
-  readonly onProgress?: (text: string) => void;
   /**
-   * Whether to reset the cluster afterwards, and keep it for the next call with the same spec from the same folder
-   * (docs/reuse.md). Only for local clusters.
+   * Whether to reset the cluster afterwards, and keep it for the next call with the same settings from the same folder
+   * (docs/reuse.md). Give different clusters of one version different names. Only for local clusters. Default: false.
    */
   readonly reuse?: boolean;
-  /** How many seconds an unused cluster is kept if `reuse` is set. Defaults to 30 minutes. */
+  /** How many seconds an unused cluster is kept if `reuse` is set. Default: 1,800. */
   readonly idleTimeout?: number;
-  /** A folder that gets the cluster's logs and state if `fn` throws or the cluster does not start. */
+  /** A folder that gets the cluster's logs and state if it does not start, if `withCluster`'s callback throws, and on `saveEvidence`. */
   readonly evidence?: string;
 }
 
+export type WithClusterOptions = StartClusterOptions;
+
+const startOptions = objectOf<StartClusterOptions>({
+  ...progressKinds,
+  reuse: flag,
+  idleTimeout: seconds,
+  evidence: text,
+});
+
 /**
- * Starts a cluster, passes it to `fn` once it is ready, and then removes it, even if `fn` throws or this process is
- * killed. The cluster gets a unique name, so several clusters can run at once.
- * @returns the result of `fn`
- * @throws ClusterError if the cluster does not start or cannot be removed
+ * Starts a temporary cluster, and resolves when Mesos is ready. The cluster gets a unique name, so several can run at
+ * once. It is removed by `stop`, or when this process ends, even if it is killed.
+ * @example
+ * ```ts
+ * await using cluster = await startCluster({ mesos: { version: "1.11.0", image: "apache" } });
+ * await fetch(`http://${cluster.env.MESOS_MATRIX_MASTER}/state`);
+ * ```
+ * @throws ConfigError if an argument is wrong
  * @throws PreconditionError if a prerequisite is missing on this machine
+ * @throws ClusterError if the cluster does not start
+ */
+export function startCluster(
+  cluster: ClusterSource,
+  options: StartClusterOptions = {},
+): Promise<StartedCluster> {
+  return start("startCluster", cluster, options);
+}
+
+/**
+ * Starts a cluster like {@link startCluster}, passes it to `fn`, and stops it when `fn` returns or throws.
+ * @returns the result of `fn`
  */
 export async function withCluster<Result>(
-  spec: ClusterSpec,
-  fn: (cluster: RunningCluster) => Promise<Result> | Result,
+  cluster: ClusterSource,
+  fn: (cluster: StartedCluster) => Promise<Result> | Result,
   options: WithClusterOptions = {},
 ): Promise<Result> {
+  checkArgument("withCluster", "fn", fn, callback);
+  const started = await start("withCluster", cluster, options);
+  try {
+    return await fn(started);
+  } catch (error) {
+    if (options.signal?.aborted !== true) await started.saveEvidence();
+    throw error;
+  } finally {
+    await started.stop();
+  }
+}
+
+async function start(
+  call: string,
+  cluster: ClusterSource,
+  options: StartClusterOptions,
+): Promise<StartedCluster> {
+  const spec = clusterFrom(call, cluster);
+  checkArgument(call, "options", options, startOptions, isClusterSpec(cluster) ? "warn" : "refuse");
   setPulumiEnvironment();
-  const { onProgress: say = () => undefined, signal = new AbortController().signal } = options;
-  const { reuse = false, idleTimeout = defaultIdleTimeout, evidence } = options;
-  const use = async ({ cluster, endpoints, env, reused, saveEvidence }: Loan): Promise<Result> => {
-    const finished = new AbortController();
-    const drills: Promise<unknown>[] = [];
-    const drill: RunningCluster["drill"] = (config, { strict = false } = {}) => {
-      const options = { signal: AbortSignal.any([signal, finished.signal]), say, strict };
-      const result = import("./drill.js").then(({ drillInProgram }) =>
-        drillInProgram(cluster, config, options),
-      );
-      drills.push(result.catch(() => undefined));
-      return result;
-    };
-    try {
-      return await fn({ endpoints, env, reused, drill });
-    } catch (error) {
-      if (!signal.aborted) await saveEvidence();
-      throw error;
-    } finally {
-      // Abort any drill that `fn` did not await, so that it cannot restart a node during the removal.
-      finished.abort();
-      await Promise.all(drills);
-    }
-  };
-  return lendCluster(spec, use, {
-    reuse: reuse ? { folder: process.cwd(), idleTimeout } : undefined,
-    evidence: evidence === undefined ? undefined : path.resolve(evidence),
-    signal,
-    giveUp: new AbortController().signal,
-    say,
-    warn: say,
-  });
+  const caller = scriptCaller(options);
+  const idleTimeout = options.idleTimeout ?? defaultIdleTimeout;
+  const reuse = options.reuse === true ? { folder: process.cwd(), idleTimeout } : undefined;
+  const evidence = typeof options.evidence === "string" ? path.resolve(options.evidence) : undefined;
+  const loan = await keepOpen<Loan>((use) => lendCluster(spec, use, { ...caller, reuse, evidence }));
+  return startedCluster(loan, caller);
 }

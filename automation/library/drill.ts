@@ -11,15 +11,20 @@ import { registryOf } from "../clusters/images/registry/look-up";
 import { located } from "../clusters/inventory/host-addresses";
 import type { DrillResult } from "../report/run-report";
 import type { DrillOutcome } from "../observation/evidence/facts";
+import { requirePlain, withoutLines } from "./argument-checks";
 
 /** A drill in the same format as `test.drill` in a matrix file. Durations include a unit, such as `"20s"`. */
 export type DrillConfig =
   | DrillName
   | {
       readonly name: DrillName;
+      /** What the fault waits for: a running task (the default), a subscribed framework, or nothing. */
       readonly when?: DrillMoment;
+      /** The delay between that moment and the fault. */
       readonly after?: string;
+      /** How long the fault lasts. Default: until it has taken effect. */
       readonly for?: string;
+      /** How long the recovery may take. Default: `"90s"`. */
       readonly recovery?: string;
       /** The ids of the claims that must not fail the drill. */
       readonly waive?: readonly ClaimId[];
@@ -55,12 +60,16 @@ export async function drillInProgram(
   { strict = false, ...options }: Omit<SiteOptions, "registry"> & DrillOptions,
 ): Promise<DrillResult> {
   const { say } = options;
-  const outcome = await drillCluster(located(plan), checked(words), {
-    ...options,
-    registry: registryOf(spec.registry),
-    onStep: say,
-    onWaiting: say,
-  });
+  const outcome = await drillCluster(
+    located(plan),
+    withoutLines("drill", () => checked(words)),
+    {
+      ...options,
+      registry: registryOf(spec.registry),
+      onStep: say,
+      onWaiting: say,
+    },
+  );
   return resultOf(outcome, strict);
 }
 
@@ -77,6 +86,7 @@ export function resultOf(outcome: DrillOutcome, strict: boolean): DrillResult {
 }
 
 function checked(words: DrillConfig): DrillSpec {
+  requirePlain("drill", words);
   const schema = z.strictObject({ drill: drillSchema });
   const source = readSource(JSON.stringify({ drill: words }, null, 2), "drill");
   const { output, faults } = checkSchema(schema, source, schema);

@@ -1,32 +1,95 @@
+import { addAbortListener } from "node:events";
 import { loadMatrixFile } from "../../config/load";
-import {
-  asReleased,
-  asReleasedMatrix,
-  fromReleased,
-  type ReleasedEvent,
-  type ReleasedMatrix,
-} from "../runs/released";
-import * as runner from "../runs/run";
+import { ConfigError, type Problem } from "../../config/problems/problem";
+import type { MatrixSpec } from "../../config/spec";
 import type { RunReport } from "../report/run-report";
+import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../runs/released";
+import * as runner from "../runs/run";
+import { ignoreBrokenPipes, Interruption } from "../terminal/interruption";
+import { runWithProgress } from "../terminal/run-with-progress";
+import { leftoverLines, summaryFor } from "../terminal/summary";
+import { widthOf, wrapped } from "../terminal/wrap";
+import { argumentProblem, checkArgument, text } from "./argument-checks";
+import type { MatrixSettings } from "./matrix-settings";
+import { type RunMatrixOptions, type RunOptions, runOptions } from "./run-options";
+import { isMatrixSpec, matrixFrom, type MatrixSource } from "./sources";
 
-export interface RunOptions extends Omit<runner.RunOptions, "onEvent"> {
-  readonly onEvent?: (event: ReleasedEvent) => void;
-}
-
-/** Reads and validates a `kind: Matrix` file. @throws ConfigError with every problem */
-export function readMatrixFile(...args: Parameters<typeof loadMatrixFile>): ReleasedMatrix {
-  return asReleasedMatrix(loadMatrixFile(...args));
+/**
+ * Runs the test against a cluster for each cell of a matrix, and writes the reports to `report.out`. A failed cell does
+ * not reject the promise, so **pass `report.exitCode` on**.
+ * @param matrix - the path of a matrix file, or its settings. The result of `readMatrixFile` or `matrixSpec` works too.
+ * @example
+ * ```ts
+ * const report = await runMatrix("matrix.yaml", { reporter: "terminal" });
+ * process.exitCode = report.exitCode;
+ * ```
+ * @throws ConfigError if an argument or a file is wrong, or no cell is selected
+ * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
+ */
+export function runMatrix(matrix: string | MatrixSettings, options?: RunMatrixOptions): Promise<RunReport>;
+/**
+ * Runs a matrix that has been read already. This released form also accepts our internal options.
+ * @hidden
+ */
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- released scripts pass these options
+export function runMatrix(matrix: MatrixSource, options?: RunOptions): Promise<RunReport>;
+export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions = {}): Promise<RunReport> {
+  const spec = matrixFrom("runMatrix", matrix);
+  checkArgument("runMatrix", "options", options, runOptions, isMatrixSpec(matrix) ? "warn" : "refuse");
+  const reporter = options.reporter ?? "silent";
+  const work: runner.RunOptions = { ...options, onEvent: (event) => options.onEvent?.(asReleased(event)) };
+  try {
+    return await (reporter === "silent"
+      ? runner.runMatrix(spec, work)
+      : runInTerminal(spec, work, reporter === "verbose"));
+  } catch (error) {
+    throw error instanceof ConfigError ? new ConfigError(error.problems.map(inScriptTerms)) : error;
+  }
 }
 
 /**
- * Runs the cells of a matrix, each in its own stack. Reports are always written to `<out>/<run>/`, even if the run
- * fails or is interrupted.
- * @throws ConfigError if no cell is selected, or a file is missing or invalid after `test.build`
- * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
+ * Reads and validates a `kind: Matrix` file, for a script that inspects its cells.
+ * @throws ConfigError with every problem
  */
-export async function runMatrix(matrix: ReleasedMatrix, options: RunOptions = {}): Promise<RunReport> {
-  return runner.runMatrix(fromReleased(matrix), {
-    ...options,
-    onEvent: (event) => options.onEvent?.(asReleased(event)),
-  });
+export function readMatrixFile(path: string): ReleasedMatrix {
+  checkArgument("readMatrixFile", "path", path, text);
+  return asReleasedMatrix(loadMatrixFile(path));
+}
+
+async function runInTerminal(
+  matrix: MatrixSpec,
+  work: runner.RunOptions,
+  verbose: boolean,
+): Promise<RunReport> {
+  const { stdout, stderr } = process;
+  const warn = (line: string): void => void stderr.write(wrapped(`${line}\n`, widthOf(stderr)));
+  ignoreBrokenPipes();
+  const interruption = new Interruption(warn);
+  try {
+    using _signal = work.signal && addAbortListener(work.signal, interruption.interruptOnce);
+    const report = await runWithProgress(
+      matrix,
+      work,
+      { verbose, summaryFollows: stdout.isTTY },
+      interruption,
+    );
+    warn("");
+    stdout.write(wrapped(summaryFor(stdout, report), widthOf(stdout)));
+    if (interruption.giveUp.aborted) (await leftoverLines(report)).forEach(warn);
+    return report;
+  } finally {
+    interruption.close();
+  }
+}
+
+/** The runner names the CLI's flags if a selection is wrong. */
+function inScriptTerms(problem: Problem): Problem {
+  const key = { "--only": "only", "--rerun": "failedIn" }[problem.path];
+  if (key === undefined) return problem;
+  return argumentProblem(
+    "runMatrix",
+    ["options", "select", key],
+    problem.message,
+    problem.cure.replace(problem.path, key),
+  );
 }

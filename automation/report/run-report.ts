@@ -365,12 +365,31 @@ type Fixed<T> = T extends (infer Item)[]
     ? { readonly [Key in keyof T]: Fixed<T[Key]> }
     : T;
 
+type ParsedReport = Fixed<z.infer<typeof runReportSchema>>;
+/** Editors and the reference show a mapped type by its alias, and any other inferred type in full. */
+type Named<T> = { [Key in keyof T]: T[Key] };
+
 /**
- * The results of a run. The schema describes the fields. Only `started`, `ended` and `at` contain timestamps.
+ * The results of a run. `mesos-matrix schema report` describes every field. Only `started`, `ended` and `at` contain timestamps.
+ * @interface
+ * @property exitCode - What `mesos-matrix run` would exit with: 0 for success, 4 if a cluster was not ready, 5 if a test
+ * failed, 130 if interrupted.
+ * @property cells - Each cell's {@link CellResult}, in the matrix's order.
+ * @property out - The run's folder, with the reports and a subfolder for each cell.
  */
-export type RunReport = Fixed<z.infer<typeof runReportSchema>>;
-/** The result of one cell. */
-export type CellResult = RunReport["cells"][number];
+export type RunReport = {
+  [Key in keyof ParsedReport]: Key extends "cells" ? readonly CellResult[] : ParsedReport[Key];
+};
+/**
+ * The result of one cell.
+ * @interface
+ * @property displayName - Such as `mesos=1.11.0`.
+ * @property coordinates - The cell's value on each axis.
+ * @property name - The cell's subfolder in the run's folder.
+ * @property reason - Why the cell got its verdict.
+ */
+export type CellResult = Named<ParsedReport["cells"][number]>;
+/** @useDeclaredType */
 export type Verdict = CellResult["verdict"];
 export type WarningId = (typeof warningIds)[number];
 export type Contact = NonNullable<CellResult["contact"]>;
@@ -388,8 +407,11 @@ export type CellTests = NonNullable<CellResult["tests"]>;
 export type TestCase = CellTests["cases"][number];
 /** A JUnit file whose results are missing from a cell's `tests`. */
 export type UnreadFile = NonNullable<CellResult["unreadJunit"]>[number];
-/** The result of a drill (a fault injection), with its recovery checks and its timeline. */
-export type DrillResult = NonNullable<CellResult["drill"]>;
+/**
+ * What a drill did, and which of its claims held.
+ * @interface
+ */
+export type DrillResult = Named<NonNullable<CellResult["drill"]>>;
 export type Claim = DrillResult["claims"][number];
 /** The message at which a drill paused the exchange, and the messages that its fault lost. */
 export type FaultMoment = NonNullable<DrillResult["moment"]>;

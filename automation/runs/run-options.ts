@@ -7,9 +7,12 @@ import type { LookAhead } from "./scheduling/overlap";
 import type { Selection } from "./selection";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 
-export interface RunOptions {
-  /** The command that repeats the run with a retry. Reports show it beside a lead. */
-  readonly confirm?: string | undefined;
+export interface RunOptions extends PublicRunOptions, InternalRunOptions {
+  readonly onEvent?: (event: RunEvent) => void;
+}
+
+/** The options that the library offers to scripts. */
+export interface PublicRunOptions {
   /** Which cells to run. Defaults to all. */
   readonly select?: Selection;
   /**
@@ -23,12 +26,10 @@ export interface RunOptions {
    */
   readonly lookAhead?: LookAhead | undefined;
   /**
-   * The cells' durations in earlier runs, used to start the slowest cells first. By default, cells run in file
+   * The cells' seconds by `displayName`, used to start the slowest cells first. By default, cells run in file
    * order.
    */
   readonly timings?: Timings;
-  /** The display names of cells that start before all others. */
-  readonly first?: ReadonlySet<string>;
   /** How many times a cell that did not pass is retried, on a new or reset cluster. Defaults to 0. */
   readonly retries?: number;
   /** Which clusters to keep after their cells finish. Defaults to `never`. */
@@ -46,24 +47,31 @@ export interface RunOptions {
    * refused by a compatibility rule.
    */
   readonly strict?: boolean;
+  /** Whether to check registries again for images that the engine already has. */
+  readonly refreshImages?: boolean;
+  /** The output folder, which gets one subfolder per run. Defaults to `.mesos-matrix/runs`. */
+  readonly out?: string;
+  /** When this signal aborts, the run stops starting cells, cleans up and reports. */
+  readonly signal?: AbortSignal;
+}
+
+/** The options for our own commands and tests. Released scripts may pass them too. */
+export interface InternalRunOptions {
+  /** The command that repeats the run with a retry. Reports show it beside a lead. */
+  readonly confirm?: string | undefined;
+  /** The display names of cells that start before all others. */
+  readonly first?: ReadonlySet<string>;
   /**
    * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a
    * cell that passes without one is marked as untested. Defaults to the cells of `select.failedIn`.
    */
   readonly earlier?: readonly CellResult[];
-  /** Whether to check registries again for images that the engine already has. */
-  readonly refreshImages?: boolean;
-  /** The output folder, which gets one subfolder per run. Defaults to `.mesos-matrix/runs`. */
-  readonly out?: string;
   /** The module whose `makeHosts` creates the machines for `target: gcp`. Only tests override it. */
   readonly hostsProgram?: string;
-  readonly onEvent?: (event: RunEvent) => void;
   /** Called with the run's own folder, before anything is written to it. */
   readonly onFolder?: ((folder: string) => void) | undefined;
   /** Called when `test.build` has succeeded. The run waits for it before reading the files that the matrix names. */
   readonly onBuilt?: () => Promise<void>;
-  /** When this signal aborts, the run stops starting cells, cleans up and reports. */
-  readonly signal?: AbortSignal;
   /**
    * When this signal aborts, the run stops the running tests and skips the cells that have not started.
    * Clusters that are being created are allowed to finish starting.

@@ -44,14 +44,16 @@ export function firstColumn(text: string, heading: string): string[] {
   return [...section.matchAll(/^\|([^|]*)\|/gm)].flatMap(([, cell = ""]) => inlineCode(cell));
 }
 
-/** Returns the anchors that GitHub generates for a page's headings. */
+/** Returns the anchors that GitHub generates for a page's headings, and those that are written as HTML. */
 export function anchors(text: string): string[] {
-  return [...withoutCodeBlocks(text).matchAll(/^#+ (.+)$/gm)].map(([, title = ""]) =>
+  const written = [...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = ""]) => id);
+  const generated = [...withoutCodeBlocks(text).matchAll(/^#+ (.+)$/gm)].map(([, title = ""]) =>
     title
       .toLowerCase()
       .replaceAll(/[^\w -]/g, "")
       .replaceAll(" ", "-"),
   );
+  return [...generated, ...written];
 }
 
 function pagesIn(folder: string): string[] {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { readReport } from "../../automation/runs/results/run-folder";
+import { codeBlocks, read } from "../docs/pages";
 import { githubLines } from "./ci-examples";
 import { labelled, root, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
@@ -18,6 +19,7 @@ const manifest = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"
   devDependencies: Record<"@pulumi/gcp" | "@pulumi/tls", string>;
 };
 
+const mocha = path.join(root, "node_modules", "mocha", "bin", "mocha.js");
 const example = (...names: string[]): string => path.join(root, "examples", ...names);
 /**
  * Returns the path of a sample program. The files end in .txt so that the compiler and formatter ignore them.
@@ -187,9 +189,75 @@ describe("the npm package installed in an empty project", function () {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("provides a temporary cluster for a Mocha test @long", async () => {
-    cpSync(example("library", "cluster.test.js"), path.join(project, "cluster.test.js"));
-    const mocha = path.join(root, "node_modules", "mocha", "bin", "mocha.js");
+  /** Copies a script of examples/scripts into the project, and runs it. */
+  async function runExample(file: string, ...runner: string[]): Promise<string> {
+    for (const folder of ["scripts", "node-framework"])
+      cpSync(example(folder), path.join(project, folder), { recursive: true });
+    assert.ok(readFileSync(example("scripts", file), "utf8").trimEnd().split("\n").length <= 30);
+    const { code, stdout, stderr } = await outside(project, ["node", ...runner, path.join("scripts", file)]);
+    assert.equal(code, 0, stderr + stdout);
+    return stdout;
+  }
+
+  it("runs the example of a scripted matrix", async () => {
+    assert.match(await runExample("matrix.mjs"), /mesos=1\.4\.3 +passed[^]*mesos=1\.11\.0 +passed/);
+    assert.match(readFileSync(path.join(project, "summary.md"), "utf8"), /2 of 2 cells passed/);
+  });
+
+  it("runs the Mocha example, which starts a cluster for each of two versions", async () => {
+    assert.match(await runExample("cluster.test.mjs", mocha), /4 passing/);
+  });
+
+  /** Compiles the released script and a program that uses both modules, with the options that `pulumi new typescript` writes. */
+  async function compileLikeTemplate(...flags: string[]): Promise<string> {
+    const folder = path.join(project, "template");
+    cpSync(userProgram("released-script.ts"), path.join(folder, "released.ts"));
+    const [hooks = ""] = codeBlocks(read("docs/scripts.md"), "ts");
+    const program = readFileSync(example("library", "index.ts"), "utf8");
+    writeFileSync(
+      path.join(folder, "index.ts"),
+      `${program}${hooks.replace("\n\n", "\nasync function test() {\n")}}`,
+    );
+    const compilerOptions = {
+      strict: true,
+      outDir: "bin",
+      target: "es2020",
+      module: "nodenext",
+      moduleResolution: "nodenext",
+      sourceMap: true,
+      experimentalDecorators: true,
+      noFallthroughCasesInSwitch: true,
+      noImplicitReturns: true,
+      forceConsistentCasingInFileNames: true,
+    };
+    writeFileSync(
+      path.join(folder, "tsconfig.json"),
+      JSON.stringify({ compilerOptions, files: ["index.ts", "released.ts"] }),
+    );
+    const { code, stdout } = await outside(folder, [
+      path.join(project, "node_modules", ".bin", "tsc"),
+      ...flags,
+    ]);
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: "" });
+    return folder;
+  }
+
+  it("has types for both modules under the tsconfig of pulumi new typescript", async () => {
+    await compileLikeTemplate();
+    // The template had these modules until 2026. With them, zod's own declarations do not pass a check.
+    await compileLikeTemplate("--module", "commonjs", "--moduleResolution", "node", "--skipLibCheck");
+  });
+
+  it("runs a script with the options of every release, and prints nothing of its own @long", async () => {
+    const { stdout, stderr } = await outside(await compileLikeTemplate("--skipLibCheck"), [
+      "node",
+      "bin/released.js",
+    ]);
+    assert.equal(stdout, "passed true 1.11.0\n", stderr);
+  });
+
+  it("provides a temporary cluster for the released Mocha example @long", async () => {
+    cpSync(userProgram("released-mocha.js"), path.join(project, "cluster.test.js"));
     const { code, stdout, stderr } = await outside(project, ["node", mocha, "cluster.test.js"]);
     assert.equal(code, 0, stderr + stdout);
     assert.match(stdout, /1 passing/);

@@ -2,7 +2,7 @@ import * as path from "node:path";
 import { Interruption } from "../../automation/cli/interruption";
 import { runMatrix } from "../../automation/runs/run";
 import { loadMatrixFile } from "../../config/load";
-import { plainView } from "../../automation/cli/progress/plain";
+import { plainView } from "../../automation/terminal/plain";
 
 /**
  * Runs the equivalent of `mesos-matrix run FILE --out OUT` on emulated hosts instead of Google Cloud

@@ -5,12 +5,12 @@ import { bisectionText } from "../../runs/bisect/text";
 import { earlierReports } from "../../runs/bisect/earlier-results";
 import { newestChange } from "../../runs/bisect/newest-change";
 import type { CellResult, RunReport } from "../../report/run-report";
-import type { ViewOptions } from "../progress/choose";
+import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../interruption";
 import { answer, say } from "../messages";
-import { widthOf } from "../wrap";
+import { widthOf } from "../../terminal/wrap";
 import { warmNote } from "./next-steps";
-import { runWithProgress } from "./run-with-progress";
+import { runWithProgress } from "../../terminal/run-with-progress";
 
 export interface BisectCommandOptions extends ViewOptions {
   readonly good: string;

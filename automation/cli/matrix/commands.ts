@@ -12,7 +12,7 @@ import {
   reportFormats,
   shard,
 } from "../options";
-import type { ViewOptions } from "../progress/choose";
+import type { ViewOptions } from "../../terminal/view";
 import type { BisectCommandOptions } from "./bisect";
 import type { CompareCommandOptions } from "./compare";
 import type { ReportCommandOptions } from "./report";

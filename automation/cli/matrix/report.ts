@@ -1,29 +1,9 @@
-import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { htmlReport } from "../../report/formats/html";
-import { readReport, recordsIn } from "../../runs/results/run-folder";
-import { jsonReport } from "../../report/formats/json";
-import { junitReport } from "../../report/formats/junit";
-import { commentLimit, markdownReport } from "../../report/formats/markdown";
-import { replyReport } from "../../report/formats/reply";
-import type { CellResult, RunReport } from "../../report/run-report";
-import { verdictTable } from "../../report/formats/table";
-import type { reportFormats } from "../options";
+import type { RunReport } from "../../report/run-report";
+import { type ReportFormat, renderers } from "../../runs/results/renderers";
+import { readReport } from "../../runs/results/run-folder";
+import { summaryFor } from "../../terminal/summary";
 import { print } from "../messages";
-import { hasColours } from "../progress/choose";
-import { markOf } from "../progress/lines";
-import { widthOf } from "../wrap";
-
-type ReportFormat = (typeof reportFormats)[number];
-
-const renderers: Readonly<Record<ReportFormat, (report: RunReport, limit: number) => string>> = {
-  table: tableText,
-  json: jsonReport,
-  junit: junitReport,
-  markdown: (report: RunReport, limit: number) => markdownReport(report, limit),
-  reply: replyReport,
-  html: (report: RunReport) => htmlReport(report, recordsIn(report.out)),
-};
 
 export interface ReportCommandOptions {
   readonly format: ReportFormat;
@@ -44,20 +24,9 @@ export function reportCommand(folder: string, options: ReportCommandOptions): nu
 /** Prints a run's report, by default as a table of verdicts. */
 export function printReport(
   report: RunReport,
-  { json, format = "table", limit = commentLimit }: Partial<ReportCommandOptions>,
+  { json, format = "table", limit }: Partial<ReportCommandOptions>,
 ): void {
   const form = json === true ? "json" : format;
-  const text = renderers[form](report, limit);
-  if (form === "table") print(text);
-  else process.stdout.write(text);
-}
-
-function tableText(report: RunReport): string {
-  const columns = widthOf(process.stdout);
-  // A relative path fits on a line. A log keeps the absolute one, because it is read elsewhere.
-  const isNear = columns !== undefined && report.out.startsWith(process.cwd() + path.sep);
-  const out = isNear ? path.relative(".", report.out) : report.out;
-  const colours = hasColours(process.stdout);
-  const options = { columns, exists: existsSync, markOf: (cell: CellResult) => markOf(cell, colours) };
-  return `${verdictTable({ ...report, out }, options)}\n`;
+  if (form === "table") print(summaryFor(process.stdout, report));
+  else process.stdout.write(renderers[form](report, limit));
 }

@@ -1,19 +1,18 @@
 import * as path from "node:path";
 import { loadMatrixFile } from "../../../config/load";
-import { leftoversOf } from "../../clusters/inventory/engine-labels";
 import type { RunOptions } from "../../runs/run";
-import type { RunReport } from "../../report/run-report";
 import { timingsOf } from "../../runs/scheduling/order";
 import { previousReport, readResults } from "../../runs/results/previous-runs";
 import { plannedRun, plannedRunText } from "../../runs/dry-run";
 import { chooseCells } from "../../runs/selection";
 import type { Shard } from "../../runs/shard";
-import type { ViewOptions } from "../progress/choose";
+import { leftoverLines } from "../../terminal/summary";
+import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../interruption";
 import { answer, say, warn } from "../messages";
 import { confirmCommand, nextStep, warmNote } from "./next-steps";
 import { printReport } from "./report";
-import { runWithProgress } from "./run-with-progress";
+import { runWithProgress } from "../../terminal/run-with-progress";
 
 export interface RunCommandOptions extends ViewOptions {
   readonly concurrency: number | "auto";
@@ -84,18 +83,9 @@ export async function runCommand(
   // Print a blank line to separate the results table from the progress lines, which look similar.
   if (options.logFormat !== "json") say("");
   printReport(report, options);
-  if (interruption.giveUp.aborted) await printLeftovers(report);
+  if (interruption.giveUp.aborted) (await leftoverLines(report)).forEach(warn);
   const earlier = matrix.test.record === false ? [] : (work.select?.failedIn?.cells ?? []);
   warmNote(report.cells).forEach(say);
   nextStep(report.cells, { ...options, file, earlier }).forEach(say);
   return report.exitCode;
-}
-
-async function printLeftovers(report: RunReport): Promise<void> {
-  for (const cell of report.cells) {
-    const left = await leftoversOf(cell.name);
-    if (left.length === 0) continue;
-    warn(`left: ${left.map(({ kind, name }) => `${kind} ${name}`).join(", ")}`);
-    warn(`  remove it with: mesos-matrix down ${cell.name}`);
-  }
 }

@@ -11,12 +11,12 @@ import { isJudged, type Round, WatchSession } from "../../runs/watch/session";
 import type { CellResult } from "../../report/run-report";
 import type { Interruption } from "../interruption";
 import { say, warn } from "../messages";
-import type { ViewOptions } from "../progress/choose";
+import type { ViewOptions } from "../../terminal/view";
 import { warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { keysHint, listenToKeys } from "./watch-keys";
 import { gapNote, listed, notRunNote, outdatedNote, untestedNote } from "./watch-messages";
-import { runWithProgress } from "./run-with-progress";
+import { runWithProgress } from "../../terminal/run-with-progress";
 
 /** The options of `mesos-matrix run --watch`. */
 export interface WatchCommand {

@@ -1,22 +1,13 @@
 import { printableLines } from "../../../config/problems/wording";
 import { isoTime, steadyClock } from "../../runs/results/timeline";
-import type { View } from "../../runs/events";
-import { jsonView } from "./json";
-import { type LiveOptions, liveView } from "./live";
-import { plainView } from "./plain";
-import { statusLine } from "./status-line";
-import { type Stream, widthOf, wrapped } from "../wrap";
+import { jsonView } from "../../terminal/json";
+import { statusLine } from "../../terminal/status-line";
+import { isLive, type ViewOptions } from "../../terminal/view";
+import { widthOf, wrapped } from "../../terminal/wrap";
 
-export interface ViewOptions extends LiveOptions {
-  /** Hide progress messages, and show only the command's errors. */
-  readonly quiet?: boolean;
-  /** Show every status change, and the tests' output. */
-  readonly verbose?: boolean;
-  readonly logFormat?: LogFormat;
-}
+export type { ViewOptions };
 
 export const logFormats = ["text", "json"] as const;
-export type LogFormat = (typeof logFormats)[number];
 
 /** A logger that writes to standard error. It is used by commands that do not show a matrix run's progress. */
 export interface Logger {
@@ -52,30 +43,4 @@ export function chooseLogger(options: ViewOptions): Logger {
     last = text;
   };
   return { say: warn, warn, working, rest: nothing };
-}
-
-/** Whether standard error is a terminal that can be redrawn. */
-function isLive({ verbose }: ViewOptions): boolean {
-  const { CI: ci = "", TERM: term } = process.env;
-  return verbose !== true && process.stderr.isTTY && ci === "" && term !== "dumb";
-}
-
-/**
- * Chooses how a run is displayed on standard error. A terminal gets a live display. In CI, or if there is no
- * terminal, the output is plain lines.
- */
-export function chooseView(options: ViewOptions): View {
-  const { quiet, verbose, logFormat } = options;
-  const { stderr } = process;
-  const write = (text: string): unknown => stderr.write(text);
-  const nothing = (): void => undefined;
-  if (quiet === true) return { show: nothing, close: nothing };
-  if (logFormat === "json") return jsonView(write, () => isoTime(steadyClock()), verbose === true);
-  if (!isLive(options)) return plainView(write, verbose === true);
-  return liveView(stderr, hasColours(stderr), options);
-}
-
-export function hasColours({ isTTY }: Stream): boolean {
-  const { NO_COLOR: noColour = "", TERM: term } = process.env;
-  return isTTY === true && noColour === "" && term !== "dumb";
 }

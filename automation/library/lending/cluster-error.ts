@@ -5,7 +5,7 @@ export class ClusterError extends Error {
   override readonly name = "ClusterError";
 
   constructor(
-    /** The kind of failure. `not-removed` means that `fn` finished, but the cluster could not be fully removed. */
+    /** The kind of failure. `not-removed` means that the cluster could not be fully removed. */
     readonly kind: Exclude<UpOutcome["kind"], "ready"> | "not-removed",
     message: string,
   ) {

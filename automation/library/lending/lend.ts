@@ -2,10 +2,11 @@ import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterSpec } from "../../../config/spec";
 import { clientAddress } from "../../../engine/docker-address";
+import { expectedFailure } from "../../../engine/failure";
 import { LABEL } from "../../../plan/labels";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
-import { withAccess } from "../../clusters/access/access";
+import { type ClusterAccess, withAccess } from "../../clusters/access/access";
 import { requireOpenssl } from "../../clusters/security/authority";
 import type { Endpoints } from "../../clusters/access/endpoints";
 import { engineFacts } from "../../clusters/checks/engine-review";
@@ -21,6 +22,7 @@ import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { ClusterError } from "./cluster-error";
 import type { FailedLoan } from "./evidence";
+import { keepOpen, type Opened } from "./open";
 import { holdNew, holdWarm, type HeldCluster, type Reuse } from "./source";
 
 /** A ready cluster, as its borrower sees it. */
@@ -30,6 +32,11 @@ export interface Loan {
   readonly env: Readonly<Record<string, string>>;
   /** Whether the cluster was warm. */
   readonly reused: boolean;
+  /**
+   * Finds the leader and the addresses again after a fault. Earlier tunnels and files stay, since a framework may still
+   * use them. Resolves to undefined if there is no leader, or the cluster is out of reach.
+   */
+  readonly reconnect: () => Promise<ClusterAccess | undefined>;
   /** Saves the evidence, if the options name a folder for it. Never rejects. */
   readonly saveEvidence: () => Promise<void>;
 }
@@ -50,7 +57,7 @@ export interface LendOptions {
 
 /**
  * Provides a ready cluster for as long as `use` runs, and then removes it or keeps it warm. That also happens if
- * this process is killed. Both `mesos-matrix lend` and `withCluster` are built on this function.
+ * this process is killed. Both `mesos-matrix lend` and `startCluster` are built on this function.
  * @throws ClusterError if the cluster does not start or cannot be removed
  * @throws PreconditionError if a prerequisite is missing on this machine
  */
@@ -168,7 +175,25 @@ async function lendReady<Result>(
     const keys = options.evidence === undefined ? [] : await secretsToHide(plan);
     const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out, keys };
     const saveEvidence = async (): Promise<void> => (await evidenceOf(failed, options)).forEach(warn);
-    const result = await use({ cluster, endpoints, env, reused, saveEvidence });
+    const later: Opened<ClusterAccess>[] = [];
+    const reconnect = async (): Promise<ClusterAccess | undefined> => {
+      try {
+        const access = await keepOpen<ClusterAccess>((work) =>
+          withAccess(plan, { ...borrower, leader: undefined }, work),
+        );
+        later.push(access);
+        return access.value;
+      } catch (error) {
+        if (error instanceof ClusterError) return undefined;
+        const failure = expectedFailure(error);
+        if (failure === undefined) throw error;
+        warn(`the addresses of ${spec.name} may be out of date: ${failure.message}`);
+        return undefined;
+      }
+    };
+    const result = await use({ cluster, endpoints, env, reused, reconnect, saveEvidence }).finally(() =>
+      Promise.all(later.map(({ close }) => close())),
+    );
     if (!signal.aborted) for (const text of await containerWarnings(plan, failed.since)) warn(text);
     return result;
   });

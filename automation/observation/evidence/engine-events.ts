@@ -1,6 +1,7 @@
 import { LABEL } from "../../../plan/labels";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
+import type { Socket } from "node:net";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { apiVariable, docker } from "../../../engine/docker";
@@ -51,6 +52,9 @@ export function listenToEngine(
   // because every cell runs into the same problem and reports it.
   const { child } = startProgram("docker", args, { env: apiVariable() });
   const { stdout } = child as ChildProcessWithoutNullStreams;
+  // A script that never stops its cluster must still exit. The client then ends on its broken pipe.
+  child.unref();
+  for (const pipe of child.stdio) (pipe as Socket | null)?.unref();
   const written = new Map<string, number>();
   createInterface({ input: stdout }).on("line", (line) => {
     const cluster = clusterOf(line);

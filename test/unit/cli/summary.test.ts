@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { nextStep } from "../../../automation/cli/matrix/next-steps";
-import { wrapped } from "../../../automation/cli/wrap";
+import { wrapped } from "../../../automation/terminal/wrap";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";

@@ -9,7 +9,7 @@ import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
 import type { CellResult } from "../../../automation/report/run-report";
 import { bisectStep, compareStep, confirmCommand, nextStep } from "../../../automation/cli/matrix/next-steps";
 import { withInvokedName, currentCommandLine } from "../../../automation/cli/typed";
-import { widthOf, wrapped } from "../../../automation/cli/wrap";
+import { widthOf, wrapped } from "../../../automation/terminal/wrap";
 import { cellResult } from "../report/fixtures";
 
 describe("a message that suggests a command", () => {

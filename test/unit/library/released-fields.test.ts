@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { jsonView } from "../../../automation/cli/progress/json";
+import { jsonView } from "../../../automation/terminal/json";
 import { type CellSpec, matrixSpec } from "../../../automation/library/automation";
 import { fromReleased } from "../../../automation/runs/released";
 import type { RunCell } from "../../../automation/runs/planned-cells";

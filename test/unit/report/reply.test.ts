@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { columnsOf } from "../../../automation/cli/progress/columns";
+import { columnsOf } from "../../../automation/terminal/columns";
 import { replyReport } from "../../../automation/report/formats/reply";
 import type { CellResult, Setup } from "../../../automation/report/run-report";
 import { cellResult, runReport } from "./fixtures";

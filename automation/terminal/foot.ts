@@ -1,4 +1,4 @@
-import { widthOf, wrapped } from "../wrap";
+import { widthOf, wrapped } from "./wrap";
 import { columnsOf, truncateToWidth } from "./columns";
 
 export interface Terminal {

@@ -1,10 +1,8 @@
-import type { MatrixSpec } from "../../../config/spec";
-import { runMatrix, type RunOptions } from "../../runs/run";
-import type { RunReport } from "../../report/run-report";
-import type { Interruption } from "../interruption";
-import { warn } from "../messages";
-import { chooseView, type ViewOptions } from "../progress/choose";
-import { withInvokedName } from "../typed";
+import type { MatrixSpec } from "../../config/spec";
+import { runMatrix, type RunOptions } from "../runs/run";
+import type { RunReport } from "../report/run-report";
+import type { Interruption } from "./interruption";
+import { chooseView, type ViewOptions } from "./view";
 
 /** Runs a matrix with a progress display, and handles interruptions. */
 export async function runWithProgress(
@@ -13,10 +11,10 @@ export async function runWithProgress(
   options: ViewOptions,
   interruption: Interruption,
 ): Promise<RunReport> {
-  const { signal, giveUp } = interruption;
+  const { signal, giveUp, say, reword } = interruption;
   const view = chooseView(options);
   const clusters = new Set<string>();
-  interruption.say = (text) => view.show({ kind: "note", text: withInvokedName(text) });
+  interruption.say = (text) => view.show({ kind: "note", text: reword(text) });
   interruption.cleaning = () => {
     if (clusters.size === 0) return "no cluster runs";
     const [what, them] = clusters.size === 1 ? ["1 cluster", "it"] : [`${clusters.size} clusters`, "them"];
@@ -40,7 +38,7 @@ export async function runWithProgress(
     });
   } finally {
     view.close();
-    interruption.say = warn;
+    interruption.say = say;
     interruption.cleaning = undefined;
   }
 }

@@ -1,6 +1,6 @@
-import { readableLine } from "../../report/text";
-import { joinRemedy, printable, printableLines } from "../../../config/problems/wording";
-import type { RunEvent, View } from "../../runs/events";
+import { readableLine } from "../report/text";
+import { joinRemedy, printable, printableLines } from "../../config/problems/wording";
+import type { RunEvent, View } from "../runs/events";
 import { finishedLine, retryLine, shownPhase, type ShownPhase } from "./lines";
 
 /**

@@ -1,9 +1,9 @@
-import { joinRemedy, printable, printableLines } from "../../../config/problems/wording";
-import type { CellResult } from "../../report/run-report";
-import { withoutPreamble } from "../../report/explanation";
-import { needsReason, reuseMark, standingOf } from "../../report/summary";
-import { duration, oneLine, readableLine } from "../../report/text";
-import type { RunEvent, View } from "../../runs/events";
+import { joinRemedy, printable, printableLines } from "../../config/problems/wording";
+import type { CellResult } from "../report/run-report";
+import { withoutPreamble } from "../report/explanation";
+import { needsReason, reuseMark, standingOf } from "../report/summary";
+import { duration, oneLine, readableLine } from "../report/text";
+import type { RunEvent, View } from "../runs/events";
 import { Footer, type Terminal } from "./foot";
 import { finishedLine, markOf, retryLine, shownPhase, type ShownPhase } from "./lines";
 import { clock, secondsSince } from "./status-line";

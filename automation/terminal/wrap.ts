@@ -1,5 +1,5 @@
 import { wrapWords } from "../report/text";
-import { columnsOf } from "./progress/columns";
+import { columnsOf } from "./columns";
 
 /** The maximum wrapping width, because longer lines are hard to read. */
 const widest = 120;

@@ -1,8 +1,8 @@
-import type { Phase } from "../../worker/protocol";
-import type { RunEvent } from "../../runs/events";
-import { printable } from "../../../config/problems/wording";
-import type { CellResult } from "../../report/run-report";
-import { marks, reuseMark, standingOf } from "../../report/summary";
+import type { Phase } from "../worker/protocol";
+import type { RunEvent } from "../runs/events";
+import { printable } from "../../config/problems/wording";
+import type { CellResult } from "../report/run-report";
+import { marks, reuseMark, standingOf } from "../report/summary";
 
 /** Formats a finished cell, such as `✓ mesos=1.7.1  41 s`. */
 export function finishedLine(result: CellResult, colours = false): string {

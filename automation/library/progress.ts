@@ -1,0 +1,24 @@
+import type { Caller } from "../operations/caller";
+import { abortSignal, callback } from "./argument-checks";
+
+/** The options of every function that works on one cluster. */
+export interface ProgressOptions {
+  /** Stops the work. The promise then rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Receives progress lines and warnings. By default, they are not shown. */
+  readonly onProgress?: (text: string) => void;
+}
+
+export const progressKinds = { signal: abortSignal, onProgress: callback };
+
+/** Connects an operation to a script's options. */
+export function scriptCaller({ signal, onProgress }: ProgressOptions): Caller {
+  const never = new AbortController().signal;
+  const say = (text: string): void => onProgress?.(text);
+  let activity = "";
+  const working = (text: string): void => {
+    if (text !== activity) say(text);
+    activity = text;
+  };
+  return { signal: signal ?? never, giveUp: never, say, warn: say, working, rest: () => undefined };
+}

@@ -1,0 +1,79 @@
+import type { ReleasedEvent } from "../runs/released";
+import type { InternalRunOptions, PublicRunOptions } from "../runs/run-options";
+import type { Selection } from "../runs/selection";
+import {
+  abortSignal,
+  callback,
+  choice,
+  count,
+  flag,
+  isObject,
+  isWhole,
+  type Kind,
+  listOf,
+  objectOf,
+  seconds,
+  text,
+} from "./argument-checks";
+
+export interface RunMatrixOptions extends PublicRunOptions {
+  /**
+   * With `terminal`, the run behaves like `mesos-matrix run`: it prints progress to stderr and a summary to stdout. On
+   * Ctrl-C it cleans up, and resolves with `exitCode` 130. `verbose` adds the tests' output. Default: `silent`.
+   */
+  readonly reporter?: "silent" | "terminal" | "verbose";
+  /** Receives the run's progress, and each cell's result as soon as it is known. */
+  readonly onEvent?: (event: ReleasedEvent) => void;
+}
+
+/**
+ * @deprecated Use `RunMatrixOptions`.
+ * @hidden
+ */
+export interface RunOptions extends RunMatrixOptions, InternalRunOptions {}
+
+export const runReport: Kind = {
+  wanted: "the awaited result of runMatrix, or that of readReport",
+  accepts: (value) => isObject(value) && Array.isArray(value.cells) && "exitCode" in value,
+};
+
+const internal: Kind = { wanted: "anything", accepts: () => true, isHidden: true };
+
+export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>({
+  reporter: choice(["silent", "terminal", "verbose"]),
+  select: objectOf<Selection>({
+    only: listOf(text),
+    failedIn: runReport,
+    shard: {
+      wanted: "{ index, count }, with an index from 1 to count",
+      accepts: (value) => isObject(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
+    },
+  }),
+  concurrency: {
+    wanted: 'a whole number from 1, or "auto"',
+    accepts: (value) => value === "auto" || (typeof value === "number" && value > 0),
+  },
+  lookAhead: choice(["auto", "always", "never"]),
+  timings: {
+    wanted: "a Map from the cells' names to seconds",
+    accepts: (value) => isObject(value) && callback.accepts(value.get),
+  },
+  retries: count,
+  keep: choice(["never", "on-failure", "always"]),
+  reuse: flag,
+  idleTimeout: seconds,
+  failFast: flag,
+  strict: flag,
+  refreshImages: flag,
+  out: text,
+  onEvent: callback,
+  signal: abortSignal,
+  confirm: internal,
+  first: internal,
+  earlier: internal,
+  hostsProgram: internal,
+  onFolder: internal,
+  onBuilt: internal,
+  superseded: internal,
+  giveUp: internal,
+});

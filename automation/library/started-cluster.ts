@@ -1,0 +1,170 @@
+import { PreconditionError } from "../../engine/precondition";
+import type { Endpoints } from "../clusters/access/endpoints";
+import { located } from "../clusters/inventory/host-addresses";
+import type { Caller } from "../operations/caller";
+import type { DrillResult } from "../report/run-report";
+import { checkArgument, count, flag, objectOf, text } from "./argument-checks";
+import type { DrillConfig, DrillOptions } from "./drill";
+import { ClusterError } from "./lending/cluster-error";
+import type { Loan } from "./lending/lend";
+import type { Opened } from "./lending/open";
+
+/** A cluster that is ready. */
+export interface RunningCluster {
+  /** The addresses of its nodes and services. */
+  readonly endpoints: Endpoints;
+  /** The environment that a test command would get: `MESOS_MATRIX_MASTER` (`host:port`), `MESOS_MATRIX_ZK` and others (docs/matrix.md). */
+  readonly env: Readonly<Record<string, string>>;
+  /** Whether the cluster was warm (see `reuse`). */
+  readonly reused?: boolean;
+  /**
+   * Injects a fault once a task is running, undoes it, and checks that the cluster and its frameworks recover
+   * (docs/drills.md).
+   * @throws DrillError if a recovery check fails or the drill is never triggered; with `strict`, also if a claim
+   * could not be checked
+   * @throws PreconditionError if the drill is impossible on this cluster
+   */
+  readonly drill: (drill: DrillConfig, options?: DrillOptions) => Promise<DrillResult>;
+}
+
+/**
+ * A temporary cluster. Its nodes have names such as `master-1`, `agent-2` and `zookeeper-1`. `env` and `endpoints`
+ * follow the leader, so read them again after `killNode`, `startNode` or `drill`.
+ */
+export interface StartedCluster extends RunningCluster {
+  /** The cluster's unique name, for `mesos-matrix status` and other commands. */
+  readonly name: string;
+  /** Returns the output of a node, of the `leader`, or by default of all nodes. Secrets are hidden. */
+  readonly logs: (node?: string, options?: LogOptions) => Promise<string>;
+  /**
+   * Kills a node or the `leader`, which stays down until `startNode`. If it was leading and a quorum is left, waits
+   * until another master leads.
+   * @throws PreconditionError if the node is unknown or already down
+   * @throws ClusterError if no master takes over, or no task runs in time
+   */
+  readonly killNode: (node: string, options?: KillOptions) => Promise<KillResult>;
+  /**
+   * Starts a node, or by default all that are down. Unless another is still down, waits until the cluster is ready.
+   * @throws ClusterError if it does not become ready
+   */
+  readonly startNode: (node?: string) => Promise<void>;
+  /** Saves the logs and Mesos' state, if the option `evidence` names a folder. Call it when a test has failed. */
+  readonly saveEvidence: () => Promise<void>;
+  /**
+   * Removes the cluster, or with `reuse` keeps it warm. Calling it again is harmless.
+   * @throws ClusterError if something could not be removed
+   */
+  readonly stop: () => Promise<void>;
+  /** Calls `stop`, for `await using`. */
+  readonly [Symbol.asyncDispose]: () => Promise<void>;
+}
+
+export interface LogOptions {
+  /** How many of each node's last lines to return. Default: 20,000. */
+  readonly tail?: number;
+  /** Leaves out earlier lines. */
+  readonly since?: Date;
+}
+
+export interface KillOptions {
+  /** Whether to wait first, for up to five minutes, until a task runs. Default: false. */
+  readonly whenTaskRuns?: boolean;
+}
+
+export interface KillResult {
+  /** The node's name, to pass to `startNode`. */
+  readonly killed: string;
+  /** The master that leads now, if any. */
+  readonly leader: string | undefined;
+}
+
+const logOptions = objectOf<LogOptions>({
+  tail: count,
+  since: { wanted: "a Date", accepts: (value) => value instanceof Date && !Number.isNaN(value.getTime()) },
+});
+
+/** The operations are loaded on first use, so that a warm cluster is lent sooner. */
+export function startedCluster({ value: loan, close }: Opened<Loan>, script: Caller): StartedCluster {
+  const { cluster, reused } = loan;
+  const { name } = cluster.spec;
+  const stopping = new AbortController();
+  const caller = { ...script, signal: AbortSignal.any([script.signal, stopping.signal]) };
+  const pending = new Set<Promise<unknown>>();
+  let access: Pick<Loan, "endpoints" | "env"> = loan;
+
+  const whileRunning = <T>(work: () => Promise<T>): Promise<T> => {
+    if (stopping.signal.aborted)
+      return Promise.reject(
+        new PreconditionError(`${name} has been stopped\ncall startCluster for a new cluster`),
+      );
+    const result = work();
+    const settled: Promise<unknown> = result.catch(() => undefined).then(() => pending.delete(settled));
+    pending.add(settled);
+    return result;
+  };
+  const followLeader = async (): Promise<void> => {
+    if (!caller.signal.aborted) access = (await loan.reconnect()) ?? access;
+  };
+  const stop = async (): Promise<void> => {
+    // Abort any fault that the test did not await, so that it cannot restart a node during the removal.
+    stopping.abort();
+    await Promise.all(pending);
+    await close();
+  };
+
+  return {
+    name,
+    reused,
+    get endpoints() {
+      return access.endpoints;
+    },
+    get env() {
+      return access.env;
+    },
+    logs: (node, options = {}) =>
+      whileRunning(async () => {
+        if (node !== undefined) checkArgument("logs", "node", node, text);
+        checkArgument("logs", "options", options, logOptions);
+        const { readLogs } = await import("../operations/logs.js");
+        const logs = await readLogs(
+          name,
+          { node, tail: options.tail, since: options.since?.toISOString() },
+          caller,
+        );
+        if (logs.unreachable.length > 0) throw new PreconditionError(logs.unreachable.join("\n"));
+        return logs.inOrder().map(logs.format).join("");
+      }),
+    killNode: (node, options = {}) =>
+      whileRunning(async () => {
+        checkArgument("killNode", "node", node, text);
+        checkArgument("killNode", "options", options, objectOf<KillOptions>({ whenTaskRuns: flag }));
+        const { killNode } = await import("../operations/kill.js");
+        const request = { node, whenTaskRuns: options.whenTaskRuns === true, restart: false };
+        const outcome = await killNode(located(cluster.plan), request, caller);
+        if (outcome.kind === "timeout") throw new ClusterError("not-ready", outcome.message);
+        await followLeader();
+        return { killed: outcome.killed, leader: outcome.leader };
+      }),
+    startNode: (node) =>
+      whileRunning(async () => {
+        if (node !== undefined) checkArgument("startNode", "node", node, text);
+        const { startNodes } = await import("../operations/start.js");
+        const { problem } = await startNodes(located(cluster.plan), node, caller);
+        caller.signal.throwIfAborted();
+        if (problem !== undefined) throw new ClusterError("not-ready", problem);
+        await followLeader();
+      }),
+    drill: (config, options = {}) =>
+      whileRunning(async () => {
+        checkArgument("drill", "options", options, objectOf<DrillOptions>({ strict: flag }), "warn");
+        const { drillInProgram } = await import("./drill.js");
+        const { signal, say } = caller;
+        return drillInProgram(cluster, config, { signal, say, strict: options.strict === true }).finally(
+          followLeader,
+        );
+      }),
+    saveEvidence: () => (stopping.signal.aborted ? Promise.resolve() : whileRunning(loan.saveEvidence)),
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}

@@ -1,0 +1,81 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, symlinkSync } from "node:fs";
+import * as path from "node:path";
+import { type ClusterSettings, startCluster } from "../../automation/library/automation";
+import { codeBlocks, read } from "../docs/pages";
+import { until } from "../integration/until";
+import { clustersIn, labelled, root, type Running, Scratch, start, uniqueName } from "./harness";
+import { matrixFile } from "./matrix-file";
+
+const settings: ClusterSettings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
+const objectsOf = (name: string): Promise<string[]> => labelled(`mesos-matrix.cluster=${name}`);
+
+function runScript(project: Scratch, code: string): Running {
+  mkdirSync(path.join(project.path, "node_modules"));
+  symlinkSync(root, path.join(project.path, "node_modules", "mesos-matrix"));
+  return start(["node_modules/.bin/node", project.file("script.mjs", code)], { cwd: project.path });
+}
+
+async function stateOf(address = ""): Promise<{ pid: string; activated_slaves: number }> {
+  const response = await fetch(`http://${address}/state`, { redirect: "error" });
+  return (await response.json()) as { pid: string; activated_slaves: number };
+}
+
+describe("the manual's script for a matrix", () => {
+  const [script = ""] = codeBlocks(read("docs/scripts.md"), "js");
+
+  it("shows a failed cell, and exits with 5", async () => {
+    using project = new Scratch();
+    project.file("matrix.yaml", matrixFile({ command: ["false"] }));
+    const { code, stdout, stderr } = await runScript(project, script).ended;
+    assert.equal(code, 5, stderr);
+    assert.match(stderr, /mesos=1\.11\.0/);
+    assert.match(stdout, /mesos=1\.11\.0 +failed/);
+  });
+
+  it("removes its cluster on Ctrl-C, and then exits with 130 @long", async () => {
+    using project = new Scratch();
+    project.file("matrix.yaml", matrixFile({ command: ["sh", "-c", "touch began; sleep 300"] }));
+    const out = path.join(project.path, ".mesos-matrix", "runs");
+    const running = runScript(project, script);
+    await until("the test begins", () => existsSync(path.join(project.path, "began")) || undefined, 200);
+    assert.equal((await clustersIn(out)).length, 1);
+    running.child.kill("SIGINT");
+    const { code, stderr } = await running.ended;
+    assert.equal(code, 130, stderr);
+    assert.deepEqual(await clustersIn(out), []);
+  });
+});
+
+describe("startCluster", () => {
+  it("keeps a killed leader down, follows the new one, and stops with its scope @long", async () => {
+    const cluster = await startCluster({ ...settings, name: uniqueName("hooks"), masters: { count: 3 } });
+    {
+      await using _stopped = cluster;
+      const first = cluster.endpoints.leader;
+      const { killed, leader } = await cluster.killNode("leader");
+      assert.deepEqual([killed, leader], [first.key, cluster.endpoints.leader.key]);
+      assert.notEqual((await stateOf(cluster.env.MESOS_MATRIX_MASTER)).pid, `master@${first.address}`);
+      await assert.rejects(cluster.killNode(killed), { name: "PreconditionError" });
+      assert.equal((await cluster.killNode("leader")).leader, undefined, "the quorum is lost");
+      await cluster.startNode();
+      assert.equal((await stateOf(cluster.env.MESOS_MATRIX_MASTER)).activated_slaves, 1);
+      assert.match(await cluster.logs(), /^master-\d \| .*Elected as the leading master/m);
+      assert.equal((await cluster.logs("agent-1", { tail: 1 })).split("\n").length, 2);
+    }
+    assert.deepEqual(await objectsOf(cluster.name), []);
+    await cluster.stop();
+    await assert.rejects(cluster.logs(), /has been stopped/);
+  });
+
+  it("lets a script exit that never stops its cluster, and then removes the cluster @long", async () => {
+    using project = new Scratch();
+    const script = `import { startCluster } from "mesos-matrix/automation";
+      const cluster = await startCluster(${JSON.stringify({ ...settings, name: uniqueName("left") })}, { evidence: "evidence" });
+      process.stdout.write(cluster.name);`;
+    const { code, stdout: name, stderr } = await runScript(project, script).ended;
+    assert.equal(code, 0, stderr);
+    assert.match(name, /left/);
+    await until("the cluster is gone", async () => (await objectsOf(name)).length === 0 || undefined, 120);
+  });
+});

@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import * as library from "../../../automation/library/automation";
+import { clusterFrom, matrixFrom } from "../../../automation/library/sources";
+
+const cluster = { mesos: "1.11.0" };
+const matrix = { axes: { mesos: ["1.11.0"] }, test: { command: ["true"] } };
+const circular: Record<string, unknown> = { ...cluster };
+circular.masters = circular;
+
+const mistakes: [keyof typeof library, unknown[], string][] = [
+  ["runMatrix", [], "runMatrix: matrix: undefined was given"],
+  ["runMatrix", ["no-such.yaml"], "no-such.yaml: there is no such file"],
+  ["runMatrix", [{ ...matrix, axes: { mesoss: ["1.11.0"] } }], "runMatrix: axes.mesoss: "],
+  ["runMatrix", [{ ...matrix, test: { command: "npm test" } }], "runMatrix: test.command: "],
+  ["runMatrix", [matrix, null], "runMatrix: options: null was given"],
+  ["runMatrix", [matrix, { retry: 1 }], "runMatrix: options.retry: there is no such option"],
+  ["runMatrix", [matrix, { concurrency: 0 }], "runMatrix: options.concurrency: 0 was given"],
+  ["runMatrix", [matrix, { select: { shard: { index: 0, count: 2 } } }], "runMatrix: options.select.shard: "],
+  ["runMatrix", [matrix, { select: { only: ["mesos=2"] } }], "runMatrix: options.select.only: "],
+  ["formatReport", [Promise.resolve()], "formatReport: report: a value of type Promise"],
+  ["startCluster", [{ ...cluster, masters: 3 }], "startCluster: masters: "],
+  ["startCluster", [{ ...cluster, readyTimeout: 60 }], "startCluster: readyTimeout: "],
+  ["startCluster", [{ mesos: Promise.resolve("1.11.0") }], "startCluster: mesos: a value of type Promise"],
+  ["startCluster", [{ ...cluster, agents: [{ count: NaN }] }], "startCluster: agents[0].count: NaN"],
+  ["startCluster", [circular], "startCluster: masters: this object contains itself"],
+  ["startCluster", [cluster, { signal: new AbortController() }], "startCluster: options.signal: "],
+  ["withCluster", [cluster], "withCluster: fn: undefined was given"],
+  ["clusterSpec", [{ ...cluster, timings: "slow" }], "cluster: cluster.timings: "],
+  ["matrixSpec", [{ ...matrix, cluster: {}, test: {} }], "matrix: test.command: "],
+  ["readClusterFile", [], "readClusterFile: path: undefined was given"],
+];
+
+describe("the arguments of a script in JavaScript", () => {
+  for (const [name, args, start] of mistakes) {
+    it(`get the ConfigError "${start}..."`, async () => {
+      const call = library[name] as (...args: unknown[]) => unknown;
+      await assert.rejects(
+        Promise.resolve().then(() => call(...args)),
+        (error) => {
+          assert.ok(error instanceof library.ConfigError, String(error));
+          assert.ok(error.message.startsWith(start), error.message);
+          return true;
+        },
+      );
+    });
+  }
+
+  it("describe the same cluster as settings, as a spec and as a copy of that spec", () => {
+    const spec = library.clusterSpec(cluster);
+    assert.deepEqual(clusterFrom("test", cluster), clusterFrom("test", { ...spec }));
+    assert.deepEqual(matrixFrom("test", matrix).cells[0]?.cluster, { ...spec, name: "matrix" });
+  });
+
+  it("cause only a warning for an unknown option that an earlier release ignored", async () => {
+    const warned = once(process, "warning");
+    const options = { signal: AbortSignal.abort(), mine: true };
+    await assert.rejects(
+      library.withCluster(library.clusterSpec(cluster), () => 0, options),
+      { name: "AbortError" },
+    );
+    assert.match(String(await warned), /options\.mine: there is no such option/);
+  });
+});

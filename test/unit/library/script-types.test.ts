@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import * as path from "node:path";
+import ts from "typescript";
+import { packageRoot } from "../../../automation/system/paths";
+import { matrixFileSchema } from "../../../config/file-schema";
+import { keysOf, schemasAt } from "../../../config/problems/schema-walk";
+
+const preamble = `import * as mm from "mesos-matrix/automation";
+const mesos = "1.11.0", axes = { mesos: [mesos] }, test = { command: ["true"] };\n`;
+
+/** Each mistake, by the key or value that its error must name. */
+const mistakes = {
+  mesoss: "mm.runMatrix({ axes: { mesoss: [mesos] }, test })",
+  comand: 'mm.runMatrix({ axes, test: { comand: ["true"] } })',
+  command: 'mm.runMatrix({ axes, test: { command: "npm test" } })',
+  test: "mm.runMatrix({ axes })",
+  "leader-die": 'mm.runMatrix({ axes: { drill: ["leader-die"] }, test })',
+  retry: 'mm.runMatrix("matrix.yaml", { retry: 1 })',
+  console: 'mm.runMatrix("matrix.yaml", { reporter: "console" })',
+  agent: "mm.startCluster({ mesos, agent: [] })",
+  apach: 'mm.startCluster({ mesos: { version: mesos, image: "apach" } })',
+  masters: "mm.startCluster({ mesos, masters: 3 })",
+};
+
+/** Asks what an editor would show for a script that imports the compiled package. */
+describe("the types of mesos-matrix/automation", function () {
+  this.timeout(120_000);
+  const file = path.join(packageRoot, "script.ts");
+  let script = "";
+  const editor = ts.createLanguageService({
+    ...ts.sys,
+    useCaseSensitiveFileNames: () => true,
+    getCompilationSettings: () => ({
+      strict: true,
+      module: ts.ModuleKind.NodeNext,
+      lib: ["lib.es2022.d.ts"],
+    }),
+    getDefaultLibFileName: ts.getDefaultLibFilePath,
+    getScriptFileNames: () => [file],
+    getScriptVersion: (name) => (name === file ? script : ""),
+    getScriptSnapshot: (name) =>
+      ts.ScriptSnapshot.fromString(name === file ? script : (ts.sys.readFile(name) ?? "")),
+  });
+  after(() => editor.dispose());
+
+  /** Returns each error after the text that it underlines. */
+  function errorsIn(code: string): string[] {
+    script = preamble + code;
+    return editor
+      .getSemanticDiagnostics(file)
+      .map(
+        ({ start = 0, length = 0, messageText }) =>
+          `'${script.slice(start, start + length)}': ${ts.flattenDiagnosticMessageText(messageText, "\n")}`,
+      );
+  }
+
+  /** The cursor is at `|`. */
+  function completions(code: string): string[] | undefined {
+    script = preamble + code.replace("|", "");
+    return editor
+      .getCompletionsAtPosition(file, preamble.length + code.indexOf("|"), {})
+      ?.entries.map(({ name }) => name)
+      .sort();
+  }
+
+  for (const [name, code] of Object.entries(mistakes))
+    it(`name ${name} in ${code}`, () => assert.match(errorsIn(code).join("\n"), new RegExp(`'"?${name}"?'`)));
+
+  it("accept paths, ranges and builds on the axes", () => {
+    const axes = `{ mesos: [">=1.8", { range: ">=1.10", rc: "include" }, { version: mesos, image: { installTree: "rc" } }],
+      "agents[0].count": [1, 2], "agents.*.image": ["apache"], tls: [true, false], drill: ["none"] }`;
+    assert.deepEqual(errorsIn(`mm.runMatrix({ axes: ${axes}, exclude: [{ mesos, tls: true }], test })`), []);
+  });
+
+  it("accept our own options, but do not complete them", () => {
+    assert.deepEqual(
+      errorsIn('mm.runMatrix(mm.readMatrixFile("a"), { onFolder: (folder) => folder.trim() })'),
+      [],
+    );
+    for (const typed of ["|", "re|"]) {
+      const offered = completions(`mm.runMatrix("matrix.yaml", { ${typed} })`);
+      assert.deepEqual(
+        offered?.filter((name) => /reporter|hostsProgram|giveUp/.test(name)),
+        ["reporter"],
+      );
+    }
+  });
+
+  it("have the keys of a matrix file", () => {
+    const places = {
+      MatrixSettings: [],
+      TestSettings: ["test"],
+      TestDrillSettings: ["test", "drill"],
+      DrillMessage: ["test", "drill", "when"],
+    };
+    for (const [type, place] of Object.entries(places)) {
+      const keys = new Set(schemasAt(matrixFileSchema, place).flatMap(keysOf));
+      assert.deepEqual(
+        completions(`const value: mm.${type} = { | }`),
+        [...keys].filter((key) => !["apiVersion", "kind"].includes(key)).sort(),
+      );
+    }
+  });
+});
