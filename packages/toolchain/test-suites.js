@@ -110,6 +110,14 @@ const full = {
       check(context, "lint of C and C++", cppcheck, { needsSetUp: true }),
     ],
   },
+  api: {
+    about: "that the public API is the one in docs/api",
+    jobs: (context) => [
+      check(context, "public API", ["node", "packages/toolchain/api/generate.js", "--check"], {
+        compiled: true,
+      }),
+    ],
+  },
   simulator: {
     about: "the simulator's unit tests",
     mocha: true,
@@ -203,10 +211,12 @@ const release = {
     ...forTests,
     ...only("lab-stable,lab-testing"),
   ]),
-  install: dockerSuite("installing from git, and the GitHub Action", "test/install", [
-    ...product,
-    ...only("pytest,act"),
-  ]),
+  install: {
+    about: "installing from git, the examples from the packed package, and the GitHub Action",
+    mocha: true,
+    setUp: [...product, ...only("pytest,act")],
+    jobs: (context) => fileByFile(context, ["test/install", "test/e2e/package.test.ts"]),
+  },
   "released-stacks": dockerSuite("updating real clusters that a released commit created", "test/releases"),
   current: scriptSuite(
     "a fresh clone on the newest Docker, without root",
