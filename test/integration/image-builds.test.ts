@@ -81,6 +81,7 @@ for (const buildKit of ["0", "1"]) {
       chmodSync(scratch.file("src/start", ""), 0o751);
       symlinkSync("src/start", path.join(scratch.path, "link"));
       const source = { kind: "build", context: scratch.path, dockerfile: "ci/Dockerfile", args: {} } as const;
+      using _ = withEnv({ TMPDIR: path.join(scratch.path, "src") });
       addRun("00000001");
       const { id, reference } = await userBuild(source, quietOptions);
       try {

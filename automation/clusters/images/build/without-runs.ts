@@ -1,11 +1,11 @@
 // Docker has no flag that leaves files out of a context, and the user's .dockerignore is not ours to change.
-import { constants, lstatSync } from "node:fs";
-import { cp, readFile, realpath, writeFile } from "node:fs/promises";
+import { constants } from "node:fs";
+import { chmod, cp, lstat, mkdir, readFile, realpath, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import { docker } from "../../../../engine/docker";
 import { isRunOutput } from "../../../system/run-output";
 import { guardedFolder } from "../../../system/temp-folders";
-import { filesBelow } from "../content-hash";
+import { type Counts, filesBelow } from "../content-hash";
 import { contextRules } from "../sources/build-context";
 import { openFolders } from "./context";
 
@@ -33,10 +33,13 @@ export async function withoutRuns(
   });
   if (runs.length === 0) return build(given);
   using folder = guardedFolder("build");
+  // TMPDIR may be inside the project.
+  const own = path.relative(await realpath(given.context), await realpath(folder.path));
+  if (!own.startsWith("../")) runs.push(own);
   try {
     const files = (await usesBuildKit(env))
       ? await withIgnoreList(given, folder.path, [text, ...runs.map(literalPattern)])
-      : await copied(given, folder.path, isSkipped);
+      : await copied(given, folder.path, (relative) => relative === own || isSkipped(relative));
     await build(files);
   } finally {
     // A copy of a read-only folder could not be emptied.
@@ -74,19 +77,24 @@ async function copied(
 ): Promise<BuildFiles> {
   const [source, recipe] = await Promise.all([realpath(given.context), realpath(given.dockerfile)]);
   const context = path.join(folder, "context");
-  const filter = (file: string): boolean => {
-    // Docker needs the Dockerfile even if the list names it.
-    if (file === source || `${recipe}/`.startsWith(`${file}/`)) return true;
-    const relative = path.relative(source, file);
-    if (relative === ".dockerignore" || isSkipped(relative)) return false;
-    const stat = lstatSync(file, { throwIfNoEntry: false });
-    return stat !== undefined && !stat.isSocket() && !stat.isFIFO() && !isRunOutput(file, stat.isDirectory());
-  };
-  const exactly = { preserveTimestamps: true, mode: constants.COPYFILE_FICLONE };
-  // The list may be a link that leads out of the context.
-  const list = await realpath(path.join(source, ".dockerignore")).catch(() => undefined);
-  if (list !== undefined) await cp(list, path.join(context, ".dockerignore"), exactly);
-  await cp(source, context, { ...exactly, recursive: true, verbatimSymlinks: true, filter });
+  // Docker needs the Dockerfile and the list even if the list names them.
+  const isNeeded = (name: string): boolean =>
+    name === ".dockerignore" || `${recipe}/`.startsWith(path.join(source, name, "/"));
+  const counts: Counts = (name, isFolder) =>
+    isNeeded(name) || !(isSkipped(name) || isRunOutput(path.join(source, name), isFolder));
+  // A folder gets its mode after its files, because it may be read-only.
+  for (const name of ["", ...(await filesBelow(source, counts, true))].reverse()) {
+    const [from, to] = [path.join(source, name), path.join(context, name)];
+    const stat = await lstat(from);
+    if (stat.isDirectory()) {
+      await mkdir(to, { recursive: true });
+      await chmod(to, stat.mode);
+    } else {
+      // The list may be a link that leads out of the context.
+      const links = name === ".dockerignore" ? { dereference: true } : { verbatimSymlinks: true };
+      await cp(from, to, { ...links, preserveTimestamps: true, mode: constants.COPYFILE_FICLONE });
+    }
+  }
   const isInside = recipe.startsWith(`${source}/`);
   return { context, dockerfile: isInside ? path.join(context, path.relative(source, recipe)) : recipe };
 }
