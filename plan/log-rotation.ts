@@ -45,9 +45,13 @@ export function keepingEarlierLogs(plan: ClusterPlan, deployed: ClusterPlan): Cl
   const earlier = deployed.containers.filter(({ role, logging }) => role === "user" && logging === undefined);
   const containers = plan.containers.map((now) => {
     const old = earlier.find(({ key }) => key === now.key);
-    const { logging, ...rest } = now;
-    if (old === undefined || !same(old.nextLogging ?? logging, logging)) return now;
-    return { ...rest, ...withoutEmpty({ nextLogging: logging }) };
+    const stays = old !== undefined && same(old.nextLogging ?? now.logging, now.logging);
+    return stays ? withEarlierLog(now) : now;
   });
   return { ...plan, containers };
+}
+
+/** Describes a container as one that was created without its limits. */
+export function withEarlierLog({ logging, ...rest }: ContainerPlan): ContainerPlan {
+  return { ...rest, ...withoutEmpty({ nextLogging: logging }) };
 }

@@ -1,6 +1,7 @@
 import { same } from "./changes/same";
 import { hasEarlierDefaults } from "./containers/flags";
 import { LABEL } from "./labels";
+import { withEarlierLog } from "./log-rotation";
 import { logicalName } from "./logical-names";
 import type { ClusterPlan, ContainerPlan, ReadinessNode, ReadinessPlan, Role, UploadPlan } from "./types";
 import { secretVariableFile } from "./containers/user-containers";
@@ -49,7 +50,9 @@ export function recoveredPlan(wanted: ClusterPlan, remains: Remains): ClusterPla
     const stored = remains.containers.get(logicalName(wanted, container));
     if (stored === undefined) return [];
     const node = remains.readiness?.nodes.find(({ key }) => key === container.key);
-    return [withRunningProgram(asStored(container, stored), node, container)];
+    // Only releases that ignored `logging` could lose the plan of a working cluster.
+    const planned = remains.wasReady ? withEarlierLog(container) : container;
+    return [withRunningProgram(asStored(planned, stored), node, container)];
   });
   const volumes = wanted.volumes.flatMap((volume) => {
     const name = remains.volumes.get(logicalName(wanted, volume));
