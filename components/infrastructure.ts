@@ -16,6 +16,7 @@ import { taskRemoval } from "./task-removal";
 import type { HostSteps } from "./update-start";
 import { COMMAND } from "../plan/logical-names";
 import { bridgeOf } from "../plan/user-places";
+import { hostTag } from "../plan/identity";
 
 export interface ClusterInfrastructureArgs {
   readonly plan: ClusterPlan;
@@ -70,6 +71,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
   /** Generates the Pulumi names of the cluster's resources. */
   readonly names: ChildNames;
   readonly #plan: ClusterPlan;
+  readonly #id: string | undefined;
   readonly #hosts: ReadonlyMap<string, DockerHost>;
   readonly #retired: ReadonlyMap<string, pulumi.Resource>;
   readonly #orphans: ReadonlyMap<string, Promise<pulumi.Resource>>;
@@ -85,6 +87,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     this.names = names;
     this.#steps = args.hostSteps;
     this.#plan = plan;
+    this.#id = plan.labels[LABEL.id];
     this.#secrets = args.secrets;
     this.#files = args.files;
     if (args.generated !== undefined)
@@ -111,7 +114,12 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
         const options = names.options(key, { parent: this });
         return [
           hostKey,
-          retirement(names.name(key), retirementPlan(plan, host.plan), host.connection, options),
+          retirement(
+            names.name(key),
+            { ...retirementPlan(plan, host.plan), id: this.#id },
+            host.connection,
+            options,
+          ),
         ];
       }),
     );
@@ -186,7 +194,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     const options = this.names.options(key, { parent: this, dependsOn: [...volumes] });
     // Podman refuses to remove a container whose network others share, so the tasks must go before the proxy does.
     const triggers = host.connection.onPodman === true && proxy !== undefined ? [proxy.name] : [];
-    return [taskRemoval(this.names.name(key), plan, host.connection, options, triggers)];
+    return [taskRemoval(this.names.name(key), { ...plan, id: this.#id }, host.connection, options, triggers)];
   }
 
   /** Looks up the content of a user-supplied file. The plan contains only the file's name. */
@@ -213,9 +221,10 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     const setup = this.#plan.setups.find((one) => one.host === host.key);
     if (shell === undefined || setup === undefined || host.kind !== "ssh") return connection;
     const key = `${host.key}@${host.ip}`;
+    const cluster = hostTag(this.#plan.cluster, this.#id);
     const ready = new SshHost(
       this.names.name(key),
-      { ...setup, key: host.key, cluster: this.#plan.cluster, shell, onMachine, adoptRemoteCommands },
+      { ...setup, key: host.key, cluster, shell, onMachine, adoptRemoteCommands },
       this.names.options(key, { parent: this, dependsOn: [...dependsOn] }),
     );
     return { ...connection, dependsOn: [...dependsOn, ready] };

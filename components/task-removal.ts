@@ -17,7 +17,7 @@ export function taskRemoval(
   options: pulumi.CustomResourceOptions,
   triggers: readonly pulumi.Output<string>[],
 ): command.local.Command {
-  const order = { volume: plan.volume, hosts: [plan.host], cleanup: plan.cleanup };
+  const order = { volume: plan.volume, hosts: [plan.host], cleanup: plan.cleanup, id: plan.id };
   return new command.local.Command(
     name,
     {

@@ -2,6 +2,7 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { storedInput } from "./known-value";
 import { disposable } from "./protection";
+import { idVariable } from "../plan/identity";
 
 /** A Pulumi program's steps against orphans on each host (see engine/orphans.ts). Each function takes the host's key. */
 export interface HostSteps {
@@ -17,6 +18,8 @@ export interface HostSteps {
 export interface UpdateSteps extends HostSteps {
   /** Counts the cluster's updates that had steps to take, including this one if it has any. */
   readonly number: number;
+  /** Stored before anything is created, so that an update that fails early does not lose it. */
+  readonly id?: string | undefined;
   /** Runs before any of the cluster's resources changes. Undefined if this update has no steps to take. */
   readonly begin: (() => Promise<void>) | undefined;
 }
@@ -28,11 +31,12 @@ export interface UpdateSteps extends HostSteps {
  */
 export async function beginUpdate(
   name: string,
-  { number, begin }: UpdateSteps,
+  { number, id, begin }: UpdateSteps,
   options: pulumi.CustomResourceOptions,
 ): Promise<void> {
   const stdin = String(number);
-  const counter = new command.local.Command(name, { stdin }, { ...options, ...disposable });
+  const identity = id === undefined ? {} : { environment: { [idVariable]: id } };
+  const counter = new command.local.Command(name, { stdin, ...identity }, { ...options, ...disposable });
   if (begin === undefined || pulumi.runtime.isDryRun()) return;
   if ((await storedInput(counter)) === stdin) await begin();
 }

@@ -1,5 +1,5 @@
 // If Pulumi is killed while it creates a container, the container exists but is not in the state: it is an orphan. The
-// cluster's labels do not prove that, because another stack may have a cluster of the same name. So an update first
+// labels do not prove that, because a cluster may lack an id, or have retained containers. So an update first
 // leaves a note that it is creating containers, and deletes the note once Pulumi has recorded them. The note is an empty
 // volume, so that the next update finds it from any machine. Its name is random, and only this stack's state has it.
 import { randomBytes } from "node:crypto";
@@ -7,6 +7,7 @@ import { LABEL } from "../plan/labels";
 import type { ClusterPlan } from "../plan/types";
 import { docker } from "./docker";
 import { type ContainerSummary, listContainers, listNetworks, listVolumes } from "./docker-queries";
+import type { Labelled } from "../plan/identity";
 
 /** The label of the note. Its value lists the short ids of the containers that existed before the update. */
 const existingLabel = "mesos-matrix.existing";
@@ -60,17 +61,24 @@ export async function removeOrphans(
   if (note === undefined) return [];
   const existing = note.Labels?.[existingLabel]?.split(" ") ?? [];
   const orphans = (await nodesOf(cluster, engine)).filter(
-    (node) => !recorded.has(node.id) && !existing.includes(shortId(node)),
+    (node) =>
+      !recorded.has(node.id) &&
+      !existing.includes(shortId(node)) &&
+      node.labels[LABEL.id] === note.Labels?.[LABEL.id],
   );
+  await removeNodes(orphans, engine);
+  await endCreation(name, engine);
+  return orphans.map((orphan) => orphan.name);
+}
+
+export async function removeNodes(nodes: readonly Labelled[], engine: string | undefined): Promise<void> {
   // Podman keeps a proxy until the agent that shares its network is gone.
-  const isProxy = ({ labels }: ContainerSummary): number => Number(labels[LABEL.role] === "docker-proxy");
-  for (const { id } of orphans.toSorted((a, b) => isProxy(a) - isProxy(b)))
+  const isProxy = ({ labels }: Labelled): number => Number(labels[LABEL.role] === "docker-proxy");
+  for (const { id } of nodes.toSorted((a, b) => isProxy(a) - isProxy(b)))
     await docker(["container", "rm", "--force", "--volumes", id], {
       engine,
       ignoreError: /no such container/i,
     });
-  await endCreation(name, engine);
-  return orphans.map((orphan) => orphan.name);
 }
 
 /**
@@ -78,13 +86,14 @@ export async function removeOrphans(
  * @param recorded the ids of the networks that are in the stack's state
  */
 export async function removeOrphanedNetwork(
-  cluster: string,
+  { cluster, labels }: Pick<ClusterPlan, "cluster" | "labels">,
   name: string,
   recorded: ReadonlySet<string>,
   engine: string | undefined,
 ): Promise<void> {
   const networks = await listNetworks({ label: [`${LABEL.cluster}=${cluster}`] }, { engine });
-  if (!networks.some(({ Id, Name }) => Name === name && !recorded.has(Id))) return;
+  const own = networks.filter(({ Labels }) => Labels?.[LABEL.id] === labels[LABEL.id]);
+  if (!own.some(({ Id, Name }) => Name === name && !recorded.has(Id))) return;
   if ((await nodesOf(cluster, engine)).every((node) => !node.networks.includes(name)))
     await docker(["network", "rm", name], { engine });
 }

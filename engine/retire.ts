@@ -37,7 +37,7 @@ port=$(sh "$0" list | sed -n "s/^server[.]$(cat /data/myid)=[^:]*:\\([0-9]*\\):.
  * @throws HostError, DockerError, PreconditionError
  */
 export function retire(
-  { cluster, host, containers, sharing = [] }: RetirementPlan,
+  { cluster, id, host, containers, sharing = [] }: RetirementPlan,
   isProtected = false,
 ): Promise<string[]> {
   return withHosts([host], async (links) => {
@@ -45,9 +45,11 @@ export function retire(
     // Select only cluster nodes. Task containers may carry the cluster label too, but are removed with their agents.
     const label = [`${LABEL.cluster}=${cluster}`, LABEL.node];
     const running = await listContainers({ label, status: liveStates }, { engine });
-    const rows = running.filter(
-      ({ name, networks }) => !containers.includes(name) || (sharing.includes(name) && networks.length > 0),
-    );
+    const rows = running
+      .filter(({ labels }) => labels[LABEL.id] === id)
+      .filter(
+        ({ name, networks }) => !containers.includes(name) || (sharing.includes(name) && networks.length > 0),
+      );
     const leaving = rows.map(({ name }) => name);
     if (isProtected && leaving.length > 0) throw protectedError(cluster, leaving);
     // Remove the ZooKeeper leader last, so that there is only one election and no departing server can win it.

@@ -101,6 +101,25 @@ function pulumiEnvironment() {
   };
 }
 
+/**
+ * Whether the Pulumi project around this folder names a backend, which ours must then not override. A project that
+ * already has stacks in our backend keeps it.
+ * @param {string} folder @returns {boolean}
+ */
+function hasOwnBackend(folder) {
+  const file = ["Pulumi.yaml", "Pulumi.yml"].map((name) => path.join(folder, name)).find(fs.existsSync);
+  if (file === undefined) return path.dirname(folder) !== folder && hasOwnBackend(path.dirname(folder));
+  const text = fs.readFileSync(file, "utf8");
+  if (!text.includes("backend")) return false;
+  const project = require("yaml").parseDocument(text);
+  const stacks = path.join(stateDir, ".pulumi", "stacks", String(project.get("name")));
+  // The CLI's clusters share a project name with this clone, so count only the stacks that have their config here.
+  const isUsed = (fs.existsSync(stacks) ? fs.readdirSync(stacks) : []).some((name) =>
+    fs.existsSync(path.join(folder, `Pulumi.${name.replace(/\.json(?:\.gz)?$/, "")}.yaml`)),
+  );
+  return project.hasIn(["backend", "url"]) && !isUsed;
+}
+
 if (require.main === module) {
   const environment = pulumiEnvironment();
   if (environment === undefined) {
@@ -110,6 +129,7 @@ if (require.main === module) {
     process.exitCode = 3;
   } else {
     try {
+      if (hasOwnBackend(process.cwd())) delete environment.PULUMI_BACKEND_URL;
       prepareState({ ...process.env, ...environment }, console.error);
       // Each entry ends with the ASCII record separator, so values need no quoting and may contain line breaks.
       for (const [name, value] of Object.entries(environment)) process.stdout.write(`${name}=${value}\x1e`);

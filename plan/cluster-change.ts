@@ -1,7 +1,8 @@
 import type { Review } from "../config/compatibility/review";
 import type { Danger } from "../mesos/dangers";
 import type { PlanChanges } from "./changes/types";
-import type { Ownership } from "./inputs";
+import type { Proof } from "./identity";
+import type { Identity, Ownership } from "./inputs";
 import type { PreparedCluster } from "./prepared-cluster";
 import type { AppPlan, ClusterPlan } from "./types";
 
@@ -32,6 +33,11 @@ export interface Deployed {
   readonly doubts: readonly string[];
   /** Whether Pulumi was killed in the middle of an operation. */
   readonly interrupted: boolean;
+  /** The identity that the cluster must keep. Undefined if neither its stack nor its record has one. */
+  readonly identity?: Identity | undefined;
+  readonly proof?: Proof;
+  /** The backend of a stack that the CLI manages, without its password. */
+  readonly backend?: string;
 }
 
 /** A planned change to a cluster, or its creation. Only `automation/clusters/change/change.ts` creates values of this type. */
@@ -52,6 +58,8 @@ export interface ClusterChange {
   readonly tasksAtRisk: readonly string[];
   /** Whether it is certain that a Pulumi update would change nothing. */
   readonly unchanged: boolean;
+  /** Recognises the cluster's objects, before and after the change. */
+  readonly proof: Proof;
   /** Whether Pulumi's state may be out of date, in which case an update must refresh it first. */
   readonly needsRefresh: boolean;
 }

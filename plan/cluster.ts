@@ -70,7 +70,7 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     labels,
     images: inputs.images,
     hosts,
-    setups: hostSetups(spec, hosts, containers),
+    setups: hostSetups(spec, hosts, containers, inputs.ownership.id),
     network,
     volumes: [...planned.flatMap(({ volume }) => volume ?? []), ...users.volumes],
     containers,
@@ -278,6 +278,8 @@ function ownershipLabels(cluster: string, ownership: Ownership): Labels {
     [LABEL.run]: ownership.run,
     [LABEL.cluster]: cluster,
     [LABEL.cell]: ownership.cell,
+    ...(ownership.id === undefined ? {} : { [LABEL.id]: ownership.id }),
+    ...(ownership.creator === undefined ? {} : { [LABEL.creator]: ownership.creator }),
     ...(ownership.expires === undefined ? {} : { [LABEL.expires]: ownership.expires }),
     ...(ownership.owner === undefined ? {} : { [LABEL.owner]: ownership.owner }),
   };

@@ -6,12 +6,14 @@ import { chainOf } from "./hosts/firewall";
 import { portsFrom } from "./ports";
 import { hostNeeds } from "./hosts/needs";
 import type { ContainerPlan, HostPlan, HostSetupPlan } from "./types";
+import { hostTag } from "./identity";
 
 /** Plans the setup of every SSH host. A host is set up before any of the cluster's containers run on it. */
 export function hostSetups(
   spec: ClusterSpec,
   hosts: readonly HostPlan[],
   containers: readonly ContainerPlan[],
+  id?: string,
 ): HostSetupPlan[] {
   const { target } = spec;
   if (target.kind === "local") return [];
@@ -32,7 +34,7 @@ export function hostSetups(
     firewall: target.firewall
       ? {
           host: key,
-          chain: chainOf(spec.name),
+          chain: chainOf(hostTag(spec.name, id)),
           peers: remote.map(({ ip }) => ip),
           ports: [...containers.filter(({ host }) => host === key).flatMap(portsOf), ...offered],
         }

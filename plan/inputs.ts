@@ -139,10 +139,18 @@ export interface PreloadInputs {
   readonly imagePreload: string | undefined;
 }
 
+/** Tells a cluster from others of the same name. Empty for a cluster of an earlier release. */
+export interface Identity {
+  /** Random, and fixed for as long as the stack has the cluster. */
+  readonly id?: string | undefined;
+  /** For example `jane@laptop`, or `jane@laptop with the stack acme/infra/dev`. */
+  readonly creator?: string | undefined;
+}
+
 /**
  * Identifies the run and cell that a cluster belongs to. Set once when a stack is created, and stored in its config.
  */
-export interface Ownership {
+export interface Ownership extends Identity {
   readonly run: string;
   readonly cell: string;
   /** The ISO time after which the cluster may be removed. Undefined if it never expires. */

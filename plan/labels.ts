@@ -6,6 +6,10 @@ export const LABEL = {
   run: "mesos-matrix.run",
   cluster: "mesos-matrix.cluster",
   cell: "mesos-matrix.cell",
+  /** Tells a cluster from others of the same name (see identity.ts). */
+  id: "mesos-matrix.id",
+  /** The user, machine and stack that created the cluster. Only for messages. */
+  creator: "mesos-matrix.creator",
   /** ISO time after which the cluster may be removed. */
   expires: "mesos-matrix.expires",
   /** The process that is responsible for removing the cluster. */

@@ -247,6 +247,8 @@ export type Recipe =
  */
 export interface RetirementPlan {
   readonly cluster: string;
+  /** The cluster's id, if it has one. */
+  readonly id?: string | undefined;
   readonly host: HostPlan;
   /** The Docker names of the containers that should run. */
   readonly containers: readonly string[];
@@ -262,6 +264,8 @@ export interface RetirementPlan {
  * by their Mesos sandbox mount.
  */
 export interface TaskRemovalPlan {
+  /** The cluster's id, if it has one. */
+  readonly id?: string | undefined;
   readonly host: HostPlan;
   /** The engine's name for the volume that holds the agent's work_dir. */
   readonly volume: string;

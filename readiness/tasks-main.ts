@@ -5,6 +5,8 @@ import { cleanHost } from "../engine/host-cleanup";
 import { linkOf, withHosts } from "../engine/hosts";
 import { HostError } from "../engine/ssh/link";
 import { removeTaskContainers } from "../engine/task-containers";
+import { listVolumes } from "../engine/docker-queries";
+import { LABEL } from "../plan/labels";
 
 /** The JSON that this program reads from stdin: the agent whose tasks are to be removed, and its host. */
 interface Order extends Omit<TaskRemovalPlan, "host"> {
@@ -17,9 +19,12 @@ interface Order extends Omit<TaskRemovalPlan, "host"> {
  */
 async function main(verb: string): Promise<void> {
   if (verb !== "remove") return;
-  const { hosts, volume, cleanup } = JSON.parse(await text(process.stdin)) as Order;
+  const { hosts, volume, cleanup, id } = JSON.parse(await text(process.stdin)) as Order;
   await withHosts(hosts, async (links) => {
     const { engine } = linkOf(links, hosts[0].key);
+    // The cluster may have expired long ago, and another stack may now have a volume of that name.
+    const volumes = await listVolumes({ label: [LABEL.cluster] }, { engine });
+    if (volumes.some(({ Name, Labels }) => Name === volume && Labels?.[LABEL.id] !== id)) return;
     for (const name of await removeTaskContainers(volume, engine))
       process.stderr.write(`${name}, the container of a task, is removed\n`);
     if (cleanup === undefined) return;

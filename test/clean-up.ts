@@ -20,10 +20,12 @@ async function objects(kind: (typeof kinds)[number]): Promise<{ name: string; cl
 
 async function removeClusters(ours: (name: string) => boolean): Promise<void> {
   const all = (await Promise.all(kinds.map(objects))).flat();
-  // With an empty state folder, `down` goes by the labels alone, and no dead process's lock is in the way.
+  // With an empty state folder, no dead process's lock is in the way.
   using state = new Scratch();
   for (const name of new Set(all.map(({ cluster }) => cluster).filter(ours))) {
-    const { code, stderr } = await cli(["down", name], { env: { XDG_STATE_HOME: state.path } });
+    const { code, stderr } = await cli(["down", name, "--without-state"], {
+      env: { XDG_STATE_HOME: state.path },
+    });
     process.stderr.write(code === 0 ? `clean-up: removed the cluster ${name}\n` : stderr);
     if (code !== 0) process.exitCode = 1;
   }

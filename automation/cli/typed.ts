@@ -1,4 +1,5 @@
 import { shellWord } from "../../plan/hosts/shell";
+import { withoutPassword } from "../clusters/pulumi/backend-url";
 
 /**
  * How this program was invoked: `mesos-matrix` if that is on the PATH, otherwise a path or `npx
@@ -19,7 +20,7 @@ export function currentCommandLine(
   given = process.argv.slice(2),
 ): string {
   const end = given.includes("--") ? given.indexOf("--") : given.length;
-  const own = given.slice(0, end);
+  const own = given.slice(0, end).map(withoutPassword);
   own.splice(own.indexOf(verb), 1);
   return ["mesos-matrix", verb, ...[...own, ...options, ...given.slice(end)].map(shellWord)].join(" ");
 }

@@ -4,9 +4,10 @@ import { LogPosition } from "../../engine/log-position";
 import { fileText } from "../../engine/container-log";
 import { dockerStream } from "../../engine/docker-stream";
 import { SecretFilter } from "../../plan/hidden/filter";
-import type { ReadinessNode } from "../../plan/types";
+import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import { leaderOf, unknownNode } from "../clusters/access/leader";
-import { knownNodes } from "../clusters/inventory/deployed";
+import { locatedPlan } from "../clusters/inventory/deployed";
+import { findCluster, usable } from "../clusters/inventory/find-cluster";
 import { leftoversOf } from "../clusters/inventory/engine-labels";
 import { PreconditionError } from "../../engine/precondition";
 import { type AllEnginesResult, onEngines } from "../clusters/inventory/all-engines";
@@ -29,8 +30,8 @@ export interface LogLine {
 }
 
 export interface ClusterLogs {
-  /** The names of the selected containers. */
-  readonly containers: readonly string[];
+  /** The plan of the selected nodes, if the cluster has one. */
+  readonly readiness: ReadinessPlan | undefined;
   readonly byNode: () => { readonly node: string; readonly lines: readonly string[] }[];
   readonly inOrder: () => LogLine[];
   /** Why some hosts' logs are missing. */
@@ -66,9 +67,17 @@ export async function readLogs(
   { signal, warn }: Caller,
 ): Promise<ClusterLogs> {
   const { node } = options;
+  const cluster = await findCluster(name);
+  // Reading harms nothing, so a user who has no cluster of this name gets the one that `ls` shows.
+  const isOfOthers = cluster.kind === "absent" && cluster.record === undefined;
+  const readiness = isOfOthers ? undefined : locatedPlan(await usable(cluster))?.readiness;
   const containers = (await containersOf(name)).sort();
   if (containers.length === 0)
-    throw new PreconditionError(`there is no cluster ${name} on this machine\nsee mesos-matrix ls`);
+    throw new PreconditionError(
+      isOfOthers
+        ? `there is no cluster ${name} on this machine\nsee mesos-matrix ls`
+        : `${name} has no containers\nsee mesos-matrix status ${name}`,
+    );
   const key = node === "leader" ? ((await leaderOf(name)) ?? node) : node;
   const wanted =
     key === undefined ? containers : containers.filter((c) => c === `${name}-${key}` || c === key);
@@ -77,7 +86,7 @@ export async function readLogs(
     throw new PreconditionError(unknownNode(name, key ?? "", nodes));
   }
   const nodeOf = (container: string): string => container.slice(name.length + 1);
-  const known = knownNodes(name);
+  const known = readiness?.nodes ?? [];
   const filter = new SecretFilter();
   const { found, unreachable } = await forSelectedContainers(name, wanted, async (container, engine) => {
     const secrets = await secretsOf(
@@ -99,7 +108,10 @@ export async function readLogs(
       .sort((a, b) => byTime(a.line, b.line))
       .map(({ container, line }) => ({ node: nodeOf(container), at: stamp(line), line: textOf(line) }));
   return {
-    containers: wanted,
+    readiness: readiness && {
+      ...readiness,
+      nodes: known.filter(({ container }) => wanted.includes(container)),
+    },
     byNode: () => logs.map(({ container, lines }) => ({ node: nodeOf(container), lines: lines.map(textOf) })),
     inOrder: () => merged(logs),
     unreachable: unreachable.map(({ why }) => why),

@@ -55,9 +55,10 @@ export interface Asked {
 export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<ClusterComparison> {
   const named = asked.stack ?? stackOf(asked.file);
   const own = named === undefined;
-  const stack = own ? await findStack(spec.name) : await projectStack(named);
-  const source = own ? "cli" : stack;
+  const source = own ? "cli" : await projectStack(named);
   const deployed = source === undefined ? undefined : await readDeployed(spec.name, source);
+  // Open the CLI's stack only now that its backend is known.
+  const stack = source === "cli" ? await findStack(spec.name) : source;
   const ownership = own
     ? (deployed?.ownership ?? newOwnership(spec))
     : await ownershipInProject(shortName(named), spec, stack, deployed);

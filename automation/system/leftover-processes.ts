@@ -3,9 +3,13 @@ import * as path from "node:path";
 import { ownVariables } from "./child-process";
 import { isConnectedTo } from "./process-connections";
 import { parentOf } from "./process-name";
+import { stateDir } from "./paths";
 
 /** This variable is set to the cluster's name in a worker and all its descendants. See `markWorker`. */
 export const workerVariable = "MESOS_MATRIX_WORKER";
+
+/** This variable names a worker's state folder. A cluster of the same name in another folder is another cluster. */
+export const stateVariable = "MESOS_MATRIX_WORKER_STATE";
 
 /** The worker's entry point, used to recognise its process. */
 export const workerProgram = "worker-main.js";
@@ -37,6 +41,8 @@ export interface LeftoverProcess {
 
 interface MarkedProcess extends LeftoverProcess {
   readonly cluster: string;
+  /** Whether it works for another state folder than this process. */
+  readonly isForeign: boolean;
   /** Set if a cell's test started the process. `run` is the folder of the cell's run. */
   readonly test: { readonly run: string; readonly masters: readonly string[] } | undefined;
 }
@@ -67,10 +73,25 @@ export function endLeftoverProcesses(cluster: string): { readonly hasSpared: boo
   // A process that is connected to its cell's masters is a framework. It would join the next cluster at that address.
   const mayBeShared = ({ pid, test }: MarkedProcess): boolean =>
     test !== undefined && busy.has(test.run) && !isConnectedTo(pid, test.masters);
-  const own = all.filter((one) => one.cluster === cluster);
+  const own = all.filter((one) => one.cluster === cluster && !one.isForeign);
   const unshared = own.filter((one) => !mayBeShared(one));
   end(unshared);
   return { hasSpared: unshared.length < own.length };
+}
+
+/**
+ * Kills the plugins of a killed Pulumi, with the helper programs that they run. Each plugin leads a process group of its
+ * own, so it would go on changing the cluster for minutes.
+ */
+export function endLeftoverPlugins(cluster: string): void {
+  const plugins = markedProcesses().filter(
+    (one) =>
+      one.cluster === cluster &&
+      !one.isForeign &&
+      one.test === undefined &&
+      /^pulumi-(?:resource|language)-/.test(path.basename(one.argv[0] ?? "")),
+  );
+  end(plugins.flatMap((one) => [{ ...one, pid: -one.pid }, one]));
 }
 
 /** Kills what the tests of these finished cells left behind, unless a test of their run is still running. */
@@ -129,7 +150,7 @@ function markedProcesses(): MarkedProcess[] {
     const test = ofTest
       ? { run: path.dirname(out), masters: value("MESOS_MATRIX_MASTERS")?.split(",") ?? [] }
       : undefined;
-    return [{ pid, argv, cluster, test }];
+    return [{ pid, argv, cluster, test, isForeign: (value(stateVariable) ?? stateDir()) !== stateDir() }];
   });
 }
 

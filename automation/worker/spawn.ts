@@ -2,7 +2,13 @@ import { addAbortListener } from "node:events";
 import * as path from "node:path";
 import { startProgram, type StartedProgram } from "../../engine/program";
 import type { Learned } from "../../plan/hidden/filter";
-import { roomForTitle, workerProgram, workerVariable } from "../system/leftover-processes";
+import {
+  endLeftoverPlugins,
+  roomForTitle,
+  stateVariable,
+  workerProgram,
+  workerVariable,
+} from "../system/leftover-processes";
 import { ownProcess } from "../system/process-name";
 import {
   stackOf,
@@ -13,6 +19,7 @@ import {
   type Progress,
   type ToWorker,
 } from "./protocol";
+import { stateDir } from "../system/paths";
 
 /** How long a worker may take to exit, or to become idle, after sending its result. */
 const exitSeconds = 10;
@@ -86,7 +93,7 @@ export class WorkerProcess {
       // Pulumi would be interrupted twice.
       detached: true,
       stdio: ["ignore", output, output, "ipc"],
-      env: { [workerVariable]: cluster },
+      env: { [workerVariable]: cluster, [stateVariable]: stateDir() },
     });
     this.#child = child;
     this.exited = new Promise((resolve) => {
@@ -157,6 +164,7 @@ export class WorkerProcess {
     const onTurn = link && addAbortListener(link.turn, () => this.#send({ kind: "turn" }));
     const ended = Promise.race([idle, this.exited]).then((died) => {
       over = true;
+      if (killed) endLeftoverPlugins(stackOf(job));
       onFramework?.[Symbol.dispose]();
       onTurn?.[Symbol.dispose]();
       clearTimeout(timer);

@@ -8,7 +8,7 @@ import type { SshLogin } from "../../config/spec";
 import { ownFiles } from "../../plan/hosts/logins";
 import { ownerOf } from "../../plan/logical-names";
 import type { HostLogin, SshHostPlan, StoredIn } from "../../plan/types";
-import { runProgram } from "../program";
+import { backendVariables, queryStacks } from "../pulumi-cli";
 import { hostRecordFile } from "../state-folder";
 import { HostError } from "./host-error";
 import { pinnedLine, type Reachable, where } from "./login";
@@ -141,11 +141,9 @@ export async function withFiles<T>(
  * Asks Pulumi for the decrypted state. The Docker provider could hand us a key only in the arguments of ssh, which every
  * user can read. A helper inherits the backend and the passphrase from Pulumi, and an export needs no lock.
  */
-async function exported(host: Reachable, { stack }: StoredIn): Promise<readonly Resource[]> {
-  const { MESOS_MATRIX_PULUMI_ROOT: root = "" } = process.env;
-  const pulumi = root === "" ? "pulumi" : path.join(root, "bin", "pulumi");
-  const args = ["stack", "export", "--show-secrets", "--non-interactive", "--stack", stack];
-  const { code, stdout, stderr, startError } = await runProgram(pulumi, args, { timeout: 120 });
+async function exported(host: Reachable, { stack, cluster }: StoredIn): Promise<readonly Resource[]> {
+  const args = ["export", "--show-secrets", "--stack", stack];
+  const { code, stdout, stderr, startError } = await queryStacks(args, backendVariables.get(cluster), 120);
   if (code === 0)
     return (JSON.parse(stdout) as { deployment: { resources?: Resource[] } }).deployment.resources ?? [];
   const why = startError?.message ?? /^error: (.*)/m.exec(stderr)?.[1] ?? "pulumi stack export failed";

@@ -5,7 +5,7 @@ const path = require("node:path");
 
 console.log(`
 To test your own framework:
-  export PATH="${path.join(__dirname, "..", "..", "bin")}:$PATH"
+  export PATH="$PATH:${path.join(__dirname, "..", "..", "bin")}"
   cd <its folder>
   mesos-matrix init matrix.yaml
   mesos-matrix run matrix.yaml`);

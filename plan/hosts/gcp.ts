@@ -186,11 +186,12 @@ export function startupVariables(plan: GcpPlan, machine: GcpMachinePlan): Record
 }
 
 /** Our labels, restricted to what Google allows: at most 63 characters from a-z, 0-9, `_` and `-`. */
-function ownLabels(name: string, { run, cell, expires }: Ownership): Record<string, string> {
+function ownLabels(name: string, { id, run, cell, expires }: Ownership): Record<string, string> {
   const labels = {
     "mesos-matrix-run": run,
     "mesos-matrix-cluster": name,
     "mesos-matrix-cell": cell,
+    ...(id === undefined ? {} : { "mesos-matrix-id": id }),
     ...(expires === undefined ? {} : { "mesos-matrix-expires": expires }),
   };
   return Object.fromEntries(Object.entries(labels).map(([key, value]) => [key, labelValue(value)]));

@@ -1,8 +1,8 @@
 // Recovery from real stack states. test/integration/library-failures.test.ts does it with Pulumi and a running cluster.
 import assert from "node:assert/strict";
 import { recovered, recoveryRefusal } from "../../automation/clusters/change/lost-plan";
-import { reconcile } from "../../automation/clusters/inventory/deployed";
-import { ownershipIn } from "../../automation/clusters/inventory/find-cluster";
+import { reconcile } from "../../automation/clusters/inventory/reconcile";
+import { ownershipIn } from "../../plan/identity";
 import { remainsIn } from "../../automation/clusters/inventory/remains";
 import { clusterSpec } from "../../automation/library/specs";
 import type { StackState } from "../../automation/clusters/pulumi/state";

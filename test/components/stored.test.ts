@@ -6,11 +6,14 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { imageRequestKeys } from "../../automation/clusters/images/resolve";
 import { readRecord, recordedPlan } from "../../automation/clusters/inventory/cluster-record";
-import { deployedPlan, reconcile } from "../../automation/clusters/inventory/deployed";
+import { deployedPlan } from "../../automation/clusters/inventory/deployed";
+import { reconcile } from "../../automation/clusters/inventory/reconcile";
 import { readResults } from "../../automation/runs/results/previous-runs";
 import { jsonReport } from "../../automation/report/formats/json";
 import { changesBetween } from "../../plan/changes/changes";
 import { planAgain, stateOf, storedFile, storedStacks } from "../stored/stacks";
+import type { ClusterPlan } from "../../plan/types";
+import { FakeDocker, inspected, useFakeDocker } from "../unit/fake-docker";
 
 for (const stored of storedStacks) {
   describe(`a stack created with ${stored.madeBy} at commit ${stored.release}`, () => {
@@ -41,6 +44,13 @@ for (const { release, name, mesos, containers, failed } of releases) {
   describe(`a cluster's local metadata file written at commit ${release}`, () => {
     const home = process.env.XDG_STATE_HOME;
     let scratch = "";
+    /** Finds the cluster by its record alone, on a fake engine that still has one of its containers. */
+    const foundPlan = async (): Promise<ClusterPlan> => {
+      const labels = recordedPlan(name)?.plan.labels;
+      using docker = new FakeDocker(`case "$*" in "container ls"*) echo node ;; ${inspected(labels)} esac`);
+      const restore = useFakeDocker(docker.folder);
+      return await deployedPlan(name).finally(restore);
+    };
 
     before(() => {
       scratch = process.env.XDG_STATE_HOME = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-stored-"));
@@ -56,7 +66,7 @@ for (const { release, name, mesos, containers, failed } of releases) {
 
     it("provides the plan that the status, env, logs and down commands need", async () => {
       assert.deepEqual([readRecord(name)?.mesos, readRecord(name)?.target], [mesos, "local"]);
-      assert.equal((await deployedPlan(name)).containers.length, containers);
+      assert.equal((await foundPlan()).containers.length, containers);
     });
 
     it("matches the Pulumi state, so no unfinished update is reported", async () => {
@@ -66,7 +76,7 @@ for (const { release, name, mesos, containers, failed } of releases) {
         recordedPlan(name),
       );
       assert.deepEqual([attempted, doubts], [undefined, []]);
-      assert.deepEqual(applied, await deployedPlan(name));
+      assert.deepEqual(applied, await foundPlan());
     });
   });
 

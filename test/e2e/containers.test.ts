@@ -82,7 +82,7 @@ describe("the example with a scheduler and a database, on two versions with --re
       report.cells.map(({ reused }) => reused),
       [true, true],
     );
-    const states = JSON.stringify([...clusters].map(readStateFile));
+    const states = JSON.stringify([...clusters].map((name) => readStateFile(name)));
     const files = [...[...clusters].map(stackFolder), report.out].map(textsBelow).join("\n");
     for (const stored of [states, files]) {
       assert.ok(stored.includes("pg_isready"));

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { type Deployment, LocalWorkspace, PulumiCommand, Stack } from "@pulumi/pulumi/automation";
 import { clusterArgs, declareCluster } from "../../automation/clusters/change/program";
-import { readDeployed, reconcile } from "../../automation/clusters/inventory/deployed";
+import { readDeployed } from "../../automation/clusters/inventory/deployed";
+import { reconcile } from "../../automation/clusters/inventory/reconcile";
 import { MesosCluster } from "../../automation/library/program";
 import { pulumiPreview } from "../../automation/preview/pulumi";
 import type { StackState } from "../../automation/clusters/pulumi/state";

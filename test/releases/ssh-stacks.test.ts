@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync, renameSync } from "node:fs";
 import * as path from "node:path";
 import { root, Scratch, start, uniqueName } from "../e2e/harness";
+import { everythingIn } from "../e2e/team";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { tracesOn, UserSsh } from "../lab/user-ssh";
@@ -11,7 +12,7 @@ import { succeeds, Workstation } from "../lab/workstation";
 import { needsLab } from "../needs-root";
 import { checkOut, withOwnState } from "./released-tree";
 
-for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20"]) {
+for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20", "459712c7"]) {
   needsLab.describe(`a stack on an ssh host that ${release} created`, function () {
     this.timeout(1_200_000);
     const name = uniqueName("ssh-old");
@@ -61,7 +62,16 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20"]
       scratch[Symbol.dispose]();
     });
 
-    it("is removed completely", assertRemoved);
+    it("is safe from another stack of that name, and is removed completely by its own", async () => {
+      const before = await everythingIn(lab);
+      await using other = new Workstation({});
+      const { code, stderr } = await other.cli(["up", file(2)]);
+      assert.equal(code, 3, stderr);
+      assert.match(stderr, /belongs to another stack/);
+      for (const verb of ["down", "gc"]) await succeeds(other.cli([verb, name]));
+      assert.deepEqual(await everythingIn(lab), before);
+      await assertRemoved();
+    });
 
     it("keeps its containers, firewall and sshd settings through an update, and is then removed", async () => {
       const containers = async (): Promise<string[]> =>
@@ -77,9 +87,11 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20"]
         before.filter((id) => !after.includes(id)),
         [],
       );
-      assert.deepEqual(actions().split("\n").filter(Boolean), ["prepare", "apply"]);
+      // The scripts of earlier releases were remote commands, and run once more as local ones.
+      const updated = release === "459712c7" ? ["apply"] : ["prepare", "apply"];
+      assert.deepEqual(actions().split("\n").filter(Boolean), updated);
       await assertRemoved();
-      assert.deepEqual(actions().split("\n").filter(Boolean), ["prepare", "apply", "remove", "undo"]);
+      assert.deepEqual(actions().split("\n").filter(Boolean), [...updated, "remove", "undo"]);
     });
 
     it("works from another machine after its first update", async () => {

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Deployment } from "@pulumi/pulumi/automation";
 import { clusterSpec } from "../../automation/library/specs";
-import { ownershipIn } from "../../automation/clusters/inventory/find-cluster";
+import { ownershipIn } from "../../plan/identity";
 import { packageRoot } from "../../automation/system/paths";
 import { loadClusterFile, loadStackConfig } from "../../config/load";
 import type { ClusterSpec } from "../../config/spec";

@@ -74,7 +74,7 @@ export class FakeDocker {
   }
 
   /** Writes a cluster's local metadata file, as `up` does. */
-  record(name: string, plan: object = { containers: [], readiness: { nodes: [] } }): void {
+  record(name: string, plan: object = { containers: [], hosts: [], readiness: { nodes: [] } }): void {
     const folder = path.join(this.folder, "mesos-matrix", "stacks", name);
     mkdirSync(folder, { recursive: true });
     const record = {

@@ -134,6 +134,8 @@ export function addClusterCommands(root: Command, act: Act): void {
     .argument("[name]", "name of the cluster")
     .option("--warm", "instead of one cluster, remove all that run --reuse has kept")
     .option("--forget-host <host...>", "a host that will not come back: nothing is removed there")
+    .option("--without-state", "remove whatever has this name, even if it is another stack's")
+    .option("--file <file>", "with --without-state: a file that names its hosts")
     .option(
       "--remove-attached",
       "also remove other containers in its network; without this they are only disconnected",
@@ -275,7 +277,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     });
   root
     .command("ls")
-    .description("list the clusters on this machine")
+    .description("list the clusters on this machine and in your backend")
     .addOption(json)
     .action((options: { json?: boolean }) => act(async () => (await import("./ls.js")).lsCommand(options)));
 }

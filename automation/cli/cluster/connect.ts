@@ -8,7 +8,8 @@ import { runChild, shellCode } from "../../system/child-process";
 import type { Interruption } from "../interruption";
 import { print } from "../messages";
 import { rowFormat } from "./ready-text";
-import { manualTest, runningPlan } from "./running";
+import { manualTest } from "./running";
+import { visiblePlan } from "../../clusters/inventory/deployed";
 
 /**
  * `mesos-matrix connect NAME [-- CMD...]`: opens tunnels to every node of a cluster and a SOCKS proxy into
@@ -19,7 +20,7 @@ export async function connectCommand(
   command: readonly string[],
   interruption: Interruption,
 ): Promise<number> {
-  const plan = await runningPlan(name);
+  const plan = await visiblePlan(name);
   const lost = new AbortController();
   const signal = AbortSignal.any([interruption.signal, lost.signal]);
   const onLost = (text: string): void =>

@@ -3,14 +3,18 @@ import { clearDrills } from "../../drills/clear";
 import { abandonedEntries } from "../../drills/journal";
 import { holderReason, judgeGarbage, withoutHolders } from "../../clusters/inventory/garbage";
 import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../clusters/inventory/holds/hold";
-import { inventory } from "../../clusters/inventory/known-clusters";
+import { inventory, type KnownCluster, knownOf } from "../../clusters/inventory/known-clusters";
 import { removeUnusedLoginFiles } from "../../clusters/inventory/login-files";
 import { requireOwnEngine } from "../../clusters/inventory/own-engine";
-import { abandonedTempFolders, removeTempFolder } from "../../system/temp-folders";
+import { abandonedTempFolders, avoidFullTmpdir, removeTempFolder } from "../../system/temp-folders";
 import { remove } from "./down";
 import { showStorage, type StorageOptions } from "./gc-storage";
 import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
+import { identityOf } from "../../../plan/identity";
+import { type Confirmed, confirmGarbage } from "../../clusters/inventory/confirm-garbage";
+import { findCluster } from "../../clusters/inventory/find-cluster";
+import type { Unknown } from "../../clusters/pulumi/read-stack";
 
 export interface GcCommandOptions extends StorageOptions {
   /** Only consider the clusters of the run with this id. */
@@ -44,6 +48,7 @@ export async function gcCommand(
   options: GcCommandOptions,
   interruption: Interruption,
 ): Promise<number> {
+  avoidFullTmpdir();
   const done: Outcome[] = [];
   const tell = (outcome: Outcome): void => {
     done.push(outcome);
@@ -54,19 +59,23 @@ export async function gcCommand(
   const selected = (await inventory()).filter(
     ({ name, run }) => everything || names.includes(name) || run === options.run,
   );
-  for (const name of names)
-    if (!selected.some((cluster) => cluster.name === name)) say(`there is no cluster ${name}`);
+  for (const name of names.filter((one) => !selected.some((cluster) => cluster.name === one))) {
+    const cluster = await findCluster(name);
+    if (cluster.kind === "found") selected.push(knownOf(cluster));
+    else if (cluster.kind === "absent") say(`there is no cluster ${name}`);
+    else tell({ kind: "cluster", name, outcome: "could not be removed", why: cluster.why });
+  }
   // Remove machine pools first, because deleting a machine also removes the clusters on it.
   const clusters = selected.sort((a, b) => Number(b.pool) - Number(a.pool));
   for (const cluster of clusters) {
     if (interruption.signal.aborted) return 130;
-    const { remove: garbage, why } = judgeGarbage(cluster, new Date());
     const { name } = cluster;
-    if (!garbage) {
-      tell({ kind: "cluster", name, outcome: "stays", why });
-      if (cluster.stack && abandonedEntries(name).size > 0) tell(await undoDrills(name, dry));
-    } else if (dry) tell({ kind: "cluster", name, outcome: "would be removed", why });
-    else tell(await collect(name, interruption));
+    const judged = await judge(cluster, names.includes(name));
+    const outcome =
+      judged.outcome === "would be removed" && !dry ? await collect(cluster, interruption) : judged;
+    tell(outcome);
+    if (outcome.outcome === "stays" && cluster.stack && abandonedEntries(name).size > 0)
+      tell(await undoDrills(name, dry));
   }
   if (!dry && everything) {
     removeStaleHolds();
@@ -83,20 +92,39 @@ export async function gcCommand(
   return done.some(({ outcome }) => outcome.startsWith("could not")) ? 1 : 0;
 }
 
+/** Reading a cluster's stack and hosts takes time, so that is done only if it looks like garbage or was named. */
+async function judge(cluster: KnownCluster, isNamed: boolean): Promise<Outcome> {
+  const about = { kind: "cluster", name: cluster.name } as const;
+  const { remove: garbage, why } = judgeGarbage(cluster, new Date());
+  const isInReach = (cluster.worker ?? cluster.otherEngine ?? cluster.mayRunElsewhere) === undefined;
+  if (!garbage && !(isNamed && isInReach)) return { ...about, outcome: "stays", why };
+  return outcomeOf(cluster, await confirmGarbage(cluster));
+}
+
+function outcomeOf({ name }: KnownCluster, answer: Confirmed | Unknown): Outcome {
+  const outcome =
+    answer.kind === "unknown" ? "could not be removed" : answer.remove ? "would be removed" : "stays";
+  return { kind: "cluster", name, outcome, why: answer.why };
+}
+
 /** Judges a cluster again while holding it, because it may have been extended, or created anew, since the listing. */
-async function collect(name: string, interruption: Interruption): Promise<Outcome> {
+async function collect(listed: KnownCluster, interruption: Interruption): Promise<Outcome> {
+  const [{ name }, identity] = [listed, identityOf(listed)];
   const about = { kind: "cluster", name } as const;
   try {
     using _hold = holdCluster(name, "removal", { work: "gc" });
-    const cluster = (await inventory()).find((one) => one.name === name);
+    const cluster =
+      listed.here || listed.stack
+        ? (await inventory()).find((one) => one.name === name && identityOf(one) === identity)
+        : listed;
     if (cluster === undefined) return { ...about, outcome: "removed", why: "it is already gone" };
-    const { remove: garbage, why } = judgeGarbage(withoutHolders(cluster), new Date());
-    if (!garbage) return { ...about, outcome: "stays", why };
-    return {
-      ...about,
-      outcome: (await remove(name, interruption)) ? "removed" : "could not be removed",
-      why,
-    };
+    const answer = await confirmGarbage(withoutHolders(cluster));
+    if (answer.kind === "unknown" || !answer.remove) return outcomeOf(cluster, answer);
+    const isGone = await remove(name, interruption, {
+      backend: answer.backend,
+      identity: identity || undefined,
+    });
+    return { ...about, outcome: isGone ? "removed" : "could not be removed", why: answer.why };
   } catch (error) {
     if (!(error instanceof ClusterHeldError)) throw error;
     return { ...about, outcome: "stays", why: holderReason(error.holder) };

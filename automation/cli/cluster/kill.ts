@@ -1,7 +1,6 @@
 import { marathonFailover } from "../../../mesos/services/marathon-exit-codes";
 import { deployedPlan } from "../../clusters/inventory/deployed";
 import { requireHoldable } from "../../clusters/inventory/holds/hold";
-import { requireOwnEngine } from "../../clusters/inventory/own-engine";
 import { killNode } from "../../operations/kill";
 import type { Interruption } from "../interruption";
 import { answer, commandCaller, warn } from "../messages";
@@ -23,7 +22,6 @@ export async function killCommand(
   interruption: Interruption,
 ): Promise<number> {
   requireHoldable(name, "fault");
-  await requireOwnEngine(name);
   const plan = await deployedPlan(name);
   const request = { node: wanted, whenTaskRuns: options.whenTaskRuns === true, restart: true };
   const outcome = await killNode(plan, request, commandCaller(interruption));

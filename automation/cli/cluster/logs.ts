@@ -1,6 +1,4 @@
 import { downLinesNow } from "../../clusters/access/stopped-nodes";
-import { readRecord } from "../../clusters/inventory/cluster-record";
-import { deployedPlan } from "../../clusters/inventory/deployed";
 import { type LogLine, readLogs } from "../../operations/logs";
 import type { Interruption } from "../interruption";
 import { commandCaller, warn } from "../messages";
@@ -31,19 +29,10 @@ export async function logsCommand(
     process.stdout.write(`${JSON.stringify(logs.byNode(), null, 2)}\n`);
   else show(logs.inOrder());
   logs.unreachable.forEach(warn);
-  if (logs.unreachable.length === 0) await warnIfDown(name, logs.containers);
+  // Say if a node is down, so that the user knows why its log has ended.
+  const down =
+    logs.unreachable.length === 0 && logs.readiness ? await downLinesNow(name, logs.readiness) : [];
+  if (down.length > 0) warn(down.join("\n"));
   if (options.follow === true) await logs.follow(show);
   return logs.unreachable.length > 0 ? 3 : 0;
-}
-
-/**
- * Warns if a node is down, so that the user knows why its log has ended. Does nothing if the cluster's plan is
- * not stored on this machine.
- */
-async function warnIfDown(name: string, containers: readonly string[]): Promise<void> {
-  const readiness = readRecord(name) && (await deployedPlan(name)).readiness;
-  if (readiness === undefined) return;
-  const nodes = readiness.nodes.filter(({ container }) => containers.includes(container));
-  const lines = await downLinesNow(name, { ...readiness, nodes });
-  if (lines.length > 0) warn(lines.join("\n"));
 }

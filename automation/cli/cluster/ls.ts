@@ -1,29 +1,20 @@
 import * as os from "node:os";
 import { printable } from "../../../config/problems/wording";
-import { containerStates } from "../../../engine/container-state";
-import { hasFinished } from "../../../readiness/judge-user";
-import { knownNodes } from "../../clusters/inventory/deployed";
-import { labelledClusters } from "../../clusters/inventory/engine-labels";
-import { onEngines } from "../../clusters/inventory/all-engines";
-import { recordedHosts } from "../../clusters/inventory/host-record";
-import { inventory, type KnownCluster, knownOfProgram } from "../../clusters/inventory/known-clusters";
-import { findProgramCluster, programClusterNames } from "../../clusters/inventory/program-record";
+import type { KnownCluster } from "../../clusters/inventory/known-clusters";
+import { listClusters, type Listed } from "../../clusters/inventory/list-clusters";
 import type { WarmStatus } from "../../clusters/inventory/warm-record";
 import { livenessOf, pidOf } from "../../system/process-name";
-import { answer, say } from "../messages";
-
-type Listed = Omit<KnownCluster, "running"> & { readonly running: number | undefined };
+import { answer, say, warn } from "../messages";
 
 /**
- * `mesos-matrix ls`: lists every cluster that has resources on the local Docker engine or was created from
- * this machine.
+ * `mesos-matrix ls`: lists every cluster that has resources on the local Docker engine, was created from
+ * this machine, or has a stack in the user's backend.
  */
 export async function lsCommand(options: { json?: boolean }): Promise<number> {
-  const own = await withRunningCounts(await inventory());
-  const all = await Promise.all([...own, ...(await onHostsOfPrograms(own))].map(withoutFinishedJobs));
-  const clusters = all.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const { clusters, problems } = await listClusters();
+  for (const problem of problems) warn(problem);
   if (clusters.length === 0 && options.json !== true) {
-    say("no clusters");
+    say(problems.length === 0 ? "no clusters" : "no other place shows a cluster");
     return 0;
   }
   const now = Date.now();
@@ -50,52 +41,6 @@ export async function lsCommand(options: { json?: boolean }): Promise<number> {
   return 0;
 }
 
-/**
- * Counts each cluster's running containers. For a remote cluster this queries its hosts, and the count is unknown
- * if a host does not respond. A cluster that was removed by hand is omitted, even though its record still exists.
- */
-async function withRunningCounts(clusters: readonly KnownCluster[]): Promise<Listed[]> {
-  const all = await Promise.all(
-    clusters.map(async (cluster) => {
-      const listed = cluster.here || cluster.pool || cluster.worker !== undefined;
-      if (cluster.target === "local") return listed ? [cluster] : [];
-      const { found, unreachable } = await onEngines(cluster.name, ({ engine }) => labelledClusters(engine));
-      const own = found.flat().filter(({ name }) => name === cluster.name);
-      const running = own.reduce((sum, one) => sum + one.running, 0);
-      if (own.length === 0 && unreachable.length === 0 && !listed) return [];
-      return [{ ...cluster, running: unreachable.length > 0 ? undefined : running }];
-    }),
-  );
-  return all.flat();
-}
-
-/** Lists the other clusters, which Pulumi programs created on other machines. */
-async function onHostsOfPrograms(listed: readonly Listed[]): Promise<Listed[]> {
-  const names = programClusterNames().filter(
-    (name) => recordedHosts(name).length > 0 && listed.every((cluster) => cluster.name !== name),
-  );
-  return (await Promise.all(names.map(findProgramCluster)))
-    .filter((found) => found !== undefined)
-    .map((found) => ({
-      ...knownOfProgram(found),
-      ...(found.hasUnreachableHost ? { running: undefined } : {}),
-    }));
-}
-
-/** Leaves a migration that has finished out of the count, so that the cluster does not look partly down. */
-async function withoutFinishedJobs(cluster: Listed): Promise<Listed> {
-  const { name, running, containers } = cluster;
-  if (running === undefined || running === containers) return cluster;
-  const jobs = knownNodes(name).filter(({ user }) => user !== undefined);
-  if (jobs.length === 0) return cluster;
-  const names = jobs.map(({ container }) => container);
-  const { found } = await onEngines(name, ({ engine }) => containerStates(names, { engine }));
-  const finished = jobs.filter((job) =>
-    found.some((states) => hasFinished({ node: job, container: states.get(job.container) })),
-  );
-  return { ...cluster, containers: containers - finished.length };
-}
-
 function expiry({ expires }: Pick<KnownCluster, "expires">, now: number): string {
   if (expires === undefined) return "never";
   const left = Date.parse(expires) - now;
@@ -106,16 +51,8 @@ function expiry({ expires }: Pick<KnownCluster, "expires">, now: number): string
  * Describes which run or process owns a cluster. The description includes the run's folder, so that the user
  * can tell which project the cluster belongs to.
  */
-function state({
-  worker,
-  owner,
-  kept,
-  extended,
-  run,
-  pool,
-  folder,
-  warm,
-}: Omit<KnownCluster, "running">): string {
+function state({ worker, owner, kept, extended, run, pool, folder, warm, unconfirmed }: Listed): string {
+  if (unconfirmed === true) return "its stack cannot be read";
   const where = folder === undefined ? "" : ` in ${printable(fromHome(folder))}`;
   if (warm !== undefined) return `warm (${warmStates[warm.state]})${where}`;
   const named = `run ${run}${where}`;

@@ -5,16 +5,8 @@ import type { ClusterPlan } from "../../../plan/types";
 import type { AccessOptions } from "../../clusters/access/access";
 import type { Endpoints } from "../../clusters/access/endpoints";
 import { LibmesosError, prepareLibmesos, relayOnlyError } from "../../clusters/checks/libmesos";
-import { visiblePlan } from "../../clusters/inventory/deployed";
-import { requireOwnEngine } from "../../clusters/inventory/own-engine";
 import { workFolder } from "../../clusters/inventory/program-record";
 import { say, warn } from "../messages";
-
-/** Finds a cluster by its name, whether the CLI or a Pulumi program created it. */
-export async function runningPlan(name: string): Promise<ClusterPlan> {
-  await requireOwnEngine(name);
-  return visiblePlan(name);
-}
 
 /** Describes a test that the user runs by hand, on a cluster that another command created. */
 export function manualTest(plan: ClusterPlan, signal?: AbortSignal): AccessOptions {

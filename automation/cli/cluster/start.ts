@@ -1,6 +1,5 @@
-import { deployedPlan } from "../../clusters/inventory/deployed";
+import { visiblePlan } from "../../clusters/inventory/deployed";
 import { requireHoldable } from "../../clusters/inventory/holds/hold";
-import { requireOwnEngine } from "../../clusters/inventory/own-engine";
 import { startNodes } from "../../operations/start";
 import type { Interruption } from "../interruption";
 import { answer, commandCaller, warn } from "../messages";
@@ -16,8 +15,7 @@ export async function startCommand(
   interruption: Interruption,
 ): Promise<number> {
   requireHoldable(name, "fault");
-  await requireOwnEngine(name);
-  const plan = await deployedPlan(name);
+  const plan = await visiblePlan(name);
   const { started, isDone, stillDown, problem } = await startNodes(plan, wanted, commandCaller(interruption));
   const already = `${wanted ?? "every node"} ${isDone ? "has finished" : "runs"} already`;
   const did = started.length === 0 ? already : `started ${started.join(", ")}`;

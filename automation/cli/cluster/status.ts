@@ -9,7 +9,6 @@ import { findDownNodes, downLines, downLinesNow } from "../../clusters/access/st
 import { containerEndpoints } from "../../clusters/access/container-endpoints";
 import { findEndpoints } from "../../clusters/access/endpoints";
 import { visiblePlan } from "../../clusters/inventory/deployed";
-import { requireOwnEngine } from "../../clusters/inventory/own-engine";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { readyText } from "./ready-text";
@@ -30,7 +29,6 @@ export async function statusCommand(
   options: StatusCommandOptions,
   { signal }: Interruption,
 ): Promise<number> {
-  await requireOwnEngine(name);
   const { readiness, containers } = await visiblePlan(name);
   const mesos = mesosKind(containers);
   const { seen, failures } = await withHosts(readiness.hosts, async (links) => {
@@ -102,7 +100,6 @@ export async function waitCommand(
   { timeout, json }: { readonly timeout?: number; readonly json?: boolean },
   { signal }: Interruption,
 ): Promise<number> {
-  await requireOwnEngine(name);
   const plan = await visiblePlan(name);
   const { readiness } = plan;
   const proof = await proveReady(

@@ -12,7 +12,6 @@ import { upgradeSteps } from "../../clusters/change/upgrade-steps";
 import { readRecord } from "../../clusters/inventory/cluster-record";
 import { deployedPlan, readDeployed } from "../../clusters/inventory/deployed";
 import { requireHoldable } from "../../clusters/inventory/holds/hold";
-import { requireOwnEngine } from "../../clusters/inventory/own-engine";
 import { requireNeverWarm } from "../../clusters/warm/blueprint";
 import type { Interruption } from "../interruption";
 import { print, say, warn } from "../messages";
@@ -42,7 +41,6 @@ export async function upgradeCommand(
   const typed = shellWord(written);
   requireNeverWarm(name);
   if (!plan) requireHoldable(name, "update");
-  await requireOwnEngine(name);
   const before = await deployedPlan(name);
   const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
   if (given === undefined) {

@@ -1,10 +1,10 @@
 import { withHosts } from "../../../engine/hosts";
 import { findLeader } from "../../../readiness/ask";
-import { deployedPlan } from "../inventory/deployed";
+import { visiblePlan } from "../inventory/deployed";
 
 /** The key of a running cluster's leading master. */
 export async function leaderOf(name: string): Promise<string | undefined> {
-  const { readiness } = await deployedPlan(name);
+  const { readiness } = await visiblePlan(name);
   return withHosts(readiness.hosts, async (links) => (await findLeader(readiness, links))?.node.key);
 }
 

@@ -8,7 +8,7 @@ import type { ClusterChange } from "../../../plan/cluster-change";
 import { contentsOf } from "../../../plan/contents";
 import { billingNotes, buildNotes } from "../../../plan/notes";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
-import { readDeployed, readRemains } from "../inventory/deployed";
+import { readDeployed, readIdentity, readRemains } from "../inventory/deployed";
 import { recordProgramPlan } from "../inventory/program-record";
 import { refuseDeadAgent } from "../pulumi/ssh-agent";
 import { readContents } from "../../system/secrets";
@@ -19,6 +19,9 @@ import { killForgottenProcesses } from "../removal/forgotten-processes";
 import { earlierCredentials } from "../security/generated";
 import { recovered, recoveryRefusal } from "./lost-plan";
 import { programUpdate, type ProgramUpdate } from "./program-update";
+import { ownStack } from "../hosts/connections";
+import { newIdentity } from "../inventory/ownership";
+import { driftWarning } from "./drift";
 
 /**
  * If this environment variable is set and not empty, the Pulumi program resolves its images again. A variable
@@ -59,7 +62,8 @@ export async function changeInProgram(
   if (spec.target.kind === "gcp") await refuseDeadAgent();
   const deployed = await readDeployed(spec.name, "program");
   const options = {
-    ownership: { run, cell, expires },
+    ownership: { ...newIdentity(ownStack()), run, cell, expires },
+    stored: await readIdentity(spec.name, deployed?.plan),
     refresh: (process.env[refreshVariable] ?? "") !== "",
     say,
     signal: undefined,
@@ -76,12 +80,13 @@ export async function changeInProgram(
   const [summary, warning] = [changeSummary(change), dangerWarning(change)];
   if (summary !== undefined) await pulumi.log.info(summary);
   if (warning !== undefined) await pulumi.log.warn(warning);
+  const drift = await driftWarning(change);
+  if (drift !== undefined) await pulumi.log.warn(drift);
   const update = await programUpdate(change, say);
   if (!pulumi.runtime.isDryRun()) {
     // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
     if (change.before !== undefined && update.begin === undefined) await killForgottenProcesses(spec.name);
-    // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
-    recordProgramPlan(deployed?.plan ?? change.after.plan);
+    if (deployed?.plan !== undefined) recordProgramPlan(deployed.plan);
   }
   return { ...change, after: { ...change.after, update } };
 }

@@ -22,11 +22,18 @@ import { throwIfRefused, reviewForLocalEngine } from "../checks/engine-review";
 import { withClusterPasswords } from "../security/passwords";
 import { findImages, prepareCluster } from "./prepare";
 import { tasksAtRisk } from "../checks/tasks-at-risk";
+import { localHost } from "../../../plan/host-choice";
+import { proofWith, withIdentity } from "../../../plan/identity";
+import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
+import type { StoredIdentity } from "../inventory/stored-identity";
 
 export interface ChangeOptions extends WorkOptions {
   /** The existing cluster from `readDeployed`, or undefined for a new cluster. */
   readonly deployed: Deployed | undefined;
+  /** An existing cluster keeps its identity, whichever one this has. */
   readonly ownership: Ownership;
+  /** How the stack knows the cluster, if `deployed` does not say. */
+  readonly stored?: StoredIdentity;
   /** Images that the caller has already resolved, as a matrix run does for its cells. */
   readonly images?: PlanInputs["images"];
   /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
@@ -53,11 +60,14 @@ export interface ChangeOptions extends WorkOptions {
  * plan and lists the risky changes that need the user's confirmation. All entry points plan through this
  * function. It does not modify the cluster, and the caller decides what to do about the returned `dangers`
  * and `tasksAtRisk`.
- * @throws PreconditionError if this machine cannot run the cluster, or an image is unavailable
+ * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or another stack has its name
  */
 export async function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
-  const { deployed: before, ownership, refresh = false, fixedPorts, say, signal } = options;
+  const { deployed: before, refresh = false, fixedPorts, say, signal } = options;
   const spec = keepingWithoutLeader(wanted, before?.plan);
+  const { identity = options.ownership, proof: known = { identities: [] } } = options.stored ?? before ?? {};
+  const ownership = withIdentity(options.ownership, identity);
+  const proof = proofWith(known, ownership);
   const review = await reviewForLocalEngine(spec);
   options.onReview?.(review);
   if (options.reportOnly !== true) {
@@ -65,6 +75,8 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
     for (const warning of checkCertificates([spec])) say(warning);
     await requireOpenssl([spec]);
   }
+  if (spec.target.kind === "local")
+    await requireFreeName(spec.name, proof, [{ kind: "local", key: localHost }]);
 
   // If none of the cluster's resources exist any more, treat it as new: it has no images to keep and no data
   // to lose.
@@ -80,6 +92,8 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
     before: before?.plan,
     isRecorded: options.isRecorded === true,
   });
+  if (spec.target.kind === "ssh" && !hasUniqueName(prepared))
+    await requireFreeName(spec.name, proof, prepared.plan.hosts);
   const plan = options.heldBack === undefined ? prepared.plan : holdingBack(prepared.plan, options.heldBack);
   const after = await withClusterPasswords({ ...prepared, plan }, running !== undefined);
 
@@ -97,6 +111,7 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
   return {
     before,
     after,
+    proof,
     review,
     diff,
     dangers: dangers.filter(({ id }) => !spec.confirm.includes(id) && !(keepsQuorum && id === "quorum-loss")),
@@ -127,7 +142,13 @@ function keptImages(spec: ClusterSpec, deployed: ClusterPlan | undefined): PlanI
  * containers are still running.
  */
 async function mayDifferFromState({ target }: ClusterSpec, before: Deployed | undefined): Promise<boolean> {
-  if (target.kind !== "local" || before?.applied === undefined || before.interrupted) return true;
+  if (
+    target.kind !== "local" ||
+    before?.applied === undefined ||
+    before.interrupted ||
+    before.attempted !== undefined
+  )
+    return true;
   return !(await isFullyRunning(before.plan ?? before.applied));
 }
 

@@ -4,7 +4,7 @@ import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import { logicalName } from "../../../plan/logical-names";
 import { recoveredPlan, type Remains } from "../../../plan/recovered-plan";
 import type { ClusterPlan, Role } from "../../../plan/types";
-import { ownershipIn } from "../inventory/find-cluster";
+import { ownershipIn } from "../../../plan/identity";
 
 /**
  * Describes a cluster whose plan is missing from the state. If it was never ready, it has no applied plan, and so

@@ -12,7 +12,7 @@ import { type AppliedPlan, appliedPlan, type Outcome } from "../../../plan/appli
 import type { ClusterChange } from "../../../plan/cluster-change";
 import { localHost } from "../../../plan/host-choice";
 import { changingPrograms } from "../../../plan/living-containers";
-import type { ClusterPlan } from "../../../plan/types";
+import type { ClusterPlan, HostPlan } from "../../../plan/types";
 import { bridgeOf } from "../../../plan/user-places";
 import { rollOut } from "../../../readiness/rollout";
 import { readRemains, readUpdates } from "../inventory/deployed";
@@ -20,6 +20,7 @@ import { located } from "../inventory/host-addresses";
 import { recordProgramPlan } from "../inventory/program-record";
 import { refusal } from "../pulumi/program-refusal";
 import { readyToChange } from "./before-change";
+import { reserveName, releaseName } from "../inventory/name-reservation";
 
 /** The part that a Pulumi program plays in the update of one cluster, after planning it. */
 export interface ProgramUpdate extends UpdateSteps {
@@ -45,19 +46,23 @@ export async function programUpdate(
   const number = isDue ? begun + 1 : begun;
 
   let hasBegun = false;
+  let reserved: readonly HostPlan[] = [];
   const cleared = new Map<string, Promise<void>>();
   const noted: string[] = [];
   const clear = async (engine: string | undefined): Promise<void> => {
     for (const name of await removeOrphans(plan.cluster, note, dockerIds, engine))
       say(`removed ${name}, which an interrupted update had left`);
     const network = plan.network ?? bridgeOf(plan);
-    if (network !== undefined) await removeOrphanedNetwork(plan.cluster, network.name, dockerIds, engine);
+    if (network !== undefined) await removeOrphanedNetwork(plan, network.name, dockerIds, engine);
   };
   const clearHost = async (key: string): Promise<void> => {
     if (hasBegun && !cleared.has(key)) cleared.set(key, onHost(plan, key, clear));
     await cleared.get(key);
   };
   const begin = async (): Promise<void> => {
+    reserved = await reserveName(plan, change.proof).catch(report);
+    // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
+    if (change.before?.applied === undefined) recordProgramPlan(plan);
     await readyToChange(change, { onProgress: say }).catch(report);
     hasBegun = true;
     // The network of a local cluster waits for nothing else.
@@ -65,6 +70,7 @@ export async function programUpdate(
   };
   return {
     number,
+    id: change.after.ownership.id,
     begin: isDue ? begin : undefined,
     note,
     clearHost,
@@ -72,6 +78,10 @@ export async function programUpdate(
       if (!hasBegun) return;
       noted.push(key);
       await onHost(plan, key, (engine) => beginCreation(plan, note, dockerIds, engine));
+      await releaseName(
+        plan.cluster,
+        reserved.filter((host) => host.key === key),
+      ).catch(report);
     },
     async containersRecorded() {
       await Promise.all(noted.map((key) => onHost(plan, key, (engine) => endCreation(note, engine))));

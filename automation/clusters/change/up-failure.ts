@@ -9,7 +9,7 @@ import { unreachableMachinesHint } from "../hosts/gcp/ssh-access";
 import { onHosts } from "../inventory/all-engines";
 import { UncaughtError } from "../pulumi/lost-program";
 import { isLocked } from "../pulumi/stack";
-import { lockHolder, otherHolder } from "../pulumi/stack-lock";
+import { lockHolder, lockRemedy, otherHolder } from "../pulumi/stack-lock";
 import type { UpOutcome } from "../pulumi/up-outcome";
 import { notReady } from "./prove-again";
 
@@ -58,8 +58,7 @@ export function failure(error: unknown, name: string, errors: readonly string[],
 
 function lockedMessage(error: unknown, name: string): string {
   const pid = lockHolder(name);
-  const holder = pid === undefined ? otherHolder(error) : `process ${pid}`;
-  return holder === undefined
-    ? `a killed process left the stack ${name} locked\nremove the cluster with mesos-matrix down ${name}, then try again`
-    : `${holder} is working on the stack ${name}\nwait until it finishes`;
+  return pid === undefined
+    ? `${otherHolder(error) ?? "another update"} is working on the stack ${name}\n${lockRemedy(name)}`
+    : `process ${pid} is working on the stack ${name}\nwait until it finishes`;
 }

@@ -11,7 +11,7 @@ import { refusalOfUpdate } from "../hosts/gcp/refusals";
 import { updateSshRule } from "../hosts/gcp/ssh-access";
 import { openBridgesForRefresh } from "../hosts/provider-connections";
 import { changeRecord, recordCluster } from "../inventory/cluster-record";
-import { isStillDeployed } from "../inventory/deployed";
+import { unchangedStack } from "../inventory/deployed";
 import { holdCluster, type Hold } from "../inventory/holds/hold";
 import { located } from "../inventory/host-addresses";
 import { recordedHosts } from "../inventory/host-record";
@@ -23,7 +23,7 @@ import { withoutDeadAgent } from "../pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../pulumi/stack";
 import { stackFolder } from "../pulumi/stack-folder";
 import { readContents } from "../../system/secrets";
-import { concurrentChangeOutcome, type UpOutcome } from "../pulumi/up-outcome";
+import { concurrentChangeText, type UpOutcome } from "../pulumi/up-outcome";
 import { removeAbandonedApps } from "./apps";
 import { readyToChange } from "./before-change";
 import { forgetDeletedMachines } from "../removal/deleted-machines";
@@ -33,6 +33,11 @@ import { notReady, proveAgain, readyWithApps, type Progress } from "./prove-agai
 import { inOtherSubnet, lostSubnet } from "./subnet-race";
 import { failure, unreachableHostsOutcome, unreachableHostLines } from "./up-failure";
 import { progressOf } from "./up-progress";
+import type { HostPlan } from "../../../plan/types";
+import type { StackOfCluster } from "../inventory/find-stack";
+import { reserveName, hasUniqueName, releaseName } from "../inventory/name-reservation";
+import { planDigest } from "../inventory/reconcile";
+import { recoverStack } from "./recover";
 
 /** The result of `bringUp`. The stack is undefined if it was never opened. */
 export interface BringUpResult {
@@ -56,25 +61,39 @@ const smallCluster = 20;
 export async function bringUp(change: ClusterChange, options: Progress): Promise<BringUpResult> {
   const { name } = change.after.spec;
   let hold: Hold | undefined;
+  let found: StackOfCluster | undefined;
+  let reserved: readonly HostPlan[] = [];
   try {
     hold = holdCluster(name, "update", { nested: true });
-    await requireOwnEngine(name);
+    found = await unchangedStack(name, change.before);
+    if (found === undefined) throw new PreconditionError(concurrentChangeText(name));
+    if (found.record !== undefined) await requireOwnEngine(name);
+    if (!hasUniqueName(change.after)) reserved = await reserveName(change.after.plan, change.proof);
   } catch (error) {
     hold?.release();
     if (!(error instanceof PreconditionError)) throw error;
     return { up: { kind: "locked", message: error.message }, stack: undefined };
   }
-  return applyChange(change, options).finally(() => hold.release());
+  try {
+    return await applyChange(change, found, options);
+  } finally {
+    // If the engine has stopped, the reservation stays until the next update or removal.
+    await releaseName(name, reserved).catch(() => undefined);
+    hold.release();
+  }
 }
 
-async function applyChange(change: ClusterChange, options: Progress): Promise<BringUpResult> {
+async function applyChange(
+  change: ClusterChange,
+  found: StackOfCluster,
+  options: Progress,
+): Promise<BringUpResult> {
   const { before, after } = change;
   const { spec, plan } = after;
   const { signal } = options;
   const onProgress = (line: string): void => options.onProgress("ready", line);
   const errors: string[] = [];
   let stack: Stack | undefined;
-  if (!(await isStillDeployed(spec.name, before))) return { up: concurrentChangeOutcome(spec.name), stack };
   try {
     // Read the files and secrets now to fail early. Inside the Pulumi program, the error would include a stack trace.
     readContents(contentsOf(spec));
@@ -84,11 +103,13 @@ async function applyChange(change: ClusterChange, options: Progress): Promise<Br
     if (before !== undefined) await openBridgesForRefresh(spec.name, recordedHosts(spec.name), plan.hosts);
     const opened = await open(after, options);
     stack = opened.stack;
+    if (before !== undefined && (before.doubts.length > 0 || before.attempted !== undefined))
+      await recoverStack(stack, found, change, (line) => options.onProgress("create", line));
     if (opened.existed) {
       await readyToChange(change, { signal, onProgress });
       await followMovedHelpers(stack);
     }
-    recordCluster(after, engine);
+    recordCluster(after, engine, planDigest(found.state));
     const leader = await update(opened, change, errors, options);
     // Retry removing the apps that were deleted from the config, in case Marathon was down before the update.
     await removeAbandonedApps(change, onProgress);

@@ -4,6 +4,7 @@ import { buildHost } from "../../../config/targets/target";
 import { hostSchema } from "../../../config/targets/target-schema";
 import { writeLoginFile } from "../inventory/login-files";
 import { PreconditionError } from "../../../engine/precondition";
+import { findStackOf } from "../inventory/find-stack";
 
 /** The schema of a stack's `hosts` output. Each host may include the private key that the stack generated. */
 const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loose()).min(1);
@@ -14,6 +15,8 @@ const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loos
  * @throws PreconditionError if the stack does not exist or outputs no hosts
  */
 export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
+  const place = await findStackOf(stack);
+  if (place.kind === "unknown") throw new PreconditionError(place.why);
   const found = await (await import("../pulumi/stack.js")).findStack(stack);
   if (found === undefined) {
     throw new PreconditionError(

@@ -7,6 +7,7 @@ import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { ClusterPlan } from "../../../plan/types";
 import { stackFolder } from "../pulumi/stack-folder";
 import { replaceFile } from "../../system/replace-file";
+import { backendOf, pointerTo } from "../pulumi/backend-choice";
 
 /**
  * The local record of a cluster that was created from this machine. Reading it needs neither Docker nor
@@ -21,6 +22,8 @@ export interface ClusterRecord {
    * records from earlier releases.
    */
   readonly engine?: string | undefined;
+  /** The backend of the cluster's stack, from `pointerTo`. Absent in records from earlier releases. */
+  readonly backend?: string | undefined;
   readonly mesos: string;
   /** The ISO time at which the cluster was created. */
   readonly made: string;
@@ -49,6 +52,8 @@ export interface RecordedPlan {
   readonly plan: ClusterPlan;
   /** Whether Pulumi finished applying the plan. Absent in records from earlier releases. */
   readonly applied?: boolean | undefined;
+  /** The `planDigest` of the plan that the stack had before. If it has a third one now, this attempt is outdated. */
+  readonly base?: string | undefined;
 }
 
 /**
@@ -72,13 +77,19 @@ export interface GivenCluster {
  * extended expiry.
  * @param engine the selected Docker engine; by default, the recorded one is kept
  */
-export function recordCluster({ spec, ownership, plan }: PreparedCluster, engine?: string): void {
-  const before = readRecord(spec.name);
+export function recordCluster(
+  { spec, ownership, plan }: PreparedCluster,
+  engine?: string,
+  base?: string,
+): void {
+  const earlier = readRecord(spec.name);
+  const before = earlier?.ownership.id === ownership.id ? earlier : undefined;
   write({
     schema: 1,
     name: spec.name,
     target: spec.target.kind,
     engine: spec.target.kind === "local" ? (engine ?? before?.engine) : undefined,
+    backend: pointerTo(backendOf(spec.name)),
     mesos: spec.masters.version,
     made: before?.made ?? new Date().toISOString(),
     ownership,
@@ -89,6 +100,7 @@ export function recordCluster({ spec, ownership, plan }: PreparedCluster, engine
     extended: ownership.expires === undefined ? undefined : before?.extended,
     plan,
     applied: false,
+    base,
     hostsFrom: spec.target.kind === "ssh" ? spec.target.hostsFrom : undefined,
     given: before?.given,
     registry: spec.registry && withoutPassword(spec.registry),
@@ -105,6 +117,7 @@ export function recordPool(name: string, ownership: Ownership): void {
     schema: 1,
     name,
     target: "gcp",
+    backend: pointerTo(backendOf(name)),
     mesos: "",
     made: new Date().toISOString(),
     ownership,
@@ -140,12 +153,12 @@ export function readRecord(name: string): ClusterRecord | undefined {
 }
 
 /**
- * Reads the plan from a cluster's local record. Only `deployed.ts` may call this, because that module decides
+ * Reads the plan from a cluster's local record. Use it only through `reconcile`, which decides
  * whether the record or the stack's state is more up to date.
  */
 export function recordedPlan(name: string): RecordedPlan | undefined {
-  const { plan, applied } = read(name) ?? {};
-  return plan === undefined ? undefined : { plan, applied };
+  const { plan, applied, base } = read(name) ?? {};
+  return plan === undefined ? undefined : { plan, applied, base };
 }
 
 function read(name: string): StoredRecord | undefined {

@@ -1,27 +1,25 @@
-// This is the only module that reads what is deployed. It uses two sources. The stack's state has the last
-// plan that Pulumi finished applying, and the local record has the last plan that the CLI tried to apply. The
-// state takes precedence, unless the record shows that its plan was never applied.
+// Views of what is deployed: of `findCluster` for the CLI, and of the running stack for a Pulumi program.
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../../engine/precondition";
 import { withReplacements } from "../../../plan/applied-plan";
 import { same } from "../../../plan/changes/same";
 import type { Deployed } from "../../../plan/cluster-change";
 import { generatedType } from "../../../plan/generated";
-import type { Ownership } from "../../../plan/inputs";
-import { COMMAND, logicalName, ownerOf, typeAndName } from "../../../plan/logical-names";
+import { ownershipIn, withIdentity } from "../../../plan/identity";
+import { logicalName, ownerOf } from "../../../plan/logical-names";
 import type { Remains } from "../../../plan/recovered-plan";
-import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
-import { isKnown, readStateFile } from "../pulumi/backend";
-import { encryptedState } from "../pulumi/encrypted-state";
+import type { ClusterPlan } from "../../../plan/types";
+import { readStateFile } from "../pulumi/backend";
+import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import type { StackState, StateResource } from "../pulumi/state";
-import { isPool, readRecord, type RecordedPlan, recordedPlan } from "./cluster-record";
-import { labelledClusters } from "./engine-labels";
-import { findOwnership, ownershipIn } from "./find-cluster";
+import { isPool, recordedPlan } from "./cluster-record";
+import { findCluster, type FoundCluster, requireChangeable, requireCluster, usable } from "./find-cluster";
+import { findStackOf, type StackOfCluster } from "./find-stack";
 import { located } from "./host-addresses";
 import { noteStoredHosts } from "./host-record";
-import { findProgramCluster, programPlan } from "./program-record";
 import { remainsIn } from "./remains";
-import { checkState, withRecreated } from "./state-check";
+import { isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
+import { storedIdentity, type StoredIdentity } from "./stored-identity";
 import {
   deployedApps,
   plansIn,
@@ -30,6 +28,7 @@ import {
   type Updates,
   updatesIn,
 } from "./stored-plans";
+import { readWarm } from "./warm-record";
 
 /**
  * Selects which Pulumi stack to read:
@@ -39,19 +38,44 @@ import {
  */
 export type Source = "cli" | "program" | Stack;
 
-/** The plan schema version that this release can read. */
-const knownSchema = 1;
-
 /**
  * Reads what is deployed for the cluster. Returns undefined if the cluster is in neither the stack's state
  * nor a local record.
+ * @throws PreconditionError if that cannot be found out, or the cluster must not be changed from here
  */
 export async function readDeployed(name: string, source: Source = "cli"): Promise<Deployed | undefined> {
-  const stored = await readStores(name, source);
+  if (source === "cli") return ofCli(name);
+  const stored = source === "program" ? await inProgram(name) : await inStack(name, source);
   const { plan, doubts } = stored;
-  const ownership = source === "cli" ? await findOwnership(name, plan) : ownershipOf(plan);
-  const isNew = plan === undefined && ownership === undefined && doubts.length === 0;
-  return isNew ? undefined : { ...stored, ownership };
+  return plan === undefined && doubts.length === 0
+    ? undefined
+    : { ...stored, ownership: plan && ownershipIn(plan) };
+}
+
+async function ofCli(name: string): Promise<Deployed | undefined> {
+  const cluster = await findCluster(name, { toCreate: true });
+  if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
+  if (cluster.kind === "absent" || cluster.isOfProgram) return undefined;
+  requireChangeable(cluster);
+  const { stored, own, unreachable, record } = cluster;
+  const planned = record?.ownership ?? (stored.plan && ownershipIn(stored.plan));
+  // If a host does not answer, assume that the cluster is still there.
+  if (own === undefined) return { ...stored, ownership: unreachable.length > 0 ? planned : undefined };
+  const { run, cell, owner, plannedExpiry: expires } = own;
+  return { ...stored, ownership: withIdentity({ run, cell, owner, expires }, own) };
+}
+
+async function inStack(name: string, stack: Stack): Promise<Stored> {
+  const state = await exported(stack);
+  noteStoredHosts(name, state.resources ?? []);
+  const stored = reconcile(state, undefined);
+  return { ...stored, ...storedIdentity(state.resources ?? [], name, stored.plan?.labels) };
+}
+
+/** Reads how the running program's stack knows a cluster, even one that has no plan yet. */
+export async function readIdentity(name: string, plan: ClusterPlan | undefined): Promise<StoredIdentity> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return storedIdentity(await ownState(), name, plan?.labels);
 }
 
 /**
@@ -87,6 +111,17 @@ export async function readStoredFor(urn: string, name: string): Promise<StoredFo
   return storedFor(await ownState(), urn, name);
 }
 
+/** Reads the ports that the running program's stack has stored for each container that publishes any. */
+export async function readPublishedPorts(): Promise<Map<string, number[]>> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return new Map(
+    (await ownState()).flatMap(({ type, outputs }): [string, number[]][] => {
+      const ports = type.startsWith("docker:") ? ((outputs?.ports ?? []) as { external: number }[]) : [];
+      return ports.length === 0 ? [] : [[String(outputs?.name), ports.map(({ external }) => external)]];
+    }),
+  );
+}
+
 /** Reads how far the running program's earlier updates of a cluster got. */
 export async function readUpdates(name: string): Promise<Updates> {
   const { ownState } = await import("../pulumi/program-state.js");
@@ -98,8 +133,24 @@ export async function readUpdates(name: string): Promise<Updates> {
  * while holding the cluster's lock.
  */
 export async function isStillDeployed(name: string, before: Deployed | undefined): Promise<boolean> {
-  const now = await readStores(name, "cli");
-  return same(now.applied, before?.applied) && same(now.attempted, before?.attempted);
+  return (await unchangedStack(name, before)) !== undefined;
+}
+
+/**
+ * Reads a cluster's stack again. Returns undefined unless `isStillDeployed`.
+ * @throws PreconditionError if the stack cannot be read
+ */
+export async function unchangedStack(
+  name: string,
+  before: Deployed | undefined,
+): Promise<StackOfCluster | undefined> {
+  const now = await findStackOf(name, {
+    toCreate: true,
+    backend: before?.backend ?? pointerTo(defaultBackend()),
+  });
+  if (now.kind === "unknown") throw new PreconditionError(now.why);
+  const { applied, attempted } = now.stored;
+  return same(applied, before?.applied) && same(attempted, before?.attempted) ? now : undefined;
 }
 
 /** Whether the CLI began an update of the cluster that did not finish. */
@@ -112,99 +163,47 @@ export function localPlan(name: string): ClusterPlan | undefined {
   return reconcile(readStateFile(name), recordedPlan(name)).plan;
 }
 
-/** Lists the nodes of a cluster that the CLI or a program on this machine created, reading only local files. */
-export function knownNodes(name: string): readonly ReadinessNode[] {
-  return (readRecord(name) === undefined ? programPlan(name) : localPlan(name))?.readiness.nodes ?? [];
-}
-
 /**
- * Returns a cluster's newest plan, for use by read-only commands. Starts Pulumi only if no local file has the
- * plan.
+ * Returns the newest plan of a cluster that the CLI manages.
  * @throws PreconditionError if there is no such cluster
  */
 export async function deployedPlan(name: string): Promise<ClusterPlan> {
-  if (isPool(readRecord(name))) {
-    throw new PreconditionError(
-      `${name} is a set of machines, not a cluster\nsee mesos-matrix ls for the clusters on it`,
-    );
-  }
-  withHosts(name, readStateFile(name));
-  const plan = localPlan(name) ?? reconcile(withHosts(name, await stateOfCli(name)), undefined).plan;
-  if (plan !== undefined) return located(plan);
-  const known = (await labelledClusters()).map((cluster) => cluster.name);
-  if (known.includes(name)) {
-    throw new PreconditionError(
-      `${name} never became ready, so its stack has no outputs\nsee mesos-matrix logs ${name}, or remove it with mesos-matrix down ${name}`,
-    );
-  }
+  const answer = await findCluster(name);
+  // A fault must not be planned or judged by an old plan. No colleague changes the cluster of a test, though.
+  if (answer.kind === "unknown" && (answer.cached?.own?.owner ?? readWarm(name)) === undefined)
+    throw new PreconditionError(answer.why);
+  const cluster = await usable(answer);
+  if (!cluster.isOfProgram) return planOf(cluster);
   throw new PreconditionError(
-    known.length === 0
-      ? `there is no cluster ${name}, nor any other, on this machine`
-      : `there is no cluster ${name} on this machine; there ${known.length === 1 ? "is" : "are"} ${known.join(", ")}`,
+    `${name} belongs to a Pulumi program, and this command needs a cluster of mesos-matrix up\nsee mesos-matrix ls`,
   );
 }
 
 /**
- * Like `deployedPlan`, but also finds a cluster of the user's own Pulumi program. Only for commands that change nothing.
+ * Like `deployedPlan`, but also accepts a cluster of the user's own Pulumi program.
  * @throws PreconditionError if there is no such cluster
  */
 export async function visiblePlan(name: string): Promise<ClusterPlan> {
-  try {
-    return await deployedPlan(name);
-  } catch (error) {
-    const found = error instanceof PreconditionError ? await findProgramCluster(name) : undefined;
-    if (found === undefined) throw error;
-    return located(found.plan);
-  }
+  return planOf(await requireCluster(name));
+}
+
+export function locatedPlan({ stored: { plan } }: FoundCluster): ClusterPlan | undefined {
+  return plan && located(plan);
+}
+
+function planOf(cluster: FoundCluster): ClusterPlan {
+  const [{ name, record }, plan] = [cluster, locatedPlan(cluster)];
+  if (plan !== undefined) return plan;
+  throw new PreconditionError(
+    isPool(record)
+      ? `${name} is a set of machines, not a cluster\nsee mesos-matrix ls for the clusters on it`
+      : `${name} never became ready, so its stack has no outputs\nsee mesos-matrix logs ${name}, or remove it with mesos-matrix down ${name}`,
+  );
 }
 
 /** Returns the resources in a stack's state, for callers that do not need the plan. */
 export async function resourcesOf(stack: Stack): Promise<readonly StateResource[]> {
   return (await exported(stack)).resources ?? [];
-}
-
-/** Reads the resources of a cluster that is about to be removed. This needs no passphrase, and leaves secrets encrypted. */
-export async function readResources(name: string, stack: Stack): Promise<readonly StateResource[]> {
-  const state = readStateFile(name) ?? ((await encryptedState(stack)).deployment as StackState | undefined);
-  return withHosts(name, state)?.resources ?? [];
-}
-
-type Stored = Omit<Deployed, "ownership">;
-
-/** Merges the stack's state with the local record. */
-export function reconcile(state: StackState | undefined, record: RecordedPlan | undefined): Stored {
-  const stored = planIn(state?.resources ?? []);
-  const found = typeof stored === "object" ? withRecreated(stored, state ?? {}) : stored;
-  const recorded = record && withRecreated(record.plan, state ?? {});
-  const checked = checkState(state ?? {}, found);
-  const inState = typeof found === "object" ? found : undefined;
-  // Records from earlier releases do not say whether the update finished. In that case, assume that it finished if
-  // the record and the stack's state contain the same plan.
-  const reachedState = record !== undefined && (record.applied ?? same(recorded, inState));
-  const attempted = reachedState ? undefined : recorded;
-  const isAhead = attempted !== undefined && inState !== undefined && checked.doubts.length === 0;
-  const plan = attempted ?? inState ?? recorded;
-  return {
-    ...checked,
-    ...untrackedApps(plan, state?.resources ?? []),
-    plan,
-    attempted,
-    doubts: isAhead
-      ? ["the stack lacks the last change: an `up` did not finish, or a test upgraded the cluster"]
-      : checked.doubts,
-  };
-}
-
-async function readStores(name: string, source: Source): Promise<Stored> {
-  if (source === "program") return inProgram(name);
-  if (source !== "cli") return reconcile(withHosts(name, await exported(source)), undefined);
-  try {
-    return reconcile(withHosts(name, await stateOfCli(name)), recordedPlan(name));
-  } catch {
-    // Do not throw here, because the subsequent update or preview will also fail and will report Pulumi's own
-    // error.
-    return { ...reconcile(undefined, recordedPlan(name)), doubts: ["the stack's state cannot be read"] };
-  }
 }
 
 /**
@@ -230,44 +229,6 @@ async function inProgram(name: string): Promise<Stored> {
   };
 }
 
-/** Returns a state after noting its hosts, of which this machine has no record if another one created the cluster. */
-function withHosts(name: string, state: StackState | undefined): StackState | undefined {
-  if (state !== undefined) noteStoredHosts(name, state.resources ?? []);
-  return state;
-}
-
-async function stateOfCli(name: string): Promise<StackState | undefined> {
-  if (isKnown(name) === false) return undefined;
-  const state = readStateFile(name);
-  if (state !== undefined) return state;
-  const stack = await (await import("../pulumi/stack.js")).findStack(name);
-  return stack === undefined ? undefined : exported(stack);
-}
-
 async function exported(stack: Stack): Promise<StackState> {
   return ((await stack.exportStack()).deployment ?? {}) as StackState;
-}
-
-/** Extracts the plan from the state of a stack with one cluster. It is stored once the cluster is ready. */
-function planIn(resources: readonly StateResource[]): ClusterPlan | "unreadable" | undefined {
-  const plan = plansIn(resources)[0]?.plan;
-  return plan === undefined || isReadable(plan) ? plan : "unreadable";
-}
-
-function isReadable({ schema }: ClusterPlan): boolean {
-  return (schema as number) === knownSchema;
-}
-
-function untrackedApps(
-  plan: ClusterPlan | undefined,
-  resources: readonly Pick<StateResource, "urn">[],
-): Pick<Deployed, "untrackedApps"> {
-  const own = resources.filter(({ urn }) => (ownerOf(urn) ?? plan?.cluster) === plan?.cluster);
-  const names = new Set(own.map(({ urn }) => typeAndName(urn)[1]));
-  const apps = (plan?.apps ?? []).filter(({ key }) => !names.has(COMMAND.app(key)));
-  return apps.length === 0 ? {} : { untrackedApps: apps };
-}
-
-function ownershipOf(plan: ClusterPlan | undefined): Ownership | undefined {
-  return plan === undefined ? undefined : ownershipIn(plan);
 }

@@ -9,13 +9,13 @@ import {
   listVolumes,
   liveStates,
 } from "../../../engine/docker-queries";
-import type { Labels } from "../../../engine/docker-types";
+import type { DockerVolume } from "../../../engine/docker-types";
 import { hasEndpointCountBug, networkRemovalFailure } from "../../../engine/networks";
 import { isPodman } from "../../../engine/podman";
 import { type AgentObjects, cleanAfterAgents } from "../../../engine/host-cleanup";
 import { taskContainers } from "../../../engine/task-containers";
 import type { ClusterPlan } from "../../../plan/types";
-import { kindOfImage, type MesosKind } from "../../../plan/mesos-kind";
+import { byOwner, type Labelled, type Proof } from "../../../plan/identity";
 
 /** A container, network or volume that has a cluster's label. */
 export interface Leftover {
@@ -23,14 +23,46 @@ export interface Leftover {
   readonly name: string;
 }
 
-/** Lists the cluster's Docker objects, starting with its task containers. Uses the local engine by default. */
-export async function leftoversOf(cluster: string, engine?: string): Promise<Leftover[]> {
+/** A Docker object with a cluster's label. */
+export interface ClusterObject extends Leftover, Labelled {
+  /** An ISO time, or empty for a volume. */
+  readonly created: string;
+  /** Empty unless it is a container. */
+  readonly state: string;
+  readonly volume?: DockerVolume;
+}
+
+/** Lists the objects that have this cluster name, or any, no matter which stack they belong to. */
+export async function listObjects(cluster: string | undefined, engine?: string): Promise<ClusterObject[]> {
+  const filters = { label: [cluster === undefined ? LABEL.cluster : `${LABEL.cluster}=${cluster}`] };
+  const [containers, networks, volumes] = await Promise.all([
+    listContainers(filters, { engine }),
+    listNetworks(filters, { engine }),
+    listVolumes(filters, { engine }),
+  ]);
+  return [
+    ...containers.map((container): ClusterObject => ({ ...container, kind: "container" })),
+    ...networks.map(({ Id, Name, Labels, Created }): ClusterObject => {
+      return { kind: "network", id: Id, name: Name, labels: Labels ?? {}, created: Created, state: "" };
+    }),
+    ...volumes.map((volume): ClusterObject => {
+      const { Name, Labels } = volume;
+      return { kind: "volume", id: Name, name: Name, labels: Labels ?? {}, created: "", state: "", volume };
+    }),
+  ];
+}
+
+/**
+ * Lists the cluster's Docker objects, starting with its task containers. Uses the local engine by default.
+ * @param proof leaves out the objects of other stacks
+ */
+export async function leftoversOf(cluster: string, engine?: string, proof?: Proof): Promise<Leftover[]> {
   const [tasks, own] = await Promise.all([
     taskContainers(cluster, engine),
-    listClusterObjects(cluster, engine),
+    listClusterObjects(cluster, engine, proof),
   ]);
   const all: readonly (readonly [Leftover["kind"], readonly string[]])[] = [
-    ["container", [...new Set([...tasks, ...own.container])]],
+    ["container", [...new Set([...(own.hasName ? tasks : []), ...own.container])]],
     ["network", own.network],
     ["volume", own.volume],
   ];
@@ -40,23 +72,30 @@ export async function leftoversOf(cluster: string, engine?: string): Promise<Lef
 /** The names of all Docker objects that have a cluster's label, grouped by kind. The agents are listed separately. */
 interface ClusterObjects extends Readonly<Record<Leftover["kind"], readonly string[]>> {
   readonly agents: AgentObjects;
+  /** False if another stack uses the name on this engine. The task containers, which have no labels, are then its. */
+  readonly hasName: boolean;
 }
 
-async function listClusterObjects(cluster: string, engine: string | undefined): Promise<ClusterObjects> {
-  const filters = { label: [`${LABEL.cluster}=${cluster}`] };
-  const [containers, networks, volumes] = await Promise.all([
-    listContainers(filters, { engine }),
-    listNetworks(filters, { engine }),
-    listVolumes(filters, { engine }),
-  ]);
+async function listClusterObjects(
+  cluster: string,
+  engine: string | undefined,
+  proof: Proof | undefined,
+): Promise<ClusterObjects> {
+  const all = await listObjects(cluster, engine);
+  const { own, others } = proof === undefined ? { own: all, others: [] } : byOwner(all, proof);
+  const names = (kind: Leftover["kind"]): string[] =>
+    own.filter((one) => one.kind === kind).map(({ name }) => name);
+  const hasName = others.length === 0;
+  const agents = own.filter(({ labels }) => labels[LABEL.role] === "agent");
   return {
-    container: containers.map(({ name }) => name),
-    network: networks.map(({ Name }) => Name),
-    volume: volumes.map(({ Name }) => Name),
+    container: names("container"),
+    network: names("network"),
+    volume: names("volume"),
     agents: {
-      ids: containers.filter(({ labels }) => labels[LABEL.role] === "agent").map(({ id }) => id),
-      volumes: volumes.filter(({ Labels }) => Labels?.[LABEL.role] === "agent"),
+      ids: agents.filter(({ kind }) => kind === "container").map(({ id }) => id),
+      volumes: hasName ? agents.flatMap(({ volume }) => volume ?? []) : [],
     },
+    hasName,
   };
 }
 
@@ -77,19 +116,17 @@ export async function isFullyRunning({
   network,
   volumes,
 }: ClusterPlan): Promise<boolean> {
-  const [own, running] = await Promise.all([
-    listClusterObjects(cluster, undefined),
-    listContainers({ label: [`${LABEL.cluster}=${cluster}`], status: liveStates }),
-  ]);
-  const lacks = (there: readonly string[], wanted: readonly { readonly name: string }[]): boolean =>
-    wanted.some(({ name }) => !there.includes(name));
-  return !(
-    lacks(
-      running.map(({ name }) => name),
-      containers,
-    ) ||
-    lacks(own.network, network === undefined ? [] : [network]) ||
-    lacks(own.volume, volumes)
+  const all = await listObjects(cluster);
+  const has = (kind: Leftover["kind"], wanted: readonly { readonly name: string }[]): boolean => {
+    const live = all.filter(
+      (one) => one.kind === kind && (one.state === "" || liveStates.includes(one.state)),
+    );
+    return wanted.every(({ name }) => live.some((one) => one.name === name));
+  };
+  return (
+    has("container", containers) &&
+    has("network", network === undefined ? [] : [network]) &&
+    has("volume", volumes)
   );
 }
 
@@ -97,13 +134,13 @@ export async function isFullyRunning({
 export async function removeLeftovers(
   cluster: string,
   engine?: string,
-  { keepNetwork = false } = {},
+  { keepNetwork = false, proof }: { readonly keepNetwork?: boolean; readonly proof?: Proof | undefined } = {},
 ): Promise<string[]> {
-  const own = await listClusterObjects(cluster, engine);
+  const own = await listClusterObjects(cluster, engine, proof);
   const failures = await cleanAfterAgents(cluster, own.agents, engine);
   await removeByKind(cluster, own, engine, keepNetwork);
   // Retry the remaining objects one by one, to get an error message for each.
-  for (const { kind, name } of await leftoversOf(cluster, engine)) {
+  for (const { kind, name } of await leftoversOf(cluster, engine, proof)) {
     if (kind === "network" && keepNetwork) continue;
     await removeOne(kind, name, engine).catch(async (error: unknown) => {
       const errorText = errorMessage(error);
@@ -167,115 +204,6 @@ async function removeByKind(
   if (version !== undefined && isPodman(version) && own.container.length > 0)
     await docker(["kill", ...own.container], { engine }).catch(() => undefined);
   await remove("container", own.container, version !== undefined && hasEndpointCountBug(version));
-  await remove("container", await taskContainers(cluster, engine));
+  if (own.hasName) await remove("container", await taskContainers(cluster, engine));
   await Promise.all([remove("network", keepNetwork ? [] : own.network), remove("volume", own.volume)]);
-}
-
-/** A cluster as described by the labels of its Docker objects. */
-export interface LabelledCluster {
-  readonly name: string;
-  readonly run: string;
-  readonly cell: string;
-  /**
-   * The process that created the cluster and will remove it. Undefined if the user must remove the cluster
-   * manually.
-   */
-  readonly owner: string | undefined;
-  /** The latest expiry among the cluster's objects, as an ISO time. */
-  readonly expires: string | undefined;
-  /** The expiry that was set at creation. Container labels are immutable, so it never changes. */
-  readonly plannedExpiry: string | undefined;
-  /** Whether a run deliberately left the cluster running. */
-  readonly kept: boolean;
-  /** Whether a user has extended the cluster's lifetime. */
-  readonly extended: boolean;
-  /** The creation time in ISO format, or an empty string if unknown. */
-  readonly created: string;
-  /**
-   * Whether the cluster runs real Mesos or the simulator. Undefined if the cluster has no master or agent on
-   * this engine.
-   */
-  readonly kind: MesosKind | undefined;
-  readonly containers: number;
-  readonly running: number;
-}
-
-interface Row {
-  readonly role: string;
-  readonly image: string;
-  readonly cluster: string;
-  readonly run: string;
-  readonly cell: string;
-  readonly owner: string;
-  readonly expires: string;
-  readonly lease: string;
-  readonly created: string;
-  readonly state: string;
-}
-
-/** Lists all clusters that have objects on an engine (by default the local one), sorted by name. */
-export async function labelledClusters(engine?: string): Promise<LabelledCluster[]> {
-  const filters = { label: [LABEL.cluster] };
-  const [containers, networks, volumes] = await Promise.all([
-    listContainers(filters, { engine }),
-    listNetworks(filters, { engine }),
-    listVolumes(filters, { engine }),
-  ]);
-  const rows = [
-    ...containers.map(({ labels, created, state }) => rowOf(labels, created, state)),
-    ...networks.map(({ Labels, Created }) => rowOf(Labels, inWholeSeconds(Created))),
-    ...volumes.map(({ Labels }) => rowOf(Labels)),
-  ];
-  return [...new Set(rows.map((row) => row.cluster))].sort().map((name) => {
-    const own = rows.filter((row) => row.cluster === name);
-    // Do not count recorder containers, because they exist only while a test runs.
-    const made = own.filter((row) => row.state !== "" && row.role !== "recorder");
-    const planned = own.filter((row) => row.lease === "");
-    const first = (values: readonly string[]): string | undefined => values.filter(Boolean).sort()[0];
-    return {
-      name,
-      run: first(own.map((row) => row.run)) ?? "",
-      cell: first(own.map((row) => row.cell)) ?? "",
-      owner: first(own.map((row) => row.owner)),
-      expires: own
-        .map((row) => row.expires)
-        .filter(Boolean)
-        .sort()
-        .at(-1),
-      plannedExpiry: first(planned.map((row) => row.expires)),
-      kept: own.some((row) => row.lease === "kept"),
-      extended: own.some((row) => row.lease === "extended"),
-      created: first(planned.map((row) => row.created)) ?? "",
-      kind: kindOf(made),
-      containers: made.length,
-      running: made.filter((row) => row.state === "running").length,
-    };
-  });
-}
-
-function kindOf(rows: readonly Row[]): MesosKind | undefined {
-  const kinds = rows
-    .filter(({ role }) => role === "master" || role === "agent")
-    .map(({ image }) => kindOfImage(image));
-  return kinds.includes("simulated") ? "simulated" : kinds[0];
-}
-
-function rowOf(labels: Labels | null, created = "", state = ""): Row {
-  const label = (name: string): string => labels?.[name] ?? "";
-  return {
-    cluster: label(LABEL.cluster),
-    run: label(LABEL.run),
-    cell: label(LABEL.cell),
-    owner: label(LABEL.owner),
-    expires: label(LABEL.expires),
-    lease: label(LABEL.lease),
-    role: label(LABEL.role),
-    image: label(LABEL.image),
-    created,
-    state,
-  };
-}
-
-function inWholeSeconds(time: string): string {
-  return new Date(Math.floor(Date.parse(time) / 1000) * 1000).toISOString();
 }

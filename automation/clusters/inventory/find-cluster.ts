@@ -1,32 +1,129 @@
-import type { Ownership } from "../../../plan/inputs";
-import { LABEL } from "../../../plan/labels";
-import type { ClusterPlan } from "../../../plan/types";
-import { readRecord } from "./cluster-record";
-import { labelledClusters } from "./engine-labels";
-import { newRunId } from "../../system/names";
-import { onEngines } from "./all-engines";
+// Every command finds its cluster here. The stack's state is the truth, the record points to it and caches it, and the
+// engines show what is left of it.
+import { PreconditionError } from "../../../engine/precondition";
+import { identityIn } from "../../../plan/identity";
+import { backendAt, backendText, defaultBackend } from "../pulumi/backend-choice";
+import { withoutPassword } from "../pulumi/backend-url";
+import { shellWord } from "../../../plan/hosts/shell";
+import { type Unknown, warnOf } from "../pulumi/read-stack";
+import { wasOpened } from "../pulumi/stack-folder";
+import { type FindOptions, findStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
+import { recordedHosts } from "./host-record";
+import { labelledClusters } from "./labelled-clusters";
+import { namesNoEngine, otherEngineProblem } from "./own-engine";
+import { programPlan } from "./program-record";
+import { lookFor, namesakeText, type Sighting, withoutStateCommand } from "./sighting";
 
-/**
- * Finds the cluster's owner from the Docker labels on the local engine and on the cluster's hosts. Returns
- * undefined if no engine has any of its objects. If a host is unreachable, the local record is used instead.
- * @param deployed the deployed plan. It identifies the owner if a colleague created the cluster on hosts that
- * are not recorded on this machine.
- */
-export async function findOwnership(name: string, deployed?: ClusterPlan): Promise<Ownership | undefined> {
-  const { found, unreachable } = await onEngines(name, ({ engine }) => labelledClusters(engine));
-  const seen = found.flat().find((cluster) => cluster.name === name);
-  if (seen !== undefined) {
-    const { run, cell, owner, plannedExpiry } = seen;
-    return { run, cell, owner, expires: plannedExpiry };
-  }
-  if (deployed?.hosts.some(({ kind }) => kind === "ssh") === true && readRecord(name) === undefined)
-    return ownershipIn(deployed);
-  if (unreachable.length === 0) return undefined;
-  return readRecord(name)?.ownership ?? { run: newRunId(), cell: name, expires: undefined };
+interface Facts extends Omit<StackOfCluster, "kind">, Sighting {
+  readonly name: string;
 }
 
-/** Reads the owner from a plan's labels. */
-export function ownershipIn({ cluster, labels }: ClusterPlan): Ownership {
-  const { [LABEL.run]: run = "", [LABEL.cell]: cell = cluster } = labels;
-  return { run, cell, owner: labels[LABEL.owner], expires: labels[LABEL.expires] };
+export interface FoundCluster extends Facts {
+  readonly kind: "found";
+  /** Whether it belongs to a user's own Pulumi program, whose stack the CLI cannot read. */
+  readonly isOfProgram: boolean;
+  /** Whether its stack existed, but is not in the backend any more. */
+  readonly isStateLost: boolean;
+}
+
+/** Neither the stack nor the engines have the cluster. An empty stack, an old record or a namesake may exist. */
+export interface AbsentCluster extends Facts {
+  readonly kind: "absent";
+}
+
+export interface UnknownCluster extends Unknown {
+  /** The cluster as this machine last knew it, if its engines still have it. */
+  readonly cached?: FoundCluster | undefined;
+}
+
+/**
+ * Finds a cluster by its name. The answer is `absent` only if its backend and its engines were read.
+ * @throws DockerError if the local engine is needed, and does not answer
+ */
+export async function findCluster(
+  name: string,
+  options: FindOptions = {},
+): Promise<FoundCluster | AbsentCluster | UnknownCluster> {
+  const stack = await findStackOf(name, options);
+  const isRecorded = stack.kind === "unknown" || stack.record !== undefined;
+  const problem = isRecorded ? await otherEngineProblem(name) : undefined;
+  if (problem !== undefined) return { kind: "unknown", why: problem };
+  if (stack.kind === "read") return onItsEngines(name, stack);
+  const known = fromRecord(name);
+  if (known.record === undefined && programPlan(name) === undefined) return stack;
+  const cached = await onItsEngines(name, known);
+  return { ...stack, cached: cached.kind === "found" && cached.own !== undefined ? cached : undefined };
+}
+
+async function onItsEngines(name: string, stack: StackOfCluster): Promise<FoundCluster | AbsentCluster> {
+  const { record, state } = stack;
+  const plan = hasCluster(stack) || record !== undefined ? undefined : programPlan(name);
+  const stored = { ...stack.stored, ...(plan && { plan, proof: { identities: [identityIn(plan.labels)] } }) };
+  const hosts = recordedHosts(name);
+  // The host record also has the hosts that have left the plan, which may be gone for good.
+  const used = hosts.filter(
+    ({ ip }) => stored.plan?.hosts.some((host) => host.kind === "ssh" && host.ip === ip) ?? true,
+  );
+  const seen = await lookFor(stored.plan?.cluster ?? name, stored.proof, used, used.length === 0);
+  const facts = { ...stack, ...seen, stored, name };
+  // Without their stack, machines that do not answer are taken to be deleted: no removal deletes the stack before them.
+  const mayRun = seen.own !== undefined || seen.unreachable.some(({ host }) => !("made" in host));
+  const mayBeElsewhere = record?.target === "gcp" && record.backend === undefined;
+  const isStateLost =
+    record !== undefined && state === undefined && wasOpened(name) && (mayRun || mayBeElsewhere);
+  const isUnfinished = record !== undefined && (stored.attempted !== undefined || stored.plan === undefined);
+  return hasCluster(stack) || mayRun || isStateLost || isUnfinished || namesNoEngine(name)
+    ? { ...facts, kind: "found", isOfProgram: plan !== undefined, isStateLost }
+    : { ...facts, kind: "absent" };
+}
+
+/**
+ * Finds a cluster for a command that works on its containers, and leaves its stack alone.
+ * @throws PreconditionError unless the containers of that name are the cluster's own
+ */
+export async function requireCluster(name: string): Promise<FoundCluster> {
+  return usable(await findCluster(name));
+}
+
+/** Like `requireCluster`, for an answer that the caller already has. */
+export async function usable(cluster: FoundCluster | AbsentCluster | UnknownCluster): Promise<FoundCluster> {
+  if (cluster.kind === "unknown") {
+    if (cluster.cached === undefined) throw new PreconditionError(cluster.why);
+    if (!cluster.cached.isOfProgram) warnOf(cluster, "using this machine's record, which may be out of date");
+    return usable(cluster.cached);
+  }
+  const { name, others } = cluster;
+  if (others.some(({ containers }) => containers > 0))
+    throw new PreconditionError(`${namesakeText(name, others)}\nto use it, pass that stack's --backend`);
+  if (cluster.kind === "found") return cluster;
+  if (cluster.record !== undefined)
+    throw new PreconditionError(
+      `there is no cluster ${name} any more: it was removed from ${backendText(backendAt(cluster.stored.backend))}\nto delete this machine's record: mesos-matrix down ${name}`,
+    );
+  const known = [...new Set((await labelledClusters()).map((one) => one.name))].filter((one) => one !== name);
+  throw new PreconditionError(
+    known.length === 0
+      ? `there is no cluster ${name}, nor any other, on this machine`
+      : `there is no cluster ${name} on this machine; there ${known.length === 1 ? "is" : "are"} ${known.join(", ")}`,
+  );
+}
+
+/** @throws PreconditionError if an update or a removal would not reach the cluster's stack */
+export function requireChangeable({ name, otherBackend, isStateLost, stored }: FoundCluster): void {
+  if (otherBackend !== undefined)
+    throw new PreconditionError(
+      [
+        `this machine's cluster ${name} is in ${backendText(otherBackend)}, but ${backendText(defaultBackend())} is selected`,
+        `to change that cluster, pass --backend ${shellWord(withoutPassword(otherBackend))}`,
+        "for a second cluster, choose another name, or another XDG_STATE_HOME",
+      ].join("\n"),
+    );
+  if (isStateLost)
+    throw new PreconditionError(
+      [
+        `${name} may still run, but its stack is not in ${backendText(backendAt(stored.backend))}`,
+        "if the stack is in another backend, pass that as --backend",
+        `if its state is lost, remove the cluster: ${withoutStateCommand(name, false)}`,
+      ].join("\n"),
+    );
 }

@@ -1,17 +1,19 @@
 import { mesosKind, type MesosKind } from "../../../plan/mesos-kind";
-import { labelledClusters, type LabelledCluster } from "./engine-labels";
+import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { stackNames } from "../pulumi/stack-folder";
 import { isPool, readRecord, type ClusterRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 import { holdersOf } from "./holds/hold";
-import { recordedHosts } from "./host-record";
 import { namesNoEngine, otherEngineOf, selectedEngine } from "./own-engine";
-import type { ProgramCluster } from "./program-record";
+import type { FoundCluster } from "./find-cluster";
+import { identityOf, ownershipIn } from "../../../plan/identity";
+import type { Identity } from "../../../plan/inputs";
+import { groupBy } from "../../system/group-by";
 import type { Holder } from "./holds/purpose";
 import { warmStatus, type WarmStatus } from "./warm-record";
 
 /** Everything that is known about a cluster from the Docker engine and the local records, without querying Pulumi. */
-export interface KnownCluster {
+export interface KnownCluster extends Identity {
   readonly name: string;
   readonly target: ClusterRecord["target"];
   /** The id of the run that created the cluster. Empty if unknown. */
@@ -49,29 +51,44 @@ export interface KnownCluster {
   readonly warm?: WarmStatus | undefined;
 }
 
-/** Lists every cluster that has objects on the local engine or was created from this machine. */
+/** Lists every cluster that has objects on the local engine or was created from this machine. Of two with one name, this machine's comes first. */
 export async function inventory(): Promise<KnownCluster[]> {
-  const labelled = new Map((await labelledClusters()).map((cluster) => [cluster.name, cluster]));
+  const labelled = groupBy(await labelledClusters(), ({ name }) => name);
   const stacks = stackNames();
   const names = [...new Set([...labelled.keys(), ...stacks])].sort();
   const engine = await selectedEngine();
-  return names.map((name) => ({
-    ...known(name, labelled.get(name), readRecord(name), stacks.includes(name)),
-    otherEngine: otherEngineOf(name, engine, labelled.get(name)),
-    ...(!labelled.has(name) && namesNoEngine(name) ? { mayRunElsewhere: true as const } : {}),
-  }));
+  return names.flatMap((name) => {
+    const [record, all] = [readRecord(name), labelled.get(name) ?? []];
+    const own = all.find(
+      (one) => record === undefined || [identityOf(record.ownership), ""].includes(identityOf(one)),
+    );
+    return [
+      {
+        ...known(name, own, record, stacks.includes(name)),
+        otherEngine: otherEngineOf(name, engine, own),
+        ...(own === undefined && namesNoEngine(name) ? { mayRunElsewhere: true as const } : {}),
+      },
+      ...all
+        .filter((one) => one !== own)
+        .map((one) => ({ ...known(name, one, undefined, false), warm: undefined })),
+    ];
+  });
 }
 
-/** Describes a cluster that a Pulumi program created on other machines. */
-export function knownOfProgram({ plan, seen }: ProgramCluster): KnownCluster {
-  const { cluster: name, containers, readiness } = plan;
+/** Describes a cluster by its stack and all of its engines, which know more than this machine's record. */
+export function knownOf({ name, own, record, stored: { plan } }: FoundCluster): KnownCluster {
+  const cluster = known(name, own, record, record !== undefined);
+  const hosts = plan?.hosts.filter((host) => host.kind === "ssh") ?? [];
+  const mesos = plan?.readiness.nodes.find(({ role }) => role === "master")?.version ?? cluster.mesos;
+  if (plan === undefined || hosts.length === 0) return { ...cluster, mesos };
   return {
-    ...known(name, seen[0], undefined, false),
-    target: recordedHosts(name).some(({ made }) => made === true) ? "gcp" : "ssh",
-    mesos: readiness.nodes.find(({ role }) => role === "master")?.version ?? "",
-    kind: mesosKind(containers),
-    containers: containers.length,
-    running: seen.reduce((sum, { running }) => sum + running, 0),
+    ...cluster,
+    // No host may have answered.
+    ...(own === undefined && record === undefined ? ownershipIn(plan) : {}),
+    target: hosts.some(({ machine }) => machine !== undefined) ? "gcp" : "ssh",
+    mesos,
+    kind: mesosKind(plan.containers),
+    containers: plan.containers.length,
     here: false,
   };
 }
@@ -89,6 +106,8 @@ function known(
   const idleUntil = warm?.state === "in-use" ? undefined : warm?.idleUntil;
   return {
     name,
+    id: seen?.id ?? record?.ownership.id,
+    creator: seen?.creator ?? record?.ownership.creator,
     target: record?.target ?? "local",
     run: seen?.run ?? record?.ownership.run ?? "",
     cell: seen?.cell ?? record?.ownership.cell ?? "",

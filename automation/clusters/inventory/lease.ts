@@ -1,12 +1,12 @@
 import { LABEL } from "../../../plan/labels";
 import { docker } from "../../../engine/docker";
 import { PreconditionError } from "../../../engine/precondition";
-import { labelledClusters } from "./engine-labels";
+import { onHosts } from "./all-engines";
 import { recordedHosts } from "./host-record";
 import { extendedExpiry } from "./expiry";
 import { holdCluster } from "./holds/hold";
-import { requireOwnEngine } from "./own-engine";
-import { inventory } from "./known-clusters";
+import { requireCluster } from "./find-cluster";
+import { type KnownCluster, knownOf } from "./known-clusters";
 import { changeRecord, isPool, readRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 
@@ -16,20 +16,21 @@ import { localPlan } from "./deployed";
  * machine that uses the engine, and is removed with the cluster.
  */
 async function addLease(
-  name: string,
+  { name, id, run }: Pick<KnownCluster, "name" | "id" | "run">,
   lease: "kept" | "extended",
   expires: string | undefined,
+  engine?: string,
 ): Promise<void> {
-  const cluster = (await labelledClusters()).find((one) => one.name === name);
   const labels = {
     [LABEL.cluster]: name,
-    [LABEL.run]: cluster?.run ?? readRecord(name)?.ownership.run ?? "",
+    [LABEL.run]: run,
+    ...(id === undefined ? {} : { [LABEL.id]: id }),
     [LABEL.lease]: lease,
     ...(expires === undefined ? {} : { [LABEL.expires]: expires }),
   };
   const words = Object.entries(labels).flatMap(([key, value]) => ["--label", `${key}=${value}`]);
   const suffix = lease === "kept" ? lease : `until-${(expires ?? "").replace(/\D/g, "")}`;
-  await docker(["volume", "create", ...words, `${name}-${suffix}`]);
+  await docker(["volume", "create", ...words, `${name}-${suffix}`], { engine });
 }
 
 /**
@@ -38,7 +39,8 @@ async function addLease(
  */
 export async function keepCluster(name: string, testEnv: Readonly<Record<string, string>>): Promise<void> {
   changeRecord(name, { kept: true, testEnv });
-  if (isHere(name)) await addLease(name, "kept", undefined);
+  const record = readRecord(name);
+  if (record?.target === "local") await addLease({ ...record.ownership, name }, "kept", undefined);
 }
 
 /**
@@ -48,11 +50,14 @@ export async function keepCluster(name: string, testEnv: Readonly<Record<string,
  */
 export async function extendCluster(name: string, wished: string): Promise<string | undefined> {
   using _hold = holdCluster(name, "extension");
-  await requireOwnEngine(name);
-  const cluster = (await inventory()).find((one) => one.name === name);
-  if (cluster === undefined) {
-    throw new PreconditionError(`there is no cluster ${name} on this machine\nsee mesos-matrix ls`);
+  const found = await requireCluster(name);
+  if (found.own === undefined && found.record === undefined) {
+    const reasons = found.unreachable.map(({ why }) => why);
+    throw new PreconditionError(
+      [`no engine shows when ${name} expires`, ...reasons, `see mesos-matrix status ${name}`].join("\n"),
+    );
   }
+  const cluster = knownOf(found);
   const end = machinesExpiry(name);
   if (end !== undefined && wished > end) {
     throw new PreconditionError(
@@ -66,7 +71,13 @@ export async function extendCluster(name: string, wished: string): Promise<strin
   const expires = extendedExpiry(cluster.expires, wished);
   if (expires === undefined) return end;
   changeRecord(name, { extended: expires });
-  if (isHere(name)) await addLease(name, "extended", expires);
+  // A colleague's `gc` sees only the lease.
+  const hosts = cluster.pool ? [] : recordedHosts(name);
+  await onHosts(
+    hosts,
+    ({ engine }) => addLease(cluster, "extended", expires, engine),
+    cluster.target === "local",
+  );
   return expires;
 }
 
@@ -85,9 +96,4 @@ function machinesExpiry(name: string): string | undefined {
     .filter(({ key }) => hosts.has(key))
     .flatMap(({ until = [] }) => until)
     .sort()[0];
-}
-
-/** Whether the cluster's containers are on the local engine. */
-function isHere(name: string): boolean {
-  return (readRecord(name)?.target ?? "local") === "local";
 }

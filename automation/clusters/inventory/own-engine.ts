@@ -4,8 +4,10 @@ import { PreconditionError } from "../../../engine/precondition";
 import { localHost } from "../../../plan/host-choice";
 import { shellWord } from "../../../plan/hosts/shell";
 import { readRecord } from "./cluster-record";
-import { labelledClusters, leftoversOf, type LabelledCluster } from "./engine-labels";
+import { leftoversOf } from "./engine-labels";
+import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { readWarm } from "./warm-record";
+import { identityOf } from "../../../plan/identity";
 
 /** The address of the selected Docker engine, as a cluster's record stores it. */
 export async function selectedEngine(): Promise<string> {
@@ -25,23 +27,28 @@ export function otherEngineOf(
   const record = readRecord(name);
   const engine = record?.engine ?? readWarm(name)?.engine;
   if (engine === undefined || resolved(engine) === selected) return undefined;
-  return seen !== undefined && seen.run === record?.ownership.run ? undefined : engine;
+  return seen !== undefined && record !== undefined && identityOf(seen) === identityOf(record.ownership)
+    ? undefined
+    : engine;
 }
 
 /** @throws PreconditionError if the cluster is on another Docker engine than the selected one */
 export async function requireOwnEngine(name: string): Promise<void> {
+  const problem = await otherEngineProblem(name);
+  if (problem !== undefined) throw new PreconditionError(problem);
+}
+
+export async function otherEngineProblem(name: string): Promise<string | undefined> {
   const selected = await selectedEngine();
-  if (otherEngineOf(name, selected, undefined) === undefined) return;
+  if (otherEngineOf(name, selected, undefined) === undefined) return undefined;
   const seen = (await labelledClusters()).find((cluster) => cluster.name === name);
   const engine = otherEngineOf(name, selected, seen);
-  if (engine === undefined) return;
-  throw new PreconditionError(
-    [
-      `${name} is on the Docker engine ${engine}, but ${selected} is selected`,
-      `run this again with DOCKER_HOST=${shellWord(engine)}`,
-      `if that engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
-    ].join("\n"),
-  );
+  if (engine === undefined) return undefined;
+  return [
+    `${name} is on the Docker engine ${engine}, but ${selected} is selected`,
+    `run this again with DOCKER_HOST=${shellWord(engine)}`,
+    `if that engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+  ].join("\n");
 }
 
 /** Whether this is a local cluster of an earlier release, which did not record the engine. */

@@ -1,5 +1,7 @@
+import { randomBytes } from "node:crypto";
+import * as os from "node:os";
 import type { ClusterSpec } from "../../../config/spec";
-import type { Ownership } from "../../../plan/inputs";
+import type { Identity, Ownership } from "../../../plan/inputs";
 import { newRunId } from "../../system/names";
 import { ownProcess } from "../../system/process-name";
 import { readRecord } from "./cluster-record";
@@ -29,9 +31,23 @@ export function newOwnership(
   const now = new Date();
   if (temporary === undefined) {
     const run = readRecord(spec.name)?.ownership.run ?? newRunId();
-    return { run, cell: spec.name, expires: clusterExpiry(spec, now) };
+    return { ...newIdentity(), run, cell: spec.name, expires: clusterExpiry(spec, now) };
   }
   const { kind, run = newRunId(), cell = spec.name, testSeconds = 0 } = temporary;
   const expires = cellExpiry(spec, { timeout: testSeconds }, now);
-  return kind === "warm" ? { run, cell, expires } : { run, cell, expires, owner: ownProcess() };
+  return { id: newIdentity().id, run, cell, expires, ...(kind === "warm" ? {} : { owner: ownProcess() }) };
+}
+
+/** @param stack the full name of a Pulumi program's stack */
+export function newIdentity(stack?: string): Identity {
+  const user = `${process.env.USER ?? "someone"}@${os.hostname()}`;
+  return {
+    id: randomBytes(8).toString("hex"),
+    creator: stack === undefined ? user : `${user} with the stack ${stack}`,
+  };
+}
+
+/** Whether a cluster is known to have been created on another machine. */
+export function isFromElsewhere({ creator }: Identity): boolean {
+  return creator !== undefined && !`${creator} `.includes(`@${os.hostname()} `);
 }

@@ -1,6 +1,6 @@
 import { LABEL } from "../../../plan/labels";
 import type { ClusterSpec } from "../../../config/spec";
-import { labelledClusters } from "./engine-labels";
+import { labelledClusters } from "./labelled-clusters";
 import { ownState } from "../pulumi/program-state";
 import { clusterExpiry } from "./expiry";
 

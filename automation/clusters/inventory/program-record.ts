@@ -3,21 +3,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { nameRule } from "../../../config/fields/name";
-import { LABEL } from "../../../plan/labels";
 import type { ClusterPlan } from "../../../plan/types";
 import { stackFolder } from "../pulumi/stack-folder";
 import { stateDir } from "../../system/paths";
 import { replaceFile } from "../../system/replace-file";
-import { onEngines } from "./all-engines";
-import { type LabelledCluster, labelledClusters } from "./engine-labels";
-
-/** A cluster of a Pulumi program that exists, or whose hosts cannot all be reached. */
-export interface ProgramCluster {
-  readonly plan: ClusterPlan;
-  /** The parts of the cluster that were found on each engine. */
-  readonly seen: readonly LabelledCluster[];
-  readonly hasUnreachableHost: boolean;
-}
 
 /** Records the plan that a Pulumi program is about to apply. */
 export function recordProgramPlan(plan: ClusterPlan): void {
@@ -33,16 +22,6 @@ export function forgetProgramPlan(name: string): void {
 export function programClusterNames(): string[] {
   const folder = programFolder("");
   return existsSync(folder) ? readdirSync(folder).sort() : [];
-}
-
-/** Looks for a program's cluster on its engines. */
-export async function findProgramCluster(name: string): Promise<ProgramCluster | undefined> {
-  const plan = programPlan(name);
-  if (plan === undefined) return undefined;
-  const { found, unreachable } = await onEngines(name, ({ engine }) => labelledClusters(engine));
-  const seen = found.flat().filter((one) => one.name === name && one.run === plan.labels[LABEL.run]);
-  const hasUnreachableHost = unreachable.length > 0;
-  return seen.length > 0 || hasUnreachableHost ? { plan, seen, hasUnreachableHost } : undefined;
 }
 
 /**

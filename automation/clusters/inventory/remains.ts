@@ -46,7 +46,15 @@ export function remainsIn(resources: readonly Resource[], cluster: string): Rema
     ({ urn }) => [cluster, owner].includes(ownerOf(urn)) && urn.includes("mesos:cluster:"),
   );
   const check = own.find(({ urn }) => typeAndName(urn)[1] === COMMAND.readiness)?.outputs?.stdin;
-  const ofCluster: readonly string[] = [LABEL.run, LABEL.cluster, LABEL.cell, LABEL.expires, LABEL.owner];
+  const ofCluster: readonly string[] = [
+    LABEL.id,
+    LABEL.creator,
+    LABEL.run,
+    LABEL.cluster,
+    LABEL.cell,
+    LABEL.expires,
+    LABEL.owner,
+  ];
   return {
     containers: new Map(containers.map(([name, outputs]) => [name, storedContainer(outputs, own)])),
     volumes: new Map(volumes.map(([name, outputs]) => [name, outputs.name ?? ""])),

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { withoutPassword } from "./backend-url";
 
 /** The details of a failed Pulumi CLI run, as the SDK stores them in a CommandError's `commandResult`. */
 interface CommandResult {
@@ -28,7 +29,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
  */
 export function shortened(error: unknown, verb: string): unknown {
   const result = resultOf(error);
-  if (result !== undefined) (error as Error).message = failureText(verb, result);
+  if (result !== undefined) (error as Error).message = withoutPassword(failureText(verb, result));
   return error;
 }
 

@@ -25,7 +25,11 @@ import { helperVariables } from "../../../engine/helper-command";
 import { catchRefusal, takeRefusal } from "./program-refusal";
 import { omitSourcePositions } from "./source-positions";
 import { withoutDeadAgent } from "./ssh-agent";
-import { stackFolder } from "./stack-folder";
+import { hasProject, stackFolder } from "./stack-folder";
+import { backendOf, searchedBackends, variablesFor } from "./backend-choice";
+import type { Runner } from "./encrypted-state";
+import { searchBackends, unreadable } from "./read-stack";
+import { otherHolder, releaseDeadLocks } from "./stack-lock";
 
 let command: Promise<PulumiCommand> | undefined;
 
@@ -42,20 +46,22 @@ function pulumiCommand(): Promise<PulumiCommand> {
   return command;
 }
 
-/** The `run` method of PulumiCommand, which the SDK's type declarations omit. */
-interface Runner {
-  run: (args: readonly string[], ...rest: unknown[]) => Promise<unknown>;
-}
-
 /**
  * Wraps `run`, which every Pulumi call goes through, so that callers get short errors instead of the SDK's
- * full dump.
+ * full dump, and never fail on the lock of a process that has died.
  */
 function withShortErrors(found: PulumiCommand): PulumiCommand {
   const cli = found as PulumiCommand & Runner;
   const run = cli.run.bind(cli);
+  const unlocking: Runner["run"] = (args, cwd, env, ...rest) =>
+    run(args, cwd, env, ...rest).catch(async (error: unknown) => {
+      if (!isLocked(error) || otherHolder(error) !== undefined) throw error;
+      const stack = args[1] === "init" ? args[2] : args[args.lastIndexOf("--stack") + 1];
+      await run(["cancel", "--yes", "--stack", stack ?? ""], cwd, env);
+      return run(args, cwd, env, ...rest);
+    });
   cli.run = (args, ...rest) =>
-    run(args, ...rest).catch((error: unknown) => {
+    unlocking(args, ...rest).catch((error: unknown) => {
       throw takeRefusal(args) ?? shortened(error, args.slice(0, args[0] === "stack" ? 2 : 1).join(" "));
     });
   return cli;
@@ -68,8 +74,9 @@ async function options(name: string, env: Readonly<Record<string, string>>): Pro
   return {
     workDir,
     pulumiCommand: cli,
-    envVars: { ...helperVariables(), ...env },
-    projectSettings: { name: project, runtime: "nodejs" },
+    envVars: { ...helperVariables(), ...variablesFor(backendOf(name)), ...env },
+    // The SDK would write the file again, which on a full disk leaves it empty.
+    ...(hasProject(workDir) ? {} : { projectSettings: { name: project, runtime: "nodejs" } }),
   };
 }
 
@@ -92,6 +99,7 @@ export async function openStack(
 ): Promise<{ readonly stack: Stack; readonly existed: boolean }> {
   silenceDebugLog();
   omitSourcePositions();
+  releaseDeadLocks(name);
   const workspace = await LocalWorkspace.create({
     ...(await options(name, env)),
     program: catchRefusal(program),
@@ -126,27 +134,34 @@ export async function findStack(name: string): Promise<Stack | undefined> {
 }
 
 /**
- * Finds a stack of the Pulumi project in the current folder. The stack runs that project's Pulumi program
- * rather than an inline one.
+ * Finds a stack of the Pulumi project in the current folder, where Pulumi would or else in our local backend. The stack
+ * runs that project's Pulumi program rather than an inline one.
+ * @throws PreconditionError if a backend that may have the stack cannot be read
  */
 export async function projectStack(name: string): Promise<Stack | undefined> {
-  try {
-    const place = {
-      workDir: process.cwd(),
-      pulumiCommand: await pulumiCommand(),
-      // Put our Node first on PATH. Pulumi runs the project's program with the first Node that it finds,
-      // which may be too old.
-      envVars: {
-        ...helperVariables(),
-        ...(await withoutDeadAgent()),
-        PATH: [path.dirname(process.execPath), process.env.PATH].join(":"),
-      },
-    };
-    return await LocalWorkspace.selectStack({ stackName: name, workDir: place.workDir }, place);
-  } catch (error) {
-    if (error instanceof StackNotFoundError) return undefined;
-    throw error;
-  }
+  const place = { workDir: process.cwd(), pulumiCommand: await pulumiCommand() };
+  const variables = {
+    ...helperVariables(),
+    ...(await withoutDeadAgent()),
+    // Put our Node first on PATH. Pulumi runs the project's program with the first Node that it finds,
+    // which may be too old.
+    PATH: [path.dirname(process.execPath), process.env.PATH].join(":"),
+  };
+  const answer = await searchBackends<Stack>(async (url) => {
+    // Only Pulumi Cloud has organizations.
+    if (url !== searchedBackends()[0] && /^(?!organization\/).*\//.test(name)) return { kind: "absent" };
+    try {
+      const options = { ...place, envVars: { ...variables, ...variablesFor(url) } };
+      const stack = await LocalWorkspace.selectStack({ stackName: name, workDir: place.workDir }, options);
+      return { kind: "found", stack };
+    } catch (error) {
+      return error instanceof StackNotFoundError
+        ? { kind: "absent" }
+        : unreadable(`the stack ${name}`, url, error);
+    }
+  });
+  if (answer.kind === "unknown") throw new PreconditionError(answer.why);
+  return answer.kind === "found" ? answer.stack : undefined;
 }
 
 /** Reads the ownership labels, if any, from the config of a `pulumi up` stack. */

@@ -1,7 +1,7 @@
 /** The parts of a stack's state that we use, in the format that `pulumi stack export` prints. */
 export interface StackState {
   readonly resources?: readonly StateResource[];
-  readonly pending_operations?: readonly unknown[] | null;
+  readonly pending_operations?: readonly { readonly resource?: StateResource }[] | null;
 }
 
 export interface StateResource {

@@ -16,6 +16,9 @@ export type UpOutcome =
     };
 
 export function concurrentChangeOutcome(name: string): UpOutcome {
-  const message = `another command changed ${name} while this change was being planned\nrun this command again`;
-  return { kind: "locked", message };
+  return { kind: "locked", message: concurrentChangeText(name) };
+}
+
+export function concurrentChangeText(name: string): string {
+  return `another command changed ${name} while this change was being planned\nrun this command again`;
 }

@@ -17,7 +17,7 @@ export interface Destroyed {
  * cannot be removed by label afterwards
  */
 export async function destroyStack(
-  stack: Pick<Stack, "cancel" | "destroy" | "refresh">,
+  stack: Pick<Stack, "destroy" | "refresh">,
   onProgress: (text: string) => void,
   machines: boolean,
 ): Promise<Destroyed> {
@@ -38,11 +38,8 @@ export async function destroyStack(
       const holder = otherHolder(error);
       if (holder !== undefined) return { holder };
       if (isWrongPassphrase(failureMessage(error))) return { failure: failureMessage(error) };
-      // Release the stack's lock, because a killed run may have left it behind and caused this failure. Any
-      // half-created resources from that run are found by their labels and removed later.
       if (tries > 1) onProgress("the removal failed; trying once more");
       if (!machines) onProgress("the stack's state is not clean; removing by label");
-      await stack.cancel().catch(() => undefined);
       if (tries === 1) return { failure: failureMessage(error) };
     }
   }

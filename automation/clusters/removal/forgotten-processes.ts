@@ -56,7 +56,7 @@ export async function removeOrphanedContainers(
   const remote = plan.hosts.filter((host) => host.kind === "ssh");
   const here = plan.hosts.some((host) => host.kind === "local");
   const repair = async ({ engine }: { readonly engine?: string | undefined }): Promise<boolean> => {
-    const removed = await removeLost(plan.cluster, lost, engine);
+    const removed = await removeLost(plan, lost, engine);
     return (isStuck && (await removeOrphansOn(plan.cluster, engine))) || removed;
   };
   const { found } = await onHosts(remote, repair, here);
@@ -64,9 +64,16 @@ export async function removeOrphanedContainers(
 }
 
 /** Removes the affected containers from one engine. @returns whether any of them belonged to the cluster */
-async function removeLost(cluster: string, ids: ReadonlySet<string>, engine?: string): Promise<boolean> {
+async function removeLost(
+  { cluster, labels }: ClusterPlan,
+  ids: ReadonlySet<string>,
+  engine?: string,
+): Promise<boolean> {
   if (ids.size === 0) return false;
-  const found = (await containersOf(cluster, engine)).map(({ id }) => id).filter((id) => ids.has(id));
+  const found = (await containersOf(cluster, engine))
+    .filter((one) => one.labels[LABEL.id] === labels[LABEL.id])
+    .map(({ id }) => id)
+    .filter((id) => ids.has(id));
   if (found.length > 0) await docker(["container", "rm", "--force", ...found], { engine });
   return found.length > 0;
 }

@@ -1,31 +1,39 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { removeLeftovers } from "../inventory/engine-labels";
 import { PreconditionError } from "../../../engine/precondition";
-import { onEngines } from "../inventory/all-engines";
+import { onHosts } from "../inventory/all-engines";
 import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
 import { encryptedState } from "../pulumi/encrypted-state";
 import type { StackState, StateResource } from "../pulumi/state";
 import { COMMAND, typeAndName } from "../../../plan/logical-names";
+import type { Proof } from "../../../plan/identity";
+import type { SshHostPlan } from "../../../plan/types";
 
 /**
- * Removes everything with the cluster's label from the local engine and from its hosts.
+ * Removes the objects that `proof` shows to be the cluster's, from the local engine and from its hosts.
  * @returns descriptions of what could not be removed
  */
-export async function removeEverywhere(cluster: string): Promise<string[]> {
-  const { found, unreachable } = await onEngines(cluster, async ({ engine, host }) =>
-    (await removeLeftovers(cluster, engine)).map((left) =>
-      host === undefined ? left : `${left} on host ${host.key}`,
-    ),
+export async function removeEverywhere(
+  cluster: string,
+  proof: Proof | undefined,
+  hosts: readonly SshHostPlan[] = recordedHosts(cluster),
+  here = true,
+): Promise<string[]> {
+  const { found, unreachable } = await onHosts(
+    hosts,
+    async ({ engine, host }) =>
+      (await removeLeftovers(cluster, engine, { proof })).map((left) =>
+        host === undefined ? left : `${left} on host ${host.key}`,
+      ),
+    here,
   );
-  const left = [
+  return [
     ...found.flat(),
     ...unreachable.map(
       ({ host: { key }, why }) =>
         `everything on host ${key}: ${why}\n  run this again when the host is back, or pass --forget-host ${key} if it is gone for good`,
     ),
   ];
-  if (left.length === 0) forgetRecord(cluster);
-  return left;
 }
 
 /**
@@ -44,17 +52,23 @@ export async function forgetHosts(
     const known = hosts.map(({ key }) => key).join(", ") || "none";
     throw new PreconditionError(`${cluster} has no host ${unknown.join(", ")}\nits hosts are ${known}`);
   }
-  if (stack !== undefined) {
-    const addresses = hosts.filter(({ key }) => keys.includes(key)).map(({ ip }) => ip);
-    const state = await encryptedState(stack);
-    const waits = keys.flatMap((key) => [COMMAND.reachable(key), COMMAND.machine(key)]);
-    const deployment = without(
-      (state.deployment ?? {}) as StackState,
-      ({ urn }) => addresses.some((ip) => isOnHost(ip, urn)) || waits.includes(typeAndName(urn)[1]),
+  if (stack !== undefined)
+    await dropHosts(
+      stack,
+      hosts.filter(({ key }) => keys.includes(key)),
     );
-    await stack.importStack({ ...state, deployment });
-  }
   forgetRecord(cluster, keys);
+}
+
+/** Drops the resources on some hosts from a stack's state, so that Pulumi leaves those hosts alone. */
+export async function dropHosts(stack: Stack, hosts: readonly SshHostPlan[]): Promise<void> {
+  const state = await encryptedState(stack);
+  const waits = hosts.flatMap(({ key }) => [COMMAND.reachable(key), COMMAND.machine(key)]);
+  const deployment = without(
+    (state.deployment ?? {}) as StackState,
+    ({ urn }) => hosts.some(({ ip }) => isOnHost(ip, urn)) || waits.includes(typeAndName(urn)[1]),
+  );
+  await stack.importStack({ ...state, deployment });
 }
 
 /**

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { reconcile } from "../../../automation/clusters/inventory/deployed";
+import { planDigest, reconcile } from "../../../automation/clusters/inventory/reconcile";
 import type { StackState } from "../../../automation/clusters/pulumi/state";
 import { labelList } from "../../../components/hosts/docker-host";
 import { planCluster } from "../../../plan/cluster";
@@ -74,6 +74,12 @@ describe("reconciling the Pulumi state with the local cluster metadata", () => {
   it("trusts the Pulumi state if another user updated the stack more recently", () => {
     const { plan, attempted, doubts } = reconcile(stateOf(upgraded), { plan: old, applied: true });
     assert.deepEqual({ plan, attempted, doubts }, { plan: upgraded, attempted: undefined, doubts: [] });
+  });
+
+  it("drops a failed attempt once a colleague has finished another update", () => {
+    const failed = { plan: planOf("1.9.0", old), applied: false, base: planDigest(stateOf(old)) };
+    assert.deepEqual(reconcile(stateOf(old), failed).plan, failed.plan);
+    assert.deepEqual(reconcile(stateOf(upgraded), failed).plan, upgraded);
   });
 
   it("falls back to the local metadata if the Pulumi state is unavailable", () => {

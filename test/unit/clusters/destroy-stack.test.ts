@@ -14,7 +14,6 @@ describe("destroyStack", () => {
         known = false;
         return Promise.resolve(done);
       },
-      cancel: () => Promise.resolve(),
     };
     assert.deepEqual(await destroyStack(stack, () => assert.fail("expected a clean teardown"), true), {});
   });

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { bringUp } from "../../../automation/clusters/change/up";
 import { recordCluster } from "../../../automation/clusters/inventory/cluster-record";
-import { isStillDeployed, localPlan, reconcile } from "../../../automation/clusters/inventory/deployed";
+import { isStillDeployed, localPlan } from "../../../automation/clusters/inventory/deployed";
+import { reconcile } from "../../../automation/clusters/inventory/reconcile";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
 import { Scratch } from "../../e2e/harness";

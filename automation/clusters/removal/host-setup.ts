@@ -1,0 +1,42 @@
+import { asRoot, script } from "../../../components/hosts/script";
+import { withLinks } from "../../../engine/hosts";
+import { HostError } from "../../../engine/ssh/link";
+import { chainOf } from "../../../plan/hosts/firewall";
+import { shellQuoted } from "../../../plan/hosts/shell";
+import type { SshHostPlan } from "../../../plan/types";
+
+/**
+ * Removes a cluster's firewall rules and sshd settings from hosts on which its stack could not do that. A failure is only
+ * reported, because the cluster may never have had any: they need root.
+ * @param tag from `hostTag`
+ */
+export async function undoHostSetup(
+  tag: string,
+  hosts: readonly SshHostPlan[],
+  warn: (text: string) => void,
+): Promise<void> {
+  const undo = async (host: SshHostPlan): Promise<boolean> => {
+    const variables = { MM_HOST: host.key, MM_CHAIN: chainOf(tag), MM_NAME: tag };
+    const line = (
+      [
+        ["firewall", "remove"],
+        ["prepare", "undo"],
+      ] as const
+    )
+      .map(([name, verb]) => `printf %s ${shellQuoted(script([name], variables))} | { ${asRoot(verb)}\n}`)
+      .join(" && ");
+    try {
+      return await withLinks(
+        [host],
+        async ([link]) => (await link?.shell(line, { timeout: 60 }))?.code === 0,
+      );
+    } catch (error) {
+      if (!(error instanceof HostError)) throw error;
+      return false;
+    }
+  };
+  const done = await Promise.all(hosts.map(undo));
+  const failed = hosts.filter((_, i) => done[i] !== true).map(({ key }) => key);
+  if (failed.length > 0)
+    warn(`the firewall of ${failed.join(", ")} may still have the chains ${chainOf(tag)}-*`);
+}

@@ -1,0 +1,179 @@
+import type { ClusterSpec } from "../../config/spec";
+import { expectedFailure } from "../../engine/failure";
+import { PreconditionError } from "../../engine/precondition";
+import { localHost } from "../../plan/host-choice";
+import { readRecord } from "../clusters/inventory/cluster-record";
+import { leftoversOf } from "../clusters/inventory/engine-labels";
+import {
+  type AbsentCluster,
+  findCluster,
+  type FoundCluster,
+  requireChangeable,
+} from "../clusters/inventory/find-cluster";
+import { findStackOf } from "../clusters/inventory/find-stack";
+import { holdCluster, holdWhenIdle } from "../clusters/inventory/holds/hold";
+import { requireRemovableHere } from "../clusters/inventory/own-engine";
+import { isFromElsewhere } from "../clusters/inventory/ownership";
+import { namesakeText, withoutStateCommand } from "../clusters/inventory/sighting";
+import { readWarm } from "../clusters/inventory/warm-record";
+import { lockHolder } from "../clusters/pulumi/stack-lock";
+import { hasMachines, onlyContainers } from "../clusters/removal/down";
+import { giveUpCluster } from "../clusters/removal/remove";
+import { workerOf } from "../system/leftover-processes";
+import type { DownJob } from "./protocol";
+import { startWorker, withSignalForwarding } from "./spawn";
+
+interface Work {
+  readonly signal: AbortSignal;
+  /** Stops the removal halfway. */
+  readonly giveUp: AbortSignal;
+  readonly onProgress: (text: string) => void;
+}
+
+export interface DestroyOptions extends Work {
+  /** The keys of hosts that will not come back. `local` stands for a local cluster's engine. */
+  readonly forgetHosts?: readonly string[] | undefined;
+  readonly removeAttached?: boolean | undefined;
+  /** Whether to remove whatever has the name, without its stack. */
+  readonly withoutState?: boolean | undefined;
+  /** With `withoutState`, the settings that name the cluster's hosts. */
+  readonly spec?: ClusterSpec | undefined;
+  /** Removes a cluster that needs no Pulumi, to save the start of a worker. If it returns undefined, one takes over. */
+  readonly removeHere?: (job: DownJob) => Promise<readonly string[] | undefined>;
+}
+
+export interface Destruction {
+  readonly existed: boolean;
+  /** Set if the cluster was out of reach, so that it was only forgotten. */
+  readonly forgotten?: true;
+  /** What could not be removed. */
+  readonly left: readonly string[];
+  /** What the user should know about things that stay. */
+  readonly note?: string | undefined;
+}
+
+/**
+ * Finds a cluster and removes it. It is no error if there is none.
+ * @throws PreconditionError if the cluster is in use or another stack's, or if its stack cannot be read
+ */
+export async function destroyCluster(name: string, options: DestroyOptions): Promise<Destruction> {
+  const { signal, onProgress, forgetHosts = [], removeAttached } = options;
+  const onWait = (): void => onProgress(`waiting for the reset of ${name}`);
+  using _hold =
+    readWarm(name) === undefined
+      ? holdCluster(name, "removal")
+      : await holdWhenIdle(name, "removal", { signal, onWait });
+  requireNotInUse(name);
+  if (options.withoutState === true) return await destroyByName(name, options);
+  const forget = forgetHosts.filter(
+    (host) => host !== localHost || (readRecord(name)?.target ?? "local") !== "local",
+  );
+  const mayGiveUp = forget.length === 0 && forgetHosts.length > 0;
+  if (!mayGiveUp) await requireRemovableHere(name);
+  else if (!(await isInReach(name))) return await giveUp(name, signal);
+
+  const cluster = await findCluster(name);
+  if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
+  requireOwn(cluster);
+  if (isOnAnotherMachine(cluster)) {
+    if (mayGiveUp) return await giveUp(name, signal);
+    throw new PreconditionError(
+      [
+        `${name} was created by ${cluster.stored.identity?.creator ?? ""}, and this Docker engine has nothing of it`,
+        "run this on that machine",
+        `if its engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+      ].join("\n"),
+    );
+  }
+  const existed = cluster.kind === "found";
+  if (existed) onProgress(`removing ${name}`);
+  const job: DownJob = { kind: "down", name, forget, removeAttached, backend: cluster.stored.backend };
+  const here = onlyContainers(name) ? await options.removeHere?.(job) : undefined;
+  const note = cluster.others.length === 0 ? undefined : `${namesakeText(name, cluster.others)}, and stays`;
+  return { existed, left: here ?? (await removeInWorker(job, options)), note };
+}
+
+export async function removeInWorker(job: DownJob, work: Work): Promise<readonly string[]> {
+  const worker = startWorker(job, ({ text }) => {
+    if (text !== "") work.onProgress(text);
+  });
+  const end = await withSignalForwarding(worker, work);
+  return "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
+}
+
+/** @throws PreconditionError if only the name suggests that the cluster is the user's */
+function requireOwn(cluster: FoundCluster | AbsentCluster): void {
+  const { name, others, record } = cluster;
+  const ifLost = `if its state is lost: ${withoutStateCommand(name, false)}`;
+  if (cluster.kind === "absent") {
+    if (others.length === 0 || record !== undefined) return;
+    throw new PreconditionError(
+      `nothing changed: ${namesakeText(name, others)}\nremove it with that stack's --backend, or with pulumi destroy\n${ifLost}`,
+    );
+  }
+  if (cluster.isOfProgram)
+    throw new PreconditionError(
+      `nothing changed: ${name} belongs to the stack of a Pulumi program\nremove it with pulumi destroy\n${ifLost}`,
+    );
+  requireChangeable(cluster);
+}
+
+/** Whether a shared backend has the stack of a local cluster, which runs on a colleague's engine. */
+function isOnAnotherMachine({ record, own, stored }: FoundCluster | AbsentCluster): boolean {
+  return (
+    record === undefined &&
+    own === undefined &&
+    stored.plan?.network !== undefined &&
+    isFromElsewhere(stored.identity ?? {})
+  );
+}
+
+async function destroyByName(name: string, options: DestroyOptions): Promise<Destruction> {
+  const { removeWithoutState } = await import("../clusters/removal/without-state.js");
+  const { spec, onProgress, forgetHosts: forget = [], removeAttached } = options;
+  const machines = hasMachines(name, { record: readRecord(name), state: undefined });
+  onProgress(`removing ${name}`);
+  const removed = await removeWithoutState(name, spec, onProgress, { forget, removeAttached });
+  if (!machines) return removed;
+  const note = `only its stack can delete the machines of ${name}\ndelete what has the label mesos-matrix-cluster=${name} in Google Cloud`;
+  return { ...removed, forgotten: true, note };
+}
+
+/** Whether the selected engine is the cluster's own, and answers. */
+async function isInReach(name: string): Promise<boolean> {
+  try {
+    await requireRemovableHere(name);
+    await leftoversOf(name);
+    return true;
+  } catch (error) {
+    if (expectedFailure(error) === undefined) throw error;
+    return false;
+  }
+}
+
+async function giveUp(name: string, signal: AbortSignal): Promise<Destruction> {
+  signal.throwIfAborted();
+  const stack = await findStackOf(name, { backend: readRecord(name)?.backend });
+  if (stack.kind === "unknown") throw new PreconditionError(stack.why);
+  if (stack.record === undefined && stack.stored.plan?.network === undefined)
+    throw new PreconditionError(`${name} has no host ${localHost}\nrun this again without --forget-host`);
+  await giveUpCluster(name);
+  const note = [
+    `only the record and the stack of ${name} were deleted`,
+    `if its containers still exist, run on their engine: ${withoutStateCommand(name, false)}`,
+  ];
+  return { existed: true, forgotten: true, left: [], note: note.join("\n") };
+}
+
+/**
+ * Fails if a process works on the cluster without a hold that we can see: `pulumi up`, or a worker that has another
+ * state folder.
+ * @throws PreconditionError naming that process
+ */
+function requireNotInUse(name: string): void {
+  const holder = workerOf(name) ?? lockHolder(name);
+  if (holder === undefined) return;
+  throw new PreconditionError(
+    `${name} is in use by process ${holder}\nstop it first (kill ${holder}), then run this again`,
+  );
+}

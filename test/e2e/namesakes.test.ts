@@ -1,0 +1,141 @@
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import * as path from "node:path";
+import { inOrder } from "../in-order";
+import { until } from "../integration/until";
+import { clusterImages } from "../lab/images";
+import { Lab } from "../lab/lab";
+import { succeeds, Workstation } from "../lab/workstation";
+import { needsLab } from "../needs-root";
+import { type Ended, root, uniqueName } from "./harness";
+import { clusterFile, everythingIn, now, targetIn, writeProgram } from "./team";
+
+/** Launches a task that outlives its scheduler. */
+const launch = `(async () => {
+  const { TestScheduler } = require(${JSON.stringify(path.join(root, "dist/test/integration/scheduler.js"))});
+  const { until } = require(${JSON.stringify(path.join(root, "dist/test/integration/until.js"))});
+  const scheduler = await TestScheduler.subscribe(process.env.MESOS_MATRIX_MASTER, { failover_timeout: 3600 });
+  await scheduler.launch("work", "exec sleep 3612");
+  await until("the task runs", () => scheduler.updates.find(({ state }) => state === "TASK_RUNNING"), 120);
+  process.exit(0);
+})()`;
+
+needsLab.describe("two stacks with one cluster name on the same ssh hosts", function () {
+  this.timeout(900_000);
+  inOrder(this);
+  const name = uniqueName("dev");
+  let lab: Lab;
+  let ann: Workstation;
+  let bob: Workstation;
+  let anns: string[];
+
+  const settings = (agents: number): object => ({ name, agents: [{ count: agents }], target: targetIn(lab) });
+  const up = (who: Workstation): Promise<Ended> => who.cli(["up", clusterFile(who, settings(1))]);
+  const withTask = async (): Promise<string[]> => {
+    const pid = await until("the task's process runs", async () => {
+      const found = lab.hosts.map((host) => host.must("sh", "-c", "pgrep -fx 'sleep 3612'; true"));
+      return (await Promise.all(found)).join("") || undefined;
+    });
+    return [...(await everythingIn(lab)), pid];
+  };
+  const assertRefused = ({ code, stdout, stderr }: Ended, creator: string): void => {
+    const text = stdout + stderr;
+    assert.notEqual(code, 0, text);
+    assert.match(
+      text,
+      new RegExp(`nothing changed: ${name} on h.* belongs to another stack\\s+it was created by ${creator}@`),
+    );
+    assert.match(text, /choose another name/);
+    assert.doesNotMatch(text, /^\s+at /m);
+  };
+
+  before(async () => {
+    const images = await clusterImages();
+    lab = await Lab.start([{ images }, { images }]);
+    [ann, bob] = [new Workstation({ USER: "ann" }), new Workstation({ USER: "bob" })];
+    for (const who of [ann, bob]) await succeeds(who.pulumi(["stack", "init"]));
+    writeProgram(ann, settings(2));
+    writeProgram(bob, settings(1));
+  });
+  after(async () => {
+    for (const one of [ann, bob, lab]) await one[Symbol.asyncDispose]();
+  });
+
+  it("refuses the second one's up, and says whose name it is", async () => {
+    await succeeds(ann.pulumi(["up", ...now]));
+    await succeeds(ann.cli(["connect", name, "--", "node", "-e", launch]));
+    anns = await withTask();
+    assert.ok(anns.some((line) => line.startsWith("-A PREROUTING")));
+    assertRefused(await bob.pulumi(["up", ...now]), "ann");
+    assertRefused(await up(bob), "ann");
+    assert.deepEqual(await withTask(), anns);
+  });
+
+  it("keeps the first one's containers, volumes, rules and task through the second one's destroy, down and gc", async () => {
+    await succeeds(bob.pulumi(["destroy", ...now]));
+    assert.deepEqual(JSON.parse(await succeeds(bob.cli(["down", name, "--json"]))), {
+      cluster: name,
+      removed: false,
+    });
+    await succeeds(bob.cli(["gc", name]));
+    assert.deepEqual(await withTask(), anns);
+  });
+
+  it("lets pulumi up say how to start a stopped node", async () => {
+    for (const host of lab.hosts) await host.must("sh", "-c", `docker stop -t 0 ${name}-agent-2; true`);
+    const output = await succeeds(ann.pulumi(["up", ...now]));
+    assert.match(
+      output,
+      new RegExp(`agent-2 of ${name} is down\\s+start it with: mesos-matrix start ${name}`),
+    );
+    assert.match(await succeeds(ann.cli(["start", name])), /started agent-2; .* is ready/);
+  });
+
+  it("removes a cluster without its state, firewall included, only if asked for exactly that", async () => {
+    const refused = await ann.cli(["down", name]);
+    assert.equal(refused.code, 3);
+    assert.match(refused.stderr, /pulumi destroy\nif its state is lost: .* --without-state/);
+    rmSync(path.join(ann.home, "state"), { recursive: true });
+    await succeeds(ann.cli(["down", name, "--without-state", "--file", clusterFile(ann, settings(1))]));
+    assert.deepEqual(await everythingIn(lab), []);
+  });
+
+  it("lets one of two that start at once win, and keeps its cluster from the other", async () => {
+    const [first, second] = await Promise.all([up(ann), up(bob)]);
+    assert.deepEqual([first.code, second.code].sort(), [0, 3], first.stderr + second.stderr);
+    const [winner, loser] = first.code === 0 ? [ann, bob] : [bob, ann];
+    assertRefused(winner === ann ? second : first, winner === ann ? "ann" : "bob");
+    await succeeds(winner.cli(["connect", name, "--", "node", "-e", launch]));
+    const before = await withTask();
+    for (const verb of ["down", "gc"]) await succeeds(loser.cli([verb, name]));
+    assert.deepEqual(await withTask(), before);
+    [ann, bob] = [winner, loser];
+  });
+
+  it("keeps a new cluster from the stack whose cluster had that name before", async () => {
+    await succeeds(bob.cli(["down", name, "--without-state", "--file", clusterFile(bob, settings(1))]));
+    await succeeds(up(bob));
+    const before = await everythingIn(lab);
+    for (const refused of [await up(ann), await ann.cli(["kill", name, "agent-1"])]) {
+      assert.equal(refused.code, 3);
+      assert.match(refused.stderr, /belongs to another stack/);
+    }
+    await succeeds(ann.cli(["down", name]));
+    assert.deepEqual(await everythingIn(lab), before);
+    await succeeds(bob.cli(["down", name]));
+    assert.deepEqual(await everythingIn(lab), []);
+  });
+
+  it("lets one of two programs that start at once win, and keeps its cluster from the other's destroy @long", async () => {
+    for (const who of [ann, bob]) await succeeds(who.pulumi(["stack", "select", "--create"]));
+    const [first, second] = await Promise.all([ann.pulumi(["up", ...now]), bob.pulumi(["up", ...now])]);
+    assert.equal([first, second].filter(({ code }) => code === 0).length, 1, first.stdout + second.stdout);
+    const [winner, loser] = first.code === 0 ? [ann, bob] : [bob, ann];
+    assertRefused(winner === ann ? second : first, "\\w+");
+    const before = await everythingIn(lab);
+    await succeeds(loser.pulumi(["destroy", ...now]));
+    assert.deepEqual(await everythingIn(lab), before);
+    await succeeds(winner.pulumi(["destroy", ...now]));
+    assert.deepEqual(await everythingIn(lab), []);
+  });
+});

@@ -1,0 +1,155 @@
+// These tests use real Pulumi and the stack of a released commit. A fake docker client stands in for its engine.
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { currentCommandLine } from "../../../automation/cli/typed";
+import { withoutPassword } from "../../../automation/clusters/pulumi/backend-url";
+import { type Ended, start } from "../../e2e/harness";
+import { storedFile } from "../../stored/stacks";
+import { FakeDocker } from "../fake-docker";
+
+const name = "stored-with-container";
+const stored = (file: string): object =>
+  JSON.parse(readFileSync(storedFile("12696d20", file), "utf8")) as object;
+
+class Machine extends FakeDocker {
+  readonly team = `file://${this.folder}/team`;
+
+  constructor() {
+    super('case "$*" in *inspect*) echo [] ;; esac');
+  }
+
+  write(file: string, content: object): void {
+    mkdirSync(path.dirname(path.join(this.folder, file)), { recursive: true });
+    writeFileSync(path.join(this.folder, file), JSON.stringify(content));
+  }
+
+  addStack(backend: string): void {
+    const { deployment: latest } = stored("up-state.json") as { deployment: object };
+    this.write(`${backend}/.pulumi/stacks/mesos-matrix/${name}.json`, { version: 3, checkpoint: { latest } });
+  }
+
+  hasStack(backend: string): boolean {
+    return existsSync(path.join(this.folder, `${backend}/.pulumi/stacks/mesos-matrix/${name}.json`));
+  }
+
+  addRecord(more: object): void {
+    this.write(`mesos-matrix/stacks/${name}/cluster.json`, {
+      ...stored("cluster.json"),
+      engine: "unix:///nowhere",
+      ...more,
+    });
+    this.write(`mesos-matrix/stacks/${name}/Pulumi.${name}.yaml`, {});
+  }
+
+  start(program: string, ...args: string[]): Promise<Ended> {
+    const env = {
+      HOME: this.folder,
+      XDG_STATE_HOME: this.folder,
+      XDG_CACHE_HOME: process.env.XDG_CACHE_HOME ?? path.join(os.homedir(), ".cache"),
+      PATH: `${this.folder}:${process.env.PATH ?? ""}`,
+      DOCKER_HOST: "unix:///nowhere",
+    };
+    return start([`bin/${program}`, ...args], { cwd: this.folder, env }).ended;
+  }
+
+  async assertSays(args: string[], code: number, text: RegExp): Promise<void> {
+    const ended = await this.start("mesos-matrix", ...args, name);
+    assert.match(ended.stdout + ended.stderr, text);
+    assert.equal(ended.code, code);
+  }
+}
+
+describe("the backend of a named stack", function () {
+  this.timeout(120_000);
+  const found = /master-1 +missing/;
+  const project = { name: "mesos-matrix", runtime: "nodejs", backend: { url: "file://./team" } };
+
+  it("is that of pulumi login", async () => {
+    using machine = new Machine();
+    machine.addStack("team");
+    await machine.assertSays(["status"], 3, /there is no cluster/);
+    machine.write(".pulumi/credentials.json", { current: "file://~/team" });
+    await machine.assertSays(["status"], 4, found);
+  });
+
+  it("is the project's backend.url rather than the login, and must be readable", async () => {
+    using machine = new Machine();
+    machine.write(".pulumi/credentials.json", { current: "file://~" });
+    machine.write("Pulumi.yaml", project);
+    await machine.assertSays(["down"], 3, /cannot read the stack .* its folder does not exist/);
+    machine.addStack("team");
+    await machine.assertSays(["status"], 4, found);
+  });
+
+  it("is ours if only that has the stack, even while the login does not work", async () => {
+    using machine = new Machine();
+    machine.write(".pulumi/credentials.json", { current: machine.team });
+    await machine.assertSays(["status"], 3, /cannot read the stack/);
+    machine.addStack("mesos-matrix/pulumi");
+    await machine.assertSays(["status"], 4, found);
+  });
+
+  it("is the recorded one, which down neither forgets while it is not mounted, nor uses if asked for another", async () => {
+    using machine = new Machine();
+    machine.addStack("share");
+    machine.addRecord({ backend: machine.team });
+    mkdirSync(path.join(machine.folder, "team"));
+    await machine.assertSays(["down"], 3, /its folder is missing or empty/);
+    renameSync(path.join(machine.folder, "share"), path.join(machine.folder, "team"));
+    await machine.assertSays(
+      ["down", "--backend", `file://${machine.folder}`],
+      3,
+      /pass --backend \S+\/team/,
+    );
+    assert.ok(machine.hasStack("team"));
+    await machine.assertSays(["down"], 0, /is removed/);
+    assert.ok(!machine.hasStack("team"));
+  });
+
+  it("must be given for cloud machines whose released record names none", async () => {
+    using machine = new Machine();
+    machine.addRecord({
+      target: "gcp",
+      plan: undefined,
+      ownership: { run: "0a1b2c3d", expires: "2020-01-01" },
+    });
+    await machine.assertSays(["down"], 3, /may still run, but its stack is not in the local backend/);
+    await machine.assertSays(["gc"], 1, /its stack was not found/);
+    await machine.assertSays(["down", "--without-state"], 0, /only its stack can delete the machines/);
+  });
+
+  it("is the project's for bin/pulumi too, unless ours already has a stack of that project", async () => {
+    using machine = new Machine();
+    mkdirSync(path.join(machine.folder, "team"));
+    machine.write("Pulumi.yaml", project);
+    const backend = async (): Promise<string> =>
+      (await machine.start("pulumi", "whoami", "--verbose")).stdout;
+    machine.addStack("mesos-matrix/pulumi");
+    assert.match(await backend(), /file:\/\/\.\/team/);
+    machine.write(`Pulumi.${name}.yaml`, {});
+    assert.match(await backend(), /mesos-matrix\/pulumi/);
+  });
+});
+
+describe("a backend's password", () => {
+  for (const [url, shown] of [
+    [
+      "postgres://jane:p@ss:w%2Fd@db:5432/state?sslmode=disable",
+      "postgres://jane@db:5432/state?sslmode=disable",
+    ],
+    ["postgres://db/state?password=a&sslpassword=b&user=jane", "postgres://db/state?user=jane"],
+    ["postgres://db:5432/state?user=jane@corp&password=a", "postgres://db:5432/state?user=jane@corp"],
+    [
+      "s3://bucket?endpoint=http://minio:9000&profile=a@b",
+      "s3://bucket?endpoint=http://minio:9000&profile=a@b",
+    ],
+  ] as const)
+    it(`is left out of ${shown}`, () => assert.equal(withoutPassword(url), shown));
+
+  it("is left out of a suggested command", () => {
+    const line = currentCommandLine("run", [], ["run", "--backend", "postgres://jane:hunter2@db/state"]);
+    assert.match(line, /^mesos-matrix run --backend '?postgres:\/\/jane@db\/state'?$/);
+  });
+});
