@@ -30,6 +30,19 @@ export type {
 } from "../../config/drills/drill-spec";
 export type { Endpoints, NodeEndpoint, ServiceEndpoint } from "../clusters/access/endpoints";
 
+export {
+  DangerError,
+  destroyCluster,
+  previewCluster,
+  upCluster,
+  type DestroyOptions,
+  type PreviewResult,
+  type UpOptions,
+  type UpResult,
+} from "./lasting-cluster";
+export type { Danger, DangerId } from "../../mesos/dangers";
+export type { Change } from "../../plan/changes/types";
+
 export { ConfigError, type Problem } from "../../config/problems/problem";
 export { PreconditionError } from "../../engine/precondition";
 export { ClusterError } from "./lending/cluster-error";

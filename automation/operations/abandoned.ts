@@ -6,7 +6,6 @@ import { holdCluster } from "../clusters/inventory/holds/hold";
 import { inventory, type KnownCluster } from "../clusters/inventory/known-clusters";
 import { requireRemovableHere } from "../clusters/inventory/own-engine";
 import { livenessOf } from "../system/process-name";
-import { startWorker, withSignalForwarding } from "../worker/spawn";
 import type { Caller } from "./caller";
 
 /**
@@ -48,11 +47,10 @@ async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   if (!isAbandoned(await known(name))) return;
   await requireRemovableHere(name);
   caller.say(`${name} was left by a command that died; replacing it`);
-  const worker = startWorker({ kind: "down", name, forget: [] }, ({ text }) => {
-    if (text !== "") caller.working(text);
-  });
-  const end = await withSignalForwarding(worker, caller).finally(caller.rest);
-  const left = "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
+  // An unchanged `up` spends most of its time loading modules, and does not need this one.
+  const { removeInWorker } = await import("../worker/destroy.js");
+  const work = { ...caller, onProgress: caller.working };
+  const left = await removeInWorker({ kind: "down", name, forget: [] }, work).finally(caller.rest);
   if (left.length === 0) return;
   caller.warn(`could not be removed: ${left.join(", ")}`);
   throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);

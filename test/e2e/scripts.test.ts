@@ -1,10 +1,16 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { type ClusterSettings, startCluster } from "../../automation/library/automation";
+import {
+  type ClusterSettings,
+  destroyCluster,
+  previewCluster,
+  startCluster,
+  upCluster,
+} from "../../automation/library/automation";
 import { codeBlocks, read } from "../docs/pages";
 import { until } from "../integration/until";
-import { clustersIn, labelled, root, type Running, Scratch, start, uniqueName } from "./harness";
+import { cli, clustersIn, labelled, root, type Running, Scratch, start, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 const settings: ClusterSettings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
@@ -77,5 +83,33 @@ describe("startCluster", () => {
     assert.equal(code, 0, stderr);
     assert.match(name, /left/);
     await until("the cluster is gone", async () => (await objectsOf(name)).length === 0 || undefined, 120);
+  });
+});
+
+describe("a script's lasting cluster", () => {
+  const name = uniqueName("lasting");
+  const withAgents = (count: number): ClusterSettings => ({ ...settings, name, agents: [{ count }] });
+  after(() => destroyCluster(name));
+
+  it("is created, shrinks only when the previewed danger is confirmed, and is destroyed", async () => {
+    const { endpoints } = await upCluster(withAgents(2));
+    assert.equal((await stateOf(endpoints.leader.published)).activated_slaves, 2);
+    assert.deepEqual((await upCluster(withAgents(2))).changes, []);
+    // Without a file, `upgrade` must not fall back on the default cluster.
+    assert.match((await cli(["upgrade", name, "--to", "1.10.0", "--plan"])).stderr, /cannot find the file/);
+
+    const { dangers, text } = await previewCluster(withAgents(1));
+    assert.deepEqual(
+      dangers.map(({ id }) => id),
+      ["tasks-lost"],
+    );
+    assert.match(text, /agent-2/);
+    await assert.rejects(upCluster(withAgents(1)), { name: "DangerError", dangers });
+    assert.ok((await objectsOf(name)).includes(`${name}-agent-2`));
+    await upCluster(withAgents(1), { confirm: ["tasks-lost"] });
+    assert.ok(!(await objectsOf(name)).includes(`${name}-agent-2`));
+
+    assert.deepEqual([await destroyCluster(name), await destroyCluster(name)], [true, false]);
+    assert.deepEqual(await objectsOf(name), []);
   });
 });

@@ -26,6 +26,13 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
   ["startCluster", [circular], "startCluster: masters: this object contains itself"],
   ["startCluster", [cluster, { signal: new AbortController() }], "startCluster: options.signal: "],
   ["withCluster", [cluster], "withCluster: fn: undefined was given"],
+  ["upCluster", [cluster], "upCluster: name: a lasting cluster needs a name"],
+  [
+    "previewCluster",
+    [{ ...cluster, name: "a" }, { confirm: ["task-lost"] }],
+    "previewCluster: options.confirm: ",
+  ],
+  ["destroyCluster", [cluster], "destroyCluster: name: a value of type Object"],
   ["clusterSpec", [{ ...cluster, timings: "slow" }], "cluster: cluster.timings: "],
   ["matrixSpec", [{ ...matrix, cluster: {}, test: {} }], "matrix: test.command: "],
   ["readClusterFile", [], "readClusterFile: path: undefined was given"],

@@ -20,6 +20,7 @@ const mistakes = {
   agent: "mm.startCluster({ mesos, agent: [] })",
   apach: 'mm.startCluster({ mesos: { version: mesos, image: "apach" } })',
   masters: "mm.startCluster({ mesos, masters: 3 })",
+  "task-lost": 'mm.upCluster("cluster.yaml", { confirm: ["task-lost"] })',
 };
 
 /** Asks what an editor would show for a script that imports the compiled package. */

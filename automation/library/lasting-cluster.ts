@@ -1,0 +1,198 @@
+// Manages a cluster that outlives the script, with the functions behind `mesos-matrix preview`, `up` and `down`.
+import * as path from "node:path";
+import { nameRule } from "../../config/fields/name";
+import { ConfigError } from "../../config/problems/problem";
+import type { ClusterSpec } from "../../config/spec";
+import { PreconditionError } from "../../engine/precondition";
+import { type Danger, type DangerId, dangers as allDangers } from "../../mesos/dangers";
+import type { Change } from "../../plan/changes/types";
+import type { Endpoints } from "../clusters/access/endpoints";
+import { setPulumiEnvironment } from "../clusters/pulumi/environment";
+import { applyUp, planUp, readyEndpoints } from "../operations/up";
+import * as removal from "../worker/destroy";
+import { argumentProblem, checkArgument, choice, flag, listOf, objectOf, text } from "./argument-checks";
+import { ClusterError } from "./lending/cluster-error";
+import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
+import { clusterFrom, type ClusterSource } from "./sources";
+
+export interface UpOptions extends ProgressOptions {
+  /** The dangers to accept, in addition to those under the cluster's own `confirm`. */
+  readonly confirm?: readonly DangerId[];
+  /** Whether to check registries again for images that the engine already has. Default: false. */
+  readonly refreshImages?: boolean;
+  /** Whether a new cluster stays for inspection if it does not become ready. An existing one always does. Default: false. */
+  readonly keep?: boolean;
+}
+
+export interface DestroyOptions extends ProgressOptions {
+  /** The hosts that are gone for good, on which nothing is removed. */
+  readonly forgetHosts?: readonly string[];
+  /** Whether to remove other containers in its network. By default, they are only disconnected. */
+  readonly removeAttached?: boolean;
+}
+
+/** What `upCluster` would do. */
+export interface PreviewResult {
+  readonly name: string;
+  readonly changes: readonly Change[];
+  /** The dangers that are not confirmed. `upCluster` refuses the change unless this is empty. */
+  readonly dangers: readonly Danger[];
+  /** Why `changes` may be incomplete, such as an interrupted update. */
+  readonly doubts: readonly string[];
+  /** The output of `mesos-matrix preview`. */
+  readonly text: string;
+  /** The same for a pull request. */
+  readonly markdown: string;
+}
+
+/** A lasting cluster that is ready. */
+export interface UpResult {
+  /** The name for `destroyCluster`, `mesos-matrix env` and other commands. */
+  readonly name: string;
+  /** How the cluster differs from before. */
+  readonly changes: readonly Change[];
+  /** The addresses of its nodes and services, without tunnels. */
+  readonly endpoints: Endpoints;
+}
+
+/** Thrown if a change has dangers that are not confirmed. Nothing was changed. */
+export class DangerError extends Error {
+  override readonly name = "DangerError";
+
+  constructor(
+    cluster: string,
+    /** To apply the change, pass the ids of these as `confirm`. */
+    readonly dangers: readonly Danger[],
+  ) {
+    const titles = dangers.map(({ title }) => title).join("; ");
+    const ids = JSON.stringify(dangers.map(({ id }) => id));
+    super(
+      `this change to ${cluster} is dangerous, so nothing was changed: ${titles}\nto apply it, pass { confirm: ${ids} }`,
+    );
+  }
+}
+
+const upOptions = objectOf<UpOptions>({
+  ...progressKinds,
+  confirm: listOf(choice(allDangers().map(({ id }) => id))),
+  refreshImages: flag,
+  keep: flag,
+});
+const destroyOptions = objectOf<DestroyOptions>({
+  ...progressKinds,
+  forgetHosts: listOf(text),
+  removeAttached: flag,
+});
+
+/**
+ * Reports what {@link upCluster} would do with the same arguments. It may pull or build images.
+ * @throws ConfigError if an argument is wrong
+ * @throws PreconditionError if a prerequisite is missing
+ */
+export async function previewCluster(
+  cluster: ClusterSource,
+  options: UpOptions = {},
+): Promise<PreviewResult> {
+  const spec = lastingSpec("previewCluster", cluster, options);
+  setPulumiEnvironment();
+  const { previewDeployed } = await import("../preview/preview.js");
+  const { textPreview } = await import("../preview/formats/text.js");
+  const { markdownPreview } = await import("../preview/formats/markdown.js");
+  const { say, signal } = scriptCaller(options);
+  const file = typeof cluster === "string" ? cluster : spec.name;
+  const refresh = options.refreshImages === true;
+  const report = await previewDeployed(spec, { file, against: undefined, yes: false, refresh, say, signal });
+  const { changes = [], dangers = [], tasksAtRisk = [] } = report.cluster ?? {};
+  return {
+    name: spec.name,
+    changes,
+    dangers: unconfirmed(spec, dangers, tasksAtRisk),
+    doubts: report.doubts,
+    text: textPreview(report),
+    markdown: markdownPreview(report),
+  };
+}
+
+/**
+ * Creates or updates a cluster that outlives this process, like `mesos-matrix up`. Resolves when Mesos is ready.
+ * Settings need a `name`.
+ * @throws DangerError if the change has a danger that is not confirmed
+ * @throws ConfigError if an argument is wrong
+ * @throws PreconditionError if a prerequisite is missing, or another process is changing the cluster
+ * @throws ClusterError if the cluster does not become ready
+ */
+export async function upCluster(cluster: ClusterSource, options: UpOptions = {}): Promise<UpResult> {
+  const spec = lastingSpec("upCluster", cluster, options);
+  setPulumiEnvironment();
+  const caller = scriptCaller(options);
+  const given = typeof cluster === "string" ? { file: path.resolve(cluster), image: undefined } : undefined;
+  const planned = await planUp(
+    spec,
+    { given, keep: options.keep, refreshImages: options.refreshImages },
+    caller,
+  );
+  const { change } = planned;
+  const dangers = unconfirmed(spec, change.dangers, change.tasksAtRisk);
+  if (dangers.length > 0) throw new DangerError(spec.name, dangers);
+  const { up, prepared } = await applyUp(planned, caller);
+  if (up.kind === "ready")
+    return {
+      name: spec.name,
+      changes: change.diff.changes,
+      endpoints: await readyEndpoints(prepared, up.leader),
+    };
+  caller.signal.throwIfAborted();
+  throw up.kind === "precondition" || up.kind === "locked"
+    ? new PreconditionError(up.message)
+    : new ClusterError(up.kind, up.message);
+}
+
+/**
+ * Removes a cluster with its data and its stack, like `mesos-matrix down`.
+ * @returns whether the cluster existed
+ * @throws PreconditionError if it is in use, out of reach, or another stack's
+ * @throws ClusterError if something could not be removed
+ */
+export async function destroyCluster(name: string, options: DestroyOptions = {}): Promise<boolean> {
+  checkArgument("destroyCluster", "name", name, {
+    wanted: "the cluster's name, as upCluster returns it",
+    accepts: (value) => typeof value === "string" && nameRule(value) === undefined,
+  });
+  checkArgument("destroyCluster", "options", options, destroyOptions);
+  const { signal, giveUp, warn, working } = scriptCaller(options);
+  signal.throwIfAborted();
+  setPulumiEnvironment();
+  const { existed, left, note } = await removal.destroyCluster(name, {
+    forgetHosts: options.forgetHosts ?? [],
+    removeAttached: options.removeAttached === true,
+    signal,
+    giveUp,
+    onProgress: working,
+  });
+  if (note !== undefined) warn(note);
+  if (left.length === 0) return existed;
+  signal.throwIfAborted();
+  throw new ClusterError("not-removed", `could not be removed: ${left.join(", ")}`);
+}
+
+function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): ClusterSpec {
+  const spec = clusterFrom(call, cluster);
+  // With a default name, two scripts would overwrite each other's cluster.
+  if (typeof cluster !== "string" && cluster.name === undefined)
+    throw new ConfigError([
+      argumentProblem(call, ["name"], "a lasting cluster needs a name", 'add name: "staging"'),
+    ]);
+  checkArgument(call, "options", options, upOptions);
+  options.signal?.throwIfAborted();
+  return { ...spec, confirm: [...spec.confirm, ...(options.confirm ?? [])] };
+}
+
+/** Tasks can be lost even if no agent is replaced. `mesos-matrix up` asks for `tasks-lost` then, too. */
+function unconfirmed(
+  { confirm }: ClusterSpec,
+  found: readonly Danger[],
+  tasksAtRisk: readonly string[],
+): Danger[] {
+  const ids = [...found.map(({ id }) => id), ...(tasksAtRisk.length > 0 ? ["tasks-lost"] : [])];
+  return allDangers().filter(({ id }) => ids.includes(id) && !confirm.includes(id));
+}
