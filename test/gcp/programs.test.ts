@@ -87,6 +87,18 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
     await asAnn("", 0, "destroy", ...now);
   });
 
+  it("previews GcpHosts with an unknown setting, and shows the other values", async () => {
+    const pulumi = await project(rig.user());
+    const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+    const commands = JSON.stringify(path.join(root, "node_modules/@pulumi/command"));
+    const program = `const { stdout } = new (require(${commands}).local.Command)("team", { create: "printf a" });
+      const settings = { ...${JSON.stringify({ ...target, kind: undefined })}, machineType: Promise.resolve("e2-standard-4") };
+      new (require(${library}).GcpHosts)("own", { ...settings, labels: { team: stdout } });`;
+    const diff = await pulumi(program, 0, "preview", "--diff");
+    assert.match(diff, /labels *: \[unknown\]/);
+    assert.match(diff, /machineType *: "e2-standard-4"/);
+  });
+
   const machines = { ...target, count: 2 };
   for (const [component, settings] of [
     ["GcpHosts", { ...machines, kind: undefined }],
