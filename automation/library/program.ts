@@ -21,8 +21,7 @@ export { PreconditionError } from "../../engine/precondition";
 
 // The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
 // inspect the plan or declare nodes themselves.
-export { loadClusterFile as readClusterFile } from "../../config/load";
-export { clusterSpec, type ClusterConfig } from "./specs";
+export { clusterSpec, readClusterFile, type ClusterConfig } from "./specs";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
 export type { ClusterWords } from "./specs";
 export type { ClusterSpec } from "../../config/spec";
