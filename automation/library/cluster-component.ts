@@ -54,6 +54,7 @@ export class Cluster extends ClusterResource {
 
   /**
    * @param name the resource's name, from which the cluster's default name is derived
+   * @param args the cluster's settings, of which only `mesos` is required
    * @throws ConfigError with every problem. Arguments with an output or a Compose file are checked later, and then fail
    * the preview or update.
    */

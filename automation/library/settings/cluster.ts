@@ -22,7 +22,7 @@ export interface ClusterSettings {
    */
   readonly name?: string;
   /**
-   * The cluster's masters, such as `{ count: 3 }`.
+   * The cluster's {@link Masters}, such as `{ count: 3 }`.
    * @default one master
    */
   readonly masters?: Masters;
@@ -74,7 +74,7 @@ export interface ClusterSettings {
    */
   readonly containers?: string | ComposeFile | Readonly<Record<string, Container>>;
   /**
-   * Mesos flags. Each is passed to every master and agent whose version has it.
+   * Mesos {@link Flags}. Each is passed to every master and agent whose version has it.
    * @default none
    * @example { zk_session_timeout: "2secs" }
    */
