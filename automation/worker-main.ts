@@ -17,6 +17,7 @@ import { expectedFailure } from "../engine/failure";
 import { removeCluster, type RemoveOptions } from "./clusters/removal/remove";
 import { outcomeOf } from "./runs/cell/judge";
 import { ClusterHeldError, holdCluster, workFor } from "./clusters/inventory/holds/hold";
+import { identityOf } from "../plan/identity";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
 
@@ -75,7 +76,8 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   const { kind } = outcome.up;
   const keep = kind === "ready" || kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;
   if (!keep) progress("destroy", `removing ${stackOf(job)}`);
-  const left = keep ? [] : await remove(stackOf(job), { stack: outcome.stack }, context);
+  const identity = identityOf(job.change.after.ownership);
+  const left = keep ? [] : await remove(stackOf(job), { stack: outcome.stack, identity }, context);
   for (const thing of left) warn("destroy", `could not be removed: ${thing}`);
   return outcome.up;
 }

@@ -16,7 +16,7 @@ export interface Proof {
   readonly identities: readonly string[];
   /**
    * The ids of the stack's containers and networks, and the name of its note (see engine/orphans.ts). Set only if the
-   * identities are not enough, because an earlier release gave every stack called `dev` the run label `stack-dev`.
+   * identities are not enough. For example, an earlier release gave every stack called `dev` the run label `stack-dev`.
    */
   readonly dockerIds?: readonly string[] | undefined;
 }
@@ -58,7 +58,7 @@ export function withIdentity(ownership: Ownership, { id, creator }: Identity): O
 /** Extends a stack's proof to the objects that it is about to create. */
 export function proofWith({ identities, dockerIds }: Proof, ownership: Ownership): Proof {
   const all = [...new Set([...identities, identityOf(ownership)])];
-  return { identities: all, dockerIds: all.every(isUnique) ? undefined : (dockerIds ?? []) };
+  return { identities: all, dockerIds: dockerIds ?? (all.every(isUnique) ? undefined : []) };
 }
 
 /** Names what a cluster puts on a host outside Docker, such as its firewall chain. */

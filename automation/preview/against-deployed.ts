@@ -56,7 +56,8 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   const named = asked.stack ?? stackOf(asked.file);
   const own = named === undefined;
   const source = own ? "cli" : await projectStack(named);
-  const deployed = source === undefined ? undefined : await readDeployed(spec.name, source);
+  const deployed =
+    source === undefined ? undefined : await readDeployed(spec.name, source, { toCreate: false });
   // Open the CLI's stack only now that its backend is known.
   const stack = source === "cli" ? await findStack(spec.name) : source;
   const ownership = own

@@ -8,12 +8,12 @@ import {
   type AbsentCluster,
   findCluster,
   type FoundCluster,
+  isOnAnotherMachine,
   requireChangeable,
 } from "../clusters/inventory/find-cluster";
 import { findStackOf } from "../clusters/inventory/find-stack";
 import { holdCluster, holdWhenIdle } from "../clusters/inventory/holds/hold";
 import { requireRemovableHere } from "../clusters/inventory/own-engine";
-import { isFromElsewhere } from "../clusters/inventory/ownership";
 import { namesakeText, withoutStateCommand } from "../clusters/inventory/sighting";
 import { readWarm } from "../clusters/inventory/warm-record";
 import { lockHolder } from "../clusters/pulumi/stack-lock";
@@ -22,6 +22,7 @@ import { giveUpCluster } from "../clusters/removal/remove";
 import { workerOf } from "../system/leftover-processes";
 import type { DownJob } from "./protocol";
 import { startWorker, withSignalForwarding } from "./spawn";
+import { recordedHosts } from "../clusters/inventory/host-record";
 
 interface Work {
   readonly signal: AbortSignal;
@@ -74,17 +75,8 @@ export async function destroyCluster(name: string, options: DestroyOptions): Pro
 
   const cluster = await findCluster(name);
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
+  if (mayGiveUp && cluster.kind === "found" && isOnAnotherMachine(cluster)) return await giveUp(name, signal);
   requireOwn(cluster);
-  if (isOnAnotherMachine(cluster)) {
-    if (mayGiveUp) return await giveUp(name, signal);
-    throw new PreconditionError(
-      [
-        `${name} was created by ${cluster.stored.identity?.creator ?? ""}, and this Docker engine has nothing of it`,
-        "run this on that machine",
-        `if its engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
-      ].join("\n"),
-    );
-  }
   const existed = cluster.kind === "found";
   if (existed) onProgress(`removing ${name}`);
   const job: DownJob = { kind: "down", name, forget, removeAttached, backend: cluster.stored.backend };
@@ -118,22 +110,16 @@ function requireOwn(cluster: FoundCluster | AbsentCluster): void {
   requireChangeable(cluster);
 }
 
-/** Whether a shared backend has the stack of a local cluster, which runs on a colleague's engine. */
-function isOnAnotherMachine({ record, own, stored }: FoundCluster | AbsentCluster): boolean {
-  return (
-    record === undefined &&
-    own === undefined &&
-    stored.plan?.network !== undefined &&
-    isFromElsewhere(stored.identity ?? {})
-  );
-}
-
 async function destroyByName(name: string, options: DestroyOptions): Promise<Destruction> {
   const { removeWithoutState } = await import("../clusters/removal/without-state.js");
   const { spec, onProgress, forgetHosts: forget = [], removeAttached } = options;
   const machines = hasMachines(name, { record: readRecord(name), state: undefined });
+  const made = recordedHosts(name).flatMap((host) => (host.made === true ? [host.key] : []));
   onProgress(`removing ${name}`);
-  const removed = await removeWithoutState(name, spec, onProgress, { forget, removeAttached });
+  const removed = await removeWithoutState(name, spec, onProgress, {
+    forget: [...forget, ...made],
+    removeAttached,
+  });
   if (!machines) return removed;
   const note = `only its stack can delete the machines of ${name}\ndelete what has the label mesos-matrix-cluster=${name} in Google Cloud`;
   return { ...removed, forgotten: true, note };

@@ -3,6 +3,7 @@ import { rmSync } from "node:fs";
 import * as path from "node:path";
 import { inOrder } from "../in-order";
 import { until } from "../integration/until";
+import type { LabHost } from "../lab/host";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { succeeds, Workstation } from "../lab/workstation";
@@ -124,6 +125,18 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
     assert.deepEqual(await everythingIn(lab), before);
     await succeeds(bob.cli(["down", name]));
     assert.deepEqual(await everythingIn(lab), []);
+  });
+
+  it("removes only the namesake that is in the way of a growing cluster @long", async () => {
+    const on = (who: Workstation, hosts: LabHost[]): string =>
+      clusterFile(who, { ...settings(1), target: targetIn(lab, hosts) });
+    await succeeds(ann.cli(["up", on(ann, [lab.host(1)])]));
+    const before = await everythingIn(lab);
+    await succeeds(bob.cli(["up", on(bob, [lab.host(2)])]));
+    assertRefused(await up(ann), "\\w+");
+    await succeeds(ann.cli(["down", name, "--without-state", "--file", "cluster.yaml"]));
+    assert.deepEqual(await everythingIn(lab), before);
+    for (const who of [ann, bob]) await succeeds(who.cli(["down", name]));
   });
 
   it("lets one of two programs that start at once win, and keeps its cluster from the other's destroy @long", async () => {

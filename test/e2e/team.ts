@@ -16,8 +16,8 @@ export function opaqueBackend(folder: string): string {
   return `file://./${"../".repeat(20)}${path.relative("/", folder)}?metadata=skip`;
 }
 
-export function targetIn(lab: Lab): object {
-  const hosts = lab.hosts.map(({ address, hostKey }) => ({ address, hostKey }));
+export function targetIn(lab: Lab, some = lab.hosts): object {
+  const hosts = some.map(({ address, hostKey }) => ({ address, hostKey }));
   return { kind: "ssh", identity: lab.identity, hosts };
 }
 

@@ -26,6 +26,9 @@ export async function recoverStack(
     say(`the state of ${plan.cluster} is damaged; restoring its last intact copy`);
     await restoreState(stack, state ?? {});
   }
+  // List the objects before taking the lock, so that those of an update that starts afterwards are not among them.
+  const { found } = await onEngines(plan.cluster, ({ engine }) => listObjects(plan.cluster, engine));
+  const candidates = new Set(found.flatMap((objects) => byOwner(objects, proof).own).map(({ id }) => id));
   // An update that still runs on another machine looks just the same. This fails on its lock, and refreshes nothing.
   await stack.refresh({
     target: ["**::no-such-resource"],
@@ -38,9 +41,11 @@ export async function recoverStack(
   const { resources = [] } = ((await encryptedState(stack)).deployment ?? {}) as StackState;
   const recorded = new Set(resources.map(({ outputs }) => outputs?.id));
   await onEngines(plan.cluster, async ({ engine }) => {
-    const { own } = byOwner(await listObjects(plan.cluster, engine), proof);
-    const networks = own.filter(({ kind, id }) => kind === "network" && !recorded.has(id));
-    const nodes = own.filter(({ labels, id }) => LABEL.node in labels && !recorded.has(id));
+    const orphans = (await listObjects(plan.cluster, engine)).filter(
+      ({ id }) => candidates.has(id) && !recorded.has(id),
+    );
+    const networks = orphans.filter(({ kind }) => kind === "network");
+    const nodes = orphans.filter(({ labels }) => LABEL.node in labels);
     await removeNodes(nodes, engine);
     for (const { id } of networks) await docker(["network", "rm", id], { engine });
     for (const { name } of [...nodes, ...networks])

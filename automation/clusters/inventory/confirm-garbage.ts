@@ -1,8 +1,8 @@
 import { identityOf } from "../../../plan/identity";
-import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
+import { backendAt, defaultBackend, localBackend, pointerTo } from "../pulumi/backend-choice";
 import type { Unknown } from "../pulumi/read-stack";
 import { readRecord } from "./cluster-record";
-import { findCluster } from "./find-cluster";
+import { findCluster, hasSilentHost } from "./find-cluster";
 import { type Decision, judgeGarbage } from "./garbage";
 import { type KnownCluster, knownOf } from "./known-clusters";
 import { withoutStateCommand } from "./sighting";
@@ -38,6 +38,11 @@ export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | 
   }
   if (cluster.isStateLost && listed.target === "gcp") {
     const why = `its stack was not found; pass its --backend, or run \`${withoutStateCommand(name, false)}\``;
+    return { kind: "unknown", why };
+  }
+  const isShared = backendAt(judged.backend) !== localBackend() && listed.owner === undefined;
+  if (judged.remove && isShared && cluster.own === undefined && hasSilentHost(cluster)) {
+    const why = `no host answers, and a colleague may have extended it; to remove it: mesos-matrix down ${name}`;
     return { kind: "unknown", why };
   }
   const seen = { ...knownOf(cluster), stack: listed.stack, worker, warm };

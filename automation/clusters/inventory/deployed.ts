@@ -14,7 +14,7 @@ import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import type { StackState, StateResource } from "../pulumi/state";
 import { isPool, recordedPlan } from "./cluster-record";
 import { findCluster, type FoundCluster, requireChangeable, requireCluster, usable } from "./find-cluster";
-import { findStackOf, type StackOfCluster } from "./find-stack";
+import { type FindOptions, findStackOf, type StackOfCluster } from "./find-stack";
 import { located } from "./host-addresses";
 import { noteStoredHosts } from "./host-record";
 import { remainsIn } from "./remains";
@@ -43,8 +43,12 @@ export type Source = "cli" | "program" | Stack;
  * nor a local record.
  * @throws PreconditionError if that cannot be found out, or the cluster must not be changed from here
  */
-export async function readDeployed(name: string, source: Source = "cli"): Promise<Deployed | undefined> {
-  if (source === "cli") return ofCli(name);
+export async function readDeployed(
+  name: string,
+  source: Source = "cli",
+  { toCreate = true }: FindOptions = {},
+): Promise<Deployed | undefined> {
+  if (source === "cli") return ofCli(name, toCreate);
   const stored = source === "program" ? await inProgram(name) : await inStack(name, source);
   const { plan, doubts } = stored;
   return plan === undefined && doubts.length === 0
@@ -52,8 +56,8 @@ export async function readDeployed(name: string, source: Source = "cli"): Promis
     : { ...stored, ownership: plan && ownershipIn(plan) };
 }
 
-async function ofCli(name: string): Promise<Deployed | undefined> {
-  const cluster = await findCluster(name, { toCreate: true });
+async function ofCli(name: string, toCreate: boolean): Promise<Deployed | undefined> {
+  const cluster = await findCluster(name, { toCreate });
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
   if (cluster.kind === "absent" || cluster.isOfProgram) return undefined;
   requireChangeable(cluster);

@@ -2,17 +2,20 @@
 // engines show what is left of it.
 import { PreconditionError } from "../../../engine/precondition";
 import { identityIn } from "../../../plan/identity";
-import { backendAt, backendText, defaultBackend } from "../pulumi/backend-choice";
+import { backendAt, backendText, defaultBackend, localBackend } from "../pulumi/backend-choice";
 import { withoutPassword } from "../pulumi/backend-url";
 import { shellWord } from "../../../plan/hosts/shell";
 import { type Unknown, warnOf } from "../pulumi/read-stack";
 import { wasOpened } from "../pulumi/stack-folder";
 import { type FindOptions, findStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
-import { recordedHosts } from "./host-record";
+import { type RecordedHost, recordedHosts } from "./host-record";
 import { labelledClusters } from "./labelled-clusters";
 import { namesNoEngine, otherEngineProblem } from "./own-engine";
 import { programPlan } from "./program-record";
 import { lookFor, namesakeText, type Sighting, withoutStateCommand } from "./sighting";
+import { printable } from "../../../config/problems/wording";
+import { localHost } from "../../../plan/host-choice";
+import { isPool } from "./cluster-record";
 
 interface Facts extends Omit<StackOfCluster, "kind">, Sighting {
   readonly name: string;
@@ -59,22 +62,43 @@ async function onItsEngines(name: string, stack: StackOfCluster): Promise<FoundC
   const { record, state } = stack;
   const plan = hasCluster(stack) || record !== undefined ? undefined : programPlan(name);
   const stored = { ...stack.stored, ...(plan && { plan, proof: { identities: [identityIn(plan.labels)] } }) };
-  const hosts = recordedHosts(name);
+  const hosts = recordedHosts(stack.cluster);
   // The host record also has the hosts that have left the plan, which may be gone for good.
-  const used = hosts.filter(
-    ({ ip }) => stored.plan?.hosts.some((host) => host.kind === "ssh" && host.ip === ip) ?? true,
+  const planned = [...(stored.plan?.hosts ?? []), ...(stored.applied?.hosts ?? [])].filter(
+    (host) => host.kind === "ssh",
   );
-  const seen = await lookFor(stored.plan?.cluster ?? name, stored.proof, used, used.length === 0);
+  const isLocal = record === undefined ? stored.plan?.network !== undefined : record.target === "local";
+  const used =
+    planned.length === 0 && !isLocal
+      ? hosts
+      : hosts.filter(({ ip }) => planned.some((host) => host.ip === ip));
+  const seen = await lookFor(
+    stack.cluster,
+    stored.proof,
+    used,
+    isLocal || stored.applied?.network !== undefined || used.length === 0,
+  );
   const facts = { ...stack, ...seen, stored, name };
-  // Without their stack, machines that do not answer are taken to be deleted: no removal deletes the stack before them.
-  const mayRun = seen.own !== undefined || seen.unreachable.some(({ host }) => !("made" in host));
-  const mayBeElsewhere = record?.target === "gcp" && record.backend === undefined;
-  const isStateLost =
-    record !== undefined && state === undefined && wasOpened(name) && (mayRun || mayBeElsewhere);
+  const mayRun = seen.own !== undefined || hasSilentHost(seen);
+  // No engine shows a pool's machines.
+  const mayCost =
+    record?.target === "gcp" &&
+    (record.backend === undefined || (isPool(record) && !isOver(record.ownership.expires)));
+  const isStateLost = record !== undefined && state === undefined && wasOpened(name) && (mayRun || mayCost);
   const isUnfinished = record !== undefined && (stored.attempted !== undefined || stored.plan === undefined);
   return hasCluster(stack) || mayRun || isStateLost || isUnfinished || namesNoEngine(name)
     ? { ...facts, kind: "found", isOfProgram: plan !== undefined, isStateLost }
     : { ...facts, kind: "absent" };
+}
+
+/** Whether a host that may still exist did not answer. */
+export function hasSilentHost({ unreachable }: Sighting): boolean {
+  return unreachable.some(({ host }) => !isOver((host as RecordedHost).until));
+}
+
+/** Whether Google has deleted the machines with this end by now. */
+function isOver(time: string | undefined): boolean {
+  return time !== undefined && Date.parse(time) < Date.now();
 }
 
 /**
@@ -109,7 +133,16 @@ export async function usable(cluster: FoundCluster | AbsentCluster | UnknownClus
 }
 
 /** @throws PreconditionError if an update or a removal would not reach the cluster's stack */
-export function requireChangeable({ name, otherBackend, isStateLost, stored }: FoundCluster): void {
+export function requireChangeable(cluster: FoundCluster): void {
+  const { name, otherBackend, isStateLost, stored } = cluster;
+  if (isOnAnotherMachine(cluster))
+    throw new PreconditionError(
+      [
+        `${name} is a local cluster of ${printable(stored.identity?.creator ?? "another machine")}, and this Docker engine has nothing of it`,
+        "run this on that machine, or choose another name",
+        `if its engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+      ].join("\n"),
+    );
   if (otherBackend !== undefined)
     throw new PreconditionError(
       [
@@ -126,4 +159,11 @@ export function requireChangeable({ name, otherBackend, isStateLost, stored }: F
         `if its state is lost, remove the cluster: ${withoutStateCommand(name, false)}`,
       ].join("\n"),
     );
+}
+
+/** Whether a shared backend has the stack of a local cluster that this machine has never managed, and cannot see. */
+export function isOnAnotherMachine({ cluster, record, own, stored }: FoundCluster): boolean {
+  if (record !== undefined || own !== undefined || stored.plan?.network === undefined) return false;
+  const wasHere = stored.proof.identities.includes(identityIn(programPlan(cluster)?.labels ?? {}));
+  return !wasHere && backendAt(stored.backend) !== localBackend();
 }

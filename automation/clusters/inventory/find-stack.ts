@@ -1,6 +1,6 @@
 // The first half of `findCluster`: which backend has a cluster's stack, and what that stack and the record say.
 import { existsSync } from "node:fs";
-import { identityOf, type Proof } from "../../../plan/identity";
+import { identityOf, type Proof, proofWith } from "../../../plan/identity";
 import { backendFolder } from "../pulumi/backend";
 import {
   backendAt,
@@ -27,8 +27,9 @@ import type { StackState } from "../pulumi/state";
 import { type ClusterRecord, readRecord, recordedPlan } from "./cluster-record";
 import { noteStoredHosts } from "./host-record";
 import { reconcile, type Stored } from "./reconcile";
-import { storedIdentity, type StoredIdentity } from "./stored-identity";
+import { clusterIn, storedIdentity, type StoredIdentity } from "./stored-identity";
 import { plansIn } from "./stored-plans";
+import { shellWord } from "../../../plan/hosts/shell";
 
 export interface FindOptions {
   /** Whether the caller creates the cluster if it is absent. Its backend need not exist yet. */
@@ -39,6 +40,8 @@ export interface FindOptions {
 
 export interface StackOfCluster {
   readonly kind: "read";
+  /** The cluster's name on its engines. The config of a `pulumi up` stack may give it another one than the stack's. */
+  readonly cluster: string;
   /** Undefined if the backend has no such stack. */
   readonly state: StackState | undefined;
   /** Whether the state is damaged, and `state` is its last intact copy. */
@@ -57,8 +60,8 @@ export async function findStackOf(
 ): Promise<StackOfCluster | Unknown> {
   const found = await chooseStack(name, options);
   if (found.kind === "unknown") return found;
-  useBackend(name, backendAt(found.stored.backend));
-  if (found.state !== undefined) noteStoredHosts(name, found.state.resources ?? []);
+  for (const one of [name, found.cluster]) useBackend(one, backendAt(found.stored.backend));
+  if (found.state !== undefined) noteStoredHosts(found.cluster, found.state.resources ?? []);
   return found;
 }
 
@@ -102,12 +105,24 @@ async function search(name: string, toCreate: boolean): Promise<StackOfCluster |
     const counts = url === defaultBackend() ? stack.state !== undefined : hasCluster(stack);
     return counts ? { kind: "found", stack } : { kind: "absent" };
   });
-  if (answer.kind === "found") return answer.stack;
+  if (answer.kind === "found") return unlessAmbiguous(name, answer.stack);
   if (answer.kind === "absent") return fromRecord(name);
   // A login that serves the user's other projects must not keep them from creating a cluster in our backend.
   if (!toCreate || searchedBackends().length === 1 || projectBackend() !== undefined) return answer;
   warnOf(answer, "using the local backend");
   return readIn(name, defaultBackend(), toCreate);
+}
+
+/** `bin/pulumi` ignores a login, so the user may have one `dev` in our backend, and the team another in theirs. */
+async function unlessAmbiguous(name: string, stack: StackOfCluster): Promise<StackOfCluster | Unknown> {
+  if (stack.stored.backend === pointerTo(defaultBackend())) return stack;
+  const ours = await readIn(name, defaultBackend(), true);
+  if (ours.kind === "read" && !hasCluster(ours)) return stack;
+  const choices = [stack.stored.backend, localBackend()].map((url) => `  --backend ${shellWord(url)}`);
+  return {
+    kind: "unknown",
+    why: [`two backends have a stack ${name}`, "choose one:", ...choices].join("\n"),
+  };
 }
 
 async function readIn(name: string, url: string, toCreate: boolean): Promise<StackOfCluster | Unknown> {
@@ -125,17 +140,18 @@ function merged(name: string, url: string, read: Exclude<StackRead, Unknown>): S
   const pending = (state?.pending_operations ?? []).flatMap(({ resource }) => resource ?? []);
   const resources = [...(state?.resources ?? []), ...pending];
   const plan = plansIn(resources)[0]?.plan;
-  const inState = storedIdentity(resources, plan?.cluster ?? name, plan?.labels);
+  const cluster = plan?.cluster ?? clusterIn(resources) ?? name;
+  const inState = storedIdentity(resources, cluster, plan?.labels, isCopy || pending.length > 0);
   const record = recordFor(name, inState.proof);
   const stored = reconcile(state, record && recordedPlan(name));
   const byRecord = inState.proof.identities.length === 0 ? record?.ownership : undefined;
   return {
-    ...{ kind: "read", state, isCopy, record },
+    ...{ kind: "read", cluster, state, isCopy, record },
     stored: {
       ...stored,
       ...(byRecord === undefined
         ? inState
-        : { identity: byRecord, proof: { identities: [identityOf(byRecord)] } }),
+        : { identity: byRecord, proof: proofWith(inState.proof, byRecord) }),
       ...(isCopy
         ? { interrupted: true, doubts: ["the stack's state is damaged; `up` restores its last copy"] }
         : {}),

@@ -5,10 +5,11 @@ import { onHosts } from "./all-engines";
 import { recordedHosts } from "./host-record";
 import { extendedExpiry } from "./expiry";
 import { holdCluster } from "./holds/hold";
-import { requireCluster } from "./find-cluster";
-import { type KnownCluster, knownOf } from "./known-clusters";
+import { findCluster, usable } from "./find-cluster";
+import { inventory, type KnownCluster, knownOf } from "./known-clusters";
 import { changeRecord, isPool, readRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
+import { warnOf } from "../pulumi/read-stack";
 
 /**
  * Records a new expiry as a lease, which is an empty volume with the cluster's labels. A volume is used
@@ -50,14 +51,7 @@ export async function keepCluster(name: string, testEnv: Readonly<Record<string,
  */
 export async function extendCluster(name: string, wished: string): Promise<string | undefined> {
   using _hold = holdCluster(name, "extension");
-  const found = await requireCluster(name);
-  if (found.own === undefined && found.record === undefined) {
-    const reasons = found.unreachable.map(({ why }) => why);
-    throw new PreconditionError(
-      [`no engine shows when ${name} expires`, ...reasons, `see mesos-matrix status ${name}`].join("\n"),
-    );
-  }
-  const cluster = knownOf(found);
+  const cluster = await extensible(name);
   const end = machinesExpiry(name);
   if (end !== undefined && wished > end) {
     throw new PreconditionError(
@@ -73,12 +67,30 @@ export async function extendCluster(name: string, wished: string): Promise<strin
   changeRecord(name, { extended: expires });
   // A colleague's `gc` sees only the lease.
   const hosts = cluster.pool ? [] : recordedHosts(name);
-  await onHosts(
+  const { found, unreachable } = await onHosts(
     hosts,
     ({ engine }) => addLease(cluster, "extended", expires, engine),
     cluster.target === "local",
   );
+  if (found.length === 0 && unreachable[0] !== undefined)
+    warnOf(unreachable[0], "only this machine knows of the extension");
   return expires;
+}
+
+async function extensible(name: string): Promise<KnownCluster> {
+  const answer = await findCluster(name);
+  // A longer life harms no cluster, so this works for every one that `ls` shows, such as a CI job's.
+  const isOfOthers = answer.kind === "absent" && answer.record === undefined;
+  const listed = isOfOthers ? (await inventory()).find((one) => one.name === name && one.here) : undefined;
+  if (listed !== undefined) return listed;
+  const found = await usable(answer);
+  if (found.own === undefined && found.record === undefined) {
+    const reasons = found.unreachable.map(({ why }) => why);
+    throw new PreconditionError(
+      [`no engine shows when ${name} expires`, ...reasons, `see mesos-matrix status ${name}`].join("\n"),
+    );
+  }
+  return knownOf(found);
 }
 
 /**

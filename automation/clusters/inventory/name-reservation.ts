@@ -10,12 +10,17 @@ import { type Engine, onHosts } from "./all-engines";
 import { type ClusterObject, listObjects } from "./engine-labels";
 import { type Namesake, namesakesAmong, namesakeText, withoutStateCommand } from "./sighting";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import { after } from "./expiry";
 
 /** The label that names the process which made a reservation. */
 const reserverLabel = "mesos-matrix.reserved-by";
 
+/** A failed `pulumi up` may leave its reservation, and another machine cannot see that its process has ended. */
+const untilLabel = "mesos-matrix.reserved-until";
+const reservationSeconds = 3600;
+
 /** Thrown if another stack has a cluster's name on one of its engines. */
-export class NameTakenError extends PreconditionError {
+class NameTakenError extends PreconditionError {
   constructor(name: string, others: readonly Namesake[]) {
     const isRemote = others.some(({ host }) => host !== undefined);
     super(
@@ -80,7 +85,11 @@ async function reserveOn(
   if (!before.others.every(isAbandoned)) return before;
   if (before.others.length > 0) await removeReservation(cluster, engine);
   if (before.own.some(({ labels }) => LABEL.cell in labels)) return { ...before, others: [] };
-  const all = Object.entries({ ...labels, [reserverLabel]: ownProcess() });
+  const all = Object.entries({
+    ...labels,
+    [reserverLabel]: ownProcess(),
+    [untilLabel]: after(new Date(), reservationSeconds),
+  });
   const options = all.flatMap((label) => ["--label", label.join("=")]);
   await docker(["volume", "create", ...options, `${cluster}-reservation`], {
     engine,
@@ -98,7 +107,11 @@ function isReservation({ labels }: ClusterObject): boolean {
 }
 
 function isAbandoned(object: ClusterObject): boolean {
-  return isReservation(object) && livenessOf(object.labels[reserverLabel] ?? "") === "dead";
+  if (!isReservation(object)) return false;
+  const life = livenessOf(object.labels[reserverLabel] ?? "");
+  return (
+    life === "dead" || (life === "elsewhere" && Date.parse(object.labels[untilLabel] ?? "") < Date.now())
+  );
 }
 
 /**

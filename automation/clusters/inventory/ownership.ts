@@ -46,8 +46,3 @@ export function newIdentity(stack?: string): Identity {
     creator: stack === undefined ? user : `${user} with the stack ${stack}`,
   };
 }
-
-/** Whether a cluster is known to have been created on another machine. */
-export function isFromElsewhere({ creator }: Identity): boolean {
-  return creator !== undefined && !`${creator} `.includes(`@${os.hostname()} `);
-}

@@ -16,11 +16,13 @@ export interface StoredIdentity {
 /**
  * Reads a cluster's identity from a stack's resources, which have it even if no update has finished.
  * @param planned the labels of the stored plan, which outlives resources that a refresh has dropped
+ * @param isIncomplete whether the state is known to lack some of the cluster's containers
  */
 export function storedIdentity(
   resources: readonly StateResource[],
   cluster: string,
   planned?: Readonly<Record<string, string>>,
+  isIncomplete = false,
 ): StoredIdentity {
   const objects = resources.filter((one) => labelsOf(one)[LABEL.cluster] === cluster);
   const own = resources.filter(({ urn }) => [cluster, `${cluster}-hosts`].includes(ownerOf(urn) ?? ""));
@@ -39,12 +41,21 @@ export function storedIdentity(
     .map(({ outputs }) => String(outputs?.id));
   // An earlier release may have got no further than the hosts' firewall rules, whose name must not change.
   const labels = all[0] ?? (own.some(({ type }) => type === sshHostType) ? {} : undefined);
+  // The `up` of an earlier release copied the run label of any lasting cluster that had its name.
+  const mayBeCopied =
+    labels?.[LABEL.cell] === cluster && (labels[LABEL.id] ?? labels[LABEL.owner]) === undefined;
   return {
     identity: labels && { id: labels[LABEL.id], creator: labels[LABEL.creator] },
-    proof: identities.every(isUnique)
-      ? { identities }
-      : { identities, dockerIds: [...dockerIds, ...stored("environment", noteVariable)] },
+    proof:
+      identities.every(isUnique) && (isIncomplete || !mayBeCopied)
+        ? { identities }
+        : { identities, dockerIds: [...dockerIds, ...stored("environment", noteVariable)] },
   };
+}
+
+/** The name of the cluster in a stack that has only one. */
+export function clusterIn(resources: readonly StateResource[]): string | undefined {
+  return resources.map((one) => labelsOf(one)[LABEL.cluster]).find(Boolean);
 }
 
 function labelsOf({ type, inputs, outputs }: StateResource): Record<string, string> {

@@ -20,7 +20,11 @@ export function localBackend(): string {
 /** The backend of `--backend` or PULUMI_BACKEND_URL, unless we set that variable as a default. */
 export function requestedBackend(): string | undefined {
   const { PULUMI_BACKEND_URL: url = "" } = process.env;
-  return url === "" || (isOurs("PULUMI_BACKEND_URL") && url === localBackend()) ? undefined : url;
+  if (url === "" || (isOurs("PULUMI_BACKEND_URL") && url === localBackend())) return undefined;
+  // A folder in the user's project. Any other relative path starts at the stack's folder, as in earlier releases.
+  if (!/^file:\/\/(?![/~])/.test(url) || url.includes("..")) return url;
+  const absolute = absoluteBackend(url, process.cwd());
+  return existsSync(path.join(launchScript("backend").folderOf(absolute) ?? "", ".pulumi")) ? absolute : url;
 }
 
 /** The backend in which a new cluster's stack is created. */

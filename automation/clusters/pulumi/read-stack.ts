@@ -88,7 +88,7 @@ export async function searchBackends<Stack>(
 const warned = new Set<string>();
 
 /** Tells the user, once, what could not be read and what happens instead. */
-export function warnOf({ why }: Unknown, instead: string): void {
+export function warnOf({ why }: Pick<Unknown, "why">, instead: string): void {
   const text = `warning: ${why.split("\n")[0] ?? ""}\n${instead}\n`;
   if (!warned.has(text)) process.stderr.write(text);
   warned.add(text);

@@ -26,9 +26,9 @@ import { catchRefusal, takeRefusal } from "./program-refusal";
 import { omitSourcePositions } from "./source-positions";
 import { withoutDeadAgent } from "./ssh-agent";
 import { hasProject, stackFolder } from "./stack-folder";
-import { backendOf, searchedBackends, variablesFor } from "./backend-choice";
+import { backendOf, backendText, defaultBackend, searchedBackends, variablesFor } from "./backend-choice";
 import type { Runner } from "./encrypted-state";
-import { searchBackends, unreadable } from "./read-stack";
+import { searchBackends, unreadable, warnOf } from "./read-stack";
 import { otherHolder, releaseDeadLocks } from "./stack-lock";
 
 let command: Promise<PulumiCommand> | undefined;
@@ -153,6 +153,11 @@ export async function projectStack(name: string): Promise<Stack | undefined> {
     try {
       const options = { ...place, envVars: { ...variables, ...variablesFor(url) } };
       const stack = await LocalWorkspace.selectStack({ stackName: name, workDir: place.workDir }, options);
+      if (url !== defaultBackend() && !isAbsent(name, defaultBackend()))
+        warnOf(
+          { why: `the local backend has a stack ${name} too` },
+          `using ${backendText(url)}, as Pulumi would`,
+        );
       return { kind: "found", stack };
     } catch (error) {
       return error instanceof StackNotFoundError

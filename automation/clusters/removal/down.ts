@@ -41,7 +41,7 @@ export interface DownOptions {
   readonly backend?: string | undefined;
   /**
    * The `identityOf` the cluster to remove. If the stack of that name has another one, the stack stays, and the objects
-   * are removed by their labels. Only for a cluster that is garbage.
+   * are removed by their labels.
    */
   readonly identity?: string | undefined;
 }
@@ -74,11 +74,12 @@ export async function takeDown(
   const stack = needsPulumi(name, found) ? (known ?? (await openedStack(name))) : undefined;
   if (stack !== undefined && found.isCopy) await restoreState(stack, found.state ?? {});
   if (options.forget !== undefined && options.forget.length > 0)
-    await forgetHosts(name, options.forget, stack);
+    await forgetHosts(found.cluster, options.forget, stack);
   const proof = isOfStack ? found.stored.proof : { identities: [identity] };
-  const removal = { ...options, name, found, proof, stack, onProgress };
+  const removal = { ...options, name: found.cluster, found, proof, stack, onProgress };
   const left = await (hasMachines(name, found) ? deleteMachines(removal) : removeContainers(removal));
   if (left.length > 0) return left;
+  if (found.cluster !== name) forgetLocally(found.cluster);
   await forgetCluster(name, stack);
   if (isPool(found.record)) await forgetGuests(name);
   return [];
@@ -123,13 +124,17 @@ export function hasMachines(
 }
 
 /** Deletes a stack's machines, and with them everything on them. */
-async function deleteMachines({ name, stack, proof, onProgress }: Removal): Promise<string[]> {
+async function deleteMachines({ name, found, stack, proof, onProgress }: Removal): Promise<string[]> {
   const { holder, failure } = await destroy(stack, onProgress, true);
-  if (holder !== undefined) return [lockedText(name, holder)];
+  if (holder !== undefined) return [lockedText(stack?.name ?? name, holder)];
   if (stack !== undefined && failure !== undefined) {
     if (isWrongPassphrase(failure)) return [`all of ${name}: ${failure}`];
     return [await (await import("../hosts/gcp/leftovers.js")).gcpLeftoversMessage(name, stack, failure)];
   }
+  if (found.isCopy)
+    return [
+      `any machine of ${name} that is newer than the last intact copy of its damaged state\n  delete what has the label mesos-matrix-cluster=${name} in Google Cloud, then run this again`,
+    ];
   return removeLeftovers(name, undefined, { proof });
 }
 
@@ -137,7 +142,7 @@ async function removeContainers(removal: Removal): Promise<string[]> {
   const { name, found, proof, stack, onProgress } = removal;
   const hosts = recordedHosts(name);
   // This also reads the keys that only the state has, which the removal by label needs after the destroy.
-  const { own, others } = await lookFor(name, proof, hosts, true);
+  const { own, others, unreachable } = await lookFor(name, proof, hosts, true);
   const isSharedHere = others.some(({ host }) => host === undefined);
   const shared = hosts.filter(({ ip }) => others.some(({ host }) => host?.ip === ip));
   // Pulumi deletes volumes by their names, so it must stay away from the engines on which another stack has those.
@@ -150,11 +155,14 @@ async function removeContainers(removal: Removal): Promise<string[]> {
     onProgress,
     false,
   );
-  if (holder !== undefined) return [lockedText(name, holder)];
+  if (holder !== undefined) return [lockedText(stack?.name ?? name, holder)];
   if (failure !== undefined && hosts.length > 0 && isWrongPassphrase(failure))
     return [`all of ${name}: ${failure}`];
   // The containers that proved a cluster without an id to be ours are gone by now.
-  const left = await removeEverywhere(name, others.length === 0 ? { identities: proof.identities } : proof);
+  const left = await removeEverywhere(
+    name,
+    others.length + unreachable.length === 0 ? { identities: proof.identities } : proof,
+  );
   if (left.length > 0 || proof.identities.length === 0) return left;
   const id = found.stored.identity?.id ?? own?.id;
   const isUndone = stack !== undefined && failure === undefined && !found.stored.interrupted;

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from "../../../config/spec";
 import { withOpenedLinks } from "../../../engine/hosts";
-import { hostTag } from "../../../plan/identity";
+import { hostTag, identityOf } from "../../../plan/identity";
 import type { SshHostPlan } from "../../../plan/types";
 import { poolHosts } from "../hosts/hosts-of-stack";
 import { logIn } from "../hosts/log-in";
@@ -14,9 +14,11 @@ import { type DownOptions, forgetLocally, type OnProgress } from "./down";
 import { undoHostSetup } from "./host-setup";
 // eslint-disable-next-line no-restricted-imports -- the one removal that has no stack
 import { removeEverywhere } from "./removal";
+import type { Identity } from "../../../plan/inputs";
+import { findStackOf, hasCluster } from "../inventory/find-stack";
 
 /**
- * Removes whatever has a cluster's name, without reading or changing any stack. The caller must hold the cluster.
+ * Removes whatever has a cluster's name, without changing any stack. The caller must hold the cluster.
  * @param spec names the cluster's hosts. By default they are the recorded ones, or else it is the local engine.
  */
 export async function removeWithoutState(
@@ -24,25 +26,44 @@ export async function removeWithoutState(
   spec: ClusterSpec | undefined,
   onProgress: OnProgress,
   { forget = [], removeAttached = false }: DownOptions,
-): Promise<{ readonly existed: boolean; readonly left: string[] }> {
+): Promise<{ readonly existed: boolean; readonly left: string[]; readonly note?: string }> {
   const all = spec === undefined ? recordedHosts(name) : await hostsOf(spec, forget, onProgress);
   const hosts = all.filter(({ key }) => !forget.includes(key));
   const here = all.length === 0 && forget.length === 0;
-  const recorded = readRecord(name)?.ownership;
-  const { others: clusters } = await lookFor(name, { identities: [] }, hosts, here);
-  const owners = [...clusters, ...(recorded === undefined ? [] : [recorded])];
+  const stack = await findStackOf(name);
+  const proof = stack.kind === "read" && hasCluster(stack) ? stack.stored.proof : { identities: [] };
+  const { own, others } = await lookFor(name, proof, hosts, here);
+  // The user's own cluster has not lost its state. It is the other one that is in its way, for example on a new host.
+  if (own !== undefined && others.length > 0) {
+    const shared = hosts.filter((host) => others.some((one) => one.host === host));
+    const left = await removeEverywhere(name, { identities: others.map(identityOf) }, shared, here);
+    await undoSetups(name, others, shared, left, onProgress);
+    return { existed: true, left, note: `only the other stack's ${name} was removed; your own stays` };
+  }
   if (here) await detachOthers(name, removeAttached, onProgress);
   const left = await removeEverywhere(name, undefined, hosts, here);
-  // Only the labels name the firewall chain, so remove it now on every host that has lost them.
-  const cleared = hosts.filter(({ key }) => !left.some((text) => text.includes(`on host ${key}`)));
-  for (const id of new Set(owners.map((one) => one.id)))
-    await undoHostSetup(hostTag(name, id), cleared, onProgress);
+  const owners = [own, ...others, readRecord(name)?.ownership].filter((one) => one !== undefined);
+  await undoSetups(name, owners, hosts, left, onProgress);
   if (left.length === 0) {
     forgetLocally(name);
     removeStackFolder(name);
     forgetWarm(name);
   }
-  return { existed: clusters.length > 0, left };
+  return { existed: own !== undefined || others.length > 0, left };
+}
+
+/** Only the labels name a firewall chain, so it is removed from each host that has lost them, even if others have not. */
+async function undoSetups(
+  name: string,
+  owners: readonly Identity[],
+  hosts: readonly SshHostPlan[],
+  left: readonly string[],
+  warn: OnProgress,
+): Promise<void> {
+  const unfinished = left.map((text) => / on host ([^\s:]+)/.exec(text)?.[1]);
+  const cleared = hosts.filter(({ key }) => !unfinished.includes(key));
+  for (const id of new Set(owners.map((one) => one.id)))
+    await undoHostSetup(hostTag(name, id), cleared, warn);
 }
 
 async function hostsOf(

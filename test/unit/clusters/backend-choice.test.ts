@@ -55,7 +55,7 @@ class Machine extends FakeDocker {
   }
 
   async assertSays(args: string[], code: number, text: RegExp): Promise<void> {
-    const ended = await this.start("mesos-matrix", ...args, name);
+    const ended = await this.start("mesos-matrix", ...args.toSpliced(1, 0, name));
     assert.match(ended.stdout + ended.stderr, text);
     assert.equal(ended.code, code);
   }
@@ -89,6 +89,26 @@ describe("the backend of a named stack", function () {
     await machine.assertSays(["status"], 3, /cannot read the stack/);
     machine.addStack("mesos-matrix/pulumi");
     await machine.assertSays(["status"], 4, found);
+  });
+
+  it("must be chosen if both the login's and ours have the stack", async () => {
+    using machine = new Machine();
+    machine.write(".pulumi/credentials.json", { current: machine.team });
+    for (const backend of ["team", "mesos-matrix/pulumi"]) machine.addStack(backend);
+    await machine.assertSays(["down"], 3, /two backends have a stack/);
+  });
+
+  it("keeps the stack of a colleague's local cluster, which this engine cannot remove", async () => {
+    using machine = new Machine();
+    machine.addStack("team");
+    await machine.assertSays(["down", "--backend", machine.team], 3, /is a local cluster of another machine/);
+    assert.ok(machine.hasStack("team"));
+    await machine.assertSays(
+      ["down", "--forget-host", "local", "--backend", machine.team],
+      0,
+      /only the record and/,
+    );
+    assert.ok(!machine.hasStack("team"));
   });
 
   it("is the recorded one, which down neither forgets while it is not mounted, nor uses if asked for another", async () => {
