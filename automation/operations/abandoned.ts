@@ -1,5 +1,6 @@
 import { PreconditionError } from "../../engine/precondition";
 import type { Deployed } from "../../plan/cluster-change";
+import { identityOf } from "../../plan/identity";
 import { readRecord } from "../clusters/inventory/cluster-record";
 import { readDeployed } from "../clusters/inventory/deployed";
 import { holdCluster } from "../clusters/inventory/holds/hold";
@@ -44,21 +45,25 @@ export async function deployedUnlessAbandoned(
 async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   using _hold = holdCluster(name, "removal", { work: "up" });
   // Look again, because another command may have extended or replaced the cluster before this one held it.
-  if (!isAbandoned(await known(name))) return;
+  const cluster = await known(name);
+  if (cluster === undefined || !isAbandoned(cluster)) return;
   await requireRemovableHere(name);
   caller.say(`${name} was left by a command that died; replacing it`);
   // An unchanged `up` spends most of its time loading modules, and does not need this one.
   const { removeInWorker } = await import("../worker/destroy.js");
   const work = { ...caller, onProgress: caller.working };
-  const left = await removeInWorker({ kind: "down", name, forget: [] }, work).finally(caller.rest);
+  const left = await removeInWorker(
+    { kind: "down", name, forget: [], identity: identityOf(cluster) },
+    work,
+  ).finally(caller.rest);
   if (left.length === 0) return;
   caller.warn(`could not be removed: ${left.join(", ")}`);
   throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);
 }
 
-function isAbandoned(cluster: KnownCluster | undefined): boolean {
+function isAbandoned(cluster: KnownCluster): boolean {
   return (
-    cluster?.owner !== undefined && !cluster.kept && !cluster.extended && livenessOf(cluster.owner) === "dead"
+    cluster.owner !== undefined && !cluster.kept && !cluster.extended && livenessOf(cluster.owner) === "dead"
   );
 }
 

@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { identityOf } from "../../../plan/identity";
 import { dangerRefusal } from "../../clusters/change/danger-text";
 import { leftoversOf } from "../../clusters/inventory/engine-labels";
 import { holdCluster } from "../../clusters/inventory/holds/hold";
@@ -73,7 +74,8 @@ export async function upCommand(
   if ("message" in end) warn(end.message);
   else if (options.keep === true) keptClusterLines(spec.name).forEach(say);
   if (!keep) working(`removing ${spec.name}`);
-  const removed = keep || (await remove(spec.name, interruption));
+  const removed =
+    keep || (await remove(spec.name, interruption, { identity: identityOf(prepared.ownership) }));
   if (signal.aborted) return 130;
   if ("error" in end) throw end.error;
   if ("code" in end) return end.code === 0 && !removed ? 1 : end.code;
