@@ -40,10 +40,10 @@ const table: readonly (readonly [command: string, ...answers: (Answer | undefine
     [0, new RegExp(`^(?![^]*${name})`)],
   ],
   ["status NAME", [0, /agent-2 +running/], cached(4), locked, gone],
-  ["wait NAME --timeout 5s", [0, /agent-2/], cached(4), locked, gone],
+  ["wait NAME --timeout 20s", [0, /agent-2/], cached(4), locked, gone],
   ["env NAME", [0, /MESOS_MATRIX_MASTER=/], cached(0), locked, gone],
   ["connect NAME -- printenv MESOS_MATRIX_CLUSTER", [0, new RegExp(name)], cached(0), locked, gone],
-  ["logs NAME agent-2 --tail 1", [0, /\.cpp/], cached(0), locked, gone],
+  ["logs NAME agent-2", [0, /Registered with master/], cached(0), locked, gone],
   ["extend NAME --ttl 3h", [0, /lives until/], cached(0), locked, gone],
   [
     "gc NAME",

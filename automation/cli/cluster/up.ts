@@ -4,7 +4,6 @@ import { dangerRefusal } from "../../clusters/change/danger-text";
 import { leftoversOf } from "../../clusters/inventory/engine-labels";
 import { holdCluster } from "../../clusters/inventory/holds/hold";
 import { applyUp, lostLeader, planUp, readyEndpoints } from "../../operations/up";
-import { keptClusterLines } from "../../report/summary";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 import type { Interruption } from "../interruption";
 import { answer, commandCaller, say, warn, working } from "../messages";
@@ -68,6 +67,7 @@ export async function upCommand(
   }
   // An unchanged `up` spends most of its time loading modules, and does not need these.
   const { runCommandOn } = await import("./up-test.js");
+  const { keptClusterLines } = await import("../../report/summary.js");
   const { remove } = await import("./down.js");
   const test = { command: given.command, leader: up.leader, libmesos, isFresh, noLeader };
   const end = await runCommandOn(prepared, test, signal).catch((error: unknown) => ({ error }));

@@ -10,10 +10,8 @@ import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
 import { localHost } from "../../../plan/host-choice";
 import { changingPrograms, withLivingContainers } from "../../../plan/living-containers";
 import type { ClusterPlan } from "../../../plan/types";
-import { gcpPorts } from "../hosts/gcp/ports";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { targetPlatform } from "../hosts/platform";
-import { prepareRemote } from "../hosts/prepare";
 import { prepareAccess } from "../checks/engine-access";
 import { engineFacts } from "../checks/engine-review";
 import { unavailableRights } from "../checks/engine-rights";
@@ -112,8 +110,11 @@ async function placeOf(spec: ClusterSpec, work: WorkOptions): Promise<Pick<PlanI
       await prepareAccess(spec, work);
       return { subnet: await chooseSubnet(spec), remote: undefined };
     case "gcp":
-      return { subnet: undefined, remote: gcpPorts(spec) };
+      return { subnet: undefined, remote: (await import("../hosts/gcp/ports.js")).gcpPorts(spec) };
     case "ssh":
-      return { subnet: undefined, remote: await prepareRemote(spec, work) };
+      return {
+        subnet: undefined,
+        remote: await (await import("../hosts/prepare.js")).prepareRemote(spec, work),
+      };
   }
 }

@@ -1,8 +1,9 @@
 // Decides which backends may have a stack, and remembers in which one it was found.
 import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import * as os from "node:os";
 import * as path from "node:path";
-import { parseDocument } from "yaml";
+import type * as Yaml from "yaml";
 import { backendVariables } from "../../../engine/pulumi-cli";
 import { ownVariables } from "../../system/child-process";
 import { launchScript } from "../../system/launch";
@@ -45,7 +46,11 @@ export function projectBackend(folder = process.cwd()): string | undefined {
   const file = ["yaml", "yml", "json"].map((type) => path.join(folder, `Pulumi.${type}`)).find(existsSync);
   if (file === undefined)
     return path.dirname(folder) === folder ? undefined : projectBackend(path.dirname(folder));
-  const url = parseDocument(readFileSync(file, "utf8")).getIn(["backend", "url"]);
+  const text = readFileSync(file, "utf8");
+  if (!text.includes("backend")) return undefined;
+  // Most commands and workers have no other use for the parser, which is slow to load.
+  const { parseDocument } = createRequire(__filename)("yaml") as typeof Yaml;
+  const url = parseDocument(text).getIn(["backend", "url"]);
   return typeof url === "string" && url !== "" ? absoluteBackend(url, folder) : undefined;
 }
 
