@@ -23,7 +23,7 @@ export async function resourceHistory(
  * Whether the cluster's machines or the command that removes its keys have no parent, as after `prepareCluster`. They
  * must stay there: under a new URN, the old command would be deleted, and remove the keys of a running cluster.
  */
-export function hasPartsAtRoot(state: readonly OwnResource[], cluster: string): boolean {
+function hasPartsAtRoot(state: readonly OwnResource[], cluster: string): boolean {
   const endings = [
     `::command:local:Command::${scopedName(cluster, "keys")}`,
     `::mesos:cluster:GcpHosts::${cluster}-hosts`,
