@@ -46,6 +46,8 @@ export const storedStacks: readonly StoredStack[] = [
   ofCli("8f4ca927", "mesos-matrix up", "up-state.json", "cluster.yaml"),
   ofCli("12696d20", "mesos-matrix up", "up-state.json", "cluster.yaml"),
   ofProject("12696d20", "stored-stack"),
+  ofCli("459712c7", "mesos-matrix up", "up-state.json", "cluster.yaml"),
+  ofProject("459712c7", "stored-plan"),
   {
     release: "24683eb",
     madeBy: "a user's own program",
