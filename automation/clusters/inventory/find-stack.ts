@@ -22,7 +22,7 @@ import {
   warnOf,
 } from "../pulumi/read-stack";
 import { wasOpened } from "../pulumi/stack-folder";
-import type { StackState } from "../pulumi/state";
+import type { StackState, StateResource } from "../pulumi/state";
 // eslint-disable-next-line no-restricted-imports -- this is how `findCluster` reads a record
 import { type ClusterRecord, readRecord, recordedPlan } from "./cluster-record";
 import { noteStoredHosts } from "./host-record";
@@ -169,5 +169,8 @@ function recordFor(name: string, { identities }: Proof): ClusterRecord | undefin
 
 /** Whether a stack has anything besides what `pulumi destroy` or a refused update leaves. */
 export function hasCluster({ state, isCopy }: StackOfCluster): boolean {
-  return isCopy || (state?.resources ?? []).some(({ type }) => !type.startsWith("pulumi:"));
+  // A stack for `hostsFrom` may consist of nothing but its output.
+  const counts = ({ type, outputs }: StateResource): boolean =>
+    !/^(?:pulumi|mesos):/.test(type) || (outputs?.plan ?? outputs?.hosts) !== undefined;
+  return isCopy || (state?.resources ?? []).some(counts);
 }
