@@ -1,8 +1,10 @@
 // Checks the arguments of a script, which no compiler may have seen.
+import { parseDuration } from "../../config/fields/duration";
 import { formatPath, type Path } from "../../config/problems/fault";
 import { nearest } from "../../config/problems/nearest";
 import { ConfigError, type Problem } from "../../config/problems/problem";
 import { oneOf, show } from "../../config/problems/wording";
+import { inJavaScript } from "./script-hints";
 
 /** What an argument or option must be. */
 export interface Kind {
@@ -11,6 +13,8 @@ export interface Kind {
   readonly accepts: (value: unknown) => boolean;
   /** The kinds of an object's keys, all of which are optional. */
   readonly keys?: Readonly<Record<string, Kind>>;
+  /** The remedies for keys that users expect, but that do not exist. */
+  readonly instead?: ReadonlyMap<string, string>;
   /** Keeps the option out of suggestions. */
   readonly isHidden?: true;
 }
@@ -23,13 +27,19 @@ export const flag: Kind = { wanted: "true or false", accepts: (value) => typeof 
 export const callback: Kind = { wanted: "a function", accepts: (value) => typeof value === "function" };
 export const count: Kind = { wanted: "a whole number from 0", accepts: (value) => isWhole(value, 0) };
 export const seconds: Kind = {
-  wanted: "a number of seconds",
-  accepts: (value) => typeof value === "number" && value >= 0,
+  wanted: 'a number of seconds, or a time such as "5m"',
+  accepts: (value) =>
+    typeof value === "string" ? parseDuration(value) !== undefined : typeof value === "number" && value >= 0,
 };
 export const abortSignal: Kind = {
   wanted: "an AbortSignal",
   accepts: (value) => isObject(value) && "aborted" in value,
 };
+
+/** Converts a value that `seconds` has accepted. */
+export function inSeconds(time: number | string | undefined): number | undefined {
+  return typeof time === "string" ? parseDuration(time) : time;
+}
 
 export function choice(values: readonly string[]): Kind {
   return { wanted: oneOf(values.map(show)), accepts: (value) => values.some((one) => one === value) };
@@ -43,8 +53,11 @@ export function listOf(item: Kind): Kind {
 }
 
 /** The type parameter makes the compiler ask for the kind of each new option. */
-export function objectOf<Options>(keys: Readonly<Record<keyof Options, Kind>>): Kind {
-  return { wanted: "an object", accepts: isObject, keys };
+export function objectOf<Options>(
+  keys: Readonly<Record<keyof Options, Kind>>,
+  instead: Readonly<Record<string, string>> = {},
+): Kind {
+  return { wanted: "an object", accepts: isObject, keys, instead: new Map(Object.entries(instead)) };
 }
 
 export function isWhole(value: unknown, least: number): value is number {
@@ -69,7 +82,7 @@ export function checkArgument(
 ): void {
   const problems: Problem[] = [];
   const ignored = unknownKeys === "warn" ? [] : problems;
-  const check = (path: Path, given: unknown, { wanted, accepts, keys }: Kind): void => {
+  const check = (path: Path, given: unknown, { wanted, accepts, keys, instead }: Kind): void => {
     if (!accepts(given))
       problems.push(argumentProblem(call, path, `${described(given)} was given`, `pass ${wanted}`));
     else if (keys !== undefined) {
@@ -79,7 +92,12 @@ export function checkArgument(
         if (known !== undefined) check([...path, key], inner, known);
         else
           ignored.push(
-            argumentProblem(call, [...path, key], "there is no such option", suggestion(key, keys)),
+            argumentProblem(
+              call,
+              [...path, key],
+              "there is no such option",
+              instead?.get(key) ?? suggestion(key, keys),
+            ),
           );
       }
     }
@@ -107,21 +125,28 @@ export function requirePlain(
     const cure =
       classOf(value) === "Promise"
         ? "await it first"
-        : "pass only strings, numbers, booleans, arrays and plain objects";
+        : typeof value === "function" && ["test", "test.command"].includes(formatPath(path))
+          ? 'write test: { command: ["npm", "test"] }, or pass the function to withCluster'
+          : "pass only strings, numbers, booleans, arrays and plain objects";
     throw new ConfigError([argumentProblem(call, path, message, cure)]);
   }
   for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value as object))
     requirePlain(call, inner, [...path, key], [...parents, value]);
 }
 
-/** Parses text that we generated from an object. Its problems get no line numbers, since the user never sees that text. */
+/**
+ * Parses text that we generated from an object. The user never sees that text, so its problems get no line numbers,
+ * and remedies in JavaScript.
+ */
 export function withoutLines<T>(file: string, parse: () => T): T {
   try {
     return parse();
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const place = { file, line: 0, column: 0 };
-    throw new ConfigError(error.problems.map((one) => (one.place.file === file ? { ...one, place } : one)));
+    throw new ConfigError(
+      error.problems.map((one) => (one.place.file === file ? inJavaScript({ ...one, place }) : one)),
+    );
   }
 }
 

@@ -11,12 +11,12 @@ export { formatReport, readReport } from "./report";
 export type { CellResult, DrillResult, RunReport, Verdict } from "../report/run-report";
 export type { ReportFormat } from "../runs/results/renderers";
 export type { Selection } from "../runs/selection";
+export type { Timings } from "../runs/scheduling/order";
+export type { LookAhead } from "../runs/scheduling/overlap";
+export type { LineBatch, Phase } from "../worker/protocol";
+export type { ReleasedEvent as RunEvent } from "../runs/events";
 export type { Shard } from "../runs/shard";
-export type {
-  ReleasedCell as CellSpec,
-  ReleasedEvent as RunEvent,
-  ReleasedMatrix as MatrixSpec,
-} from "../runs/released";
+export type { ReleasedCell as CellSpec, ReleasedMatrix as MatrixSpec } from "../runs/released";
 
 export { startCluster, withCluster, type StartClusterOptions, type WithClusterOptions } from "./cluster";
 export type { KillOptions, KillResult, LogOptions, RunningCluster, StartedCluster } from "./started-cluster";

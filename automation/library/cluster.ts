@@ -1,13 +1,14 @@
 import * as path from "node:path";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
-import { callback, checkArgument, flag, objectOf, seconds, text } from "./argument-checks";
+import { callback, checkArgument, flag, inSeconds, objectOf, seconds, text } from "./argument-checks";
 import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import { clusterFrom, type ClusterSource, isClusterSpec } from "./sources";
 import { type StartedCluster, startedCluster } from "./started-cluster";
 
+/** The options of {@link startCluster} and {@link withCluster}. */
 export interface StartClusterOptions extends ProgressOptions {
   /** Stops the start, and removes the cluster. Later it stops only drills and other waiting, not the cluster or your code. */
   readonly signal?: AbortSignal;
@@ -16,20 +17,23 @@ export interface StartClusterOptions extends ProgressOptions {
    * (docs/reuse.md). Give different clusters of one version different names. Only for local clusters. Default: false.
    */
   readonly reuse?: boolean;
-  /** How many seconds an unused cluster is kept if `reuse` is set. Default: 1,800. */
-  readonly idleTimeout?: number;
+  /** How long an unused cluster is kept if `reuse` is set: seconds, or a time such as `"5m"`. Default: 30 minutes. */
+  readonly idleTimeout?: number | string;
   /** A folder that gets the cluster's logs and state if it does not start, if `withCluster`'s callback throws, and on `saveEvidence`. */
   readonly evidence?: string;
 }
 
 export type WithClusterOptions = StartClusterOptions;
 
-const startOptions = objectOf<StartClusterOptions>({
-  ...progressKinds,
-  reuse: flag,
-  idleTimeout: seconds,
-  evidence: text,
-});
+const startOptions = objectOf<StartClusterOptions>(
+  {
+    ...progressKinds,
+    reuse: flag,
+    idleTimeout: seconds,
+    evidence: text,
+  },
+  { timeout: 'write readyTimeout: "5m" in the settings, or pass a signal', onEvent: "pass onProgress" },
+);
 
 /**
  * Starts a temporary cluster, and resolves when Mesos is ready. The cluster gets a unique name, so several can run at
@@ -37,7 +41,7 @@ const startOptions = objectOf<StartClusterOptions>({
  * @example
  * ```ts
  * await using cluster = await startCluster({ mesos: { version: "1.11.0", image: "apache" } });
- * await fetch(`http://${cluster.env.MESOS_MATRIX_MASTER}/state`);
+ * await fetch(`${cluster.leaderUrl}/state`);
  * ```
  * @throws ConfigError if an argument is wrong
  * @throws PreconditionError if a prerequisite is missing on this machine
@@ -64,7 +68,9 @@ export async function withCluster<Result>(
   try {
     return await fn(started);
   } catch (error) {
-    if (options.signal?.aborted !== true) await started.saveEvidence();
+    // A problem with the evidence must not hide the failure itself.
+    if (options.evidence !== undefined && options.signal?.aborted !== true)
+      await started.saveEvidence().catch(() => undefined);
     throw error;
   } finally {
     await started.stop();
@@ -76,11 +82,11 @@ async function start(
   cluster: ClusterSource,
   options: StartClusterOptions,
 ): Promise<StartedCluster> {
-  const spec = clusterFrom(call, cluster);
+  const spec = clusterFrom(call, cluster, startOptions);
   checkArgument(call, "options", options, startOptions, isClusterSpec(cluster) ? "warn" : "refuse");
   setPulumiEnvironment();
   const caller = scriptCaller(options);
-  const idleTimeout = options.idleTimeout ?? defaultIdleTimeout;
+  const idleTimeout = inSeconds(options.idleTimeout) ?? defaultIdleTimeout;
   const reuse = options.reuse === true ? { folder: process.cwd(), idleTimeout } : undefined;
   const evidence = typeof options.evidence === "string" ? path.resolve(options.evidence) : undefined;
   const loan = await keepOpen<Loan>((use) => lendCluster(spec, use, { ...caller, reuse, evidence }));

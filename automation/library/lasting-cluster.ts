@@ -6,7 +6,7 @@ import type { ClusterSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
 import { type Danger, type DangerId, dangers as allDangers } from "../../mesos/dangers";
 import type { Change } from "../../plan/changes/types";
-import type { Endpoints } from "../clusters/access/endpoints";
+import { type Endpoints, urlOf } from "../clusters/access/endpoints";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import { applyUp, planUp, readyEndpoints } from "../operations/up";
 import * as removal from "../worker/destroy";
@@ -15,6 +15,7 @@ import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import { clusterFrom, type ClusterSource } from "./sources";
 
+/** The options of {@link upCluster} and {@link previewCluster}. */
 export interface UpOptions extends ProgressOptions {
   /** The dangers to accept, in addition to those under the cluster's own `confirm`. */
   readonly confirm?: readonly DangerId[];
@@ -24,6 +25,7 @@ export interface UpOptions extends ProgressOptions {
   readonly keep?: boolean;
 }
 
+/** The options of {@link destroyCluster}. */
 export interface DestroyOptions extends ProgressOptions {
   /** The hosts that are gone for good, on which nothing is removed. */
   readonly forgetHosts?: readonly string[];
@@ -53,6 +55,8 @@ export interface UpResult {
   readonly changes: readonly Change[];
   /** The addresses of its nodes and services, without tunnels. */
   readonly endpoints: Endpoints;
+  /** The URL of the master that was leading when the cluster became ready. */
+  readonly leaderUrl: string;
 }
 
 /** Thrown if a change has dangers that are not confirmed. Nothing was changed. */
@@ -135,12 +139,15 @@ export async function upCluster(cluster: ClusterSource, options: UpOptions = {})
   const dangers = unconfirmed(spec, change.dangers, change.tasksAtRisk);
   if (dangers.length > 0) throw new DangerError(spec.name, dangers);
   const { up, prepared } = await applyUp(planned, caller);
-  if (up.kind === "ready")
+  if (up.kind === "ready") {
+    const endpoints = await readyEndpoints(prepared, up.leader);
     return {
       name: spec.name,
       changes: change.diff.changes,
-      endpoints: await readyEndpoints(prepared, up.leader),
+      endpoints,
+      leaderUrl: urlOf(endpoints.leader),
     };
+  }
   caller.signal.throwIfAborted();
   throw up.kind === "precondition" || up.kind === "locked"
     ? new PreconditionError(up.message)
@@ -176,7 +183,7 @@ export async function destroyCluster(name: string, options: DestroyOptions = {})
 }
 
 function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): ClusterSpec {
-  const spec = clusterFrom(call, cluster);
+  const spec = clusterFrom(call, cluster, upOptions);
   // With a default name, two scripts would overwrite each other's cluster.
   if (typeof cluster !== "string" && cluster.name === undefined)
     throw new ConfigError([

@@ -9,14 +9,14 @@ import { ignoreBrokenPipes, Interruption } from "../terminal/interruption";
 import { runWithProgress } from "../terminal/run-with-progress";
 import { leftoverLines, summaryFor } from "../terminal/summary";
 import { widthOf, wrapped } from "../terminal/wrap";
-import { argumentProblem, checkArgument, text } from "./argument-checks";
+import { argumentProblem, checkArgument, inSeconds, text } from "./argument-checks";
 import type { MatrixSettings } from "./matrix-settings";
 import { type RunMatrixOptions, type RunOptions, runOptions } from "./run-options";
 import { isMatrixSpec, matrixFrom, type MatrixSource } from "./sources";
 
 /**
- * Runs the test against a cluster for each cell of a matrix, and writes the reports to `report.out`. A failed cell does
- * not reject the promise, so **pass `report.exitCode` on**.
+ * Runs the test against a cluster for each cell of a matrix. Every run writes `junit.xml` and `report.json` in the
+ * folder `report.out`. A failed cell does not reject the promise, so **pass `report.exitCode` on**.
  * @param matrix - the path of a matrix file, or its settings. The result of `readMatrixFile` or `matrixSpec` works too.
  * @example
  * ```ts
@@ -32,12 +32,16 @@ export function runMatrix(matrix: string | MatrixSettings, options?: RunMatrixOp
  * @hidden
  */
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released scripts pass these options
-export function runMatrix(matrix: MatrixSource, options?: RunOptions): Promise<RunReport>;
+export function runMatrix(matrix: MatrixSource, options?: RunOptions | RunMatrixOptions): Promise<RunReport>;
 export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions = {}): Promise<RunReport> {
-  const spec = matrixFrom("runMatrix", matrix);
+  const spec = matrixFrom("runMatrix", matrix, runOptions);
   checkArgument("runMatrix", "options", options, runOptions, isMatrixSpec(matrix) ? "warn" : "refuse");
   const reporter = options.reporter ?? "silent";
-  const work: runner.RunOptions = { ...options, onEvent: (event) => options.onEvent?.(asReleased(event)) };
+  const work: runner.RunOptions = {
+    ...options,
+    idleTimeout: inSeconds(options.idleTimeout),
+    onEvent: (event) => options.onEvent?.(asReleased(event)),
+  };
   try {
     return await (reporter === "silent"
       ? runner.runMatrix(spec, work)

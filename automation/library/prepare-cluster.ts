@@ -44,8 +44,9 @@ export interface ProgramOwnership {
  */
 export async function prepareCluster(
   spec: ClusterSpec,
-  { run, expires }: ProgramOwnership = {},
+  ownership: ProgramOwnership = {},
 ): Promise<MesosClusterArgs> {
+  const { run, expires } = ownership;
   return (await prepare(spec, { run, expires }, undefined)).args;
 }
 

@@ -1,4 +1,4 @@
-import type { ReleasedEvent } from "../runs/released";
+import type { ReleasedEvent } from "../runs/events";
 import type { InternalRunOptions, PublicRunOptions } from "../runs/run-options";
 import type { Selection } from "../runs/selection";
 import {
@@ -16,10 +16,14 @@ import {
   text,
 } from "./argument-checks";
 
-export interface RunMatrixOptions extends PublicRunOptions {
+/** The options of {@link runMatrix}. */
+export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> {
+  /** How long an unused cluster is kept if `reuse` is set: seconds, or a time such as `"5m"`. Default: 30 minutes. */
+  readonly idleTimeout?: number | string | undefined;
   /**
    * With `terminal`, the run behaves like `mesos-matrix run`: it prints progress to stderr and a summary to stdout. On
    * Ctrl-C it cleans up, and resolves with `exitCode` 130. `verbose` adds the tests' output. Default: `silent`.
+   * Whatever the reporter, every run writes `junit.xml` in `report.out`.
    */
   readonly reporter?: "silent" | "terminal" | "verbose";
   /** Receives the run's progress, and each cell's result as soon as it is known. */
@@ -30,7 +34,9 @@ export interface RunMatrixOptions extends PublicRunOptions {
  * @deprecated Use `RunMatrixOptions`.
  * @hidden
  */
-export interface RunOptions extends RunMatrixOptions, InternalRunOptions {}
+export interface RunOptions extends RunMatrixOptions, InternalRunOptions {
+  readonly idleTimeout?: number | undefined;
+}
 
 export const runReport: Kind = {
   wanted: "the awaited result of runMatrix, or that of readReport",
@@ -39,41 +45,51 @@ export const runReport: Kind = {
 
 const internal: Kind = { wanted: "anything", accepts: () => true, isHidden: true };
 
-export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>({
-  reporter: choice(["silent", "terminal", "verbose"]),
-  select: objectOf<Selection>({
-    only: listOf(text),
-    failedIn: runReport,
-    shard: {
-      wanted: "{ index, count }, with an index from 1 to count",
-      accepts: (value) => isObject(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
+const reporter = choice(["silent", "terminal", "verbose"]);
+const writtenReports = "every run writes junit.xml in report.out, and formatReport returns other formats";
+
+export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
+  {
+    reporter: { ...reporter, wanted: `${reporter.wanted}; ${writtenReports}` },
+    select: objectOf<Selection>({
+      only: listOf(text),
+      failedIn: runReport,
+      shard: {
+        wanted: "{ index, count }, with an index from 1 to count",
+        accepts: (value) => isObject(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
+      },
+    }),
+    concurrency: {
+      wanted: 'a whole number from 1, or "auto"',
+      accepts: (value) => value === "auto" || (typeof value === "number" && value > 0),
     },
-  }),
-  concurrency: {
-    wanted: 'a whole number from 1, or "auto"',
-    accepts: (value) => value === "auto" || (typeof value === "number" && value > 0),
+    lookAhead: choice(["auto", "always", "never"]),
+    timings: {
+      wanted: "a Map from the cells' names to seconds",
+      accepts: (value) => isObject(value) && callback.accepts(value.get),
+    },
+    retries: count,
+    keep: choice(["never", "on-failure", "always"]),
+    reuse: flag,
+    idleTimeout: seconds,
+    failFast: flag,
+    strict: flag,
+    refreshImages: flag,
+    out: text,
+    onEvent: callback,
+    signal: abortSignal,
+    confirm: internal,
+    first: internal,
+    earlier: internal,
+    hostsProgram: internal,
+    onFolder: internal,
+    onBuilt: internal,
+    superseded: internal,
+    giveUp: internal,
   },
-  lookAhead: choice(["auto", "always", "never"]),
-  timings: {
-    wanted: "a Map from the cells' names to seconds",
-    accepts: (value) => isObject(value) && callback.accepts(value.get),
+  {
+    junit: writtenReports,
+    format: writtenReports,
+    onProgress: 'pass onEvent, or reporter: "terminal" to print the progress',
   },
-  retries: count,
-  keep: choice(["never", "on-failure", "always"]),
-  reuse: flag,
-  idleTimeout: seconds,
-  failFast: flag,
-  strict: flag,
-  refreshImages: flag,
-  out: text,
-  onEvent: callback,
-  signal: abortSignal,
-  confirm: internal,
-  first: internal,
-  earlier: internal,
-  hostsProgram: internal,
-  onFolder: internal,
-  onBuilt: internal,
-  superseded: internal,
-  giveUp: internal,
-});
+);

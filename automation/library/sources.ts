@@ -1,9 +1,19 @@
 // Turns what a script passes for a cluster or a matrix into a spec.
+import { existsSync } from "node:fs";
 import { loadClusterFile, loadMatrixFile, loadSettings, withDiskFiles } from "../../config/load";
 import { parseMatrix } from "../../config/matrix";
+import { ConfigError } from "../../config/problems/problem";
 import type { ClusterSpec, MatrixSpec } from "../../config/spec";
 import { fromReleased, type ReleasedMatrix } from "../runs/released";
-import { checkArgument, isObject, type Kind, requirePlain, text, withoutLines } from "./argument-checks";
+import {
+  argumentProblem,
+  checkArgument,
+  isObject,
+  type Kind,
+  requirePlain,
+  text,
+  withoutLines,
+} from "./argument-checks";
 import type { MatrixSettings } from "./matrix-settings";
 import type { ClusterSettings } from "./settings/cluster";
 
@@ -19,23 +29,71 @@ const source: Kind = {
 };
 
 /** @throws ConfigError that names the function `call` */
-export function clusterFrom(call: string, cluster: ClusterSource): ClusterSpec {
+export function clusterFrom(call: string, cluster: ClusterSource, options?: Kind): ClusterSpec {
   checkArgument(call, "cluster", cluster, source);
+  refuseVersion(call, "cluster", cluster, (version) => `{ mesos: ${version} }`);
   if (typeof cluster === "string") return loadClusterFile(cluster);
   if (isClusterSpec(cluster)) return cluster;
+  refuseOptions(call, cluster, options);
   requirePlain(call, cluster);
-  return loadSettings({ value: cluster, secrets: [], shown: call, defaultName: "cluster" });
+  return withoutLines(call, () =>
+    loadSettings({ value: cluster, secrets: [], shown: call, defaultName: "cluster" }),
+  );
 }
 
 /** @throws ConfigError that names the function `call` */
-export function matrixFrom(call: string, matrix: MatrixSource): MatrixSpec {
+export function matrixFrom(call: string, matrix: MatrixSource, options?: Kind): MatrixSpec {
   checkArgument(call, "matrix", matrix, source);
+  refuseVersion(
+    call,
+    "matrix",
+    matrix,
+    (version) => `{ axes: { mesos: [${version}] }, test: { command: [...] } }`,
+  );
   if (typeof matrix === "string") return loadMatrixFile(matrix);
   if (isMatrixSpec(matrix)) return fromReleased(matrix);
+  refuseOptions(call, matrix, options);
   requirePlain(call, matrix);
   const { name = "matrix", cluster = {} } = matrix;
   const document = { apiVersion: "mesos-matrix/v1", kind: "Matrix", ...matrix, name, cluster };
   return withoutLines(call, () => withDiskFiles(parseMatrix(JSON.stringify(document, null, 2), call), call));
+}
+
+function refuseVersion(
+  call: string,
+  name: string,
+  given: unknown,
+  settings: (version: string) => string,
+): void {
+  if (typeof given !== "string" || !/^\d+(\.\d+)+(-rc\d+)?$/.test(given) || existsSync(given)) return;
+  const version = JSON.stringify(given);
+  throw new ConfigError([
+    argumentProblem(
+      call,
+      [name],
+      `${version} is a version, but a string must be the path of a file`,
+      `pass ${settings(version)}`,
+    ),
+  ]);
+}
+
+/** The options that are also settings of a cluster. For those in a matrix, the schema has the better remedy. */
+const alsoSettings = ["confirm", "timings"];
+
+function refuseOptions(call: string, settings: object, options: Kind | undefined): void {
+  const before = call === "withCluster" ? "settings, fn" : "settings";
+  const problems = Object.entries(options?.keys ?? {})
+    .filter(([key, { isHidden }]) => isHidden !== true && !alsoSettings.includes(key))
+    .filter(([key]) => Reflect.get(settings, key) !== undefined)
+    .map(([key]) =>
+      argumentProblem(
+        call,
+        [key],
+        "this is an option, not a setting",
+        `write ${call}(${before}, { ${key}: ... })`,
+      ),
+    );
+  if (problems.length > 0) throw new ConfigError(problems);
 }
 
 /** Scripts copy and change specs, so only the shape can identify one. In settings, a duration is text. */

@@ -6,8 +6,11 @@ import type { containersSchema } from "../../config/containers/container-schema"
 import type { matrixFileSchema } from "../../config/file-schema";
 import { loadClusterFile } from "../../config/load";
 import { parseMatrix } from "../../config/matrix";
+import { valueAt } from "../../config/problems/document-part";
+import { ConfigError } from "../../config/problems/problem";
+import { show } from "../../config/problems/wording";
 import type { ClusterSpec } from "../../config/spec";
-import { checkArgument, text, withoutLines } from "./argument-checks";
+import { argumentProblem, checkArgument, text, withoutLines } from "./argument-checks";
 import { asReleasedMatrix, type ReleasedMatrix } from "../runs/released";
 
 /** The keys under `cluster:` in a file. */
@@ -34,13 +37,19 @@ const apiVersion = "mesos-matrix/v1";
 
 /**
  * Validates the keys of a cluster file and builds a spec.
+ * @param name - Default: the `name` in the settings, or `cluster`.
  * @throws ConfigError with every problem
  */
-export function clusterSpec(cluster: ClusterConfig, name = "cluster"): ClusterSpec {
-  checkArgument("clusterSpec", "name", name, text);
+export function clusterSpec(cluster: ClusterConfig, name?: string): ClusterSpec {
+  if (name !== undefined) checkArgument("clusterSpec", "name", name, text);
+  const own = valueAt(cluster, ["name"]);
+  if (name !== undefined && typeof own === "string" && own !== name) {
+    const message = `${show(name)} was given, but the settings name the cluster ${show(own)}`;
+    throw new ConfigError([argumentProblem("clusterSpec", ["name"], message, "keep one of the two names")]);
+  }
   const document = { apiVersion, kind: "Cluster", name, cluster };
   return withoutLines("cluster", () =>
-    parseCluster(JSON.stringify(document, null, 2), "cluster", { defaultName: name }),
+    parseCluster(JSON.stringify(document, null, 2), "cluster", { defaultName: name ?? "cluster" }),
   );
 }
 
@@ -48,8 +57,14 @@ export function clusterSpec(cluster: ClusterConfig, name = "cluster"): ClusterSp
  * Validates the keys of a matrix file and builds a spec.
  * @throws ConfigError with every problem
  */
-export function matrixSpec(matrix: MatrixConfig): ReleasedMatrix {
-  const json = JSON.stringify({ apiVersion, kind: "Matrix", ...matrix }, null, 2);
+export function matrixSpec(
+  matrix: Omit<MatrixConfig, "name" | "cluster"> & Partial<MatrixConfig>,
+): ReleasedMatrix {
+  const json = JSON.stringify(
+    { apiVersion, kind: "Matrix", name: "matrix", cluster: {}, ...matrix },
+    null,
+    2,
+  );
   return asReleasedMatrix(withoutLines("matrix", () => parseMatrix(json, "matrix")));
 }
 

@@ -1,9 +1,11 @@
+import * as path from "node:path";
+import { ConfigError } from "../../config/problems/problem";
 import { PreconditionError } from "../../engine/precondition";
-import type { Endpoints } from "../clusters/access/endpoints";
+import type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
 import { located } from "../clusters/inventory/host-addresses";
 import type { Caller } from "../operations/caller";
 import type { DrillResult } from "../report/run-report";
-import { checkArgument, count, flag, objectOf, text } from "./argument-checks";
+import { argumentProblem, checkArgument, count, flag, objectOf, text } from "./argument-checks";
 import type { DrillConfig, DrillOptions } from "./drill";
 import { ClusterError } from "./lending/cluster-error";
 import type { Loan } from "./lending/lend";
@@ -13,7 +15,15 @@ import type { Opened } from "./lending/open";
 export interface RunningCluster {
   /** The addresses of its nodes and services. */
   readonly endpoints: Endpoints;
-  /** The environment that a test command would get: `MESOS_MATRIX_MASTER` (`host:port`), `MESOS_MATRIX_ZK` and others (docs/matrix.md). */
+  /**
+   * The environment that a test command would get (docs/matrix.md). These names all start with `MESOS_MATRIX_`:
+   * `MASTER` (the leader's `host:port`), `MASTERS` (comma-separated), `SCHEME` (`http` or `https`), `ZK` (a `zk://` URL),
+   * `MESOS_VERSION`, `HOST_IP` (where the cluster reaches you), `CLUSTER`, `CELL` and `DRILL` (names), `OUT` (a folder
+   * that becomes part of the evidence) and `CLUSTER_FILE` (`endpoints` as JSON). Depending on the cluster, there are also
+   * `LEADER`, `MARATHON`, `DNS`, `LB`, `PROXY`, `CA_FILE`, `PRINCIPAL`, `SECRET`, and each container's `<NAME>_HOST` and
+   * `<NAME>_PORT`. Other variables configure libmesos (`MESOS_NATIVE_JAVA_LIBRARY`, `LIBPROCESS_*`) and bypass your
+   * proxy (`no_proxy`).
+   */
   readonly env: Readonly<Record<string, string>>;
   /** Whether the cluster was warm (see `reuse`). */
   readonly reused?: boolean;
@@ -28,12 +38,15 @@ export interface RunningCluster {
 }
 
 /**
- * A temporary cluster. Its nodes have names such as `master-1`, `agent-2` and `zookeeper-1`. `env` and `endpoints`
- * follow the leader, so read them again after `killNode`, `startNode` or `drill`.
+ * A temporary cluster. Its nodes have names such as `master-1`, `agent-2` and `zookeeper-1`. Read `leaderUrl`, `env`
+ * and `endpoints` again after `killNode`, `startNode` or `drill`, even with one master: the leader may change, and a
+ * restarted node gets a new published port. While no master leads, they name the last leader.
  */
 export interface StartedCluster extends RunningCluster {
   /** The cluster's unique name, for `mesos-matrix status` and other commands. */
   readonly name: string;
+  /** The URL at which this process reaches the leading master. */
+  readonly leaderUrl: string;
   /** Returns the output of a node, of the `leader`, or by default of all nodes. Secrets are hidden. */
   readonly logs: (node?: string, options?: LogOptions) => Promise<string>;
   /**
@@ -45,11 +58,17 @@ export interface StartedCluster extends RunningCluster {
   readonly killNode: (node: string, options?: KillOptions) => Promise<KillResult>;
   /**
    * Starts a node, or by default all that are down. Unless another is still down, waits until the cluster is ready.
+   * The node keeps its `address`, but its `published` port changes.
    * @throws ClusterError if it does not become ready
    */
   readonly startNode: (node?: string) => Promise<void>;
-  /** Saves the logs and Mesos' state, if the option `evidence` names a folder. Call it when a test has failed. */
-  readonly saveEvidence: () => Promise<void>;
+  /**
+   * Saves the logs and Mesos' state in a new subfolder of `folder`, which defaults to the option `evidence`, and returns
+   * that subfolder's path. Call it when a test has failed, before `stop`.
+   * @throws ConfigError if neither names a folder
+   * @throws PreconditionError if the evidence could not be saved
+   */
+  readonly saveEvidence: (folder?: string) => Promise<string>;
   /**
    * Removes the cluster, or with `reuse` keeps it warm. Calling it again is harmless.
    * @throws ClusterError if something could not be removed
@@ -97,7 +116,9 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
       return Promise.reject(
         new PreconditionError(`${name} has been stopped\ncall startCluster for a new cluster`),
       );
-    const result = work();
+    const result = work().catch((error: unknown) => {
+      throw withScriptRemedy(error);
+    });
     const settled: Promise<unknown> = result.catch(() => undefined).then(() => pending.delete(settled));
     pending.add(settled);
     return result;
@@ -117,6 +138,10 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
     reused,
     get endpoints() {
       return access.endpoints;
+    },
+    get leaderUrl() {
+      const { MESOS_MATRIX_SCHEME: scheme = "http", MESOS_MATRIX_MASTER: master = "" } = access.env;
+      return `${scheme}://${master}`;
     },
     get env() {
       return access.env;
@@ -142,6 +167,8 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
         const request = { node, whenTaskRuns: options.whenTaskRuns === true, restart: false };
         const outcome = await killNode(located(cluster.plan), request, caller);
         if (outcome.kind === "timeout") throw new ClusterError("not-ready", outcome.message);
+        // Without a leader, the endpoints cannot be looked up again.
+        access = { env: access.env, endpoints: withNodeDown(access.endpoints, outcome.killed) };
         await followLeader();
         return { killed: outcome.killed, leader: outcome.leader };
       }),
@@ -163,8 +190,35 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
           followLeader,
         );
       }),
-    saveEvidence: () => (stopping.signal.aborted ? Promise.resolve() : whileRunning(loan.saveEvidence)),
+    saveEvidence: (parent) =>
+      whileRunning(async () => {
+        if (parent !== undefined) checkArgument("saveEvidence", "folder", parent, text);
+        const { folder, notes } = await loan.saveEvidence(
+          parent === undefined ? undefined : path.resolve(parent),
+        );
+        if (folder !== undefined) return folder;
+        if (notes.length > 0) throw new PreconditionError(notes.join("\n"));
+        const cure = "pass one, or start the cluster with the option evidence";
+        throw new ConfigError([argumentProblem("saveEvidence", [], "no folder was given", cure)]);
+      }),
     stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+function withNodeDown(endpoints: Endpoints, key: string): Endpoints {
+  const now = (node: NodeEndpoint): NodeEndpoint =>
+    node.key === key ? { ...node, published: undefined } : node;
+  const { leader, masters, agents } = endpoints;
+  return { ...endpoints, leader: now(leader), masters: masters.map(now), agents: agents.map(now) };
+}
+
+/** The operations suggest the CLI's command if a node is down. */
+function withScriptRemedy(error: unknown): unknown {
+  if (!(error instanceof PreconditionError)) return error;
+  const message = error.message.replace(
+    /with: mesos-matrix start \S+(?: (\S+))?$/m,
+    (_, node?: string) => `with startNode(${node === undefined ? "" : JSON.stringify(node)})`,
+  );
+  return message === error.message ? error : new PreconditionError(message);
 }

@@ -366,8 +366,10 @@ type Fixed<T> = T extends (infer Item)[]
     : T;
 
 type ParsedReport = Fixed<z.infer<typeof runReportSchema>>;
-/** Editors and the reference show a mapped type by its alias, and any other inferred type in full. */
-type Named<T> = { [Key in keyof T]: T[Key] };
+type ParsedCell = ParsedReport["cells"][number];
+type ParsedDrill = NonNullable<ParsedCell["drill"]>;
+
+// The public types are mapped types, because editors and the reference show any other inferred type in full.
 
 /**
  * The results of a run. `mesos-matrix schema report` describes every field. Only `started`, `ended` and `at` contain timestamps.
@@ -375,7 +377,10 @@ type Named<T> = { [Key in keyof T]: T[Key] };
  * @property exitCode - What `mesos-matrix run` would exit with: 0 for success, 4 if a cluster was not ready, 5 if a test
  * failed, 130 if interrupted.
  * @property cells - Each cell's {@link CellResult}, in the matrix's order.
- * @property out - The run's folder, with the reports and a subfolder for each cell.
+ * @property out - The run's folder, with `junit.xml`, the other reports and a subfolder for each cell.
+ * @property run - The run's id.
+ * @property matrix - The matrix's name.
+ * @property warnings - What went wrong outside the cells.
  */
 export type RunReport = {
   [Key in keyof ParsedReport]: Key extends "cells" ? readonly CellResult[] : ParsedReport[Key];
@@ -386,9 +391,12 @@ export type RunReport = {
  * @property displayName - Such as `mesos=1.11.0`.
  * @property coordinates - The cell's value on each axis.
  * @property name - The cell's subfolder in the run's folder.
+ * @property verdict - How the cell ended (docs/matrix.md).
  * @property reason - Why the cell got its verdict.
  */
-export type CellResult = Named<ParsedReport["cells"][number]>;
+export type CellResult = {
+  [Key in keyof ParsedCell]: Key extends "drill" ? DrillResult | undefined : ParsedCell[Key];
+};
 /** @useDeclaredType */
 export type Verdict = CellResult["verdict"];
 export type WarningId = (typeof warningIds)[number];
@@ -411,7 +419,7 @@ export type UnreadFile = NonNullable<CellResult["unreadJunit"]>[number];
  * What a drill did, and which of its claims held.
  * @interface
  */
-export type DrillResult = Named<NonNullable<CellResult["drill"]>>;
+export type DrillResult = { [Key in keyof ParsedDrill]: ParsedDrill[Key] };
 export type Claim = DrillResult["claims"][number];
 /** The message at which a drill paused the exchange, and the messages that its fault lost. */
 export type FaultMoment = NonNullable<DrillResult["moment"]>;

@@ -1,13 +1,33 @@
 import type { LineBatch, Phase } from "../worker/protocol";
 import type { CellResult } from "../report/run-report";
 
-/** The events that a run reports to its observers. */
-export type RunEvent =
+/**
+ * What `onEvent` receives. Its `kind` is one of:
+ * - `note`: a remark or warning about the run.
+ * - `images`: progress on the images, or on a drill's baseline (`rehearsal`).
+ * - `prepared`: the work on later cells' images has ended for now.
+ * - `started`: the first of `total` cells may start, and `slots` of them run at once.
+ * - `phase`: a cell's progress. `output` has the lines that its test has just printed.
+ * - `retry`: a cell starts again. The first retry is `attempt` 2.
+ * - `finished`: a cell has its `result`.
+ * @example
+ * ```ts
+ * await runMatrix("matrix.yaml", {
+ *   onEvent(event) {
+ *     if (event.kind === "finished") console.log(event.result.displayName, event.result.verdict);
+ *   },
+ * });
+ * ```
+ */
+export type ReleasedEvent =
   | { readonly kind: "note"; readonly text: string }
-  /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
-  | { readonly kind: "images"; readonly text: string }
-  /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
-  | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean }
+  /** Reports progress on preparing the images, and on the baselines. */
+  | {
+      readonly kind: "images";
+      readonly text: string;
+      /** Set if this is about a baseline, which has a cluster. */
+      readonly rehearsal?: { readonly cell: string; readonly isOver: boolean };
+    }
   /** The work on later cells' images has ended for now. */
   | { readonly kind: "prepared" }
   /** The first cell may now start. */
@@ -25,6 +45,14 @@ export type RunEvent =
       readonly startsContainers?: boolean;
     }
   | { readonly kind: "finished"; readonly result: CellResult };
+
+/** The events that a run reports to its observers. */
+export type RunEvent =
+  | Exclude<ReleasedEvent, { readonly kind: "images" }>
+  /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
+  | { readonly kind: "images"; readonly text: string }
+  /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
+  | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean };
 
 /** Displays a run on standard error. */
 export interface View {

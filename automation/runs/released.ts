@@ -5,7 +5,7 @@ import type { CellSpec, MatrixSpec } from "../../config/spec";
 import type { ExpectedOutcome } from "../observation/claims/outcome/claim";
 import type { Footprint } from "../observation/claims/outcome/footprint";
 import type { Launch } from "../observation/claims/outcome/launches";
-import type { RunEvent } from "./events";
+import type { ReleasedEvent, RunEvent } from "./events";
 import type { RunCell } from "./planned-cells";
 
 /** Counts of tasks at the end of a test, by their name without its numbers and ids. */
@@ -38,16 +38,6 @@ export interface ReleasedMatrix extends Omit<MatrixSpec, "cells" | "afterBuild">
    */
   readonly afterBuild?: (matrix: ReleasedMatrix) => ReleasedMatrix;
 }
-
-export type ReleasedEvent =
-  | Exclude<RunEvent, { readonly kind: "images" | "baseline" }>
-  /** Reports progress on preparing the images, and on the baselines. */
-  | {
-      readonly kind: "images";
-      readonly text: string;
-      /** Set if this is about a baseline, which has a cluster. */
-      readonly rehearsal?: { readonly cell: string; readonly isOver: boolean };
-    };
 
 export function fromReleased({ afterBuild, ...matrix }: ReleasedMatrix): MatrixSpec {
   const cells = matrix.cells.map(runCellOf);

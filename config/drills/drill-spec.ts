@@ -17,11 +17,19 @@ export const drillNames = [...clusterDrills, "scheduler-dies", "message-lost"] a
 
 export type ClusterDrill = (typeof clusterDrills)[number];
 
+/**
+ * The fault that a drill injects (docs/drills.md).
+ * @useDeclaredType
+ */
 export type DrillName = (typeof drillNames)[number];
 
 /** When a drill can start: once a task is running, once a framework has subscribed, or immediately (`now`). */
 export const drillMoments = ["task", "framework", "now"] as const;
 
+/**
+ * What a drill waits for before its fault.
+ * @useDeclaredType
+ */
 export type DrillMoment = (typeof drillMoments)[number];
 
 /** A kind of message of the scheduler API. */
@@ -42,6 +50,10 @@ export interface MessageMoment extends Step {
 /** The ids of the claims, which appear in reports and in users' config files. Only a drill at a message has `outcome`. */
 export const claimIds = ["leader", "subscription", "tasks", "updates", "strays", "whole", "outcome"] as const;
 
+/**
+ * A check that follows a drill (docs/drills.md).
+ * @useDeclaredType
+ */
 export type ClaimId = (typeof claimIds)[number];
 
 /** The ways in which a step can differ from its baselines. Each can be waived without the rest of the claim `outcome`. */
@@ -55,11 +67,19 @@ export const differenceKinds = [
   "offers",
 ] as const;
 
+/**
+ * A way in which a drilled test can differ from its baselines.
+ * @useDeclaredType
+ */
 export type DifferenceKind = (typeof differenceKinds)[number];
 
 /** How often a scheduler promises to run each piece of work. */
 export const guarantees = ["exactly-once", "at-least-once", "at-most-once"] as const;
 
+/**
+ * A scheduler's promise about repeated work.
+ * @useDeclaredType
+ */
 export type Guarantee = (typeof guarantees)[number];
 
 /** The validated settings of a drill, which injects a fault while a test runs. All times are in seconds. */

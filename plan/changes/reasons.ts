@@ -54,7 +54,11 @@ export function reasonsOf(owner: Owner, filter: SecretFilter = new SecretFilter(
             key: uncounted[owner.role] ?? `${owner.name}.count`,
           },
         ];
-  return unique([...count, ...version, ...changedFields(owner, filter)]);
+  const first =
+    before.length === 0 && product[owner.role] === "Mesos" && versions.after !== undefined
+      ? [{ what: `Mesos ${versions.after}`, key: `${owner.name}.version` }]
+      : [];
+  return unique([...count, ...first, ...version, ...changedFields(owner, filter)]);
 }
 
 function changedFields(owner: Owner, filter: SecretFilter): Reason[] {

@@ -74,6 +74,19 @@ describe("startCluster", () => {
     await assert.rejects(cluster.logs(), /has been stopped/);
   });
 
+  it("restarts its only master, and saves evidence where it is told to @long", async () => {
+    using project = new Scratch();
+    await using cluster = await startCluster({ ...settings, name: uniqueName("single") });
+    await cluster.killNode("leader");
+    assert.deepEqual([cluster.endpoints.leader.published], [undefined]);
+    await assert.rejects(cluster.killNode("master-1"), /start it with startNode\("master-1"\)/);
+    await cluster.startNode("master-1");
+    assert.equal((await stateOf(cluster.endpoints.leader.published)).activated_slaves, 1);
+    assert.ok((await fetch(`${cluster.leaderUrl}/health`)).ok);
+    await assert.rejects(cluster.saveEvidence(), /no folder was given/);
+    assert.ok(existsSync(path.join(await cluster.saveEvidence(project.path), "cluster.json")));
+  });
+
   it("lets a script exit that never stops its cluster, and then removes the cluster @long", async () => {
     using project = new Scratch();
     const script = `import { startCluster } from "mesos-matrix/automation";
@@ -92,7 +105,8 @@ describe("a script's lasting cluster", () => {
   after(() => destroyCluster(name));
 
   it("is created, shrinks only when the previewed danger is confirmed, and is destroyed", async () => {
-    const { endpoints } = await upCluster(withAgents(2));
+    const { endpoints, leaderUrl } = await upCluster(withAgents(2));
+    assert.ok((await fetch(`${leaderUrl}/health`)).ok);
     assert.equal((await stateOf(endpoints.leader.published)).activated_slaves, 2);
     assert.deepEqual((await upCluster(withAgents(2))).changes, []);
     // Without a file, `upgrade` must not fall back on the default cluster.

@@ -12,10 +12,14 @@ import { containerEndpoints, type ContainerEndpoints } from "./container-endpoin
 
 /** The addresses of one master or agent. */
 export interface NodeEndpoint {
+  /** The node's name, such as `master-1` or `agent-2`. */
   readonly key: string;
   /** The `host:port` inside the cluster. */
   readonly address: string;
-  /** The `host:port` on this machine's loopback interface. Undefined if no tunnel to the node is open. */
+  /**
+   * The `host:port` on this machine's loopback interface, which may change when the node restarts. Undefined if the node
+   * is down, or needs a tunnel and has none.
+   */
   readonly published: string | undefined;
   /** Set if the node speaks only TLS. */
   readonly tls?: true;

@@ -25,15 +25,21 @@ export interface FailedLoan {
   readonly keys?: readonly string[];
 }
 
+export interface SavedEvidence {
+  /** Absent if the evidence was not saved. */
+  readonly folder?: string;
+  /** The lines to show to the user. */
+  readonly notes: readonly string[];
+}
+
 /**
  * Saves the same files as a failed cell has, in a new subfolder of `parent`. Never throws, because a problem with
  * the evidence must not hide the failure itself.
- * @returns the lines to show to the user
  */
 export async function saveEvidence(
   { cluster, up, since, out, keys = [] }: FailedLoan,
   parent: string,
-): Promise<string[]> {
+): Promise<SavedEvidence> {
   const { spec, plan } = cluster;
   const ended = new Date().toISOString();
   // The time is needed in the name, because a warm cluster keeps its name from test to test.
@@ -58,8 +64,15 @@ export async function saveEvidence(
     const unasked = test === undefined ? [] : await learnFromNodes(source.plan, filter);
     const { cause, warnings } = await keepEvidence(source, up, test, filter);
     const likely = cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
-    return [...unasked, ...warnings, ...hideInFolder(folder, filter), ...likely, `evidence: ${folder}`];
+    const notes = [
+      ...unasked,
+      ...warnings,
+      ...hideInFolder(folder, filter),
+      ...likely,
+      `evidence: ${folder}`,
+    ];
+    return { folder, notes };
   } catch (error) {
-    return [`the evidence could not be saved: ${failureMessage(error)}`];
+    return { notes: [`the evidence could not be saved: ${failureMessage(error)}`] };
   }
 }

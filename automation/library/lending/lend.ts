@@ -21,7 +21,7 @@ import type { Progress } from "../../worker/protocol";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { ClusterError } from "./cluster-error";
-import type { FailedLoan } from "./evidence";
+import type { FailedLoan, SavedEvidence } from "./evidence";
 import { keepOpen, type Opened } from "./open";
 import { holdNew, holdWarm, type HeldCluster, type Reuse } from "./source";
 
@@ -37,8 +37,8 @@ export interface Loan {
    * use them. Resolves to undefined if there is no leader, or the cluster is out of reach.
    */
   readonly reconnect: () => Promise<ClusterAccess | undefined>;
-  /** Saves the evidence, if the options name a folder for it. Never rejects. */
-  readonly saveEvidence: () => Promise<void>;
+  /** Saves the evidence under `parent`, or in the folder that the options name, if any. Never rejects. */
+  readonly saveEvidence: (parent?: string) => Promise<SavedEvidence>;
 }
 
 export interface LendOptions {
@@ -148,7 +148,9 @@ async function startError(
   options: LendOptions,
 ): Promise<ClusterError> {
   const hasEvidence = up.kind !== "precondition" && up.kind !== "locked";
-  const notes = hasEvidence ? await evidenceOf({ cluster, up, since: undefined, out }, options) : [];
+  const notes = hasEvidence
+    ? (await evidenceOf({ cluster, up, since: undefined, out }, options.evidence)).notes
+    : [];
   return new ClusterError(up.kind, [up.message, ...notes].join("\n"));
 }
 
@@ -172,9 +174,13 @@ async function lendReady<Result>(
   const borrower = { out, leader, libmesos, signal, noLeader, onLost: warn };
   return await withAccess(plan, borrower, async ({ endpoints, env }) => {
     // The borrower may remove the containers that have the keys.
-    const keys = options.evidence === undefined ? [] : await secretsToHide(plan);
+    const keys = await secretsToHide(plan);
     const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out, keys };
-    const saveEvidence = async (): Promise<void> => (await evidenceOf(failed, options)).forEach(warn);
+    const saveEvidence = async (parent = options.evidence): Promise<SavedEvidence> => {
+      const saved = await evidenceOf(failed, parent);
+      saved.notes.forEach(warn);
+      return saved;
+    };
     const later: Opened<ClusterAccess>[] = [];
     const reconnect = async (): Promise<ClusterAccess | undefined> => {
       try {
@@ -200,8 +206,10 @@ async function lendReady<Result>(
 }
 
 /** Loads the code that collects evidence only if it is needed, so that a warm cluster is lent sooner. */
-async function evidenceOf(failed: FailedLoan, { evidence }: LendOptions): Promise<string[]> {
-  return evidence === undefined ? [] : (await import("./evidence.js")).saveEvidence(failed, evidence);
+async function evidenceOf(failed: FailedLoan, evidence: string | undefined): Promise<SavedEvidence> {
+  return evidence === undefined
+    ? { notes: [] }
+    : (await import("./evidence.js")).saveEvidence(failed, evidence);
 }
 
 /** @returns descriptions of what could not be removed */

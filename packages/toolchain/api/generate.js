@@ -7,6 +7,7 @@ const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
 const { CompilerState, Extractor, ExtractorConfig } = require("@microsoft/api-extractor");
+const { describeReportFields } = require("./report-fields");
 
 const root = path.resolve(__dirname, "../../..");
 const published = path.join(root, "docs", "api");
@@ -22,6 +23,11 @@ async function writeReference(out) {
   });
   const project = await typedoc.convert();
   if (project === undefined) throw new Error("TypeDoc could not read the declarations");
+  await describeReportFields(project, path.join(root, "dist"));
+  // A Pulumi program starts with a component, and a script with a function.
+  project.children
+    ?.find(({ name }) => name === "program")
+    ?.groups?.sort((a, b) => Number(b.title === "Classes") - Number(a.title === "Classes"));
   for (const module of project.children ?? []) module.name = modules[module.name] ?? module.name;
   await typedoc.generateOutputs(project);
 }

@@ -121,11 +121,16 @@ function version({ versions, keptRunning }: Owner): Effect {
         about: "data",
         text: `a downgrade past ${from}: ${fact} (${source})`,
       })),
+      ...(back.length > 0 && keptRunning.length > 0 ? [checkedDowngrade] : []),
     ],
-    // An in-place downgrade needs no confirmation, because it checks the registry before it changes the first master.
     dangers: back.length > 0 && keptRunning.length === 0 ? ["downgrade-refused"] : [],
   };
 }
+
+const checkedDowngrade: Consequence = {
+  about: "data",
+  text: "the downgrade needs no confirmation: the registry is checked before the first master changes",
+};
 
 const topicByConcern: Readonly<Record<UpgradeRule["concerns"], Consequence["about"]>> = {
   masters: "order",

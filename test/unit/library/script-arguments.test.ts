@@ -38,6 +38,22 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
   ["readClusterFile", [], "readClusterFile: path: undefined was given"],
 ];
 
+const remedies: typeof mistakes = [
+  ["startCluster", ["1.11.0"], 'pass { mesos: "1.11.0" }'],
+  ["startCluster", [{ ...cluster, readyTimeout: 60000 }], 'write "60s" if you meant milliseconds'],
+  ["startCluster", [{ ...cluster, readyTimeout: 60 }], 'write "60s" for seconds'],
+  ["startCluster", [{ ...cluster, reuse: true }], "startCluster(settings, { reuse: ... })"],
+  ["startCluster", [cluster, { idleTimeout: "soon" }], 'such as "5m"'],
+  ["runMatrix", [{ ...matrix, retries: 1 }], "runMatrix(settings, { retries: ... })"],
+  ["runMatrix", [{ ...matrix, test: { command: "npm test" } }], 'command: ["npm", "test"]'],
+  ["runMatrix", [{ ...matrix, test: "go test ./..." }], 'test: { command: ["go", "test", "./..."] }'],
+  ["runMatrix", [{ ...matrix, test: () => 0 }], "pass the function to withCluster"],
+  ["runMatrix", [matrix, { reporter: "junit" }], "every run writes junit.xml"],
+  ["runMatrix", [matrix, { junit: "x.xml" }], "junit.xml in report.out"],
+  ["runMatrix", [matrix, { onProgress: () => 0 }], "pass onEvent, or reporter"],
+  ["clusterSpec", [{ ...cluster, name: "a" }, "b"], 'the settings name the cluster "a"'],
+];
+
 describe("the arguments of a script in JavaScript", () => {
   for (const [name, args, start] of mistakes) {
     it(`get the ConfigError "${start}..."`, async () => {
@@ -52,6 +68,26 @@ describe("the arguments of a script in JavaScript", () => {
       );
     });
   }
+
+  for (const [name, args, remedy] of remedies) {
+    it(`get the hint: ${remedy}`, async () => {
+      const call = library[name] as (...args: unknown[]) => unknown;
+      const said = await Promise.resolve()
+        .then(() => call(...args))
+        .then(() => "accepted", String);
+      assert.ok(said.includes(remedy), said);
+    });
+  }
+
+  it("may name a spec in its settings, and leave out a matrix's cluster", () => {
+    assert.equal(library.clusterSpec({ ...cluster, name: "mine" }).name, "mine");
+    assert.equal(library.matrixSpec(matrix).cells.length, 1);
+  });
+
+  it("may give idleTimeout a unit", async () => {
+    const options = { idleTimeout: "5m", signal: AbortSignal.abort() };
+    await assert.rejects(library.startCluster(cluster, options), { name: "AbortError" });
+  });
 
   it("describe the same cluster as settings, as a spec and as a copy of that spec", () => {
     const spec = library.clusterSpec(cluster);

@@ -85,6 +85,12 @@ describe("changesBetween", () => {
     );
   });
 
+  it("names the Mesos version of a first deployment", () => {
+    const spec = specOf(small);
+    const lines = explanationLines(changesBetween(emptyPlan(planOf(spec)), planOf(spec)));
+    assert.ok(lines.includes(`Mesos ${spec.masters.version} (mesos.version)`), lines.join("\n"));
+  });
+
   it("ignores key order, which Pulumi's state does not preserve", () => {
     const plan = planOf(specOf(small));
     const back = JSON.parse(JSON.stringify(plan), (_, value: unknown) =>

@@ -50,6 +50,16 @@ describe("in-place upgrade planning", () => {
     assert.deepEqual(operations, [{ kind: "readiness", key: "ready", operation: "update" }]);
   });
 
+  it("says why a downgrade has no danger", () => {
+    const newer = planOf(specOf("1.11.0"));
+    const { changes } = changesBetween(newer, withLivingContainers(planOf(specOf("1.8.1")), newer));
+    assert.deepEqual(
+      changes.flatMap(({ dangers }) => dangers),
+      [],
+    );
+    assert.match(JSON.stringify(changes), /needs no confirmation: the registry is checked/);
+  });
+
   it("finds nothing to change once an upgrade has been applied", () => {
     const again = withLivingContainers(planOf(specOf("1.11.0")), next);
     assert.deepEqual(again, next);
