@@ -36,6 +36,8 @@ export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | 
     const why = `it was removed elsewhere; \`mesos-matrix down ${name}\` removes its record`;
     return judged.remove ? judged : { ...judged, why };
   }
+  if (cluster.isOfProgram && listed.target === "gcp")
+    return { ...judged, remove: false, why: "only `pulumi destroy` can delete its machines" };
   if (cluster.isStateLost && listed.target === "gcp") {
     const why = `its stack was not found; pass its --backend, or run \`${withoutStateCommand(name, false)}\``;
     return { kind: "unknown", why };

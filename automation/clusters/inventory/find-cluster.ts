@@ -16,6 +16,7 @@ import { lookFor, namesakeText, type Sighting, withoutStateCommand } from "./sig
 import { printable } from "../../../config/problems/wording";
 import { localHost } from "../../../plan/host-choice";
 import { isPool } from "./cluster-record";
+import type { SshHostPlan } from "../../../plan/types";
 
 interface Facts extends Omit<StackOfCluster, "kind">, Sighting {
   readonly name: string;
@@ -62,22 +63,8 @@ async function onItsEngines(name: string, stack: StackOfCluster): Promise<FoundC
   const { record, state } = stack;
   const plan = hasCluster(stack) || record !== undefined ? undefined : programPlan(name);
   const stored = { ...stack.stored, ...(plan && { plan, proof: { identities: [identityIn(plan.labels)] } }) };
-  const hosts = recordedHosts(stack.cluster);
-  // The host record also has the hosts that have left the plan, which may be gone for good.
-  const planned = [...(stored.plan?.hosts ?? []), ...(stored.applied?.hosts ?? [])].filter(
-    (host) => host.kind === "ssh",
-  );
-  const isLocal = record === undefined ? stored.plan?.network !== undefined : record.target === "local";
-  const used =
-    planned.length === 0 && !isLocal
-      ? hosts
-      : hosts.filter(({ ip }) => planned.some((host) => host.ip === ip));
-  const seen = await lookFor(
-    stack.cluster,
-    stored.proof,
-    used,
-    isLocal || stored.applied?.network !== undefined || used.length === 0,
-  );
+  const { hosts, here } = enginesOf({ ...stack, stored });
+  const seen = await lookFor(stack.cluster, stored.proof, hosts, here);
   const facts = { ...stack, ...seen, stored, name };
   const mayRun = seen.own !== undefined || hasSilentHost(seen);
   // No engine shows a pool's machines.
@@ -89,6 +76,23 @@ async function onItsEngines(name: string, stack: StackOfCluster): Promise<FoundC
   return hasCluster(stack) || mayRun || isStateLost || isUnfinished || namesNoEngine(name)
     ? { ...facts, kind: "found", isOfProgram: plan !== undefined, isStateLost }
     : { ...facts, kind: "absent" };
+}
+
+/** Leaves out the recorded hosts that have left the plan, which may be gone for good. */
+function enginesOf({ cluster, record, stored: { plan, applied } }: StackOfCluster): {
+  readonly hosts: readonly SshHostPlan[];
+  readonly here: boolean;
+} {
+  const recorded = recordedHosts(cluster);
+  const planned = [...(applied?.hosts ?? []), ...(plan?.hosts ?? [])].filter((host) => host.kind === "ssh");
+  const isLocal = record === undefined ? plan?.network !== undefined : record.target === "local";
+  if (planned.length === 0 && !isLocal) return { hosts: recorded, here: recorded.length === 0 };
+  // The stack of an early release has its logins only in the plan. A machine that was never created has no address.
+  const known = planned
+    .flatMap((host) => recorded.find(({ ip }) => ip === host.ip) ?? (applied === undefined ? [] : host))
+    .filter(({ login }) => login.address !== "");
+  const hosts = [...new Map(known.map((host) => [host.ip, host])).values()];
+  return { hosts, here: isLocal || applied?.network !== undefined || hosts.length === 0 };
 }
 
 /** Whether a host that may still exist did not answer. */

@@ -61,7 +61,8 @@ export async function findStackOf(
   const found = await chooseStack(name, options);
   if (found.kind === "unknown") return found;
   for (const one of [name, found.cluster]) useBackend(one, backendAt(found.stored.backend));
-  if (found.state !== undefined) noteStoredHosts(found.cluster, found.state.resources ?? []);
+  if ((found.state ?? found.record) !== undefined)
+    noteStoredHosts(found.cluster, found.state?.resources ?? []);
   return found;
 }
 

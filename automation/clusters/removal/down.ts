@@ -156,7 +156,9 @@ async function removeContainers(removal: Removal): Promise<string[]> {
     false,
   );
   if (holder !== undefined) return [lockedText(stack?.name ?? name, holder)];
-  if (failure !== undefined && hosts.length > 0 && isWrongPassphrase(failure))
+  // Another machine cannot take the hosts from the stack of an early release, so it has only Pulumi to reach them.
+  const hasUnknownHosts = found.record === undefined && found.stored.plan?.hosts[0]?.kind === "ssh";
+  if (failure !== undefined && (hosts.length > 0 ? isWrongPassphrase(failure) : hasUnknownHosts))
     return [`all of ${name}: ${failure}`];
   // The containers that proved a cluster without an id to be ours are gone by now.
   const left = await removeEverywhere(
