@@ -9,6 +9,8 @@ const longest = [
   "test/e2e/reuse.test.ts",
   "test/e2e/containers.test.ts",
   "test/e2e/package.test.ts",
+  "test/e2e/namesakes.test.ts",
+  "test/e2e/shared-backend.test.ts",
   "test/e2e/hosts.test.ts",
   "test/e2e/upgrade.test.ts",
   "test/e2e/drills.test.ts",

@@ -113,42 +113,46 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
     [ann, bob] = [winner, loser];
   });
 
-  it("keeps a new cluster from the stack whose cluster had that name before", async () => {
-    await succeeds(bob.cli(["down", name, "--without-state", "--file", clusterFile(bob, settings(1))]));
-    await succeeds(up(bob));
-    const before = await everythingIn(lab);
-    for (const refused of [await up(ann), await ann.cli(["kill", name, "agent-1"])]) {
-      assert.equal(refused.code, 3);
-      assert.match(refused.stderr, /belongs to another stack/);
-    }
-    await succeeds(ann.cli(["down", name]));
-    assert.deepEqual(await everythingIn(lab), before);
-    await succeeds(bob.cli(["down", name]));
-    assert.deepEqual(await everythingIn(lab), []);
-  });
+  describe("after a removal by name @long", function () {
+    inOrder(this);
 
-  it("removes only the namesake that is in the way of a growing cluster @long", async () => {
-    const on = (who: Workstation, hosts: LabHost[]): string =>
-      clusterFile(who, { ...settings(1), target: targetIn(lab, hosts) });
-    await succeeds(ann.cli(["up", on(ann, [lab.host(1)])]));
-    const before = await everythingIn(lab);
-    await succeeds(bob.cli(["up", on(bob, [lab.host(2)])]));
-    assertRefused(await up(ann), "\\w+");
-    await succeeds(ann.cli(["down", name, "--without-state", "--file", "cluster.yaml"]));
-    assert.deepEqual(await everythingIn(lab), before);
-    for (const who of [ann, bob]) await succeeds(who.cli(["down", name]));
-  });
+    it("keeps a new cluster from the stack whose cluster had that name before", async () => {
+      await succeeds(bob.cli(["down", name, "--without-state", "--file", clusterFile(bob, settings(1))]));
+      await succeeds(up(bob));
+      const before = await everythingIn(lab);
+      for (const refused of [await up(ann), await ann.cli(["kill", name, "agent-1"])]) {
+        assert.equal(refused.code, 3);
+        assert.match(refused.stderr, /belongs to another stack/);
+      }
+      await succeeds(ann.cli(["down", name]));
+      assert.deepEqual(await everythingIn(lab), before);
+      await succeeds(bob.cli(["down", name]));
+      assert.deepEqual(await everythingIn(lab), []);
+    });
 
-  it("lets one of two programs that start at once win, and keeps its cluster from the other's destroy @long", async () => {
-    for (const who of [ann, bob]) await succeeds(who.pulumi(["stack", "select", "--create"]));
-    const [first, second] = await Promise.all([ann.pulumi(["up", ...now]), bob.pulumi(["up", ...now])]);
-    assert.equal([first, second].filter(({ code }) => code === 0).length, 1, first.stdout + second.stdout);
-    const [winner, loser] = first.code === 0 ? [ann, bob] : [bob, ann];
-    assertRefused(winner === ann ? second : first, "\\w+");
-    const before = await everythingIn(lab);
-    await succeeds(loser.pulumi(["destroy", ...now]));
-    assert.deepEqual(await everythingIn(lab), before);
-    await succeeds(winner.pulumi(["destroy", ...now]));
-    assert.deepEqual(await everythingIn(lab), []);
+    it("removes only the namesake that is in the way of a growing cluster", async () => {
+      const on = (who: Workstation, hosts: LabHost[]): string =>
+        clusterFile(who, { ...settings(1), target: targetIn(lab, hosts) });
+      await succeeds(ann.cli(["up", on(ann, [lab.host(1)])]));
+      const before = await everythingIn(lab);
+      await succeeds(bob.cli(["up", on(bob, [lab.host(2)])]));
+      assertRefused(await up(ann), "\\w+");
+      await succeeds(ann.cli(["down", name, "--without-state", "--file", "cluster.yaml"]));
+      assert.deepEqual(await everythingIn(lab), before);
+      for (const who of [ann, bob]) await succeeds(who.cli(["down", name]));
+    });
+
+    it("lets one of two programs that start at once win, and keeps its cluster from the other's destroy", async () => {
+      for (const who of [ann, bob]) await succeeds(who.pulumi(["stack", "select", "--create"]));
+      const [first, second] = await Promise.all([ann.pulumi(["up", ...now]), bob.pulumi(["up", ...now])]);
+      assert.equal([first, second].filter(({ code }) => code === 0).length, 1, first.stdout + second.stdout);
+      const [winner, loser] = first.code === 0 ? [ann, bob] : [bob, ann];
+      assertRefused(winner === ann ? second : first, "\\w+");
+      const before = await everythingIn(lab);
+      await succeeds(loser.pulumi(["destroy", ...now]));
+      assert.deepEqual(await everythingIn(lab), before);
+      await succeeds(winner.pulumi(["destroy", ...now]));
+      assert.deepEqual(await everythingIn(lab), []);
+    });
   });
 });

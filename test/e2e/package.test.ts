@@ -242,7 +242,7 @@ describe("the npm package installed in an empty project", function () {
     return folder;
   }
 
-  it("has types for both modules under the tsconfig of pulumi new typescript", async () => {
+  it("has types for both modules under the tsconfig of pulumi new typescript @long", async () => {
     await compileLikeTemplate();
     // The template had these modules until 2026. With them, zod's own declarations do not pass a check.
     await compileLikeTemplate("--module", "commonjs", "--moduleResolution", "node", "--skipLibCheck");

@@ -150,31 +150,35 @@ needsLab.describe("a cluster whose stack is in a team's backend", function () {
     assert.deepEqual(await objects(), before);
   });
 
-  it("is never called absent or unchanged with a wrong passphrase", async () => {
-    const before = await objects();
-    await assertAnswers("wrong passphrase", stranger);
-    assert.deepEqual(await objects(), before);
-  });
+  describe("and then @long", function () {
+    inOrder(this);
 
-  it("is gone for every command once a colleague has removed it", async () => {
-    await succeeds(bob.cli(["down", name]));
-    assert.deepEqual(await everythingIn(lab), []);
-    await assertAnswers("removed by a colleague");
-  });
+    it("is never called absent or unchanged with a wrong passphrase", async () => {
+      const before = await objects();
+      await assertAnswers("wrong passphrase", stranger);
+      assert.deepEqual(await objects(), before);
+    });
 
-  it("is removed with a colleague's change, from the backend that it remembers without the password", async () => {
-    // A machine that has the hosts' key only from the stack cannot look at them once the stack is gone.
-    const shared = { PULUMI_CONFIG_PASSPHRASE: "shared" };
-    await succeeds(stranger.cli(["up", "cluster.yaml"], shared));
-    const record = path.join(ann.home, "state", "mesos-matrix", "stacks", name, "cluster.json");
-    assert.ok(!readFileSync(record, "utf8").includes(password()));
-    await succeeds(ann.cli(["down", name], { PULUMI_BACKEND_URL: "", PGPASSWORD: password() }));
-    assert.deepEqual(await everythingIn(lab), []);
-    assert.match((await stranger.cli(["status", name], shared)).stderr, gone[1]);
-    const files = readdirSync(scratch.path, { recursive: true, withFileTypes: true });
-    assert.deepEqual(
-      files.filter((one) => one.isFile() && one.name.includes(name)),
-      [],
-    );
+    it("is gone for every command once a colleague has removed it", async () => {
+      await succeeds(bob.cli(["down", name]));
+      assert.deepEqual(await everythingIn(lab), []);
+      await assertAnswers("removed by a colleague");
+    });
+
+    it("is removed with a colleague's change, from the backend that it remembers without the password", async () => {
+      // A machine that has the hosts' key only from the stack cannot look at them once the stack is gone.
+      const shared = { PULUMI_CONFIG_PASSPHRASE: "shared" };
+      await succeeds(stranger.cli(["up", "cluster.yaml"], shared));
+      const record = path.join(ann.home, "state", "mesos-matrix", "stacks", name, "cluster.json");
+      assert.ok(!readFileSync(record, "utf8").includes(password()));
+      await succeeds(ann.cli(["down", name], { PULUMI_BACKEND_URL: "", PGPASSWORD: password() }));
+      assert.deepEqual(await everythingIn(lab), []);
+      assert.match((await stranger.cli(["status", name], shared)).stderr, gone[1]);
+      const files = readdirSync(scratch.path, { recursive: true, withFileTypes: true });
+      assert.deepEqual(
+        files.filter((one) => one.isFile() && one.name.includes(name)),
+        [],
+      );
+    });
   });
 });
