@@ -11,6 +11,9 @@ import { Redactor, type Secrets } from "../../engine/redact";
  */
 export const ownVariables = "MESOS_MATRIX_OWN_ENV";
 
+/** This variable names a worker's state folder. A cluster of the same name in another folder is another cluster. */
+export const stateVariable = "MESOS_MATRIX_WORKER_STATE";
+
 export interface ChildOptions {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -126,7 +129,7 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
 
 /** Unsets the environment variables that the launcher set for mesos-matrix's own use of Pulumi. */
 function withoutOwnVariables(): Record<string, undefined> {
-  const names = [ownVariables, ...(process.env[ownVariables] ?? "").split(",")];
+  const names = [ownVariables, stateVariable, ...(process.env[ownVariables] ?? "").split(",")];
   return Object.fromEntries(names.map((name) => [name, undefined]));
 }
 

@@ -1,15 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { ownVariables } from "./child-process";
+import { ownVariables, stateVariable } from "./child-process";
 import { isConnectedTo } from "./process-connections";
 import { parentOf } from "./process-name";
 import { stateDir } from "./paths";
 
 /** This variable is set to the cluster's name in a worker and all its descendants. See `markWorker`. */
 export const workerVariable = "MESOS_MATRIX_WORKER";
-
-/** This variable names a worker's state folder. A cluster of the same name in another folder is another cluster. */
-export const stateVariable = "MESOS_MATRIX_WORKER_STATE";
 
 /** The worker's entry point, used to recognise its process. */
 export const workerProgram = "worker-main.js";

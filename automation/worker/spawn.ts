@@ -5,7 +5,6 @@ import type { Learned } from "../../plan/hidden/filter";
 import {
   endLeftoverPlugins,
   roomForTitle,
-  stateVariable,
   workerProgram,
   workerVariable,
 } from "../system/leftover-processes";
@@ -20,6 +19,7 @@ import {
   type ToWorker,
 } from "./protocol";
 import { stateDir } from "../system/paths";
+import { stateVariable } from "../system/child-process";
 
 /** How long a worker may take to exit, or to become idle, after sending its result. */
 const exitSeconds = 10;
