@@ -63,7 +63,10 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   const ownership = own
     ? (deployed?.ownership ?? newOwnership(spec))
     : await ownershipInProject(shortName(named), spec, stack, deployed);
-  const change = await planChange(spec, { ...asked, deployed, ownership, reportOnly: true });
+  // Without a stack, no program runs that would notice a namesake.
+  const inProject =
+    source === undefined ? { stored: { identity: undefined, proof: { identities: [] } } } : {};
+  const change = await planChange(spec, { ...asked, ...inProject, deployed, ownership, reportOnly: true });
   const { changes, steps, operations } = change.diff;
   const compared = { against: deployedLabel, steps, review: change.review };
   if (stack === undefined) {

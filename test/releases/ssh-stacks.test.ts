@@ -65,7 +65,7 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20",
     it("is safe from another stack of that name, and is removed completely by its own", async () => {
       const before = await everythingIn(lab);
       await using other = new Workstation({});
-      const { code, stderr } = await other.cli(["up", file(2)]);
+      const { code, stderr } = await other.cli(["up", file(2), "--image", "apache"]);
       assert.equal(code, 3, stderr);
       assert.match(stderr, /belongs to another stack/);
       for (const verb of ["down", "gc"]) await succeeds(other.cli([verb, name]));

@@ -75,7 +75,8 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
     for (const warning of checkCertificates([spec])) say(warning);
     await requireOpenssl([spec]);
   }
-  if (spec.target.kind === "local")
+  // For a stack that the CLI manages, `readDeployed` has checked the local engine.
+  if (spec.target.kind === "local" && options.stored !== undefined)
     await requireFreeName(spec.name, proof, [{ kind: "local", key: localHost }]);
 
   // If none of the cluster's resources exist any more, treat it as new: it has no images to keep and no data

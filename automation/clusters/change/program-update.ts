@@ -60,7 +60,7 @@ export async function programUpdate(
     await cleared.get(key);
   };
   const begin = async (): Promise<void> => {
-    reserved = await reserveName(plan, change.proof).catch(report);
+    reserved = await reserveName(change).catch(report);
     // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
     if (change.before?.applied === undefined) recordProgramPlan(plan);
     await readyToChange(change, { onProgress: say }).catch(report);

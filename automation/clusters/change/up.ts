@@ -68,7 +68,7 @@ export async function bringUp(change: ClusterChange, options: Progress): Promise
     found = await unchangedStack(name, change.before);
     if (found === undefined) throw new PreconditionError(concurrentChangeText(name));
     if (found.record !== undefined) await requireOwnEngine(name);
-    if (!hasUniqueName(change.after)) reserved = await reserveName(change.after.plan, change.proof);
+    if (!hasUniqueName(change.after)) reserved = await reserveName(change);
   } catch (error) {
     hold?.release();
     if (!(error instanceof PreconditionError)) throw error;

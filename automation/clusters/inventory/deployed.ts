@@ -29,6 +29,8 @@ import {
   updatesIn,
 } from "./stored-plans";
 import { readWarm } from "./warm-record";
+import { localHost } from "../../../plan/host-choice";
+import { requireFreeName } from "./name-reservation";
 
 /**
  * Selects which Pulumi stack to read:
@@ -59,8 +61,13 @@ export async function readDeployed(
 async function ofCli(name: string, toCreate: boolean): Promise<Deployed | undefined> {
   const cluster = await findCluster(name, { toCreate });
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
-  if (cluster.kind === "absent" || cluster.isOfProgram) return undefined;
-  requireChangeable(cluster);
+  const isOwn = cluster.kind === "found" && !cluster.isOfProgram;
+  if (isOwn) requireChangeable(cluster);
+  const local = { kind: "local", key: localHost } as const;
+  const taken = cluster.others.map(({ host }) => host ?? local);
+  if (!isOwn && cluster.kind === "found") taken.push(...(cluster.stored.plan?.hosts ?? []));
+  await requireFreeName(cluster.cluster, isOwn ? cluster.stored.proof : { identities: [] }, taken);
+  if (!isOwn) return undefined;
   const { stored, own, unreachable, record } = cluster;
   const planned = record?.ownership ?? (stored.plan && ownershipIn(stored.plan));
   // If a host does not answer, assume that the cluster is still there.

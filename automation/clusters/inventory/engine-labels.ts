@@ -45,11 +45,17 @@ export async function listObjects(cluster: string | undefined, engine?: string):
     ...networks.map(({ Id, Name, Labels, Created }): ClusterObject => {
       return { kind: "network", id: Id, name: Name, labels: Labels ?? {}, created: Created, state: "" };
     }),
-    ...volumes.map((volume): ClusterObject => {
-      const { Name, Labels } = volume;
-      return { kind: "volume", id: Name, name: Name, labels: Labels ?? {}, created: "", state: "", volume };
-    }),
+    ...volumes.map(asObject),
   ];
+}
+
+export async function listClusterVolumes(cluster: string, engine?: string): Promise<ClusterObject[]> {
+  return (await listVolumes({ label: [`${LABEL.cluster}=${cluster}`] }, { engine })).map(asObject);
+}
+
+function asObject(volume: DockerVolume): ClusterObject {
+  const { Name, Labels } = volume;
+  return { kind: "volume", id: Name, name: Name, labels: Labels ?? {}, created: "", state: "", volume };
 }
 
 /**
@@ -59,7 +65,7 @@ export async function listObjects(cluster: string | undefined, engine?: string):
 export async function leftoversOf(cluster: string, engine?: string, proof?: Proof): Promise<Leftover[]> {
   const [tasks, own] = await Promise.all([
     taskContainers(cluster, engine),
-    listClusterObjects(cluster, engine, proof),
+    listObjects(cluster, engine).then((all) => byKind(all, proof)),
   ]);
   const all: readonly (readonly [Leftover["kind"], readonly string[]])[] = [
     ["container", [...new Set([...(own.hasName ? tasks : []), ...own.container])]],
@@ -76,12 +82,7 @@ interface ClusterObjects extends Readonly<Record<Leftover["kind"], readonly stri
   readonly hasName: boolean;
 }
 
-async function listClusterObjects(
-  cluster: string,
-  engine: string | undefined,
-  proof: Proof | undefined,
-): Promise<ClusterObjects> {
-  const all = await listObjects(cluster, engine);
+function byKind(all: readonly ClusterObject[], proof: Proof | undefined): ClusterObjects {
   const { own, others } = proof === undefined ? { own: all, others: [] } : byOwner(all, proof);
   const names = (kind: Leftover["kind"]): string[] =>
     own.filter((one) => one.kind === kind).map(({ name }) => name);
@@ -130,13 +131,20 @@ export async function isFullyRunning({
   );
 }
 
+interface LeftoverOptions {
+  readonly keepNetwork?: boolean;
+  readonly proof?: Proof | undefined;
+  /** The result of `listObjects`, if the caller has it. Objects that are newer are still removed. */
+  readonly listed?: readonly ClusterObject[];
+}
+
 /** Removes what is left of the cluster, and returns descriptions of what could not be removed. */
 export async function removeLeftovers(
   cluster: string,
   engine?: string,
-  { keepNetwork = false, proof }: { readonly keepNetwork?: boolean; readonly proof?: Proof | undefined } = {},
+  { keepNetwork = false, proof, listed }: LeftoverOptions = {},
 ): Promise<string[]> {
-  const own = await listClusterObjects(cluster, engine, proof);
+  const own = byKind(listed ?? (await listObjects(cluster, engine)), proof);
   const failures = await cleanAfterAgents(cluster, own.agents, engine);
   await removeByKind(cluster, own, engine, keepNetwork);
   // Retry the remaining objects one by one, to get an error message for each.

@@ -3,14 +3,14 @@
 import { docker } from "../../../engine/docker";
 import { PreconditionError } from "../../../engine/precondition";
 import { byOwner, type Proof } from "../../../plan/identity";
-import { LABEL } from "../../../plan/labels";
 import type { ClusterPlan, HostPlan, SshHostPlan } from "../../../plan/types";
 import { livenessOf, ownProcess } from "../../system/process-name";
 import { type Engine, onHosts } from "./all-engines";
-import { type ClusterObject, listObjects } from "./engine-labels";
+import { type ClusterObject, listClusterVolumes, listObjects } from "./engine-labels";
 import { type Namesake, namesakesAmong, namesakeText, withoutStateCommand } from "./sighting";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { after } from "./expiry";
+import type { ClusterChange } from "../../../plan/cluster-change";
 
 /** The label that names the process which made a reservation. */
 const reserverLabel = "mesos-matrix.reserved-by";
@@ -55,9 +55,12 @@ export async function requireFreeName(name: string, proof: Proof, hosts: readonl
  * @returns the hosts on which to call `releaseName`, once they have objects of the cluster or the update has failed
  * @throws NameTakenError
  */
-export async function reserveName(plan: ClusterPlan, proof: Proof): Promise<HostPlan[]> {
+export async function reserveName({ before, after: { plan }, proof }: ClusterChange): Promise<HostPlan[]> {
   const reserved: HostPlan[] = [];
-  const sorted = plan.hosts.toSorted((a, b) => addressOf(a).localeCompare(addressOf(b)));
+  const held = new Set(before?.ownership === undefined ? [] : before.applied?.hosts.map(addressOf));
+  const sorted = plan.hosts
+    .filter((host) => !held.has(addressOf(host)))
+    .toSorted((a, b) => addressOf(a).localeCompare(addressOf(b)));
   // Let one host decide first. Otherwise, two stacks that start together could each win some hosts, and both give up.
   for (const hosts of [sorted.slice(0, 1), sorted.slice(1)]) {
     const others = await onEach(hosts, async ({ engine, host }) => {
@@ -77,14 +80,11 @@ export async function releaseName(name: string, hosts: readonly HostPlan[]): Pro
 }
 
 async function reserveOn(
-  { cluster, labels }: ClusterPlan,
+  plan: ClusterPlan,
   proof: Proof,
   engine: string | undefined,
 ): Promise<Record<"own" | "others", ClusterObject[]>> {
-  const before = byOwner(await listObjects(cluster, engine), proof);
-  if (!before.others.every(isAbandoned)) return before;
-  if (before.others.length > 0) await removeReservation(cluster, engine);
-  if (before.own.some(({ labels }) => LABEL.cell in labels)) return { ...before, others: [] };
+  const { cluster, labels } = plan;
   const all = Object.entries({
     ...labels,
     [reserverLabel]: ownProcess(),
@@ -95,7 +95,11 @@ async function reserveOn(
     engine,
     ignoreError: /already exists/,
   });
-  return byOwner(await listObjects(cluster, engine), proof);
+  // Pulumi creates a cluster's volumes before its containers, so they show a stack that got here since the planning.
+  const found = byOwner(await listClusterVolumes(cluster, engine), proof);
+  if (!found.others.some(isAbandoned)) return found;
+  await removeReservation(cluster, engine);
+  return reserveOn(plan, proof, engine);
 }
 
 async function removeReservation(cluster: string, engine: string | undefined): Promise<void> {

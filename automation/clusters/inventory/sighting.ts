@@ -16,6 +16,8 @@ export interface Sighting extends Pick<AllEnginesResult<unknown>, "unreachable">
   /** The stack's own cluster on all those engines together. Undefined if they have nothing of it. */
   readonly own: LabelledCluster | undefined;
   readonly others: readonly Namesake[];
+  /** All of their objects on the local engine. */
+  readonly local: readonly ClusterObject[];
 }
 
 /** Looks for a cluster on these hosts, and on the local engine if `here` is set. */
@@ -34,6 +36,7 @@ export async function lookFor(
   return {
     own: own.length === 0 ? undefined : describeCluster(own),
     others: found.flatMap(({ others, host }) => namesakesAmong(others, host)),
+    local: found.flatMap((one) => (one.host === undefined ? [...one.own, ...one.others] : [])),
     unreachable,
   };
 }

@@ -1,7 +1,8 @@
 import { errorMessage } from "../../../engine/error-message";
 import { docker } from "../../../engine/docker";
 import { containersIn } from "../../../engine/networks";
-import { leftoversOf } from "../inventory/engine-labels";
+import { type Leftover, listObjects } from "../inventory/engine-labels";
+import { taskContainers } from "../../../engine/task-containers";
 
 /**
  * Disconnects the user's own containers from the cluster's network, so that the network can be removed. The
@@ -11,12 +12,14 @@ export async function detachOthers(
   cluster: string,
   removeThem: boolean,
   onProgress: (text: string) => void,
+  listed?: readonly Leftover[],
 ): Promise<void> {
-  const all = await leftoversOf(cluster);
+  const all = listed ?? (await listObjects(cluster));
   const own = new Set(all.filter(({ kind }) => kind === "container").map(({ name }) => name));
   for (const { name: network } of all.filter(({ kind }) => kind === "network")) {
-    const found = await containersIn(network);
-    for (const other of found.filter((name) => !own.has(name))) {
+    const found = (await containersIn(network)).filter((name) => !own.has(name));
+    const tasks = found.length === 0 ? [] : await taskContainers(cluster);
+    for (const other of found.filter((name) => !tasks.includes(name))) {
       const [words, done] = removeThem
         ? [["container", "rm", "--force", other], "was removed with it"]
         : [

@@ -19,7 +19,7 @@ import { killForgottenProcesses } from "./forgotten-processes";
 import { releaseSubnet } from "../checks/subnet";
 import { forgetStack, removeStackFolder, stackNames } from "../pulumi/stack-folder";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
-import { removeLeftovers } from "../inventory/engine-labels";
+import { type Leftover, removeLeftovers } from "../inventory/engine-labels";
 import { findStackOf, type StackOfCluster } from "../inventory/find-stack";
 import { lookFor } from "../inventory/sighting";
 import { backendOf, defaultBackend, pointerTo } from "../pulumi/backend-choice";
@@ -142,14 +142,18 @@ async function removeContainers(removal: Removal): Promise<string[]> {
   const { name, found, proof, stack, onProgress } = removal;
   const hosts = recordedHosts(name);
   // This also reads the keys that only the state has, which the removal by label needs after the destroy.
-  const { own, others, unreachable } = await lookFor(name, proof, hosts, true);
+  const { own, others, unreachable, local } = await lookFor(name, proof, hosts, true);
   const isSharedHere = others.some(({ host }) => host === undefined);
   const shared = hosts.filter(({ ip }) => others.some(({ host }) => host?.ip === ip));
   // Pulumi deletes volumes by their names, so it must stay away from the engines on which another stack has those.
   if (stack !== undefined && shared.length > 0) await dropHosts(stack, shared);
   if (stack !== undefined) openBridges(name, hosts);
   await using _bridges = { [Symbol.asyncDispose]: () => closeBridges(name, hosts) };
-  if (own !== undefined && others.length === 0) await quiesce(removal);
+  if (own !== undefined && others.length === 0) await quiesce(removal, local);
+  // The containers that proved a cluster without an id to be ours will be gone before its volumes are.
+  const proven = others.length + unreachable.length === 0 ? { identities: proof.identities } : proof;
+  if (stack === undefined && hosts.length === 0)
+    return await removeLeftovers(name, undefined, { proof: proven, listed: local });
   const { holder, failure } = await destroy(
     isSharedHere && hosts.length === 0 ? undefined : stack,
     onProgress,
@@ -160,11 +164,7 @@ async function removeContainers(removal: Removal): Promise<string[]> {
   const hasUnknownHosts = found.record === undefined && found.stored.plan?.hosts[0]?.kind === "ssh";
   if (failure !== undefined && (hosts.length > 0 ? isWrongPassphrase(failure) : hasUnknownHosts))
     return [`all of ${name}: ${failure}`];
-  // The containers that proved a cluster without an id to be ours are gone by now.
-  const left = await removeEverywhere(
-    name,
-    others.length + unreachable.length === 0 ? { identities: proof.identities } : proof,
-  );
+  const left = await removeEverywhere(name, proven);
   if (left.length > 0 || proof.identities.length === 0) return left;
   const id = found.stored.identity?.id ?? own?.id;
   const isUndone = stack !== undefined && failure === undefined && !found.stored.interrupted;
@@ -177,10 +177,13 @@ async function removeContainers(removal: Removal): Promise<string[]> {
 }
 
 /** Stops the user's containers in order, and frees the cluster of whatever would block its removal. */
-async function quiesce({ name, found, removeAttached = false, onProgress }: Removal): Promise<void> {
+async function quiesce(
+  { name, found, removeAttached = false, onProgress }: Removal,
+  local: readonly Leftover[],
+): Promise<void> {
   const nodes = found.stored.plan?.readiness.nodes.filter(({ user }) => user !== undefined) ?? [];
   if (nodes.length > 0) await onEngines(name, ({ engine }) => stopUserContainers(nodes, engine));
-  await detachOthers(name, removeAttached, onProgress);
+  await detachOthers(name, removeAttached, onProgress, local);
   if (lastUpdateFailed(name)) await killForgottenProcesses(name);
 }
 
