@@ -47,9 +47,9 @@ export interface Destruction {
   readonly existed: boolean;
   /** Set if the cluster was out of reach, so that it was only forgotten. */
   readonly forgotten?: true;
-  /** What could not be removed. */
+  /** Descriptions of the objects that could not be removed. */
   readonly left: readonly string[];
-  /** What the user should know about things that stay. */
+  /** A message about anything that was left in place on purpose. */
   readonly note?: string | undefined;
 }
 

@@ -62,7 +62,7 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
     for (const one of [ann, bob, lab]) await one[Symbol.asyncDispose]();
   });
 
-  it("refuses the second one's up, and says whose name it is", async () => {
+  it("refuses the second one's up, and names the cluster's creator", async () => {
     await succeeds(ann.pulumi(["up", ...now]));
     await succeeds(ann.cli(["connect", name, "--", "node", "-e", launch]));
     anns = await withTask();

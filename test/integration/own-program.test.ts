@@ -80,7 +80,7 @@ describe("a user's own program", function () {
     assert.doesNotMatch(stdout, /incomplete information/);
   });
 
-  it("is told that a cluster with an unknown setting could not be planned @long", async () => {
+  it("gets a message that a cluster with an unknown setting could not be planned @long", async () => {
     const timings =
       'new (require("@pulumi/command").local.Command)("source", { create: "printf fast" }).stdout';
     const { stdout } = await preview(
@@ -98,7 +98,7 @@ describe("a user's own program", function () {
     assert.doesNotMatch(stdout + stderr, /^ +at |unhandled/m);
   });
 
-  it("is told that it cannot be compared with a revision", async () => {
+  it("gets a message that it cannot be compared with a revision", async () => {
     assert.match((await preview(cluster(), 2, "--against", "HEAD")).stdout, /leave out --against/);
   });
 });

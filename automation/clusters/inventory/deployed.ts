@@ -13,7 +13,7 @@ import { readStateFile } from "../pulumi/backend";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import type { StackState, StateResource } from "../pulumi/state";
 import { isPool, recordedPlan } from "./cluster-record";
-import { findCluster, type FoundCluster, requireChangeable, requireCluster, usable } from "./find-cluster";
+import { findCluster, type FoundCluster, requireChangeable, usable } from "./find-cluster";
 import { type FindOptions, findStackOf, type StackOfCluster } from "./find-stack";
 import { located } from "./host-addresses";
 import { noteStoredHosts } from "./host-record";
@@ -195,7 +195,7 @@ export async function deployedPlan(name: string): Promise<ClusterPlan> {
  * @throws PreconditionError if there is no such cluster
  */
 export async function visiblePlan(name: string): Promise<ClusterPlan> {
-  return planOf(await requireCluster(name));
+  return planOf(await usable(await findCluster(name)));
 }
 
 export function locatedPlan({ stored: { plan } }: FoundCluster): ClusterPlan | undefined {

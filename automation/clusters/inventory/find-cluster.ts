@@ -106,14 +106,9 @@ function isOver(time: string | undefined): boolean {
 }
 
 /**
- * Finds a cluster for a command that works on its containers, and leaves its stack alone.
+ * Accepts an answer of `findCluster` for a command that works on its containers, and leaves its stack alone.
  * @throws PreconditionError unless the containers of that name are the cluster's own
  */
-export async function requireCluster(name: string): Promise<FoundCluster> {
-  return usable(await findCluster(name));
-}
-
-/** Like `requireCluster`, for an answer that the caller already has. */
 export async function usable(cluster: FoundCluster | AbsentCluster | UnknownCluster): Promise<FoundCluster> {
   if (cluster.kind === "unknown") {
     if (cluster.cached === undefined) throw new PreconditionError(cluster.why);
