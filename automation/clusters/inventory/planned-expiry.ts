@@ -1,7 +1,8 @@
-import { LABEL } from "../../../plan/labels";
 import type { ClusterSpec } from "../../../config/spec";
-import { labelledClusters } from "./labelled-clusters";
-import { ownState } from "../pulumi/program-state";
+import { byOwner } from "../../../plan/identity";
+import { LABEL } from "../../../plan/labels";
+import { readIdentity, readRemains } from "./deployed";
+import { type ClusterObject, listObjects } from "./engine-labels";
 import { clusterExpiry } from "./expiry";
 
 /**
@@ -12,25 +13,15 @@ export async function plannedExpiry(
   spec: Pick<ClusterSpec, "name" | "ttl" | "target">,
 ): Promise<string | undefined> {
   if (spec.ttl === undefined) return undefined;
-  const existing = spec.target.kind === "local" ? await onThisEngine(spec.name) : await onHosts(spec.name);
-  return existing === undefined ? clusterExpiry(spec, new Date()) : existing.plannedExpiry;
+  // A remote cluster's labels are read from the state, because its hosts may be unknown or unreachable.
+  const existing =
+    spec.target.kind === "local" ? await onThisEngine(spec.name) : await readRemains(spec.name);
+  return existing === undefined ? clusterExpiry(spec, new Date()) : existing.labels[LABEL.expires];
 }
 
-/** The expiry of an existing cluster, or undefined if the cluster does not exist yet. */
-type Existing = { readonly plannedExpiry: string | undefined } | undefined;
-
-async function onThisEngine(name: string): Promise<Existing> {
-  return (await labelledClusters()).find((cluster) => cluster.name === name);
-}
-
-/**
- * Reads a remote cluster's expiry from Pulumi's state, because the cluster's hosts may be unknown or unreachable.
- * The expiry is taken from the volume labels, which are in the state even if the cluster's first update failed.
- */
-async function onHosts(name: string): Promise<Existing> {
-  const labels = (await ownState())
-    .filter(({ type }) => type === "docker:index/volume:Volume")
-    .map(({ outputs }) => (outputs?.labels ?? []) as readonly { label: string; value: string }[])
-    .find((all) => all.some(({ label, value }) => label === LABEL.cluster && value === name));
-  return labels && { plannedExpiry: labels.find(({ label }) => label === LABEL.expires)?.value };
+/** Finds an object that the stack has created. The state alone cannot tell, because `gc` may have removed them all. */
+async function onThisEngine(name: string): Promise<ClusterObject | undefined> {
+  const { proof } = await readIdentity(name, undefined);
+  const { own } = byOwner(await listObjects(name), proof);
+  return own.find(({ labels }) => LABEL.run in labels && !(LABEL.lease in labels));
 }
