@@ -204,7 +204,7 @@ export default defineConfig({
     within("clusters/change", "*", restricted, planningNextDoor),
     within("clusters/change", "change", allowing(...planning)),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
-    within("clusters/removal", "{remove,down,removal}", allowing(removing)),
+    within("clusters/removal", "{remove,down,removal,without-state}", allowing(removing)),
     within("clusters/warm", "reset", allowing(removing)),
     within("clusters/inventory", "ownership", allowing(expiring)),
     within("clusters/inventory", "{holds/hold,holds/earlier-locks,login-files}", allowing(locking)),
@@ -213,9 +213,9 @@ export default defineConfig({
     within("clusters/images", "one-builder", allowing(locking)),
     within("runs", "run-context", allowing(locking)),
     within("clusters/warm", "{slots,caretaker-main}", allowing(locking)),
-    // These files may read the state directly. They need resource names, providers and the volume labels that hold a
-    // stack's expiry time. These exist even if the stack has no plan yet.
-    within("clusters/inventory", "{deployed,planned-expiry,resource-history}", allowing(...reading)),
+    // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
+    within("clusters/inventory", "{deployed,find-stack,reconcile,resource-history}", allowing(...reading)),
+    within("clusters/pulumi", "read-stack", allowing(...reading)),
     never(
       "packages/simulator/{src,bench}/**/*.ts",
       from("the simulator", [...rooms.slice(1), "bridge", "docker-proxy"]),

@@ -7,10 +7,12 @@ import {
   stackOf,
   type Answers,
   type CellOutcome,
+  type DownJob,
   type HostsJob,
   type Job,
   type UpJob,
 } from "./worker/protocol";
+import type { Namesake } from "./clusters/inventory/sighting";
 import type { UpOutcome } from "./clusters/pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { expectedFailure } from "../engine/failure";
@@ -53,8 +55,14 @@ async function runJob(job: Job, context: JobContext): Promise<Answers[keyof Answ
     case "hosts":
       return hosts(job, context);
     case "down":
-      return { left: await remove(job.name, job, context) };
+      return down(job, context);
   }
+}
+
+async function down(job: DownJob, context: JobContext): Promise<Answers["down"]> {
+  const others: Namesake[] = [];
+  const left = await remove(job.name, { ...job, onNamesakes: (found) => others.push(...found) }, context);
+  return { left, others };
 }
 
 function remove(name: string, options: RemoveOptions, { progress }: JobContext): Promise<readonly string[]> {

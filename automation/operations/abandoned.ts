@@ -52,7 +52,7 @@ async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   // An unchanged `up` spends most of its time loading modules, and does not need this one.
   const { removeInWorker } = await import("../worker/destroy.js");
   const work = { ...caller, onProgress: caller.working };
-  const left = await removeInWorker(
+  const { left } = await removeInWorker(
     { kind: "down", name, forget: [], identity: identityOf(cluster) },
     work,
   ).finally(caller.rest);

@@ -20,7 +20,7 @@ import { lockHolder } from "../clusters/pulumi/stack-lock";
 import { hasMachines, onlyContainers } from "../clusters/removal/down";
 import { giveUpCluster } from "../clusters/removal/remove";
 import { workerOf } from "../system/leftover-processes";
-import type { DownJob } from "./protocol";
+import type { DownJob, Removal } from "./protocol";
 import { startWorker, withSignalForwarding } from "./spawn";
 import { recordedHosts } from "../clusters/inventory/host-record";
 
@@ -73,7 +73,8 @@ export async function destroyCluster(name: string, options: DestroyOptions): Pro
   if (!mayGiveUp) await requireRemovableHere(name);
   else if (!(await isInReach(name))) return await giveUp(name, signal);
 
-  const cluster = await findCluster(name);
+  // The removal logs in to the hosts anyway.
+  const cluster = await findCluster(name, { skipHosts: true });
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
   if (mayGiveUp && cluster.kind === "found" && isOnAnotherMachine(cluster)) return await giveUp(name, signal);
   requireOwn(cluster);
@@ -81,16 +82,21 @@ export async function destroyCluster(name: string, options: DestroyOptions): Pro
   if (existed) onProgress(`removing ${name}`);
   const job: DownJob = { kind: "down", name, forget, removeAttached, backend: cluster.stored.backend };
   const here = onlyContainers(name) ? await options.removeHere?.(job) : undefined;
-  const note = cluster.others.length === 0 ? undefined : `${namesakeText(name, cluster.others)}, and stays`;
-  return { existed, left: here ?? (await removeInWorker(job, options)), note };
+  const { left, others = cluster.others } =
+    here === undefined ? await removeInWorker(job, options) : { left: here };
+  return {
+    existed,
+    left,
+    note: others.length === 0 ? undefined : `${namesakeText(name, others)}, and stays`,
+  };
 }
 
-export async function removeInWorker(job: DownJob, work: Work): Promise<readonly string[]> {
+export async function removeInWorker(job: DownJob, work: Work): Promise<Removal> {
   const worker = startWorker(job, ({ text }) => {
     if (text !== "") work.onProgress(text);
   });
   const end = await withSignalForwarding(worker, work);
-  return "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
+  return "answer" in end ? end.answer : { left: [`unknown (the removal ended with ${end.died})`] };
 }
 
 /** @throws PreconditionError if only the name suggests that the cluster is the user's */

@@ -12,6 +12,7 @@ import type { Recorder } from "../observation/exchange/recording";
 import type { HostsOrder } from "../clusters/hosts/gcp/hosts-order";
 import type { UpOutcome } from "../clusters/pulumi/up-outcome";
 import type { Build, CellResult } from "../report/run-report";
+import type { Namesake } from "../clusters/inventory/sighting";
 import type { Warning } from "../report/warnings";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
@@ -87,7 +88,7 @@ export interface HostsJob extends HostsOrder {
   readonly program: string;
 }
 
-export interface DownJob extends DownOptions {
+export interface DownJob extends Omit<DownOptions, "onNamesakes"> {
   readonly kind: "down";
   readonly name: string;
   readonly forget: readonly string[];
@@ -171,6 +172,8 @@ export interface Cleanup {
 export interface Removal {
   /** Descriptions of what could not be removed. */
   readonly left: readonly string[];
+  /** The clusters of other stacks that have the same name. */
+  readonly others?: readonly Namesake[];
 }
 
 /** The type of the worker's response for each kind of job. */

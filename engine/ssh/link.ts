@@ -10,6 +10,7 @@ import { HostError } from "./host-error";
 import { pathOption, type Reachable, sshOptions, sshDestination, where } from "./login";
 import { type CommandResult, type RunOptions, ShellSession } from "./session";
 import { type SshSettings, sshSettings } from "./settings";
+import { SharedLogins } from "./shared-logins";
 import { filesOf, forgetFiles, type LoginFiles, withFiles, withRecordedFiles } from "./stored-login";
 
 export { HostError };
@@ -33,6 +34,13 @@ const loginSeconds = 40;
 
 export const engineSocket = "/var/run/docker.sock";
 
+const logins = new SharedLogins<SshLink>();
+
+/** Runs `work` with one login per host: each link that it opens is reused, and ends only when `work` does. */
+export function withSharedLogins<T>(work: () => Promise<T>): Promise<T> {
+  return logins.during(work);
+}
+
 /**
  * A multiplexed ssh connection that carries all of this process's traffic to a host: commands, the Docker API
  * and forwarded ports. The host only needs sshd and a shell. The connection closes when this process exits,
@@ -41,6 +49,7 @@ export const engineSocket = "/var/run/docker.sock";
 export class SshLink {
   /** The arguments of the forwards that were added to the user's own connection, which outlives this one. */
   readonly #borrowed: string[] = [];
+  #users = 1;
 
   private constructor(
     readonly host: Reachable,
@@ -54,7 +63,15 @@ export class SshLink {
    * @param given keys to use in place of the login's own
    * @throws HostError if the login fails
    */
-  static async open(host: Reachable, signal?: AbortSignal, given: LoginFiles = {}): Promise<SshLink> {
+  static open(host: Reachable, signal?: AbortSignal, given: LoginFiles = {}): Promise<SshLink> {
+    return logins.linkTo(host, () => SshLink.#withKeys(host, signal, given), signal);
+  }
+
+  static async #withKeys(
+    host: Reachable,
+    signal: AbortSignal | undefined,
+    given: LoginFiles,
+  ): Promise<SshLink> {
     const open = (login: SshLogin, files: LoginFiles): Promise<SshLink> =>
       withFiles(login, files, (usable) => SshLink.#open(host, usable, signal));
     const { login } = host;
@@ -176,7 +193,19 @@ export class SshLink {
     return this.session.ended;
   }
 
+  /** Whether this login can still use the engine. A connection that does not answer in time is ended. */
+  async isUsable(signal: AbortSignal | undefined): Promise<boolean> {
+    const answer = await this.session.run(`test -w ${engineSocket}`, { timeout: 15, signal });
+    return typeof answer !== "string" && answer.code === 0;
+  }
+
+  retain(): void {
+    this.#users += 1;
+  }
+
   async close(): Promise<void> {
+    this.#users -= 1;
+    if (this.#users > 0) return;
     const borrowed = this.#borrowed.splice(0);
     if (this.shared !== undefined && borrowed.length > 0) await control(this.shared, ["cancel", ...borrowed]);
     await this.session.close();

@@ -124,7 +124,9 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
         assert.equal(refused.code, 3);
         assert.match(refused.stderr, /belongs to another stack/);
       }
-      await succeeds(ann.cli(["down", name]));
+      const { code, stderr } = await ann.cli(["down", name]);
+      assert.equal(code, 0, stderr);
+      assert.match(stderr, /belongs to another stack\n.*, and stays/);
       assert.deepEqual(await everythingIn(lab), before);
       await succeeds(bob.cli(["down", name]));
       assert.deepEqual(await everythingIn(lab), []);

@@ -74,12 +74,11 @@ export async function remove(
 ): Promise<boolean> {
   const { signal, giveUp } = interruption;
   interruption.cleaning ??= () => stillRemoving(name);
-  return isGone(
-    await removeInWorker(
-      { kind: "down", name, forget: [], ...options },
-      { signal, giveUp, onProgress: working },
-    ),
+  const { left } = await removeInWorker(
+    { kind: "down", name, forget: [], ...options },
+    { signal, giveUp, onProgress: working },
   );
+  return isGone(left);
 }
 
 function stillRemoving(name: string): string {

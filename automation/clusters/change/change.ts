@@ -1,6 +1,7 @@
 import type { Review } from "../../../config/compatibility/review";
 import type { ClusterSpec } from "../../../config/spec";
 import type { WorkOptions } from "../../../engine/docker-stream";
+import { withSharedLogins } from "../../../engine/ssh/link";
 import { tlsMode } from "../../../mesos/flags/ssl";
 import { majorityOf } from "../../../mesos/majority";
 import { changesBetween, emptyPlan } from "../../../plan/changes/changes";
@@ -62,7 +63,11 @@ export interface ChangeOptions extends WorkOptions {
  * and `tasksAtRisk`.
  * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or another stack has its name
  */
-export async function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
+export function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
+  return withSharedLogins(() => changeTo(wanted, options));
+}
+
+async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
   const { deployed: before, refresh = false, fixedPorts, say, signal } = options;
   const spec = keepingWithoutLeader(wanted, before?.plan);
   const { identity = options.ownership, proof: known = { identities: [] } } = options.stored ?? before ?? {};

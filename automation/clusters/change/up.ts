@@ -2,6 +2,7 @@ import { existsSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
 import { isPrecondition, PreconditionError } from "../../../engine/precondition";
+import { withSharedLogins } from "../../../engine/ssh/link";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import { contentsOf } from "../../../plan/contents";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
@@ -58,7 +59,11 @@ interface ClusterStack {
 const smallCluster = 20;
 
 /** Holds the cluster, applies a change to its stack, and waits until the cluster is ready. */
-export async function bringUp(change: ClusterChange, options: Progress): Promise<BringUpResult> {
+export function bringUp(change: ClusterChange, options: Progress): Promise<BringUpResult> {
+  return withSharedLogins(() => holdAndApply(change, options));
+}
+
+async function holdAndApply(change: ClusterChange, options: Progress): Promise<BringUpResult> {
   const { name } = change.after.spec;
   let hold: Hold | undefined;
   let found: StackOfCluster | undefined;

@@ -40,31 +40,40 @@ export interface UnknownCluster extends Unknown {
   readonly cached?: FoundCluster | undefined;
 }
 
+interface ClusterOptions extends FindOptions {
+  /** Whether to leave the hosts out if the stack has the cluster, so that only the local engine is sighted. */
+  readonly skipHosts?: boolean;
+}
+
 /**
  * Finds a cluster by its name. The answer is `absent` only if its backend and its engines were read.
  * @throws DockerError if the local engine is needed, and does not answer
  */
 export async function findCluster(
   name: string,
-  options: FindOptions = {},
+  options: ClusterOptions = {},
 ): Promise<FoundCluster | AbsentCluster | UnknownCluster> {
   const stack = await findStackOf(name, options);
   const isRecorded = stack.kind === "unknown" || stack.record !== undefined;
   const problem = isRecorded ? await otherEngineProblem(name) : undefined;
   if (problem !== undefined) return { kind: "unknown", why: problem };
-  if (stack.kind === "read") return onItsEngines(name, stack);
+  if (stack.kind === "read") return onItsEngines(name, stack, options);
   const known = fromRecord(name);
   if (known.record === undefined && programPlan(name) === undefined) return stack;
   const cached = await onItsEngines(name, known);
   return { ...stack, cached: cached.kind === "found" && cached.own !== undefined ? cached : undefined };
 }
 
-async function onItsEngines(name: string, stack: StackOfCluster): Promise<FoundCluster | AbsentCluster> {
+async function onItsEngines(
+  name: string,
+  stack: StackOfCluster,
+  { skipHosts = false }: ClusterOptions = {},
+): Promise<FoundCluster | AbsentCluster> {
   const { record, state } = stack;
   const plan = hasCluster(stack) || record !== undefined ? undefined : programPlan(name);
   const stored = { ...stack.stored, ...(plan && { plan, proof: { identities: [identityIn(plan.labels)] } }) };
   const { hosts, here } = enginesOf({ ...stack, stored });
-  const seen = await lookFor(stack.cluster, stored.proof, hosts, here);
+  const seen = await lookFor(stack.cluster, stored.proof, skipHosts && hasCluster(stack) ? [] : hosts, here);
   const facts = { ...stack, ...seen, stored, name };
   const mayRun = seen.own !== undefined || hasSilentHost(seen);
   // No engine shows a pool's machines.

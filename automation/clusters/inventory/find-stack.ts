@@ -23,7 +23,6 @@ import {
 } from "../pulumi/read-stack";
 import { wasOpened } from "../pulumi/stack-folder";
 import type { StackState, StateResource } from "../pulumi/state";
-// eslint-disable-next-line no-restricted-imports -- this is how `findCluster` reads a record
 import { type ClusterRecord, readRecord, recordedPlan } from "./cluster-record";
 import { noteStoredHosts } from "./host-record";
 import { reconcile, type Stored } from "./reconcile";

@@ -7,7 +7,6 @@ import { COMMAND, ownerOf, typeAndName } from "../../../plan/logical-names";
 import type { ClusterPlan } from "../../../plan/types";
 import type { StackState, StateResource } from "../pulumi/state";
 import type { RecordedPlan } from "./cluster-record";
-// eslint-disable-next-line no-restricted-imports -- this is how `findCluster` reads a state
 import { checkState, withRecreated } from "./state-check";
 import { plansIn } from "./stored-plans";
 

@@ -6,7 +6,6 @@ import { failureMessage } from "../../../engine/failure";
 import { queryStacks } from "../../../engine/pulumi-cli";
 import { stateDir } from "../../system/paths";
 import { replaceFile } from "../../system/replace-file";
-// eslint-disable-next-line no-restricted-imports -- this is how `findCluster` reads a state
 import { backendFolder, copyOfDamagedState, isAbsent, project, readStateFile } from "./backend";
 import {
   backendText,

@@ -21,7 +21,7 @@ import { forgetStack, removeStackFolder, stackNames } from "../pulumi/stack-fold
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { type Leftover, removeLeftovers } from "../inventory/engine-labels";
 import { findStackOf, type StackOfCluster } from "../inventory/find-stack";
-import { lookFor } from "../inventory/sighting";
+import { lookFor, type Namesake } from "../inventory/sighting";
 import { backendOf, defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import { restoreState } from "../pulumi/restore-state";
 import type { Destroyed } from "./destroy-stack";
@@ -44,6 +44,8 @@ export interface DownOptions {
    * are removed by their labels.
    */
   readonly identity?: string | undefined;
+  /** Receives the clusters of other stacks that have the same name, and stay. */
+  readonly onNamesakes?: (others: readonly Namesake[]) => void;
 }
 
 /**
@@ -143,6 +145,7 @@ async function removeContainers(removal: Removal): Promise<string[]> {
   const hosts = recordedHosts(name);
   // This also reads the keys that only the state has, which the removal by label needs after the destroy.
   const { own, others, unreachable, local } = await lookFor(name, proof, hosts, true);
+  removal.onNamesakes?.(others);
   const isSharedHere = others.some(({ host }) => host === undefined);
   const shared = hosts.filter(({ ip }) => others.some(({ host }) => host?.ip === ip));
   // Pulumi deletes volumes by their names, so it must stay away from the engines on which another stack has those.

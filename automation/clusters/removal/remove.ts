@@ -1,5 +1,6 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../../engine/precondition";
+import { withSharedLogins } from "../../../engine/ssh/link";
 import { unlessDiskFull } from "../../system/full-disk";
 import { changeRecord } from "../inventory/cluster-record";
 import { holdCluster, removeStaleHolds } from "../inventory/holds/hold";
@@ -50,7 +51,7 @@ async function removeHeld(
   }
   // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
   unlessDiskFull(() => changeWarm(name, { state: "resetting" }));
-  const left = await takeDown(name, onProgress, stack, options);
+  const left = await withSharedLogins(() => takeDown(name, onProgress, stack, options));
   removeStaleHolds(name);
   return left;
 }

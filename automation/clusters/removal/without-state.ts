@@ -12,7 +12,6 @@ import { removeStackFolder } from "../pulumi/stack-folder";
 import { detachOthers } from "./attached";
 import { type DownOptions, forgetLocally, type OnProgress } from "./down";
 import { undoHostSetup } from "./host-setup";
-// eslint-disable-next-line no-restricted-imports -- the one removal that has no stack
 import { removeEverywhere } from "./removal";
 import type { Identity } from "../../../plan/inputs";
 import { findStackOf, hasCluster } from "../inventory/find-stack";
