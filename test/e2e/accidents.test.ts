@@ -8,10 +8,13 @@ import { docker } from "../../engine/docker";
 import { inOrder } from "../in-order";
 import { until } from "../integration/until";
 import { readNode, writeNode } from "../integration/zookeeper-client";
+import { clusterImages } from "../lab/images";
+import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
-import { succeeds } from "../lab/workstation";
-import { cli, labelled, patient, type Running, Scratch, start, uniqueName } from "./harness";
-import { clusterFile, opaqueBackend } from "./team";
+import { succeeds, Workstation } from "../lab/workstation";
+import { needsLab } from "../needs-root";
+import { cli, type Ended, labelled, patient, type Running, Scratch, start, uniqueName } from "./harness";
+import { clusterFile, everythingIn, opaqueBackend, targetIn } from "./team";
 
 /** A lasting cluster with data in ZooKeeper and in its volumes. Each of its updates changes masters and agents. */
 class Scene {
@@ -168,6 +171,53 @@ describe("up after an accident", function () {
     assert.notEqual((await up.ended).code, 0);
     await until("no plugin is left", () => leftoverProcessesOf(scene.name).length === 0 || undefined, 5);
     await scene.assertContinues();
+  });
+
+  it("continues after the update and every container were killed, as by a reboot @long", async () => {
+    const up = scene.next();
+    await scene.createsMaster();
+    assert.ok(await scene.kill(up));
+    const ids = await docker(["ps", "--quiet", "--filter", `label=mesos-matrix.cluster=${scene.name}`]);
+    await docker(["kill", ...ids.trim().split("\n")]);
+    await scene.assertContinues();
+  });
+});
+
+needsLab.describe("up after an ssh host lost its power during an update @long", function () {
+  this.timeout(900_000);
+
+  it("finishes the update, and keeps the data and the firewall", async () => {
+    await using lab = await Lab.start([{ images: await clusterImages() }]);
+    await using ann = new Workstation({});
+    const [name, host] = [uniqueName("power"), lab.host(1)];
+    const up = (ROUND: string): Promise<Ended> =>
+      ann.cli([
+        "up",
+        clusterFile(ann, { name, masters: { env: { ROUND } }, target: targetIn(lab) }),
+        "--yes",
+      ]);
+    const inMaster = ["docker", "exec", `${name}-master-1`];
+    const rules = (): Promise<string> => host.must("iptables", "-t", "mangle", "-S");
+    await succeeds(up("1"));
+    await host.must(...inMaster, "touch", "/var/lib/mesos/precious");
+    const before = await rules();
+
+    const interrupted = up("2");
+    await until(
+      "the old master is gone",
+      async () => (await host.exec([...inMaster, "printenv", "ROUND"])).stdout !== "1\n" || undefined,
+      300,
+    );
+    await host.powerOff();
+    await host.powerOn();
+    await interrupted;
+
+    await succeeds(up("2"));
+    assert.equal((await host.must(...inMaster, "printenv", "ROUND")).trim(), "2");
+    await host.must(...inMaster, "ls", "/var/lib/mesos/precious");
+    assert.equal(await rules(), before);
+    await succeeds(ann.cli(["down", name]));
+    assert.deepEqual(await everythingIn(lab), []);
   });
 });
 
