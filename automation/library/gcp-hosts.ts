@@ -16,6 +16,7 @@ import { checkShape, configRefusal } from "./arguments";
 import type { GcpHostsSettings } from "./deprecated/settings";
 import { type Resolved, resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
+import { inJavaScript } from "./script-hints";
 import { physicalName, shownName } from "./settings-spec";
 import type { GcpMachinesArgs } from "./settings/args";
 
@@ -121,7 +122,9 @@ function targetOf(name: string, { value, secrets }: Resolved): GcpTargetSpec {
     }).target as GcpTargetSpec;
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    const problems = error.problems.map((one) => ({ ...one, path: one.path.replace(/^target\.?/, "") }));
+    const problems = error.problems.map((one) =>
+      inJavaScript({ ...one, path: one.path.replace(/^target\.?/, "") }),
+    );
     throw configRefusal(new ConfigError(problems));
   }
 }

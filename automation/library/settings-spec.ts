@@ -8,6 +8,7 @@ import { parseSettings, type Settings } from "../../config/settings";
 import type { ClusterSpec } from "../../config/spec";
 import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
 import { keyFile } from "../clusters/hosts/hosts-of-stack";
+import { withoutLines } from "./argument-checks";
 import { type Resolved, resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
 import { stackClusterOf } from "./stack-config";
@@ -40,10 +41,10 @@ export function physicalName(resource: string): string {
  * @throws ConfigError
  */
 export async function specOf(component: Component, settings: object): Promise<ClusterSpec> {
-  return (
-    stackClusterOf(settings)?.spec ??
-    loadSettings(settingsOf(component, await resolveInputs(settings), isMocked() ? noFile : keyFile))
-  );
+  const fromStack = stackClusterOf(settings)?.spec;
+  if (fromStack !== undefined) return fromStack;
+  const resolved = settingsOf(component, await resolveInputs(settings), isMocked() ? noFile : keyFile);
+  return withoutLines(resolved.shown, () => loadSettings(resolved));
 }
 
 /**
@@ -64,7 +65,8 @@ export async function inputsOf(component: Component, settings: object): Promise<
 
 /** Validates settings that contain no Pulumi input, without reading the files that they name. @throws ConfigError */
 export function checkPlainSettings(component: Component, value: object): void {
-  parseSettings(settingsOf(component, { value, secrets: [] }, noFile));
+  const settings = settingsOf(component, { value, secrets: [] }, noFile);
+  withoutLines(settings.shown, () => parseSettings(settings));
 }
 
 const noFile: typeof keyFile = () => "unwritten-key";
