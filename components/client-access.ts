@@ -9,13 +9,17 @@ import type { ClusterInfrastructure } from "./infrastructure";
 
 /** A credential in Mesos' own form. */
 export interface Login {
+  /** The user name for HTTP, and a framework's principal. */
   readonly principal: string;
+  /** The password. */
   readonly secret: string;
 }
 
-/** A certificate and its private key, both as PEM. */
+/** What a client presents to masters that verify their clients. */
 export interface ClientCertificate {
+  /** The certificate, as PEM. */
   readonly certificate: string;
+  /** The private key, as PEM. */
   readonly key: string;
 }
 

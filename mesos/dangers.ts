@@ -15,6 +15,7 @@ export type DangerId =
 
 /** A risky change to a running cluster, which the user must confirm. The `explain` command prints this description. */
 export interface Danger extends Fact {
+  /** The id to list under `confirm`. */
   readonly id: DangerId;
   /** A short label for the risk, which is shown next to the change that causes it. */
   readonly title: string;

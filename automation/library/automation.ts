@@ -8,7 +8,7 @@ export { readMatrixFile, runMatrix } from "./matrix";
 export type * from "./matrix-settings";
 export type { RunMatrixOptions } from "./run-options";
 export { formatReport, readReport } from "./report";
-export type { CellResult, DrillResult, RunReport, Verdict } from "../report/run-report";
+export type * from "../report/report-types";
 export type { ReportFormat } from "../runs/results/renderers";
 export type { Selection } from "../runs/selection";
 export type { Timings } from "../runs/scheduling/order";
@@ -16,11 +16,15 @@ export type { LookAhead } from "../runs/scheduling/overlap";
 export type { LineBatch, Phase } from "../worker/protocol";
 export type { ReleasedEvent as RunEvent } from "../runs/events";
 export type { Shard } from "../runs/shard";
-export type { ReleasedCell as CellSpec, ReleasedMatrix as MatrixSpec } from "../runs/released";
+export type {
+  ReleasedCell as CellSpec,
+  ReleasedDrill as DrillSpec,
+  ReleasedMatrix as MatrixSpec,
+} from "../runs/released";
 
 export { startCluster, withCluster, type StartClusterOptions, type WithClusterOptions } from "./cluster";
 export type { KillOptions, KillResult, LogOptions, RunningCluster, StartedCluster } from "./started-cluster";
-export { DrillError, type DrillConfig, type DrillOptions } from "./drill";
+export { DrillError, type DrillConfig, type DrillOptions, type DrillSettings } from "./drill";
 export type {
   ClaimId,
   DifferenceKind,
@@ -52,14 +56,14 @@ export type * from "./settings/args";
 export type * from "./settings/cluster";
 export type * from "./settings/containers";
 export type * from "./settings/images";
+export type * from "./settings/messages";
 export type * from "./settings/rule-ids";
 export type * from "./settings/services";
 export type * from "./settings/targets";
 export type * from "./settings/values";
 export type { ClusterSource, MatrixSource } from "./sources";
 export type { ClusterSpec, TestSpec } from "../../config/spec";
-export { clusterSpec, matrixSpec, readClusterFile, type ClusterConfig, type MatrixConfig } from "./specs";
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
-export type { ClusterWords, MatrixWords } from "./specs";
+export { clusterSpec, matrixSpec, readClusterFile } from "./specs";
+export type * from "./deprecated/config";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
 export type { RunOptions } from "./run-options";

@@ -1,3 +1,4 @@
+/* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
@@ -5,24 +6,38 @@ import { callback, checkArgument, flag, inSeconds, objectOf, seconds, text } fro
 import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
+import type { ClusterSettings } from "./settings/cluster";
 import { clusterFrom, type ClusterSource, isClusterSpec } from "./sources";
 import { type StartedCluster, startedCluster } from "./started-cluster";
 
 /** The options of {@link startCluster} and {@link withCluster}. */
 export interface StartClusterOptions extends ProgressOptions {
-  /** Stops the start, and removes the cluster. Later it stops only drills and other waiting, not the cluster or your code. */
+  /**
+   * Stops the start, and removes the cluster. Later it stops only drills and other waiting, not the cluster or your
+   * code.
+   * @default none
+   */
   readonly signal?: AbortSignal;
   /**
    * Whether to reset the cluster afterwards, and keep it for the next call with the same settings from the same folder
-   * (docs/reuse.md). Give different clusters of one version different names. Only for local clusters. Default: false.
+   * (docs/reuse.md). Give different clusters of one version different names. Only for local clusters.
+   * @default false
    */
   readonly reuse?: boolean;
-  /** How long an unused cluster is kept if `reuse` is set: seconds, or a time such as `"5m"`. Default: 30 minutes. */
+  /**
+   * How long an unused cluster is kept if `reuse` is set: seconds, or a time such as `"5m"`.
+   * @default 30 minutes
+   */
   readonly idleTimeout?: number | string;
-  /** A folder that gets the cluster's logs and state if it does not start, if `withCluster`'s callback throws, and on `saveEvidence`. */
+  /**
+   * A folder that gets the cluster's logs and state if it does not start, if `withCluster`'s callback throws, and on
+   * `saveEvidence`.
+   * @default none
+   */
   readonly evidence?: string;
 }
 
+/** The options of {@link withCluster}. */
 export type WithClusterOptions = StartClusterOptions;
 
 const startOptions = objectOf<StartClusterOptions>(
@@ -38,6 +53,7 @@ const startOptions = objectOf<StartClusterOptions>(
 /**
  * Starts a temporary cluster, and resolves when Mesos is ready. The cluster gets a unique name, so several can run at
  * once. It is removed by `stop`, or when this process ends, even if it is killed.
+ * @param cluster - the path of a cluster file, or its settings. The result of `readClusterFile` or `clusterSpec` works too.
  * @example
  * ```ts
  * await using cluster = await startCluster({ mesos: { version: "1.11.0", image: "apache" } });
@@ -47,6 +63,12 @@ const startOptions = objectOf<StartClusterOptions>(
  * @throws PreconditionError if a prerequisite is missing on this machine
  * @throws ClusterError if the cluster does not start
  */
+export function startCluster(
+  cluster: string | ClusterSettings,
+  options?: StartClusterOptions,
+): Promise<StartedCluster>;
+/** @hidden */
+export function startCluster(cluster: ClusterSource, options?: StartClusterOptions): Promise<StartedCluster>;
 export function startCluster(
   cluster: ClusterSource,
   options: StartClusterOptions = {},
@@ -58,6 +80,17 @@ export function startCluster(
  * Starts a cluster like {@link startCluster}, passes it to `fn`, and stops it when `fn` returns or throws.
  * @returns the result of `fn`
  */
+export function withCluster<Result>(
+  cluster: string | ClusterSettings,
+  fn: (cluster: StartedCluster) => Promise<Result> | Result,
+  options?: WithClusterOptions,
+): Promise<Result>;
+/** @hidden */
+export function withCluster<Result>(
+  cluster: ClusterSource,
+  fn: (cluster: StartedCluster) => Promise<Result> | Result,
+  options?: WithClusterOptions,
+): Promise<Result>;
 export async function withCluster<Result>(
   cluster: ClusterSource,
   fn: (cluster: StartedCluster) => Promise<Result> | Result,

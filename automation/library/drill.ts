@@ -13,27 +13,51 @@ import type { DrillResult } from "../report/run-report";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import { requirePlain, withoutLines } from "./argument-checks";
 
-/** A drill in the same format as `test.drill` in a matrix file. Durations include a unit, such as `"20s"`. */
-export type DrillConfig =
-  | DrillName
-  | {
-      readonly name: DrillName;
-      /** What the fault waits for: a running task (the default), a subscribed framework, or nothing. */
-      readonly when?: DrillMoment;
-      /** The delay between that moment and the fault. */
-      readonly after?: string;
-      /** How long the fault lasts. Default: until it has taken effect. */
-      readonly for?: string;
-      /** How long the recovery may take. Default: `"90s"`. */
-      readonly recovery?: string;
-      /** The ids of the claims that must not fail the drill. */
-      readonly waive?: readonly ClaimId[];
-      /** The container that `scheduler-dies` kills. Defaults to `scheduler`. */
-      readonly container?: string;
-    };
+/** A drill in the same format as `test.drill` in a matrix file. */
+export type DrillConfig = DrillName | DrillSettings;
 
+/** A drill with its details. Durations include a unit, such as `"20s"`. */
+export interface DrillSettings {
+  /** Which fault to cause. */
+  readonly name: DrillName;
+  /**
+   * What the fault waits for: a running task, a subscribed framework, or nothing.
+   * @default "task"
+   */
+  readonly when?: DrillMoment;
+  /**
+   * The delay between that moment and the fault.
+   * @default none
+   */
+  readonly after?: string;
+  /**
+   * How long the fault lasts.
+   * @default until it has taken effect
+   */
+  readonly for?: string;
+  /**
+   * How long the recovery may take.
+   * @default "90s"
+   */
+  readonly recovery?: string;
+  /**
+   * The ids of the claims that must not fail the drill.
+   * @default none
+   */
+  readonly waive?: readonly ClaimId[];
+  /**
+   * The container that `scheduler-dies` kills.
+   * @default "scheduler"
+   */
+  readonly container?: string;
+}
+
+/** The options of a cluster's `drill`. */
 export interface DrillOptions {
-  /** Whether a claim that could not be checked fails the drill. Otherwise it causes a process warning. */
+  /**
+   * Whether a claim that could not be checked fails the drill. Otherwise it causes a process warning.
+   * @default false
+   */
   readonly strict?: boolean;
 }
 

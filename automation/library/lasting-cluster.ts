@@ -1,4 +1,5 @@
 // Manages a cluster that outlives the script, with the functions behind `mesos-matrix preview`, `up` and `down`.
+/* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
 import { nameRule } from "../../config/fields/name";
 import { ConfigError } from "../../config/problems/problem";
@@ -13,29 +14,47 @@ import * as removal from "../worker/destroy";
 import { argumentProblem, checkArgument, choice, flag, listOf, objectOf, text } from "./argument-checks";
 import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
+import type { ClusterSettings } from "./settings/cluster";
 import { clusterFrom, type ClusterSource } from "./sources";
 
 /** The options of {@link upCluster} and {@link previewCluster}. */
 export interface UpOptions extends ProgressOptions {
-  /** The dangers to accept, in addition to those under the cluster's own `confirm`. */
+  /**
+   * The dangers to accept, in addition to those under the cluster's own `confirm`.
+   * @default none
+   */
   readonly confirm?: readonly DangerId[];
-  /** Whether to check registries again for images that the engine already has. Default: false. */
+  /**
+   * Whether to check registries again for images that the engine already has.
+   * @default false
+   */
   readonly refreshImages?: boolean;
-  /** Whether a new cluster stays for inspection if it does not become ready. An existing one always does. Default: false. */
+  /**
+   * Whether a new cluster stays for inspection if it does not become ready. An existing one always does.
+   * @default false
+   */
   readonly keep?: boolean;
 }
 
 /** The options of {@link destroyCluster}. */
 export interface DestroyOptions extends ProgressOptions {
-  /** The hosts that are gone for good, on which nothing is removed. */
+  /**
+   * The hosts that are gone for good, on which nothing is removed.
+   * @default none
+   */
   readonly forgetHosts?: readonly string[];
-  /** Whether to remove other containers in its network. By default, they are only disconnected. */
+  /**
+   * Whether to remove other containers in the cluster's network, instead of only disconnecting them.
+   * @default false
+   */
   readonly removeAttached?: boolean;
 }
 
 /** What `upCluster` would do. */
 export interface PreviewResult {
+  /** The cluster's name. */
   readonly name: string;
+  /** How the cluster would change. Empty if it is up to date. */
   readonly changes: readonly Change[];
   /** The dangers that are not confirmed. `upCluster` refuses the change unless this is empty. */
   readonly dangers: readonly Danger[];
@@ -93,6 +112,12 @@ const destroyOptions = objectOf<DestroyOptions>({
  * @throws ConfigError if an argument is wrong
  * @throws PreconditionError if a prerequisite is missing
  */
+export function previewCluster(
+  cluster: string | ClusterSettings,
+  options?: UpOptions,
+): Promise<PreviewResult>;
+/** @hidden */
+export function previewCluster(cluster: ClusterSource, options?: UpOptions): Promise<PreviewResult>;
 export async function previewCluster(
   cluster: ClusterSource,
   options: UpOptions = {},
@@ -120,11 +145,15 @@ export async function previewCluster(
 /**
  * Creates or updates a cluster that outlives this process, like `mesos-matrix up`. Resolves when Mesos is ready.
  * Settings need a `name`.
+ * @param cluster - the path of a cluster file, or its settings. The result of `readClusterFile` or `clusterSpec` works too.
  * @throws DangerError if the change has a danger that is not confirmed
  * @throws ConfigError if an argument is wrong
  * @throws PreconditionError if a prerequisite is missing, or another process is changing the cluster
  * @throws ClusterError if the cluster does not become ready
  */
+export function upCluster(cluster: string | ClusterSettings, options?: UpOptions): Promise<UpResult>;
+/** @hidden */
+export function upCluster(cluster: ClusterSource, options?: UpOptions): Promise<UpResult>;
 export async function upCluster(cluster: ClusterSource, options: UpOptions = {}): Promise<UpResult> {
   const spec = lastingSpec("upCluster", cluster, options);
   setPulumiEnvironment();

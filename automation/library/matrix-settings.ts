@@ -7,19 +7,32 @@ import type {
 } from "../../config/drills/drill-spec";
 import type { ClusterSettings, MesosBuild } from "./settings/cluster";
 import type { ContainerBuild } from "./settings/containers";
+import type { SchedulerCall, SchedulerEvent, TaskState } from "./settings/messages";
 import type { Duration, Environment, Mount } from "./settings/values";
 
 /** The keys of a matrix file (docs/matrix.md). Relative paths start at the working directory. */
 export interface MatrixSettings {
-  /** The matrix's name in reports. Default: `matrix`. */
+  /**
+   * The matrix's name in reports.
+   * @default "matrix"
+   */
   readonly name?: string;
-  /** The settings that all cells share. Default: one master and one agent on this machine. */
+  /**
+   * The settings that all cells share.
+   * @default one master and one agent on this machine
+   */
   readonly cluster?: Partial<ClusterSettings>;
   /** What varies. Each combination of values is a cell, with its own cluster. */
   readonly axes: Axes;
-  /** Further cells, each with a value for every axis. */
+  /**
+   * Further cells, each with a value for every axis.
+   * @default none
+   */
   readonly include?: readonly CellPattern[];
-  /** Drops every cell that matches one of these. */
+  /**
+   * Drops every cell that matches one of these.
+   * @default none
+   */
   readonly exclude?: readonly CellPattern[];
   /** What runs against each cluster. */
   readonly test: TestSettings;
@@ -33,11 +46,20 @@ type VariableKey = Exclude<keyof ClusterSettings, "name" | "target">;
 
 /** The values of each axis. Any other {@link AxisName} is a key too. */
 export type Axes = {
-  /** Versions such as `"1.11.0"`, ranges such as `">=1.8 latest-patch"`, or builds of your own. */
+  /**
+   * Versions such as `"1.11.0"`, ranges such as `">=1.8 latest-patch"`, or builds of your own.
+   * @default the version under cluster
+   */
   readonly mesos?: string | VersionRange | readonly (string | VersionRange | MesosBuild)[];
-  /** The fault to cause during the test. */
+  /**
+   * The fault to cause during the test.
+   * @default the drill under test
+   */
   readonly drill?: readonly (DrillName | "none")[];
-  /** `fast` shortens Mesos' timeouts. */
+  /**
+   * `fast` shortens Mesos' timeouts.
+   * @default the timings under cluster
+   */
   readonly timings?: readonly ("default" | "fast")[];
 } & Readonly<
   Partial<
@@ -55,9 +77,15 @@ export type CellPattern = Readonly<Partial<Record<AxisName, string | number | bo
 export interface VersionRange {
   /** Such as `">=1.4 <1.8 latest-patch"`. */
   readonly range: string;
-  /** Whether it covers release candidates. Default: `exclude`. */
+  /**
+   * Whether it covers release candidates.
+   * @default "exclude"
+   */
   readonly rc?: "include" | "exclude";
-  /** Whether it covers Clusterd's releases. Default: `exclude`. */
+  /**
+   * Whether it covers Clusterd's releases.
+   * @default "exclude"
+   */
   readonly clusterd?: "include" | "exclude";
 }
 
@@ -65,64 +93,150 @@ export interface VersionRange {
 export interface TestSettings {
   /** The program and its arguments, such as `["npm", "test"]`. No shell reads them. */
   readonly command: readonly string[];
-  /** A command that runs once, before any cluster is created. */
+  /**
+   * A command that runs once, before any cluster is created.
+   * @default none
+   */
   readonly build?: readonly string[];
-  /** The Docker image to run the command in, or how to build it. By default, the command runs on this machine. */
-  readonly image?: string | { readonly build: string | ContainerBuild };
-  /** Default: `"10m"`. */
+  /**
+   * The Docker image to run the command in, or how to build it.
+   * @default none: the command runs on this machine
+   */
+  readonly image?: string | TestImage;
+  /**
+   * How long the command may run.
+   * @default "10m"
+   */
   readonly timeout?: Duration;
-  /** A pattern for the JUnit files that the test writes below `MESOS_MATRIX_OUT`. */
+  /**
+   * A pattern for the JUnit files that the test writes below `MESOS_MATRIX_OUT`.
+   * @default none
+   */
   readonly junit?: string;
-  /** Whether two tests can run in this folder at once. Default: true. */
+  /**
+   * Whether two tests can run in this folder at once.
+   * @default true
+   */
   readonly parallel?: boolean;
-  /** Whether the test is expected to register a framework. Default: true. */
+  /**
+   * Whether the test is expected to register a framework.
+   * @default true
+   */
   readonly framework?: boolean;
-  /** What happens if a test passes without having tested its cluster. Default: `warn`. */
+  /**
+   * What happens if a test passes without having tested its cluster.
+   * @default "warn"
+   */
   readonly untested?: "fail" | "warn";
-  /** Whether to record the messages between the test and Mesos. Default: true. */
+  /**
+   * Whether to record the messages between the test and Mesos.
+   * @default true
+   */
   readonly record?: boolean;
-  /** The variables and labels whose values may appear in records and reports. */
+  /**
+   * The variables and labels whose values may appear in records and reports.
+   * @default none
+   */
   readonly show?: readonly string[];
-  /** Upgrades the cluster while the test runs, by default after `"5s"`. */
-  readonly upgrade?: { readonly to: string | MesosBuild; readonly after?: Duration };
-  /** A fault to cause while the test runs. */
+  /**
+   * An upgrade of the cluster while the test runs.
+   * @default none
+   */
+  readonly upgrade?: TestUpgrade;
+  /**
+   * A fault to cause while the test runs.
+   * @default none
+   */
   readonly drill?: DrillName | TestDrillSettings;
-  /** Further variables. A value can contain `${MESOS_MATRIX_MASTER}` and the like. */
+  /**
+   * Further variables. A value can contain `${MESOS_MATRIX_MASTER}` and the like.
+   * @default none
+   */
   readonly env?: Environment;
-  /** The folders and files that the test's `image` gets from this machine. */
+  /**
+   * The folders and files that the test's `image` gets from this machine.
+   * @default none
+   */
   readonly mounts?: readonly Mount[];
+}
+
+/** An image that is built for the test. */
+export interface TestImage {
+  /** A folder with a Dockerfile, or the settings of a build. */
+  readonly build: string | ContainerBuild;
+}
+
+/** An upgrade during a matrix's test. */
+export interface TestUpgrade {
+  /** The version or build to upgrade to. */
+  readonly to: string | MesosBuild;
+  /**
+   * The delay between the start of the test and the upgrade.
+   * @default "5s"
+   */
+  readonly after?: Duration;
 }
 
 /** A fault during a matrix's test (docs/drills.md). Durations have a unit, such as `"20s"`. */
 export interface TestDrillSettings {
-  /** Required unless the matrix has a `drill` axis. */
+  /** Which fault to cause. Required unless the matrix has a `drill` axis. */
   readonly name?: DrillName;
-  /** What the fault waits for. `every` makes a cell for each message. Default: `task`. */
+  /**
+   * What the fault waits for. `every` makes a cell for each message.
+   * @default "task"
+   */
   readonly when?: DrillMoment | "every" | DrillMessage;
-  /** The delay between that moment and the fault. Default: none. */
+  /**
+   * The delay between that moment and the fault.
+   * @default none
+   */
   readonly after?: Duration;
-  /** How long the fault lasts. Default: until it has taken effect. */
+  /**
+   * How long the fault lasts.
+   * @default until it has taken effect
+   */
   readonly for?: Duration;
-  /** How long the recovery may take. Default: `"90s"`. */
+  /**
+   * How long the recovery may take.
+   * @default "90s"
+   */
   readonly recovery?: Duration;
-  /** The claims and differences that must not fail the drill. */
+  /**
+   * The claims and differences that must not fail the drill.
+   * @default none
+   */
   readonly waive?: readonly (ClaimId | DifferenceKind)[];
-  /** How often the scheduler runs each piece of work. Default: `exactly-once`. */
+  /**
+   * How often the scheduler runs each piece of work.
+   * @default "exactly-once"
+   */
   readonly guarantee?: Guarantee;
-  /** The container that `scheduler-dies` kills. Default: `scheduler`. */
+  /**
+   * The container that `scheduler-dies` kills.
+   * @default "scheduler"
+   */
   readonly container?: string;
 }
 
 /** One call or one event of the scheduler API. */
 export interface DrillMessage {
-  /** Such as `ACCEPT`. */
-  readonly call?: string;
-  /** Such as `UPDATE`. */
-  readonly event?: string;
-  /** The task's state in an `UPDATE` or `ACKNOWLEDGE`, such as `TASK_RUNNING`. */
-  readonly state?: string;
-  /** Which of the matching messages. Default: 1. */
+  /** The type of a call. Give this or `event`. */
+  readonly call?: SchedulerCall;
+  /** The type of an event. Give this or `call`. */
+  readonly event?: SchedulerEvent;
+  /**
+   * The task's state in an `UPDATE` or `ACKNOWLEDGE`.
+   * @default any
+   */
+  readonly state?: TaskState;
+  /**
+   * Which of the matching messages.
+   * @default 1
+   */
   readonly occurrence?: number;
-  /** When the fault begins. Default: `before` an event or a lost message is delivered, and `after` a call. */
+  /**
+   * When the fault begins.
+   * @default "before" an event or a lost message is delivered, and "after" a call
+   */
   readonly delivery?: "before" | "after";
 }

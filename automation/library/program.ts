@@ -21,9 +21,9 @@ export { PreconditionError } from "../../engine/precondition";
 
 // The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
 // inspect the plan or declare nodes themselves.
-export { clusterSpec, readClusterFile, type ClusterConfig } from "./specs";
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
-export type { ClusterWords } from "./specs";
+export { clusterSpec, readClusterFile } from "./specs";
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
+export type { ClusterConfig, ClusterWords } from "./deprecated/config";
 export type { ClusterSpec } from "../../config/spec";
 export { prepareCluster, type MesosClusterArgs, type ProgramOwnership } from "./prepare-cluster";
 export { planCluster } from "../../plan/cluster";

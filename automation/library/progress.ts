@@ -3,9 +3,15 @@ import { abortSignal, callback } from "./argument-checks";
 
 /** The options of every function that works on one cluster. */
 export interface ProgressOptions {
-  /** Stops the work. The promise then rejects with the signal's reason. */
+  /**
+   * Stops the work. The promise then rejects with the signal's reason.
+   * @default none
+   */
   readonly signal?: AbortSignal;
-  /** Receives progress lines and warnings. By default, they are not shown. */
+  /**
+   * Receives progress lines and warnings.
+   * @default nothing is shown
+   */
   readonly onProgress?: (text: string) => void;
 }
 

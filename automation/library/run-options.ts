@@ -18,15 +18,22 @@ import {
 
 /** The options of {@link runMatrix}. */
 export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> {
-  /** How long an unused cluster is kept if `reuse` is set: seconds, or a time such as `"5m"`. Default: 30 minutes. */
+  /**
+   * How long an unused cluster is kept if `reuse` is set: seconds, or a time such as `"5m"`.
+   * @default 30 minutes
+   */
   readonly idleTimeout?: number | string | undefined;
   /**
    * With `terminal`, the run behaves like `mesos-matrix run`: it prints progress to stderr and a summary to stdout. On
-   * Ctrl-C it cleans up, and resolves with `exitCode` 130. `verbose` adds the tests' output. Default: `silent`.
-   * Whatever the reporter, every run writes `junit.xml` in `report.out`.
+   * Ctrl-C it cleans up, and resolves with `exitCode` 130. `verbose` adds the tests' output. Whatever the reporter,
+   * every run writes `junit.xml` in `report.out`.
+   * @default "silent"
    */
   readonly reporter?: "silent" | "terminal" | "verbose";
-  /** Receives the run's progress, and each cell's result as soon as it is known. */
+  /**
+   * Receives the run's progress, and each cell's result as soon as it is known.
+   * @default none
+   */
   readonly onEvent?: (event: ReleasedEvent) => void;
 }
 

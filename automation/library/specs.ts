@@ -1,9 +1,5 @@
-import type { z } from "zod";
+/* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
 import { type ClusterOverrides, parseCluster } from "../../config/cluster-file";
-import type { clusterSchema } from "../../config/cluster-schema";
-import type { ComposeKeys } from "../../config/compose/request";
-import type { containersSchema } from "../../config/containers/container-schema";
-import type { matrixFileSchema } from "../../config/file-schema";
 import { loadClusterFile } from "../../config/load";
 import { parseMatrix } from "../../config/matrix";
 import { valueAt } from "../../config/problems/document-part";
@@ -12,26 +8,9 @@ import { show } from "../../config/problems/wording";
 import type { ClusterSpec } from "../../config/spec";
 import { argumentProblem, checkArgument, text, withoutLines } from "./argument-checks";
 import { asReleasedMatrix, type ReleasedMatrix } from "../runs/released";
-
-/** The keys under `cluster:` in a file. */
-export type ClusterConfig = Omit<z.input<typeof clusterSchema>, "containers"> & {
-  containers?: Containers | string | ComposeContainers | undefined;
-};
-
-type Containers = z.input<typeof containersSchema>;
-/** A Compose file, with containers that are added to its services or change them. */
-type ComposeContainers = ComposeKeys & Record<string, Containers[string] | string | string[] | undefined>;
-
-/** The keys of a `kind: Matrix` file, without `apiVersion` and `kind`. */
-export type MatrixConfig = Omit<z.input<typeof matrixFileSchema>, "apiVersion" | "kind" | "cluster"> & {
-  cluster: ClusterConfig;
-};
-
-/** @deprecated Use `ClusterConfig`. */
-export type ClusterWords = ClusterConfig;
-
-/** @deprecated Use `MatrixConfig`. */
-export type MatrixWords = MatrixConfig;
+import type { ClusterConfig, MatrixConfig } from "./deprecated/config";
+import type { MatrixSettings } from "./matrix-settings";
+import type { ClusterSettings } from "./settings/cluster";
 
 const apiVersion = "mesos-matrix/v1";
 
@@ -40,7 +19,10 @@ const apiVersion = "mesos-matrix/v1";
  * @param name - Default: the `name` in the settings, or `cluster`.
  * @throws ConfigError with every problem
  */
-export function clusterSpec(cluster: ClusterConfig, name?: string): ClusterSpec {
+export function clusterSpec(cluster: ClusterSettings, name?: string): ClusterSpec;
+/** @hidden */
+export function clusterSpec(cluster: ClusterConfig, name?: string): ClusterSpec;
+export function clusterSpec(cluster: object, name?: string): ClusterSpec {
   if (name !== undefined) checkArgument("clusterSpec", "name", name, text);
   const own = valueAt(cluster, ["name"]);
   if (name !== undefined && typeof own === "string" && own !== name) {
@@ -57,9 +39,12 @@ export function clusterSpec(cluster: ClusterConfig, name?: string): ClusterSpec 
  * Validates the keys of a matrix file and builds a spec.
  * @throws ConfigError with every problem
  */
+export function matrixSpec(matrix: MatrixSettings): ReleasedMatrix;
+/** @hidden */
 export function matrixSpec(
   matrix: Omit<MatrixConfig, "name" | "cluster"> & Partial<MatrixConfig>,
-): ReleasedMatrix {
+): ReleasedMatrix;
+export function matrixSpec(matrix: object): ReleasedMatrix {
   const json = JSON.stringify(
     { apiVersion, kind: "Matrix", name: "matrix", cluster: {}, ...matrix },
     null,

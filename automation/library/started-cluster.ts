@@ -78,18 +78,30 @@ export interface StartedCluster extends RunningCluster {
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 }
 
+/** The options of a cluster's `logs`. */
 export interface LogOptions {
-  /** How many of each node's last lines to return. Default: 20,000. */
+  /**
+   * How many of each node's last lines to return.
+   * @default 20,000
+   */
   readonly tail?: number;
-  /** Leaves out earlier lines. */
+  /**
+   * Leaves out earlier lines.
+   * @default no limit
+   */
   readonly since?: Date;
 }
 
+/** The options of a cluster's `killNode`. */
 export interface KillOptions {
-  /** Whether to wait first, for up to five minutes, until a task runs. Default: false. */
+  /**
+   * Whether to wait first, for up to five minutes, until a task runs.
+   * @default false
+   */
   readonly whenTaskRuns?: boolean;
 }
 
+/** What `killNode` did. */
 export interface KillResult {
   /** The node's name, to pass to `startNode`. */
   readonly killed: string;

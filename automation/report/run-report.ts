@@ -359,72 +359,7 @@ export const runReportSchema = z.strictObject({
   untested: z.literal("fail").optional().describe("present if the matrix has test.untested: fail"),
 });
 
-type Fixed<T> = T extends (infer Item)[]
-  ? readonly Fixed<Item>[]
-  : T extends object
-    ? { readonly [Key in keyof T]: Fixed<T[Key]> }
-    : T;
-
-type ParsedReport = Fixed<z.infer<typeof runReportSchema>>;
-type ParsedCell = ParsedReport["cells"][number];
-type ParsedDrill = NonNullable<ParsedCell["drill"]>;
-
-// The public types are mapped types, because editors and the reference show any other inferred type in full.
-
-/**
- * The results of a run. `mesos-matrix schema report` describes every field. Only `started`, `ended` and `at` contain timestamps.
- * @interface
- * @property exitCode - What `mesos-matrix run` would exit with: 0 for success, 4 if a cluster was not ready, 5 if a test
- * failed, 130 if interrupted.
- * @property cells - Each cell's {@link CellResult}, in the matrix's order.
- * @property out - The run's folder, with `junit.xml`, the other reports and a subfolder for each cell.
- * @property run - The run's id.
- * @property matrix - The matrix's name.
- * @property warnings - What went wrong outside the cells.
- */
-export type RunReport = {
-  [Key in keyof ParsedReport]: Key extends "cells" ? readonly CellResult[] : ParsedReport[Key];
-};
-/**
- * The result of one cell.
- * @interface
- * @property displayName - Such as `mesos=1.11.0`.
- * @property coordinates - The cell's value on each axis.
- * @property name - The cell's subfolder in the run's folder.
- * @property verdict - How the cell ended (docs/matrix.md).
- * @property reason - Why the cell got its verdict.
- */
-export type CellResult = {
-  [Key in keyof ParsedCell]: Key extends "drill" ? DrillResult | undefined : ParsedCell[Key];
-};
-/** @useDeclaredType */
-export type Verdict = CellResult["verdict"];
-export type WarningId = (typeof warningIds)[number];
-export type Contact = NonNullable<CellResult["contact"]>;
-/** The comparison of a failed cell with the nearest passing one. */
-export type CellDifference = NonNullable<CellResult["difference"]>;
-/** A build of Mesos that some of a cell's nodes ran. */
-export type Build = NonNullable<CellResult["builds"]>[number];
-/** The command, cluster and machine of a cell's test. */
-export type Setup = NonNullable<CellResult["setup"]>;
-/** A measured phase of a cell. */
-export type PhaseSpan = CellResult["phases"][number];
-export type CellEvent = CellResult["events"][number];
-/** The results from a cell's JUnit files. */
-export type CellTests = NonNullable<CellResult["tests"]>;
-export type TestCase = CellTests["cases"][number];
-/** A JUnit file whose results are missing from a cell's `tests`. */
-export type UnreadFile = NonNullable<CellResult["unreadJunit"]>[number];
-/**
- * What a drill did, and which of its claims held.
- * @interface
- */
-export type DrillResult = { [Key in keyof ParsedDrill]: ParsedDrill[Key] };
-export type Claim = DrillResult["claims"][number];
-/** The message at which a drill paused the exchange, and the messages that its fault lost. */
-export type FaultMoment = NonNullable<DrillResult["moment"]>;
-export type HeldMessage = FaultMoment["message"];
-export type Lane = DrillResult["lanes"][number];
+export type * from "./report-types";
 
 /** The JSON Schema of `report.json`. */
 export function reportJsonSchema(): object {

@@ -11,7 +11,8 @@ import type { RunCell } from "./planned-cells";
 /** Counts of tasks at the end of a test, by their name without its numbers and ids. */
 type TaskTally = Readonly<Record<string, Readonly<Record<"live" | "finished" | "killed", number>>>>;
 
-interface ReleasedDrill extends Omit<DrillSpec, "when"> {
+/** A cell's validated drill. Its times are in seconds. */
+export interface ReleasedDrill extends Omit<DrillSpec, "when"> {
   /** With `never`, the test runs without the fault. */
   readonly when: DrillSpec["when"] | "never";
   /** The baseline's result. A run computes it itself, unless the drill waives `outcome`. */
@@ -23,6 +24,7 @@ interface ReleasedDrill extends Omit<DrillSpec, "when"> {
   };
 }
 
+/** One combination of the axes' values, with its validated cluster. */
 export interface ReleasedCell extends Omit<CellSpec, "drill"> {
   /** The fault to inject while the test runs. */
   readonly drill?: ReleasedDrill;
@@ -30,7 +32,9 @@ export interface ReleasedCell extends Omit<CellSpec, "drill"> {
   readonly family?: string;
 }
 
+/** A validated matrix, as `readMatrixFile` and `matrixSpec` return it. */
 export interface ReleasedMatrix extends Omit<MatrixSpec, "cells" | "afterBuild"> {
+  /** The cells, after `include` and `exclude`. */
   readonly cells: readonly ReleasedCell[];
   /**
    * Reads and checks the matrix's files again. Set if it has a `test.build`, which may create or change them.

@@ -13,45 +13,72 @@ export interface RunOptions extends PublicRunOptions, InternalRunOptions {
 
 /** The options that the library offers to scripts. */
 export interface PublicRunOptions {
-  /** Which cells to run. Defaults to all. */
+  /**
+   * Which cells to run.
+   * @default all
+   */
   readonly select?: Selection;
   /**
-   * How many tests run at once. The default, `auto`, runs one per CPU. Fewer run if there is not enough free
-   * memory.
+   * How many tests run at once. `auto` runs one per CPU. Fewer run if there is not enough free memory.
+   * @default "auto"
    */
   readonly concurrency?: number | "auto";
   /**
-   * When the next cells' images and clusters are prepared while tests run. The default, `auto`, needs idle processors.
-   * With `never`, a cell starts only when an earlier one's cluster is gone.
+   * When the next cells' images and clusters are prepared while tests run. `auto` needs idle processors. With `never`, a
+   * cell starts only when an earlier one's cluster is gone.
+   * @default "auto"
    */
   readonly lookAhead?: LookAhead | undefined;
   /**
-   * The cells' seconds by `displayName`, used to start the slowest cells first. By default, cells run in file
-   * order.
+   * The cells' seconds by `displayName`, used to start the slowest cells first.
+   * @default the matrix's order
    */
   readonly timings?: Timings;
-  /** How many times a cell that did not pass is retried, on a new or reset cluster. Defaults to 0. */
+  /**
+   * How many times a cell that did not pass is retried, on a new or reset cluster.
+   * @default 0
+   */
   readonly retries?: number;
-  /** Which clusters to keep after their cells finish. Defaults to `never`. */
+  /**
+   * Which clusters to keep after their cells finish.
+   * @default "never"
+   */
   readonly keep?: "never" | "on-failure" | "always";
   /**
    * Whether to reset each cell's cluster and keep it for the next run of that cell. Only for local clusters.
+   * @default false
    */
   readonly reuse?: boolean;
-  /** How many seconds an unused cluster is kept if `reuse` is set. Defaults to 30 minutes. */
+  /**
+   * How many seconds an unused cluster is kept if `reuse` is set.
+   * @default 30 minutes
+   */
   readonly idleTimeout?: number | undefined;
-  /** Whether to stop starting new cells after a cell does not pass. Running cells still finish. */
+  /**
+   * Whether to stop starting new cells after a cell does not pass. Running cells still finish.
+   * @default false
+   */
   readonly failFast?: boolean;
   /**
-   * Whether the run fails if a cell is flaky, untested or unverified, passes despite failed test cases, or is
-   * refused by a compatibility rule.
+   * Whether the run fails if a cell is flaky, untested or unverified, passes despite failed test cases, or is refused by
+   * a compatibility rule.
+   * @default false
    */
   readonly strict?: boolean;
-  /** Whether to check registries again for images that the engine already has. */
+  /**
+   * Whether to check registries again for images that the engine already has.
+   * @default false
+   */
   readonly refreshImages?: boolean;
-  /** The output folder, which gets one subfolder per run. Defaults to `.mesos-matrix/runs`. */
+  /**
+   * The output folder, which gets one subfolder per run.
+   * @default ".mesos-matrix/runs"
+   */
   readonly out?: string;
-  /** When this signal aborts, the run stops starting cells, cleans up and reports. */
+  /**
+   * When this signal aborts, the run stops starting cells, cleans up and reports.
+   * @default none
+   */
   readonly signal?: AbortSignal;
 }
 
@@ -62,8 +89,9 @@ export interface InternalRunOptions {
   /** The display names of cells that start before all others. */
   readonly first?: ReadonlySet<string>;
   /**
-   * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a
-   * cell that passes without one is marked as untested. Defaults to the cells of `select.failedIn`.
+   * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a cell
+   * that passes without one is marked as untested.
+   * @default the cells of `select.failedIn`
    */
   readonly earlier?: readonly CellResult[];
   /** The module whose `makeHosts` creates the machines for `target: gcp`. Only tests override it. */

@@ -11,12 +11,20 @@ import { isInShard, type Shard } from "./shard";
 /** Which cells of a matrix to run. */
 export interface Selection {
   /**
-   * Filters such as `axis=glob`. A filter may have several space-separated pairs, which must all match. A
-   * cell is selected if any filter matches it.
+   * Filters such as `axis=glob`. A filter may have several space-separated pairs, which must all match. A cell is
+   * selected if any filter matches it.
+   * @default all cells
    */
   readonly only?: readonly string[];
-  /** Selects only the cells that did not pass in this earlier run. */
+  /**
+   * Selects only the cells that did not pass in this earlier run.
+   * @default all cells
+   */
   readonly failedIn?: RunReport;
+  /**
+   * Selects this job's share of the cells.
+   * @default all cells
+   */
   readonly shard?: Shard;
 }
 

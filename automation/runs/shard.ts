@@ -1,6 +1,8 @@
-/** The part of a matrix that one of several parallel jobs runs. `index` counts from 1. */
+/** The part of a matrix that one of several parallel jobs runs. */
 export interface Shard {
+  /** This job's number, counted from 1. */
   readonly index: number;
+  /** The number of jobs. */
   readonly count: number;
 }
 

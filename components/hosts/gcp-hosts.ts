@@ -36,7 +36,9 @@ export interface MadeHost {
   readonly name: string;
   /** The address for SSH. */
   readonly address: pulumi.Output<string>;
+  /** The port of sshd. */
   readonly port: number;
+  /** The user to log in as. */
   readonly user: string;
   /** The machine's pinned host key: `ssh-ed25519 AAAA...`. */
   readonly hostKey: pulumi.Output<string>;
@@ -52,7 +54,9 @@ export interface MadeHost {
 
 /** A machine's entry in the stack's `hosts` output. Other stacks read that output through their `hostsFrom` setting. */
 export interface PoolHost extends Pick<MadeHost, "name" | "port" | "user" | "privateAddress"> {
+  /** The address for SSH. */
   readonly address: string;
+  /** The machine's pinned host key: `ssh-ed25519 AAAA...`. */
   readonly hostKey: string;
   /** An OpenSSH private key. Secret. */
   readonly privateKey: string;

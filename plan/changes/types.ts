@@ -17,11 +17,13 @@ export interface Change {
    * that part, the same name is used here.
    */
   readonly subject: string;
+  /** The settings that changed. */
   readonly reasons: readonly Reason[];
   /** The affected resources and their operations. */
   readonly touched: readonly ResourceOperation[];
   /** The effects on the running cluster. Empty if the change does not disturb anything that is running. */
   readonly consequences: readonly Consequence[];
+  /** The risks of this change, whether or not they are confirmed. */
   readonly dangers: readonly DangerId[];
 }
 

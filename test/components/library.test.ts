@@ -21,7 +21,7 @@ const image: library.ResolvedImage = {
   ...{ platform: "linux/amd64", source: "engine", env: {} },
 };
 
-function planned(name: string, settings: library.ClusterConfig = {}): library.MesosClusterArgs {
+function planned(name: string, settings: Partial<library.ClusterSettings> = {}): library.MesosClusterArgs {
   const plan = library.planCluster(library.clusterSpec({ mesos: "1.11.0", ...settings }, name), {
     images: { zookeeper: image, masters: image, "agents[0]": image, marathon: image },
     subnet: "10.192.0.0/20",

@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from "node:util";
 import { parseCluster } from "../../config/cluster-file";
 import type { ClusterSpec } from "../../config/spec";
 import { takeDown } from "../../automation/clusters/removal/down";
-import { clusterSpec, type ClusterConfig } from "../../automation/library/specs";
+import type { ClusterSettings } from "../../automation/library/settings/cluster";
+import { clusterSpec } from "../../automation/library/specs";
 import { againstDeployed, type ClusterComparison } from "../../automation/preview/against-deployed";
 import { changesBetween } from "../../plan/changes/changes";
 import { planCluster } from "../../plan/cluster";
@@ -65,7 +66,7 @@ const compare = (spec: ClusterSpec): Promise<ClusterComparison> =>
  */
 function kinds(base: Config, scene: ChangeScene): Set<string> {
   const planOf = (cluster: Config): ClusterPlan => {
-    const spec = clusterSpec(cluster as unknown as ClusterConfig);
+    const spec = clusterSpec(cluster as unknown as ClusterSettings);
     return planCluster(spec, unresolvedInputs(spec));
   };
   const [before, after] = [planOf(base), planOf(scene.change(base))];

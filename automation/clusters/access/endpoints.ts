@@ -30,6 +30,7 @@ export interface NodeEndpoint {
  * loopback interface.
  */
 export interface ServiceEndpoint {
+  /** The `host:port` inside the cluster. */
   readonly address: string;
   /** The `host:port` on loopback. Undefined if no tunnel to the service is open. */
   readonly published: string | undefined;
@@ -37,14 +38,21 @@ export interface ServiceEndpoint {
 
 /** The current endpoints of a running cluster. */
 export interface Endpoints {
+  /** The cluster's name. */
   readonly cluster: string;
+  /** The version that the leading master reports. */
   readonly mesos: string;
+  /** Whether the nodes run Mesos or the simulator. */
   readonly kind: MesosKind;
+  /** The leading master. */
   readonly leader: NodeEndpoint;
   /** The address that reaches whichever master leads. Absent unless the cluster has one. */
   readonly leaderAddress?: NodeEndpoint;
+  /** All masters, including the leader. */
   readonly masters: readonly NodeEndpoint[];
+  /** The agents of all groups. */
   readonly agents: readonly NodeEndpoint[];
+  /** The masters' ZooKeeper URL: `zk://host:port,.../mesos`. */
   readonly zookeeper: string;
   /** The Mesos-DNS endpoints for DNS (UDP and TCP) and its HTTP API. Undefined if the cluster has no Mesos-DNS. */
   readonly dns: (ServiceEndpoint & { readonly http: ServiceEndpoint; readonly domain: string }) | undefined;

@@ -3,7 +3,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { GcpHosts } from "../../../components/hosts/gcp-hosts";
 import type { DeepInput } from "../settings/args";
-import type { ClusterConfig } from "../specs";
+import type { ClusterConfig } from "./config";
 
 type Key<Name extends keyof ClusterConfig> = NonNullable<ClusterConfig[Name]>;
 type Group = Key<"agents">[number];

@@ -64,7 +64,7 @@ export interface HostArgs extends Inputs<Host> {
 
 /** A mirror of Docker Hub. */
 export interface RegistryArgs extends Inputs<Omit<Registry, "password">> {
-  /** The user's password, which must be a secret. */
+  /** The user's password, which must be a secret. Required with `username`. */
   readonly password?: pulumi.Output<string> | Inputs<SecretSource>;
 }
 

@@ -17,12 +17,13 @@ export interface ClusterSettings {
    */
   readonly mesos: string | MesosBuild;
   /**
-   * The prefix of container, volume and network names: up to 40 of a-z, 0-9 and hyphens.
-   * @default a generated name
+   * The prefix of container, volume and network names: up to 40 of a-z, 0-9 and hyphens. `upCluster` requires it, and a
+   * temporary cluster derives a unique name from it.
+   * @default "cluster"
    */
   readonly name?: string;
   /**
-   * The cluster's {@link Masters}, such as `{ count: 3 }`.
+   * The cluster's masters, such as `{ count: 3 }`.
    * @default one master
    */
   readonly masters?: Masters;
@@ -74,7 +75,7 @@ export interface ClusterSettings {
    */
   readonly containers?: string | ComposeFile | Readonly<Record<string, Container>>;
   /**
-   * Mesos {@link Flags}. Each is passed to every master and agent whose version has it.
+   * Mesos flags. Each is passed to every master and agent whose version has it.
    * @default none
    * @example { zk_session_timeout: "2secs" }
    */
@@ -145,9 +146,9 @@ export interface MesosBuild {
    * @default a published image, else "apache"
    */
   readonly image?: MesosImage;
-  /** The hash of the commit that your own `image` was built from. */
+  /** The hash of the commit that your own `image` was built from, instead of `version`. */
   readonly commit?: string;
-  /** The version whose rules apply to `commit`. */
+  /** The version whose rules apply to the build. Required with `commit`. */
   readonly base?: string;
 }
 

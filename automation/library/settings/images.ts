@@ -45,7 +45,10 @@ export interface OwnMesosImage extends OwnImage {
     | {
         /** The package's path. */
         readonly file: string;
-        /** An image of the system for which the package was built, such as `ubuntu:24.04`. */
+        /**
+         * An image of the system for which the package was built, such as `ubuntu:24.04`.
+         * @default Debian 12
+         */
         readonly base?: string;
       };
   /** The folder that `make install` wrote. */
@@ -54,16 +57,28 @@ export interface OwnMesosImage extends OwnImage {
     | {
         /** The folder's path. */
         readonly folder: string;
-        /** An image of the system on which Mesos was built, such as `ubuntu:22.04`. */
+        /**
+         * An image of the system on which Mesos was built, such as `ubuntu:22.04`.
+         * @default Debian 12
+         */
         readonly base?: string;
       };
-  /** Clusterd's packages. Each key defaults to that of Clusterd's publisher. */
+  /** Clusterd's packages. */
   readonly clusterd?: {
-    /** The path or https address of the key that signed the packages. */
+    /**
+     * The path or https address of the key that signed the packages.
+     * @default that of Clusterd's publisher
+     */
     readonly key?: string;
-    /** Where the packages are, as apt expects it: URL, suite and component. */
+    /**
+     * Where the packages are, as apt expects it: URL, suite and component.
+     * @default that of Clusterd's publisher
+     */
     readonly packages?: string;
-    /** An image of the system for which the packages were built. */
+    /**
+     * An image of the system for which the packages were built.
+     * @default that of Clusterd's publisher
+     */
     readonly base?: string;
   };
 }
@@ -77,6 +92,6 @@ export interface Registry {
    * @default no login
    */
   readonly username?: string;
-  /** The user's password. */
+  /** The user's password. Required with `username`. */
   readonly password?: SecretSource;
 }

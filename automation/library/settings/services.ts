@@ -69,7 +69,10 @@ export interface MesosDns {
 
 /** A load balancer for Marathon's apps (docs/services.md). */
 export interface LoadBalancer {
-  /** The version of HAProxy or marathon-lb. */
+  /**
+   * The version of HAProxy or marathon-lb.
+   * @default "2.6" for haproxy, "1.14.1" for marathon-lb
+   */
   readonly version?: string;
   /**
    * Which load balancer to run.

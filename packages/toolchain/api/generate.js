@@ -7,7 +7,7 @@ const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
 const { CompilerState, Extractor, ExtractorConfig } = require("@microsoft/api-extractor");
-const { describeReportFields } = require("./report-fields");
+const { addMentionedTypes, hideBases, keepInputTypes, shortenDeprecated } = require("./adjustments");
 
 const root = path.resolve(__dirname, "../../..");
 const published = path.join(root, "docs", "api");
@@ -16,14 +16,15 @@ const modules = { program: "mesos-matrix", automation: "mesos-matrix/automation"
 
 /** @param {string} out */
 async function writeReference(out) {
-  const { Application } = await import("typedoc");
-  const typedoc = await Application.bootstrapWithPlugins({
+  const td = await import("typedoc");
+  const typedoc = await td.Application.bootstrapWithPlugins({
     options: path.join(__dirname, "typedoc.json"),
     out,
   });
+  for (const adjust of [keepInputTypes, shortenDeprecated, hideBases, addMentionedTypes])
+    adjust(td, typedoc.converter);
   const project = await typedoc.convert();
   if (project === undefined) throw new Error("TypeDoc could not read the declarations");
-  await describeReportFields(project, path.join(root, "dist"));
   // A Pulumi program starts with a component, and a script with a function.
   project.children
     ?.find(({ name }) => name === "program")

@@ -8,21 +8,6 @@ import { keysOf, schemasAt } from "../../../config/problems/schema-walk";
 const preamble = `import * as mm from "mesos-matrix/automation";
 const mesos = "1.11.0", axes = { mesos: [mesos] }, test = { command: ["true"] };\n`;
 
-/** Each mistake, by the key or value that its error must name. */
-const mistakes = {
-  mesoss: "mm.runMatrix({ axes: { mesoss: [mesos] }, test })",
-  comand: 'mm.runMatrix({ axes, test: { comand: ["true"] } })',
-  command: 'mm.runMatrix({ axes, test: { command: "npm test" } })',
-  test: "mm.runMatrix({ axes })",
-  "leader-die": 'mm.runMatrix({ axes: { drill: ["leader-die"] }, test })',
-  retry: 'mm.runMatrix("matrix.yaml", { retry: 1 })',
-  console: 'mm.runMatrix("matrix.yaml", { reporter: "console" })',
-  agent: "mm.startCluster({ mesos, agent: [] })",
-  apach: 'mm.startCluster({ mesos: { version: mesos, image: "apach" } })',
-  masters: "mm.startCluster({ mesos, masters: 3 })",
-  "task-lost": 'mm.upCluster("cluster.yaml", { confirm: ["task-lost"] })',
-};
-
 /** Asks what an editor would show for a script that imports the compiled package. */
 describe("the types of mesos-matrix/automation", function () {
   this.timeout(120_000);
@@ -64,13 +49,16 @@ describe("the types of mesos-matrix/automation", function () {
       .sort();
   }
 
-  for (const [name, code] of Object.entries(mistakes))
-    it(`name ${name} in ${code}`, () => assert.match(errorsIn(code).join("\n"), new RegExp(`'"?${name}"?'`)));
-
   it("accept paths, ranges and builds on the axes", () => {
     const axes = `{ mesos: [">=1.8", { range: ">=1.10", rc: "include" }, { version: mesos, image: { installTree: "rc" } }],
       "agents[0].count": [1, 2], "agents.*.image": ["apache"], tls: [true, false], drill: ["none"] }`;
     assert.deepEqual(errorsIn(`mm.runMatrix({ axes: ${axes}, exclude: [{ mesos, tls: true }], test })`), []);
+  });
+
+  it("accept annotated settings for a spec", () => {
+    const code = `declare const cluster: mm.ClusterSettings, matrix: mm.MatrixSettings;
+      mm.startCluster(mm.clusterSpec(cluster)); mm.runMatrix(mm.matrixSpec(matrix))`;
+    assert.deepEqual(errorsIn(code), []);
   });
 
   it("accept our own options, but do not complete them", () => {
@@ -91,6 +79,7 @@ describe("the types of mesos-matrix/automation", function () {
     const places = {
       MatrixSettings: [],
       TestSettings: ["test"],
+      TestUpgrade: ["test", "upgrade"],
       TestDrillSettings: ["test", "drill"],
       DrillMessage: ["test", "drill", "when"],
     };

@@ -3,14 +3,17 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import * as os from "node:os";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import type { z } from "zod";
 import type * as library from "../../../automation/library/program";
-import { physicalName, specOf } from "../../../automation/library/settings-spec";
-import { clusterSpec, type ClusterConfig } from "../../../automation/library/specs";
+import { checkPlainSettings, physicalName, specOf } from "../../../automation/library/settings-spec";
+import { clusterSpec } from "../../../automation/library/specs";
+import type { clusterSchema } from "../../../config/cluster-schema";
 import type { ContainerInput } from "../../../config/containers/container-schema";
 import type { ignoredShape } from "../../../config/containers/container-settings";
 import { nameRule } from "../../../config/fields/name";
 import type { OwnMesosImageInput } from "../../../config/images/image-schema";
 
+type ClusterConfig = z.input<typeof clusterSchema>;
 type SameKeys<A, B> = [Exclude<A, B> | Exclude<B, A>] extends [never] ? true : never;
 type Key<Name extends keyof ClusterConfig> = Exclude<ClusterConfig[Name], string | undefined>;
 type Host = Exclude<NonNullable<Key<"target">["hosts"]>[number], string>;
@@ -82,6 +85,23 @@ describe("Cluster settings parsing", () => {
       message: /^Cluster "ci": mesos: .*1\.11\.7.*\n.*\nCluster "ci": agents\[0\]\.count: /,
     });
   });
+
+  const hints: readonly (readonly [settings: object, hint: string])[] = [
+    [{ readyTimeout: 60_000 }, 'write "60s" if you meant milliseconds'],
+    [{ loadBalancer: true, marathon: "1.8.222" }, "must be an object"],
+    [{ target: { kind: "gcp" } }, 'region: "europe-west1"'],
+    [{ target: { kind: "ssh" } }, 'write hosts: ["192.0.2.10"], or hostsFrom and the name'],
+    [{ registry: { address: "a.example", username: "ann" } }, 'add password: { secret: { env: "NAME" } }'],
+    [{ containers: { db: {} } }, 'add image: "NAME", or build: "FOLDER"'],
+    [{ masters: { env: { A: [] } } }, 'must be a string, or { secret: { env: "NAME" } }'],
+  ];
+  for (const [wrong, hint] of hints)
+    it(`writes its hint in JavaScript: ${hint}`, async () => {
+      const settings = { mesos: "1.11.0", ...wrong };
+      const hasHint = (error: Error): boolean => error.message.includes(hint);
+      assert.throws(() => checkPlainSettings({ kind: "Cluster", name: "ci" }, settings), hasHint);
+      await assert.rejects(spec(settings), hasHint);
+    });
 
   it("reads app definitions from files", async () => {
     const file = path.join(scratch, "web.json");

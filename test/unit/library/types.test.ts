@@ -12,30 +12,76 @@ import {
 } from "../../../config/services/service-rules";
 import { placements } from "../../../config/targets/agent-placement";
 import { diskTypes } from "../../../config/targets/gcp-disks";
+import { everyCall } from "../../../mesos/api/calls";
+import { everyField } from "../../../mesos/api/fields";
 
 const cluster = (keys: string): string => `new mesos.Cluster("ci", { mesos: "1.11.0", ${keys} })`;
 
-/** Each mistake, with the word that its error must quote or underline. */
-const mistakes: readonly (readonly [word: string, code: string])[] = [
+const preamble = `import * as mesos from "mesos-matrix";
+import * as mm from "mesos-matrix/automation";
+const axes = { mesos: ["1.11.0"] }, test = { command: ["true"] };\n`;
+
+type Mistakes = readonly (readonly [key: string, code: string])[];
+
+/** Keys that are missing, misspelt or misplaced. The message itself names them, so a CI log does too. */
+const wrongKeys: Mistakes = [
   ["mesos", 'new mesos.Cluster("ci", {})'],
-  ["mesos", 'new mesos.Cluster("ci", { mesos: 1.11 })'],
-  ["image", 'new mesos.Cluster("ci", { mesos: { version: "1.11.0", image: "apach" } })'],
+  ["version", 'new mesos.Cluster("ci", { version: "1.11.0" })'],
   ["agent", cluster("agent: [{ count: 2 }]")],
   ["cuont", cluster("agents: [{ cuont: 2 }]")],
-  ["count", cluster('agents: [{ count: "2" }]')],
-  ["masters", cluster("masters: 3")],
-  ["tls", cluster('tls: "true"')],
-  ["timings", cluster('timings: "quick"')],
-  ["containerizers", cluster('agents: [{ containerizers: "docker, mesos" }]')],
-  ['"task-lost"', cluster('confirm: ["task-lost"]')],
+  ["resources", cluster('masters: { resources: "cpus:1" }')],
+  ["dependsOn", cluster("dependsOn: []")],
   ["region", cluster('target: { kind: "gcp" }')],
+  ["kind", cluster('target: { hosts: ["a"] }')],
   ["host", cluster('target: { kind: "ssh", host: ["a"] }')],
   ["port", cluster('containers: { db: { image: "postgres:16", port: 5432 } }')],
-  ["password", cluster('registry: { address: "a.example", username: "ann", password: "clear" }')],
   ["masterUrl", `${cluster("")}.masterUrl`],
   ["region", 'new mesos.GcpHosts("pool", { count: 3 })'],
   ["machinetype", 'new mesos.GcpHosts("pool", { region: "europe-west1", machinetype: "e2-small" })'],
+  ["mesoss", 'mm.runMatrix({ axes: { mesoss: ["1.11.0"] }, test })'],
+  ["comand", 'mm.runMatrix({ axes, test: { comand: ["true"] } })'],
+  ["test", "mm.runMatrix({ axes })"],
+  ["retry", 'mm.runMatrix("matrix.yaml", { retry: 1 })'],
+  ["agent", 'mm.startCluster({ mesos: "1.11.0", agent: [] })'],
+  ["reuse", 'mm.startCluster({ mesos: "1.11.0", reuse: true })'],
+  ["mesos", "mm.startCluster({ masters: { count: 3 } })"],
+  ["mesos", 'mm.upCluster({ name: "staging" })'],
+  ["mesos", 'mm.previewCluster({ name: "staging" })'],
+  ["mesos", "mm.withCluster({ tls: true }, () => 0)"],
 ];
+
+/** For a wrong value, the compiler names the key in a note, which terminals and editors show. */
+const wrongValues: Mistakes = [
+  ["mesos", 'new mesos.Cluster("ci", { mesos: 1.11 })'],
+  ["masters", cluster("masters: 3")],
+  ["agents", cluster("agents: { count: 2 }")],
+  ["tls", cluster('tls: "true"')],
+  ["timings", cluster('timings: "quick"')],
+  ["readyTimeout", cluster("readyTimeout: 60_000")],
+  ["target", cluster('target: "gcp"')],
+  ["timeout", "mm.runMatrix({ axes, test: { ...test, timeout: 600 } })"],
+  ["command", 'mm.runMatrix({ axes, test: { command: "npm test" } })'],
+  ["count", 'mm.startCluster({ mesos: "1.11.0", agents: [{ count: "2" }] })'],
+];
+
+/** The compiler has no such note inside a list or a union, such as a Pulumi input. It underlines the key or the item. */
+const nestedValues: Mistakes = [
+  ["image", 'new mesos.Cluster("ci", { mesos: { version: "1.11.0", image: "apach" } })'],
+  ["count", cluster('agents: [{ count: "2" }]')],
+  ["containerizers", cluster('agents: [{ containerizers: "docker, mesos" }]')],
+  ['"task-lost"', cluster('confirm: ["task-lost"]')],
+  ["password", cluster('registry: { address: "a.example", username: "ann", password: "clear" }')],
+  ['"leader-die"', 'mm.runMatrix({ axes: { drill: ["leader-die"] }, test })'],
+  ["reporter", 'mm.runMatrix("matrix.yaml", { reporter: "console" })'],
+  ["mesos", "mm.startCluster({ mesos: 1.11 })"],
+  ["masters", 'mm.startCluster({ mesos: "1.11.0", masters: 3 })'],
+  ["call", 'mm.runMatrix({ axes, test: { ...test, drill: { when: { call: "accept" } } } })'],
+  ["image", 'mm.startCluster({ mesos: { version: "1.11.0", image: "apach" } })'],
+  ['"task-lost"', 'mm.upCluster("cluster.yaml", { confirm: ["task-lost"] })'],
+];
+
+const valuesOf = (name: string): string[] =>
+  everyField().flatMap((row) => (row.of === name && row.name !== "UNKNOWN" ? row.name : []));
 
 const unions: Readonly<Record<string, readonly string[]>> = {
   "mesos.MesosImage": IMAGES,
@@ -45,70 +91,103 @@ const unions: Readonly<Record<string, readonly string[]>> = {
   'mesos.LoadBalancer["image"]': LOAD_BALANCER_IMAGES,
   'Required<mesos.Host>["roles"][number]': placements,
   'Required<mesos.GcpMachines>["disk"]["type"]': diskTypes,
+  "mm.SchedulerCall": everyCall().flatMap(({ api, type }) => (api === "scheduler" ? type : [])),
+  "mm.SchedulerEvent": valuesOf("scheduler.Event.Type"),
+  "mm.TaskState": valuesOf("TaskState"),
 };
 
 const everyMember = (type: string, values: readonly string[]): string =>
   `const all: Record<Extract<${type}, string>, 1> = ${JSON.stringify(Object.fromEntries(values.map((one) => [one, 1])))}`;
 
-describe("the components' types", function () {
+describe("the library's types", function () {
   this.timeout(120_000);
   const correct = readFileSync(path.join(packageRoot, "test/e2e/library-programs/cluster.ts.txt"), "utf8");
   const sources = [
     correct,
-    ...mistakes.map(([, code]) => code),
+    ...[...wrongKeys, ...wrongValues, ...nestedValues].map(([, code]) => code),
     ...Object.entries(unions).map((one) => everyMember(...one)),
   ];
   // These files exist only in memory. Inside the package, its own name resolves to its declarations.
   const files = sources.map((_, i) => path.join(packageRoot, `program-${i}.ts`));
+  const options = { strict: true, module: ts.ModuleKind.NodeNext, target: ts.ScriptTarget.ES2022 };
+  const host = ts.createCompilerHost(options);
   let program: ts.Program;
 
   before(() => {
-    const options = { strict: true, module: ts.ModuleKind.NodeNext, target: ts.ScriptTarget.ES2022 };
-    const host = ts.createCompilerHost(options);
     host.readFile = (file) =>
-      files.includes(file)
-        ? `import * as mesos from "mesos-matrix";\n${sources[files.indexOf(file)]!}`
-        : ts.sys.readFile(file);
+      files.includes(file) ? preamble + sources[files.indexOf(file)]! : ts.sys.readFile(file);
     program = ts.createProgram(files, options, host);
   });
 
-  /** Returns the errors as an editor or a terminal shows them, with the word that each underlines. */
-  const errorsOf = (code: string): string =>
-    program
-      .getSemanticDiagnostics(program.getSourceFile(files[sources.indexOf(code)]!))
-      .map(
-        ({ messageText, file, start = 0, length = 0 }) =>
-          `'${file!.text.slice(start, start + length)}': ${ts.flattenDiagnosticMessageText(messageText, "\n")}`,
-      )
-      .join("\n");
+  const diagnosticsOf = (code: string): readonly ts.Diagnostic[] =>
+    program.getSemanticDiagnostics(program.getSourceFile(files[sources.indexOf(code)]!));
+  /** What `tsc` prints to a pipe. It does not quote the program. */
+  const errorsOf = (code: string): string => ts.formatDiagnostics(diagnosticsOf(code), host);
 
   it("accept inputs at any depth, and plain settings", () => assert.equal(errorsOf(correct), ""));
 
-  for (const [word, code] of mistakes) {
-    it(`name ${word} in the error for ${code}`, () => {
-      assert.ok(errorsOf(code).includes(`'${word}'`), errorsOf(code));
+  for (const [key, code] of wrongKeys)
+    it(`name ${key} in the message for ${code}`, () => {
+      assert.match(errorsOf(code), new RegExp(`'${key}' (?:is missing|does not exist)`));
       assert.doesNotMatch(errorsOf(code), /\bplan\b/);
     });
-  }
+
+  for (const [key, code] of wrongValues)
+    it(`name ${key} on a terminal for ${code}`, () =>
+      assert.match(
+        ts.formatDiagnosticsWithColorAndContext(diagnosticsOf(code), host),
+        new RegExp(`The expected type comes from property '${key}'`),
+      ));
+
+  for (const [key, code] of nestedValues)
+    it(`underline ${key} in ${code}`, () =>
+      assert.deepEqual(
+        diagnosticsOf(code).map(({ file, start = 0, length = 0 }) => file!.text.slice(start, start + length)),
+        [key],
+      ));
 
   for (const [type, values] of Object.entries(unions))
     it(`have exactly the valid values in ${type}`, () =>
       assert.equal(errorsOf(everyMember(type, values)), ""));
 
-  it("describe every key and output", () => {
-    const keys: (ts.PropertySignature | ts.PropertyDeclaration)[] = [];
+  /** Returns the keys that the matching files declare, without their errors' names. */
+  function keysIn(pattern: RegExp): (ts.PropertySignature | ts.PropertyDeclaration)[] {
+    const keys: ReturnType<typeof keysIn> = [];
     const visit = (node: ts.Node): void => {
-      if (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node)) keys.push(node);
+      if (ts.isPropertySignature(node) || (ts.isPropertyDeclaration(node) && !node.initializer))
+        keys.push(node);
       node.forEachChild(visit);
     };
     program.getTypeChecker();
     program
       .getSourceFiles()
-      .filter(({ fileName }) => /library\/(?:settings\/|cluster-component)/.test(fileName))
+      .filter(({ fileName }) => pattern.test(fileName))
       .forEach(visit);
     assert.ok(keys.length > 100);
+    return keys;
+  }
+
+  it("describe every key, output and field of a report", () => {
+    const keys = keysIn(
+      /library\/(?:settings\/|matrix-settings|cluster-component|(?:lasting-|started-)?cluster\.|drill)|report-types/,
+    );
     assert.deepEqual(
       keys.filter((key) => ts.getJSDocCommentsAndTags(key).length === 0).map((key) => key.getText()),
+      [],
+    );
+  });
+
+  it("give the default of every optional setting and option, or say when it is needed", () => {
+    const keys = keysIn(
+      /library\/(?:settings\/|matrix-settings|(?:lasting-)?cluster\.|drill|progress)/,
+    ).filter(
+      (key) =>
+        key.questionToken !== undefined &&
+        !/@default|Required|Give this|instead of/.test(key.getFullText()) &&
+        !/Give (?:exactly one|either)/.test(key.parent.getFullText()),
+    );
+    assert.deepEqual(
+      keys.map((key) => key.getText()),
       [],
     );
   });
