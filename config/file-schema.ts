@@ -13,6 +13,8 @@ import { upgradeRule } from "./test-upgrade";
 import { apiVersionRule, processTextRule } from "./fields/field-rules";
 import { show, yamlText } from "./problems/wording";
 import { buildSchema } from "./containers/container-schema";
+import { isMapping } from "./problems/document-part";
+import { fixedPart } from "./test-service";
 
 const anyMapping = z.record(z.string(), z.unknown());
 
@@ -53,7 +55,11 @@ const testSchema = field(
         wanted: "a list of strings, the program and its arguments, since no shell reads it",
         example: "[node, my-test.js]",
         remedyFor: argumentListHint,
-      }),
+      }).optional(),
+      service: field(z.string().min(1), {
+        wanted: "the name of one of the containers, whose exit code is the result",
+        example: "sut",
+      }).optional(),
       build: field(withRule(z.array(word), commandRule), {
         wanted: "a list of strings: a command that runs once, before any cluster is created",
         example: "[mvn, test-compile]",
@@ -64,8 +70,8 @@ const testSchema = field(
         example: "node:24",
       }).optional(),
       timeout: durationSchema("10m").optional(),
-      junit: field(withRule(z.string(), junitGlobRule), {
-        wanted: "a pattern of files below the folder MESOS_MATRIX_OUT",
+      junit: field(z.string(), {
+        wanted: "a pattern of files below the folder MESOS_MATRIX_OUT, or an absolute one in the service",
         example: '"junit/**/*.xml"',
       }).optional(),
       parallel: field(z.boolean(), {
@@ -116,8 +122,16 @@ const testSchema = field(
         if (finding !== undefined) context.addIssue(customIssue(finding, ["env", name], "value"));
       }
     })
-    .superRefine(({ image, mounts }, context) => {
-      if (mounts === undefined || image !== undefined) return;
+    .superRefine(
+      (test, context) => {
+        for (const [key, finding] of testFindings(test))
+          context.addIssue(customIssue(finding, [key], "value"));
+      },
+      // Report these together with the mistakes in other keys.
+      { when: ({ value }) => isMapping(value) },
+    )
+    .superRefine(({ image, mounts, service }, context) => {
+      if (mounts === undefined || (image ?? service) !== undefined) return;
       const message = "the test runs on this machine itself, where every folder is already available";
       context.addIssue(customIssue({ message, cure: "remove mounts, or write image: too" }, ["mounts"]));
     }),
@@ -193,6 +207,47 @@ export const matrixFrame = field(
 );
 
 export type TestInput = z.output<typeof testSchema>;
+
+/** Checks the keys whose rules depend on whether a service is the test. */
+function testFindings(test: Readonly<Record<string, unknown>>): [key: string, Finding][] {
+  const { service, command, junit } = test;
+  const isAbsolute = service !== undefined && typeof junit === "string" && junit.startsWith("/");
+  const ofService = (key: string, own: string): Finding | undefined =>
+    service === undefined || test[key] === undefined
+      ? undefined
+      : {
+          message: `the service has its own ${own}`,
+          cure: `write ${own} for it under cluster.containers instead`,
+        };
+  const lacking = (value: unknown): Finding | undefined => {
+    const [variable] = /\$\{MESOS_MATRIX_(?:PROXY|CLUSTER_FILE)\}/.exec(JSON.stringify(value ?? "")) ?? [];
+    return service === undefined || variable === undefined
+      ? undefined
+      : { message: `a service does not get ${variable}`, cure: "use the variables with the addresses" };
+  };
+  const noCommand = {
+    message: "the test has no command",
+    cure: "add command: [node, my-test.js], or service: with one of your containers",
+  };
+  const findings = {
+    command: service === undefined && command === undefined ? noCommand : lacking(command),
+    env: lacking(test.env),
+    image: ofService("image", "image"),
+    mounts: ofService("mounts", "volumes"),
+    junit: typeof junit === "string" ? (isAbsolute ? serviceGlobRule : junitGlobRule)(junit) : undefined,
+  };
+  return Object.entries(findings).flatMap(([key, finding]) =>
+    finding === undefined ? [] : [[key, finding]],
+  );
+}
+
+function serviceGlobRule(glob: string): Finding | undefined {
+  if (fixedPart(glob) !== "" && !/[\\\0]/.test(glob)) return undefined;
+  return {
+    message: `${show(glob)} names no folder or file of the service`,
+    cure: 'begin with the folder of the results, as in "/reports/*.xml"',
+  };
+}
 
 function kindRule(kind: string): Rule<string> {
   return (given) =>

@@ -38,6 +38,7 @@ import { valueAt } from "./problems/document-part";
 import { kindOf } from "./problems/wrong-kind";
 import { printable } from "./problems/wording";
 import { newestRelease } from "../mesos/versions";
+import { withTurnsForSharedResults } from "./test-service";
 
 /** The size limit for a config file. Even a matrix with thousands of cells needs less than a tenth of this. */
 const MAX_BYTES = 1024 * 1024;
@@ -249,11 +250,11 @@ function matrixWithFiles(matrix: MatrixSpec, files: Files, shown: string): Matri
   const seen =
     mounts === undefined ? {} : { mounts: testMounts(locatedMounts(mounts, locate), shown, inspect) };
   const cells = matrix.cells.map((cell) => ({ ...cell, cluster: withFiles(cell.cluster, files, shown) }));
-  return {
+  return withTurnsForSharedResults({
     ...matrix,
     cells,
     test: { ...matrix.test, env, image, ...seen, ...locatedUpgrade(matrix.test, locate) },
-  };
+  });
 }
 
 function readText(file: string): string {

@@ -43,6 +43,7 @@ import { builtImage } from "./containers/containers";
 import { withComposeFile } from "./compose/expand";
 import type { WithCompose } from "./compose/request";
 import { composeOnDisk } from "./compose/run";
+import { serviceFaults, serviceSettings, withTestService } from "./test-service";
 
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
@@ -107,14 +108,18 @@ export function parseMatrix(
   const test = frame.output?.test;
   const timeout = parseDuration(test?.timeout ?? "") ?? TEST_TIMEOUT;
   faults.push(...drillFaults({ axes, cells: specs, test, timeout }, source));
+  const service = test?.service;
+  if (service !== undefined)
+    faults.push(...specs.flatMap((spec) => serviceFaults(service, spec)).slice(0, 1));
   if (faults.length === 0) faults.push(...equivalentValues(axes, specs));
   if (typeof upgradeTo === "string") faults.push(...upgradeFaults(specs, source));
   if (faults.length > 0 || frame.output === undefined) throw new ConfigError(source.problems(faults));
-  const { command, build = [] } = frame.output.test;
+  const settings = testSpec(frame.output.test);
+  const { command, build = [] } = settings;
   return {
     name,
-    cells: specs,
-    test: testSpec(frame.output.test),
+    cells: specs.map((spec) => withTestService(spec, settings)),
+    test: settings,
     notes: [
       ...notes,
       ...shellSyntaxWarnings("build", build),
@@ -147,7 +152,8 @@ function cellSpec(
 }
 
 function testSpec({
-  command,
+  command = [],
+  service,
   build,
   image,
   timeout,
@@ -167,7 +173,7 @@ function testSpec({
     image: typeof image === "object" ? builtImage(image.build, "") : image,
     timeout: parseDuration(timeout ?? "") ?? TEST_TIMEOUT,
     env: buildEnv(env),
-    junit,
+    ...(service === undefined ? { junit } : serviceSettings(service, junit)),
     ...(parallel === false ? { parallel } : {}),
     ...(framework === false ? { framework } : {}),
     ...(untested === "fail" ? { untested } : {}),

@@ -226,9 +226,11 @@ export interface ContainerSpec {
   readonly dependsOn: Readonly<Record<string, Condition>>;
   readonly user: string | undefined;
   /** Set if `entrypoint` only has the arguments that follow the image's own. */
-  readonly extendsEntrypoint?: true;
+  readonly extendsEntrypoint?: true | undefined;
   /** Set if the cluster is ready only once the container has exited with 0. */
   readonly isJob?: true;
+  /** Set if it is `test.service`: the variables that only a test has. */
+  readonly testVariables?: Readonly<Record<string, string>>;
   /** Docker's restart policy, such as `on-failure:3`. Default: none. */
   readonly restart?: string;
   /** The platform of its image. Default: the engine's. */
@@ -375,8 +377,15 @@ export interface ClusterSpec {
 }
 
 export interface TestSpec {
-  /** The test command as a list of arguments. It is not run by a shell. */
+  /** The test command as a list of arguments. It is not run by a shell. Empty if `service` runs its own. */
   readonly command: readonly string[];
+  /** Set if one of the cluster's containers is the test. */
+  readonly service?: {
+    /** Its key under `containers`. */
+    readonly name: string;
+    /** The absolute pattern of its JUnit files, if they are not in `MESOS_MATRIX_OUT`. */
+    readonly junit?: string;
+  };
   /** A build command that runs once for all cells. */
   readonly build?: readonly string[];
   /** The image to run the command in. If undefined, it runs directly on this machine. */

@@ -91,6 +91,23 @@ export async function inspectContainers(
   );
 }
 
+/** Lists the command lines of a container's processes. The image needs no `ps` for this. */
+export async function containerProcesses(name: string, options: QueryOptions = {}): Promise<string[]> {
+  const [container] = await inspect("container", [name], options);
+  if (container?.State.Status !== "running") return [];
+  return query(
+    options,
+    async (get) => {
+      const top = (await get(`/containers/${name}/top`)) as { Processes?: string[][] | null } | undefined;
+      return (top?.Processes ?? []).map((row) => row.at(-1) ?? "");
+    },
+    async () => {
+      const [titles = "", ...rows] = (await docker(["top", name], options)).split("\n");
+      return rows.map((row) => row.slice(titles.search(/\S+\s*$/)));
+    },
+  );
+}
+
 /**
  * Podman has no state `restarting`, and says `exited` until its cleanup has restarted the container. Only its own API
  * shows that the cleanup is still to come, and whether a deliberate kill has cancelled the restart.

@@ -332,6 +332,8 @@ export interface UserNode {
   readonly finishes?: boolean;
   /** Set if an app needs it, so that it cannot wait for a test to begin. */
   readonly beforeApps?: true;
+  /** Set if it is `test.service`, which only its cell starts. */
+  readonly isTest?: true;
 }
 
 /** The paths of a node's TLS files in its container. */

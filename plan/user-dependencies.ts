@@ -8,3 +8,8 @@ export function withDependencies(key: string, nodes: readonly ReadinessNode[]): 
       needed.add(other);
   return needed;
 }
+
+/** Returns the node of `test.service`, if the cluster has one. */
+export function testNodeIn(nodes: readonly ReadinessNode[]): ReadinessNode | undefined {
+  return nodes.find(({ user }) => user?.isTest);
+}

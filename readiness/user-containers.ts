@@ -31,7 +31,9 @@ export async function awaitUserContainers(
   links: HostLinks,
   { starts = "none", signal, onProgress }: Options,
 ): Promise<Unready | undefined> {
-  const nodes = plan.nodes.filter(({ user }) => user && (starts !== "before-apps" || user.beforeApps));
+  const nodes = plan.nodes.filter(
+    ({ user }) => user && !user.isTest && (starts !== "before-apps" || user.beforeApps),
+  );
   if (nodes.length === 0) return undefined;
   const started = new Set<string>();
   const refused: Missing[] = [];

@@ -35,7 +35,7 @@ export interface MatrixSettings {
    */
   readonly exclude?: readonly CellPattern[];
   /** What runs against each cluster. */
-  readonly test: TestSettings;
+  readonly test: TestSettings | ServiceTestSettings;
 }
 
 /** The name of an axis: `drill`, a key of the cluster, or a path such as `agents[0].version` or `agents.*.image`. */
@@ -89,10 +89,26 @@ export interface VersionRange {
   readonly clusterd?: "include" | "exclude";
 }
 
+/** A test that is one of the cluster's containers. Its `junit` may be an absolute pattern in that container. */
+export interface ServiceTestSettings extends Omit<TestSettings, "command" | "image" | "mounts"> {
+  /** The container whose exit code is the result, as with `docker compose up --exit-code-from`. */
+  readonly service: string;
+  /**
+   * The program and its arguments.
+   * @default the container's own
+   */
+  readonly command?: readonly string[];
+}
+
 /** The test of a matrix. It finds its cluster in variables such as `MESOS_MATRIX_MASTER`, and passes by exiting with 0. */
 export interface TestSettings {
   /** The program and its arguments, such as `["npm", "test"]`. No shell reads them. */
   readonly command: readonly string[];
+  /**
+   * One of the cluster's `containers`, which runs the command in place of its own.
+   * @default none
+   */
+  readonly service?: string;
   /**
    * A command that runs once, before any cluster is created.
    * @default none

@@ -9,10 +9,14 @@ import { badCases, unknownCause } from "./summary";
 type Finding = CellDifference["findings"][number];
 type Compared = Omit<CellDifference, "against">;
 type Explained = Partial<
-  Pick<CellResult, "reason" | "cause" | "attempts" | "difference" | "refusals" | "confirm" | "tests">
+  Pick<
+    CellResult,
+    "reason" | "cause" | "attempts" | "difference" | "refusals" | "confirm" | "tests" | "failedTasks"
+  >
 >;
 
 const mostRefusals = 3;
+const mostFailedTasks = 3;
 
 /** Why a cell did not pass: the reason for its verdict, and what the evidence says about it. */
 export function explanation(cell: CellResult): string {
@@ -85,6 +89,7 @@ export function evidenceLines(cell: Explained): string[] {
   const { difference } = cell;
   const rest = difference === undefined ? 0 : untiedCount(difference);
   return [
+    ...failedTaskLines(cell),
     ...differenceLines(cell),
     ...(difference === undefined || rest === 0 ? [] : [`  ${untiedHeading(difference)}; see report.html`]),
     ...refusalLines(cell),
@@ -150,6 +155,19 @@ function untiedCount(compared: Compared): number {
 export function untiedHeading(compared: Compared): string {
   const what = compared.outcome === "found" ? "other difference" : "difference";
   return `${count(untiedCount(compared), what)} without a link to the failure`;
+}
+
+/** Formats Mesos' reasons for the tasks that failed, unless the cause quotes them already. */
+export function failedTaskLines({ failedTasks = [], cause }: Explained, most = mostFailedTasks): string[] {
+  const lines = failedTasks
+    .filter(({ task, message }) => cause?.text.includes(message || `the task ${task} `) !== true)
+    .map(({ task, state, reason, message, lastLine, count: times }) => {
+      const which = times === 1 ? task : `${task} and ${times - 1} more`;
+      const why = `${reason && ` (${reason})`}${message && `: ${message}`}`;
+      return `  ${which}: ${state}${why}${lastLine && `; its output: ${lastLine}`}`;
+    });
+  const more = lines.length > most ? [`  and ${lines.length - most} more; see report.html`] : [];
+  return lines.length === 0 ? [] : ["tasks that failed:", ...lines.slice(0, most), ...more];
 }
 
 /** Formats the refusals that no finding has named already. */

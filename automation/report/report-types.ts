@@ -108,6 +108,8 @@ export type CellResult = {
   readonly untested?: true | undefined;
   /** Set if the test exited with 0, but some of the evidence for a pass could not be gathered. */
   readonly unverified?: true | undefined;
+  /** For a cell that did not pass, up to 10 ways in which tasks failed, the latest first. */
+  readonly failedTasks?: readonly FailedTask[] | undefined;
   /** For a failed cell, up to 30 kinds of error that Mesos sent, the latest first. */
   readonly refusals?: readonly MesosRefusal[] | undefined;
   /** For a failed cell, how its messages differ from those of the nearest passing cell. */
@@ -257,6 +259,10 @@ export type Setup = {
   readonly tool: string;
   /** What mesos-matrix supplied in place of the real program. */
   readonly ownParts: readonly ("simulator" | "executors" | "java-binding" | "cgroup-view" | "marathon")[];
+  /** The names of your own containers, if there are any. */
+  readonly containers?: readonly string[] | undefined;
+  /** The container that was the test, with `test.service`. */
+  readonly service?: string | undefined;
 };
 
 /** The results from a cell's JUnit files. */
@@ -325,6 +331,22 @@ export type LogTail = {
   readonly file: string;
   /** The last lines, which may contain terminal escapes. */
   readonly tail: readonly string[];
+};
+
+/** The tasks that failed in the same way. */
+export type FailedTask = {
+  /** The id of one such task. */
+  readonly task: string;
+  /** Its final state, such as `TASK_FAILED`. */
+  readonly state: string;
+  /** Mesos' reason, such as `REASON_CONTAINER_LAUNCH_FAILED`. May be empty. */
+  readonly reason: string;
+  /** Mesos' message. May be empty. */
+  readonly message: string;
+  /** The last line of output in its sandbox. May be empty. */
+  readonly lastLine: string;
+  /** How many tasks failed in this way. */
+  readonly count: number;
 };
 
 /** One kind of 4xx response, 5xx response or `ERROR` event. */

@@ -93,6 +93,8 @@ const setup = z.strictObject({
   system: verbatim.describe("the operating system, kernel and processor of the machine that started the run"),
   tool: verbatim.describe("the version of mesos-matrix"),
   ownParts: z.array(z.enum(ownParts)).describe("what mesos-matrix supplied in place of the real program"),
+  containers: z.array(verbatim).optional().describe("the names of the user's containers, if there are any"),
+  service: verbatim.optional().describe("the one of them that was the test"),
 });
 
 const cause = z.strictObject({
@@ -254,6 +256,15 @@ const refusal = z.strictObject({
   count: z.int().min(1),
 });
 
+const failedTask = z.strictObject({
+  task: quote.describe("the id of one such task"),
+  state: verbatim,
+  reason: verbatim.describe("such as REASON_CONTAINER_LAUNCH_FAILED; may be empty"),
+  message: quote.describe("Mesos' words; may be empty"),
+  lastLine: quote.describe("from the task's sandbox; may be empty"),
+  count: z.int().min(1),
+});
+
 const cell = z.strictObject({
   index: z.int().min(0).describe("index among all cells of the run, counted from 0"),
   name: z
@@ -322,6 +333,10 @@ const cell = z.strictObject({
     .literal(true)
     .optional()
     .describe("present if the test exited with 0, but some of the evidence for a pass could not be gathered"),
+  failedTasks: z
+    .array(failedTask)
+    .optional()
+    .describe("for a cell that did not pass: the ways in which tasks failed, the latest first; at most 10"),
   refusals: z
     .array(refusal)
     .optional()

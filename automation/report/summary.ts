@@ -182,6 +182,7 @@ function untestedHint(cells: readonly CellResult[]): string[] {
   if (why !== undefined) return [`it skipped ${oneLine(caseLine(why), 200)}`];
   const needsCluster =
     skipped.length > 0 ||
+    untested.some(({ setup }) => setup?.containers) ||
     untested.some(({ tests, testTail }) => tests === null && testTail.some((line) => /\bskip/i.test(line))) ||
     cells.some(({ contact, reached }) => contact === "framework" || reached === true);
   return needsCluster ? [] : ["if the test needs no cluster, set test.framework: false"];
@@ -231,11 +232,17 @@ function withoutFramework(cells: readonly CellResult[]): string[] {
 export function noFrameworkNotes(idle: readonly CellResult[], cells: readonly CellResult[]): string[] {
   const skipped = Math.max(...idle.map(({ tests }) => unrunCases(tests)));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
+  const { containers = [], service } = idle[0]?.setup ?? {};
+  const others = containers.filter((name) => name !== service);
+  const key =
+    others.length === 0
+      ? "test.env"
+      : `containers.${others.length === 1 ? others.join() : "NAME"}.environment (or in test.env, if the test starts it)`;
   // The address is not the problem if the same test had a framework in another cell, or reached its cluster.
   if (cells.some(({ contact }) => contact === "framework") || idle.every(({ reached }) => reached))
     return [noFramework + some];
   return [
-    `${noFramework}${some}\n  check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
+    `${noFramework}${some}\n  check which address your framework gets in ${key}; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
     ...(skipped > 0
       ? []
       : ["  if the test is not meant to register one, write framework: false under test:"]),
@@ -249,10 +256,13 @@ function withoutJunit(cells: readonly CellResult[]): string[] {
   const count = cells.filter(
     (cell) => cell.verdict !== "interrupted" && warningTexts(cell, "no-junit").length > 0,
   ).length;
+  const orService = cells.some(({ setup }) => setup?.service)
+    ? ", or give their absolute path in the service"
+    : "";
   return count === 0
     ? []
     : [
-        `${noJunit} in ${counted(count)}\n  have the test write its JUnit files into the folder MESOS_MATRIX_OUT`,
+        `${noJunit} in ${counted(count)}\n  have the test write its JUnit files into the folder MESOS_MATRIX_OUT${orService}`,
       ];
 }
 

@@ -138,7 +138,9 @@ function hideInFacts(facts: AttemptFacts, filter: SecretFilter): AttemptFacts {
     up: up.kind === "ready" ? up : { ...up, message: filter.error(up.message) },
     test: test && { ...test, tests: tests ?? undefined, unread: unreadJunit },
     containers:
-      containers && "troubled" in containers ? { troubled: containers.troubled.map(inTrouble) } : containers,
+      containers && "troubled" in containers
+        ? { ...containers, troubled: containers.troubled.map(inTrouble) }
+        : containers,
     upgrade: upgrade && { ...upgrade, failure: upgrade.failure && filter.error(upgrade.failure) },
     drill: drill && {
       ...drill,

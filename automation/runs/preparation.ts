@@ -159,7 +159,8 @@ function libmesosOnce(
     return prepareLibmesos(cluster, { image, env: { ...inherited, ...test.env } }, work);
   };
   return async (cluster) => {
-    if (cluster.libmesos === undefined) return undefined;
+    // A service gets the library as every container does.
+    if (cluster.libmesos === undefined || test.service !== undefined) return undefined;
     const prepared = known.get(cluster.libmesos) ?? prepare(cluster);
     known.set(cluster.libmesos, prepared);
     return prepared;

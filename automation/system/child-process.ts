@@ -36,7 +36,7 @@ export interface ChildEnd {
 }
 
 /** The delay between SIGTERM and SIGKILL. */
-const graceSeconds = 5;
+export const graceSeconds = 5;
 
 /** How long to keep reading output after the command exits. */
 const drainSeconds = 5;

@@ -135,7 +135,7 @@ export interface Progress {
 /** The settings of a run that decide what an attempt's facts mean. */
 export interface VerdictPolicy extends Pick<
   TestSpec,
-  "timeout" | "junit" | "framework" | "record" | "untested"
+  "timeout" | "junit" | "framework" | "record" | "untested" | "service"
 > {
   readonly strict: boolean;
 }

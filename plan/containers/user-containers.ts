@@ -125,11 +125,17 @@ function planContainer(
 ): ContainerPlan {
   const { own, publish } = place;
   const { name, healthcheck, user, aliases, restart = "no" } = own;
-  const filled = (text: string): string => interpolated(text, variables);
+  const ofTest = own.testVariables && {
+    ...variables,
+    ...own.testVariables,
+    MESOS_MATRIX_HOST_IP: place.address,
+  };
+  const filled = (text: string): string => interpolated(text, ofTest ?? variables);
   const library = inputs.libmesos === undefined ? [] : [inputs.libmesos];
   const given = {
     ...Object.fromEntries(givenVariables.map((variable) => [variable, variables[variable] ?? ""])),
     ...(hasLeaderAddress(spec) && { MESOS_MATRIX_LEADER: variables.MESOS_MATRIX_LEADER ?? "" }),
+    ...ofTest,
     ...place.libprocess,
     ...Object.fromEntries(
       library.map(({ target }) => ["MESOS_NATIVE_JAVA_LIBRARY", `${target}/libmesos.so`]),
@@ -245,6 +251,7 @@ function userNode(
     after: own.dependsOn,
     ports: reached,
     ...(finishes ? { finishes } : {}),
+    ...(own.testVariables && { isTest: true }),
     ...(early.has(own.name) ? { beforeApps: true } : {}),
   };
 }

@@ -2,7 +2,7 @@
 export function matrixFile(change: {
   readonly versions?: readonly string[];
   readonly axes?: Readonly<Record<string, readonly unknown[]>>;
-  readonly command: readonly string[];
+  readonly command?: readonly string[];
   readonly cluster?: Readonly<Record<string, unknown>>;
   readonly test?: Readonly<Record<string, unknown>>;
 }): string {

@@ -89,7 +89,7 @@ function rightLines(spec: ClusterSpec, { key }: ContainerPlan): string[] {
 function matrixLines({ name, cells, test }: MatrixSpec): string[] {
   const starting = cells.filter(({ refused }) => refused.length === 0);
   return [
-    `matrix ${name}: ${starting.length} of ${cells.length} cells would run ${JSON.stringify(test.command)}`,
+    `matrix ${name}: ${starting.length} of ${cells.length} cells would run ${test.service === undefined ? JSON.stringify(test.command) : `the service ${test.service.name}`}`,
     ...cells.flatMap((cell) => cellLine(cell).split("\n")),
   ];
 }
@@ -104,7 +104,7 @@ function cellLine({ displayName, cluster, refused }: CellSpec): string {
 function matrixJson({ name, cells, test }: MatrixSpec): object {
   return {
     matrix: name,
-    test: { command: test.command, timeout: test.timeout },
+    test: { command: test.command, service: test.service?.name, timeout: test.timeout },
     cells: cells.map(({ displayName, coordinates, cluster, refused }) => ({
       cell: displayName,
       coordinates,

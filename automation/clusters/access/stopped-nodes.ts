@@ -17,7 +17,7 @@ export function findDownNodes(seen: readonly NodeObservation[]): DownNode[] {
     const { node, container } = one;
     if (container === undefined) return [{ node, state: "missing" }];
     if (container.status === "running" || container.status === "restarting") return [];
-    if (hasFinished(one)) return [];
+    if (hasFinished(one) || node.user?.isTest === true) return [];
     return [{ node, state: container.status === "paused" ? "paused" : "stopped" }];
   });
 }

@@ -128,7 +128,7 @@ export interface TestEvidence {
   readonly ended: string;
   readonly outcome:
     | (Pick<TestOutcome, "code" | "signal" | "timedOut"> &
-        Partial<Pick<TestOutcome, "message" | "complaint">>)
+        Partial<Pick<TestOutcome, "message" | "complaint" | "contact" | "otherMasters">>)
     | undefined;
   /** When a drill's fault began, and when the recovery was checked. */
   readonly drill?: { readonly started: string; readonly ended: string } | undefined;

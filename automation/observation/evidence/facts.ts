@@ -3,7 +3,14 @@ import type { BaselineFacts } from "../claims/baseline-facts";
 import type { DrillName } from "../../../config/drills/drill-spec";
 import type { Reach } from "../exchange/recording";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
-import type { CellEvent, CellTests, Contact, DrillResult, UnreadFile } from "../../report/run-report";
+import type {
+  CellEvent,
+  CellTests,
+  FailedTask,
+  Contact,
+  DrillResult,
+  UnreadFile,
+} from "../../report/run-report";
 import type { Warning } from "../../report/warnings";
 
 /** The facts of one attempt at a cell, up to the end of its test. `judgeAttempt` turns them into a verdict. */
@@ -43,7 +50,16 @@ export interface TestOutcome {
   readonly commandContact?: Contact | undefined;
   /** Whether the test sent any request to Mesos. */
   readonly reach: Reach;
+  /** Absent unless the cluster has containers of the user's. */
+  readonly otherMasters?: OtherMasters;
   readonly warnings: readonly Warning[];
+}
+
+/** The user's containers that ran a Mesos master of their own. */
+export interface OtherMasters {
+  readonly keys: readonly string[];
+  /** Why one may have been missed. */
+  readonly gap?: string | undefined;
 }
 
 /** The outcome of a drill. Exactly one of `result`, `missed` and `error` is set, unless it has no fault. */
@@ -80,7 +96,11 @@ export interface UpgradeOutcome {
 
 /** The user's containers that were down or unwell after a test, or why that is not known. */
 export type ContainersAfterTest =
-  | { readonly troubled: readonly TroubledContainer[] }
+  | {
+      readonly troubled: readonly TroubledContainer[];
+      /** The keys of those that exited with 0. */
+      readonly finished?: readonly string[];
+    }
   | { readonly gap: string };
 
 export interface TroubledContainer {
@@ -106,6 +126,7 @@ export interface LikelyCause {
 /** The part of a cell's evidence that goes into the report. The rest is in files. */
 export interface KeptEvidence {
   readonly cause: LikelyCause;
+  readonly failedTasks?: readonly FailedTask[];
   readonly story: readonly CellEvent[];
   readonly warnings: readonly string[];
 }

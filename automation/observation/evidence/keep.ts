@@ -15,6 +15,8 @@ import { filesOf, tail } from "./files";
 import { gather, type EvidenceSource, type Gathered } from "./gather";
 import { hideInEvidence } from "./hide";
 import { mergeByTime, shortened, storyOf } from "./story";
+import { exchangeFile, readExchange } from "../exchange/message";
+import { failedTasksIn } from "./failed-tasks";
 
 /**
  * The maximum length of the "likely cause" text in a report. A limit is needed because the text may quote a log
@@ -65,7 +67,11 @@ export async function keepEvidence(
       warnings.push(`${file} could not be saved: ${errorMessage(error)}`);
     }
   }
+  // A scheduler in a container may have launched tasks although the test never started.
+  const { messages = [] } = found.evidence.exchange ?? readExchange(path.join(cell.out, exchangeFile)) ?? {};
+  const failedTasks = failedTasksIn(shared.evidence, messages, filter);
   return {
+    ...(failedTasks.length === 0 ? {} : { failedTasks }),
     cause: { ...cause, text: clip(cause.text, maxCauseLength) },
     story: shortened(story, maxEvents),
     warnings,

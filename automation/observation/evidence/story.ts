@@ -2,6 +2,7 @@ import { glogPrefix } from "../../../mesos/log-noise";
 import type { CellEvent } from "../../report/run-report";
 import { moment, type Evidence, type LogLine, type NodeEvidence } from "./evidence";
 import { clip, readableLine } from "../../report/text";
+import { testNodeIn } from "../../../plan/user-dependencies";
 
 type Topic = "election" | "registration" | "offers" | "tasks" | "zookeeper" | "trouble";
 
@@ -89,8 +90,10 @@ const notableActions: ReadonlySet<string> = new Set([
 
 /** Builds a cell's timeline of elections, registrations, offers, tasks, container exits, test events and the user's logs. */
 export function storyOf(evidence: Evidence): CellEvent[] {
+  // Its log is the test's output.
+  const service = testNodeIn(evidence.plan.readiness.nodes)?.key;
   const allEvents = [
-    ...evidence.nodes.flatMap(fromLog),
+    ...evidence.nodes.filter(({ plan }) => plan.key !== service).flatMap(fromLog),
     ...evidence.engine
       .filter(({ action }) => notableActions.has(action))
       .map(({ at, node, action, exitCode, signal }) => ({

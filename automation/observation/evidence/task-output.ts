@@ -4,6 +4,7 @@ import type { ClusterPlan } from "../../../plan/types";
 import { askNode, queryTarget, send } from "../../../readiness/ask";
 import { observeContainers } from "../../../readiness/observe";
 import type { MesosState, TaskOutput } from "./evidence";
+import { withoutStackTraces } from "../../../readiness/stack-traces";
 
 /** The maximum number of tasks per agent whose output is saved. Failed tasks take priority. */
 const maxTasks = 10;
@@ -81,7 +82,14 @@ export const linesOf = (text: string): string[] => text.split("\n").filter((line
 export function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
   const isOwn = (line: string): boolean =>
     !executorLine.test(line) && !glogPrefix.test(line) && !/^Command (?:exited|terminated) with /.test(line);
-  return linesOf(stderr).findLast(isOwn) ?? linesOf(stdout).findLast(isOwn);
+  return withoutStackTraces(linesOf(stderr)).findLast(isOwn) ?? linesOf(stdout).findLast(isOwn);
+}
+
+/** Returns the executor's closing message, such as `Command exited with status 3`. */
+export function closingMessage({ stdout, stderr }: TaskOutput): string | undefined {
+  return linesOf(`${stderr}\n${stdout}`)
+    .flatMap((line) => /Command (?:exited|terminated) with .*?(?= \(pid|$)/.exec(line)?.[0] ?? [])
+    .at(-1);
 }
 
 const ends = ["TASK_FAILED", "TASK_LOST", "TASK_GONE", "TASK_KILLED", "TASK_RUNNING"];

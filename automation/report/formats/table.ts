@@ -6,6 +6,7 @@ import {
   answerLines,
   confirmLine,
   evidenceLines,
+  failedTaskLines,
   hasLead,
   lastReason,
   otherFailures,
@@ -126,7 +127,9 @@ function detailsOf(cell: CellResult, cells: readonly CellResult[], columns: numb
     ...openClaims(cell),
     ...[lastReason(cell)].filter((reason) => reason !== "" && reason !== cell.verdict),
     ...otherFailures(cell),
-    ...(cell.difference?.outcome === "found" ? refusalLines(cell) : evidenceLines(cell)),
+    ...(cell.difference?.outcome === "found"
+      ? [...failedTaskLines(cell), ...refusalLines(cell)]
+      : evidenceLines(cell)),
     ...(doubtOf(cell) === undefined ? [] : lastLines(cell, columns)),
   ];
 }

@@ -69,6 +69,7 @@ export function resultOf(
     ...(test?.contact === undefined ? {} : { contact: test.contact }),
     ...(test === undefined || test.reach.gap !== undefined ? {} : { reached: test.reach.seen }),
     ...marks,
+    ...(verdict !== "interrupted" && evidence?.failedTasks && { failedTasks: evidence.failedTasks }),
   };
 }
 

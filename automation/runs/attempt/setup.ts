@@ -14,14 +14,20 @@ import { packageVersion } from "../../system/paths";
 const places = { local: "on one machine", ssh: "on ssh hosts", gcp: "on Google Cloud" };
 
 /** Describes what a cell's test runs with, for readers who have neither the matrix file nor the machine. */
-export function cellSetup(prepared: PreparedCluster, { command }: TestSpec): Setup {
+export function cellSetup(prepared: PreparedCluster, { command, service }: TestSpec): Setup {
+  const { containers } = prepared.spec;
   return {
     project: path.basename(process.cwd()),
-    command: command.map(shellWord).join(" "),
+    command:
+      service !== undefined && command.length === 0
+        ? `the service ${service.name}`
+        : command.map(shellWord).join(" "),
     cluster: shapeOf(prepared),
     system: `${systemName()}${os.type()} ${os.release()}, ${os.machine()}`,
     tool: packageVersion(),
     ownParts: ownPartsOf(prepared),
+    ...(containers && { containers: containers.map(({ name }) => name) }),
+    ...(service && { service: service.name }),
   };
 }
 

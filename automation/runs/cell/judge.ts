@@ -16,6 +16,7 @@ import type {
 import type { CellOutcome, Cleanup, Judged, VerdictPolicy } from "../../worker/protocol";
 import { failsUntested, isPass, judgeContact, judgeMissing } from "../results/verdicts";
 import { testFailure } from "./test-failure";
+import { otherMasterLines, ranOwnMaster } from "../../observation/evidence/causes/other-master";
 
 /** Decides the verdict of one attempt at a cell, before its cluster is touched. */
 export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged {
@@ -103,7 +104,8 @@ function judgeSuccess(
     ...crashedContainers(containers, policy),
     ...unverifiedClaims(drill, policy),
     ...badTiming(drill),
-    ...missingEvidence(test, policy),
+    ...otherMesos(test, policy),
+    ...missingEvidence(test, policy, containers),
     ...missingResults(test, policy),
   ];
   const has = (wanted: Doubt["mark"]): boolean => doubts.some(({ mark }) => mark === wanted);
@@ -165,8 +167,25 @@ export function ignoredFailures({ code, tests }: Pick<TestOutcome, "code" | "tes
   return `the test exited with code 0, but its JUnit files report ${bad} that did not pass`;
 }
 
+/** Beside another master, a request to ours may be a mere health check. Only a framework shows which Mesos was tested. */
+function otherMesos({ otherMasters, contact }: TestOutcome, policy: VerdictPolicy): Doubt[] {
+  const { keys = [], gap } = otherMasters ?? {};
+  if (contact === "framework") return keys.length === 0 ? [] : [{ text: ranOwnMaster(keys), fails: false }];
+  const fails = policy.framework === false ? policy.strict : failsUntested(policy);
+  if (keys.length === 0) {
+    const what = "could not observe whether one of your containers is a Mesos master";
+    return gap === undefined ? [] : [{ mark: "unverified", text: lines(what, gap), fails }];
+  }
+  const text = lines(...otherMasterLines(keys, contact, policy.service?.name));
+  return [{ mark: contact === "none" ? "untested" : "unverified", text, fails }];
+}
+
 /** A cached or skipped test also exits with 0, so a pass needs a test case that ran and a request to the cluster. */
-function missingEvidence(test: TestOutcome, policy: VerdictPolicy): Doubt[] {
+function missingEvidence(
+  test: TestOutcome,
+  policy: VerdictPolicy,
+  containers: ContainersAfterTest | undefined,
+): Doubt[] {
   if (policy.framework === false) return [];
   const { tests, unread, reach } = test;
   const { reached = [], clients = [] } = reach.containers ?? {};
@@ -184,10 +203,21 @@ function missingEvidence(test: TestOutcome, policy: VerdictPolicy): Doubt[] {
   if (reach.seen || contact === "framework") return doubts;
   const ofContact: Pick<Doubt, "mark" | "text"> =
     reach.gap === undefined
-      ? { mark: "untested", text: noContact(reached) }
+      ? {
+          mark: "untested",
+          text: lines(noContact(reached), policy.service ? "" : serviceHint(clients, containers)),
+        }
       : { mark: "unverified", text: `could not observe whether the test reached its cluster\n${reach.gap}` };
   // With `record: false`, the user has chosen not to have this observed.
   return [...doubts, { ...ofContact, fails: fails && policy.record !== false }];
+}
+
+/** A command may only wait for a container that has the real test. */
+function serviceHint(clients: readonly string[], containers: ContainersAfterTest | undefined): string {
+  const finished = containers !== undefined && "finished" in containers ? containers.finished : [];
+  const key = clients.find((one) => finished.includes(one));
+  if (key === undefined) return "";
+  return `requests from your container ${key} do not count; if it is the test, write test: { service: ${key} }`;
 }
 
 /** @param reached the keys of the user's containers that the test did reach */
@@ -203,7 +233,7 @@ function missingResults({ tests, unread }: TestOutcome, policy: VerdictPolicy): 
   if (unread.length === 0) {
     if (junit === undefined || tests !== undefined) return [];
     const fails = framework === false ? strict : failsUntested(policy);
-    return [{ mark: "unverified", text: `no JUnit file matches ${junit}`, fails }];
+    return [{ mark: "unverified", text: `no JUnit file matches ${policy.service?.junit ?? junit}`, fails }];
   }
   const text = lines(
     "some JUnit results are missing",

@@ -10,8 +10,10 @@ import type { EngineEvent } from "../../observation/evidence/evidence";
 import { intendedFaults, type IntendedFault } from "../../clusters/inventory/fault-log";
 import { located } from "../../clusters/inventory/host-addresses";
 import type { ContainersAfterTest, TroubledContainer } from "../../observation/evidence/facts";
+import { crashOutput } from "../../observation/evidence/crash-output";
 
-const quotedLines = 3;
+/** Go prints the stack of every goroutine after its error. */
+const linesRead = 5000;
 
 export function hasUserContainers({ containers }: ClusterPlan): boolean {
   return containers.some(({ role }) => role === "user");
@@ -39,15 +41,18 @@ export async function observeAfterTest(
         nodes.map(({ container }) => container),
         { engine },
       );
-      const seen = nodes.map((node) => ({
-        node,
-        found: inspected.find(({ Name }) => Name === `/${node.container}`),
-      }));
+      const seen = nodes
+        .filter(({ user }) => user?.isTest !== true)
+        .map((node) => ({
+          node,
+          found: inspected.find(({ Name }) => Name === `/${node.container}`),
+        }));
       const troubled = seen.map(async ({ node, found }): Promise<TroubledContainer[]> => {
         const circumstances = { isJob: node.user?.finishes === true, faulted: faultsAt(node) > 0 };
         const trouble = troubleOf(found && containerStatusOf(found), circumstances);
         if (trouble === undefined) return [];
-        const lastLines = found === undefined ? [] : await quoteLines(node, quotedLines, engine);
+        const lastLines =
+          found === undefined ? [] : crashOutput(await quoteLines(node, linesRead, engine)).lines;
         return [{ key: node.key, trouble, lastLines }];
       });
       const restarts = seen.flatMap(({ node, found }) => {
@@ -59,7 +64,10 @@ export async function observeAfterTest(
           ? `your container ${node.key} exited and was restarted ${times === 1 ? "once" : `${times} times`}`
           : [];
       });
-      return { containers: { troubled: (await Promise.all(troubled)).flat() }, restarts };
+      const finished = seen.flatMap(({ node, found }) =>
+        found?.State.Status === "exited" && found.State.ExitCode === 0 ? node.key : [],
+      );
+      return { containers: { troubled: (await Promise.all(troubled)).flat(), finished }, restarts };
     });
   } catch (error) {
     return { containers: { gap: errorMessage(error) }, restarts: [] };
@@ -75,7 +83,7 @@ export async function containerWarnings(plan: ClusterPlan, since: string): Promi
 }
 
 /** All of the user's containers are on one host. */
-async function onTheirHost<T>(
+export async function onTheirHost<T>(
   plan: ClusterPlan,
   work: (nodes: readonly ReadinessNode[], engine: string | undefined) => Promise<T>,
 ): Promise<T> {

@@ -2,6 +2,7 @@ import { fatalException } from "../../observation/evidence/exceptions";
 import { clip, readableLine } from "../../report/text";
 import { buildError } from "./build-errors";
 import { messageFromTestTool } from "./test-tools";
+import { withoutErrorFields } from "../../../readiness/stack-traces";
 
 /** How many lines at the end of a test's output are examined. */
 export const linesForMessage = 300;
@@ -31,7 +32,7 @@ const panicked = /^thread '.*' (?:\(\d+\) )?panicked at \S+:$/;
  * @param named whether to include the names of the failed tests
  */
 export function ownMessage(output: readonly string[], named = true): string {
-  const lines = withoutList(withoutFields(output.map((line) => readableLine(line, longest))));
+  const lines = withoutList(withoutErrorFields(output.map((line) => readableLine(line, longest))));
   const summary = messageFromTestTool(lines, maxLines, (line) => trace.test(line), named);
   if (summary !== undefined) return clip(summary, longest);
   const error = buildError(lines) ?? fatalException(lines);
@@ -54,18 +55,4 @@ function withoutList(lines: readonly string[]): readonly string[] {
   const end = lines.findLastIndex((line) => line.startsWith("test result: FAILED"));
   const start = lines.lastIndexOf("failures:", end);
   return end < 0 || start < 0 ? lines : [...lines.slice(0, start), ...lines.slice(end + 1)];
-}
-
-/** Removes the error properties that Node prints in braces after a stack trace. */
-function withoutFields(lines: readonly string[]): string[] {
-  let inside: string | undefined;
-  return lines.filter((line) => {
-    if (inside !== undefined) {
-      if (line.trimEnd() === `${inside}}`) inside = undefined;
-      return false;
-    }
-    const opened = /^(\s*) {4}at .* \{$/.exec(line);
-    inside = opened?.[1];
-    return true;
-  });
 }

@@ -8,7 +8,13 @@ import { failureMessage } from "../../../engine/failure";
 import { signs } from "../cell/meanwhile";
 
 /** The timeout for copying one folder, in seconds. */
-const copyTimeout = 600;
+export const copyTimeout = 600;
+
+interface CopySite {
+  /** The folder of the container to which targets are relative. */
+  readonly root?: string;
+  readonly engine?: string | undefined;
+}
 
 /**
  * Copies a file or folder into a container, preserving owners and modes. Used if the engine cannot mount the
@@ -20,6 +26,7 @@ export async function copyInto(
   { source, target }: MountSpec,
   wanted: (file: string) => boolean,
   signal: AbortSignal,
+  { root = "/", engine }: CopySite = {},
 ): Promise<void> {
   const { Pack } = await import("tar");
   const [cwd, name] = [path.dirname(source), path.basename(source)];
@@ -34,22 +41,34 @@ export async function copyInto(
   });
   const stdin = Readable.from(archive.end(name));
   const unreadable = new Promise<never>((_, reject) => stdin.once("error", reject));
-  const copied = dockerStream(["cp", "-", `${container}:/`], { timeout: copyTimeout, signal, stdin });
+  const copied = dockerStream(["cp", "-", `${container}:${root}`], {
+    timeout: copyTimeout,
+    engine,
+    signal,
+    stdin,
+  });
   await Promise.race([copied, unreadable]);
 }
 
 /**
  * Copies the `upgraded` and `drilled` marker files into the test's container when they appear, because the
  * test may wait for them.
+ * @param site the output folder in the container, if its path is not `out`
  * @returns a function that stops the copying, and returns a warning for each file that could not be copied
  */
-export function forwardMarkerFiles(container: string, out: string, signal: AbortSignal): () => string[] {
+export function forwardMarkerFiles(
+  container: string,
+  out: string,
+  signal: AbortSignal,
+  site?: CopySite,
+): () => string[] {
   const warnings: string[] = [];
   const awaited = new Set(signs.map((name) => path.join(out, name)));
   const timer = setInterval(() => {
     for (const file of [...awaited].filter((one) => existsSync(one))) {
       awaited.delete(file);
-      copyInto(container, { source: file, target: file, readOnly: false }, () => true, signal).catch(
+      const target = site === undefined ? file : `/${path.basename(file)}`;
+      copyInto(container, { source: file, target, readOnly: false }, () => true, signal, site).catch(
         (error: unknown) =>
           warnings.push(`${path.basename(file)} could not be copied: ${failureMessage(error)}`),
       );

@@ -24,6 +24,7 @@ export async function prepareTest(
   run: string,
   { platform, ...options }: WorkOptions & { readonly platform?: string | undefined },
 ): Promise<string | undefined> {
+  if (test.service !== undefined) return undefined;
   const [program = ""] = test.command;
   const source = process.cwd();
   const { PATH: own } = test.env;

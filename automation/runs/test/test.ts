@@ -9,7 +9,7 @@ import type { Recording } from "../../observation/exchange/recording";
 import { located } from "../../clusters/inventory/host-addresses";
 import { noFramework } from "../../report/summary";
 import { warningsWith } from "../../report/warnings";
-import { type ChildOptions, runChild } from "../../system/child-process";
+import { runChild } from "../../system/child-process";
 import { Newest } from "../../system/newest";
 import type { CellJob, LineBatch } from "../../worker/protocol";
 import type { TestOutcome } from "../../observation/evidence/facts";
@@ -21,6 +21,11 @@ import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
 import { createTestContainer, removeTestContainer } from "./test-container";
 import type { StartedTest } from "./test-start";
+import { testNodeIn } from "../../../plan/user-dependencies";
+import { onTheirHost } from "../cell/user-containers";
+import { watchOtherMasters } from "./other-masters";
+import type { TestProcess } from "./test-process";
+import { serviceProcess } from "./test-service";
 
 interface TestOptions {
   /** The key of the master that was the leader at the most recent check. */
@@ -37,13 +42,6 @@ interface TestOptions {
   readonly onLine: (line: string) => void;
   /** Periodically receives the newest lines. */
   readonly onLines: (batch: LineBatch) => void;
-}
-
-/** The process that runs a test: its own command, or the Docker client that is attached to its container. */
-interface TestProcess extends Pick<ChildOptions, "argv" | "env"> {
-  /** Makes the files that the test wrote available to the user. Returns any warnings. */
-  readonly collectFiles?: () => Promise<string[]>;
-  readonly remove?: () => Promise<void>;
 }
 
 /** Milliseconds between progress reports from a test. */
@@ -68,8 +66,7 @@ export async function runTest(job: CellJob, options: TestOptions): Promise<TestO
     ...{ env: job.test.env, image: job.testImage, libmesos: job.libmesos },
   };
   const noLeader = (): Error => new Error(`${spec.name} lost its leading master before the test began`);
-  return await withAccess(plan, { ...test, leader, noLeader, signal }, async (access) => {
-    const command = await testProcess(job, access, signal);
+  const run = async (command: TestProcess): Promise<TestOutcome> => {
     const lag = spec.masters.count > 1 ? recorderLag.several : recorderLag.oneMaster;
     const progress = new PacedLines(pause, options.recording === undefined ? 0 : lag, options.onLines);
     try {
@@ -78,7 +75,15 @@ export async function runTest(job: CellJob, options: TestOptions): Promise<TestO
       progress.flush();
       await command.remove?.();
     }
-  });
+  };
+  const container = testNodeIn(plan.readiness.nodes)?.container;
+  if (container !== undefined)
+    return await onTheirHost(plan, async (_, engine) =>
+      run(await serviceProcess(job, { container, engine }, signal)),
+    );
+  return await withAccess(plan, { ...test, leader, noLeader, signal }, async (access) =>
+    run(await testProcess(job, access, signal)),
+  );
 }
 
 async function testProcess(job: CellJob, access: ClusterAccess, signal: AbortSignal): Promise<TestProcess> {
@@ -107,7 +112,7 @@ async function testProcess(job: CellJob, access: ClusterAccess, signal: AbortSig
 
 async function runAndObserve(
   { change, test, out }: CellJob,
-  { argv, env, collectFiles }: TestProcess,
+  { argv, env, confirm, collectFiles, copyResults }: TestProcess,
   progress: PacedLines,
   options: TestOptions,
 ): Promise<TestOutcome> {
@@ -115,9 +120,10 @@ async function runAndObserve(
   const { started, recording, secrets, signal } = options;
 
   // Note what exists before the command, so that only its own work counts.
-  const copyJunit = trackProjectJunit(test, { project: process.cwd(), out });
+  const copyJunit = copyResults ?? trackProjectJunit(test, { project: process.cwd(), out });
   const contactSoFar = test.framework === false ? undefined : await observeContact(located(plan).readiness);
   if (started !== undefined) await recording?.beginCommand();
+  await using masters = started && watchOtherMasters(plan);
 
   const newest = new Newest<string>(linesForMessage);
   const onLine = (line: string): void => {
@@ -127,19 +133,21 @@ async function runAndObserve(
   };
   const log = path.join(out, "test.log");
   options.onStart?.();
-  const end = await runChild({ argv, env, timeout: test.timeout, signal, log, secrets, onLine });
+  const exit = await runChild({ argv, env, timeout: test.timeout, signal, log, secrets, onLine });
+  const end = (await confirm?.(exit)) ?? exit;
 
   const [commandContact, withContainers] = signal.aborted
     ? []
     : await Promise.all([contactSoFar?.(), started?.contact?.()]);
   const contact = withContainers ?? commandContact;
+  const otherMasters = await masters?.end(contact !== "framework" && !signal.aborted);
   const reach = (await recording?.reach()) ?? { seen: false, gap: "test.record is false" };
 
   // The filter must know every value that the test sent before any of the test's text is read.
   const unasked = await learnWhatWasSent(plan, recording, secrets, signal);
   const lastLines = newest.items().map((line) => secrets.text(line));
   const fileWarnings = await collectFiles?.();
-  const uncopied = copyJunit();
+  const uncopied = await copyJunit();
   const { tests, unread, warnings } =
     test.junit === undefined
       ? { tests: undefined, unread: [], warnings: [] }
@@ -156,6 +164,7 @@ async function runAndObserve(
     contact,
     ...(withContainers === undefined ? {} : { commandContact }),
     reach,
+    ...(otherMasters && { otherMasters }),
     warnings: [
       warningsWith("incomplete-log", end.incomplete && `test.log is incomplete: ${end.incomplete}`),
       warningsWith("unanswered-node", unasked),

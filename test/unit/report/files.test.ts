@@ -141,6 +141,7 @@ describe("report file reading and writing", () => {
     const { items } = schema.properties.cells;
     const optional = [
       "drill",
+      "failedTasks",
       "refusals",
       "confirm",
       "cluster",

@@ -61,3 +61,18 @@ export function messagesOf({ exchange }: Evidence): readonly Message[] {
 export function completeExchange({ exchange }: Evidence): readonly Message[] | undefined {
   return exchange?.gaps.every(({ minor }) => minor === true) === true ? exchange.messages : undefined;
 }
+
+/** Says how to correct `LIBPROCESS_IP`, if the libmesos scheduler that announces `address` is in a container of the user's. */
+export function libprocessRemedy(evidence: Evidence, address: string): string | undefined {
+  const [ip = ""] = address.split(":");
+  const { plan } =
+    nodesWithRole(evidence, "user").find(
+      ({ env, log }) =>
+        ["LIBPROCESS_IP", "LIBPROCESS_ADVERTISE_IP"].some((name) => env.includes(`${name}=${ip}`)) ||
+        firstMatch(log, /driver bound to loopback interface/) !== undefined,
+    ) ?? {};
+  return (
+    plan &&
+    `leave the LIBPROCESS_ variables to us: check containers.${plan.key}.environment and its entrypoint`
+  );
+}

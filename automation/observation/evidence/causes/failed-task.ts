@@ -1,5 +1,5 @@
 import { taskFile, type TaskOutput } from "../evidence";
-import { lastOwnLine, linesOf } from "../task-output";
+import { lastOwnLine, closingMessage } from "../task-output";
 import { failureMessageOf, type Cause } from "./cause";
 
 const bad = ["TASK_FAILED", "TASK_LOST", "TASK_GONE"];
@@ -30,7 +30,7 @@ export const failedTask: Cause = {
     // that the test expected.
     const lines = failureMessageOf(test)?.split("\n") ?? (test?.lines ?? []).map(({ text }) => text);
     const isNamed = (task: TaskOutput): boolean =>
-      [task.id, endOf(task)].some(
+      [task.id, closingMessage(task)].some(
         (text) => text !== undefined && lines.some((line) => containsWholeWords(line, text)),
       );
     const named = failed.filter(isNamed);
@@ -48,13 +48,6 @@ export const failedTask: Cause = {
   },
 };
 
-/** Returns the executor's closing message, such as `Command exited with status 3`. */
-function endOf({ stdout, stderr }: TaskOutput): string | undefined {
-  return linesOf(`${stderr}\n${stdout}`)
-    .flatMap((line) => /Command (?:exited|terminated) with .*?(?= \(pid|$)/.exec(line)?.[0] ?? [])
-    .at(-1);
-}
-
 /**
  * Whether the line contains the text as whole words. A substring match is not enough, because a task's id may
  * be as short as `a`.
@@ -70,5 +63,5 @@ function containsWholeWords(line: string, text: string): boolean {
 function describeEnd(task: TaskOutput): string {
   const last = lastOwnLine(task);
   const lastOutput = last === undefined ? "it wrote nothing" : `its last line: ${last.trim()}`;
-  return [endOf(task), lastOutput].filter((part) => part !== undefined).join("; ");
+  return [closingMessage(task), lastOutput].filter((part) => part !== undefined).join("; ");
 }

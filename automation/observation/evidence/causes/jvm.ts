@@ -1,8 +1,8 @@
 import { oneLine } from "../../../report/text";
 import type { Evidence, TaskOutput } from "../evidence";
-import { completeExchange, firstMatch, nodesWithRole, type Cause } from "./cause";
+import { completeExchange, firstMatch, nodesWithRole, type Cause, libprocessRemedy } from "./cause";
 
-const notLoaded =
+export const notLoaded =
   /Failed to load native Mesos library|no mesos in java\.library\.path|Could not initialize class org\.apache\.mesos\.Mesos\w+Driver/;
 
 /** The difference between a class file version and its Java release. For example, Java 17 writes version 61. */
@@ -86,7 +86,7 @@ export const unreachableScheduler: Cause = {
     const remedy = address.startsWith(`${evidence.plan.network?.gateway}:`)
       ? "allow connections from the cluster's network in this machine's firewall"
       : "set LIBPROCESS_IP to MESOS_MATRIX_HOST_IP";
-    return `the master cannot connect back to the scheduler at ${address}\n  ${remedy}, or use test.image`;
+    return `the master cannot connect back to the scheduler at ${address}\n  ${libprocessRemedy(evidence, address) ?? `${remedy}, or use test.image`}`;
   },
 };
 

@@ -10,6 +10,9 @@ import { testCauses } from "./test";
 import { unknownCause } from "../../../report/summary";
 import type { LikelyCause } from "../facts";
 import { userContainerFailed } from "./user-containers";
+import { containerMisconfigured } from "./container-advice";
+import { otherMaster } from "./other-master";
+import { testNodeIn } from "../../../../plan/user-dependencies";
 
 /**
  * The detectors for all known causes of failure. The first match wins, so specific detectors come before
@@ -22,7 +25,9 @@ export const causes: readonly Cause[] = [
   ...clusterCauses,
   ...endCauses.map(despiteFailovers),
   ...securedCauses,
+  otherMaster,
   ...testCauses,
+  containerMisconfigured,
   loggedCrash,
 ];
 
@@ -31,7 +36,10 @@ export const causes: readonly Cause[] = [
  * rather than a guess.
  */
 export function likelyCause(gathered: Evidence): LikelyCause {
-  const evidence = { ...gathered, engine: gathered.engine.filter((one) => !wasIntended(one, gathered)) };
+  const evidence = withoutEndOfService({
+    ...gathered,
+    engine: gathered.engine.filter((one) => !wasIntended(one, gathered)),
+  });
   for (const { id, find } of causes) {
     const text = find(evidence);
     if (text !== undefined) return { id, text };
@@ -39,6 +47,20 @@ export function likelyCause(gathered: Evidence): LikelyCause {
   return {
     id: unknownCause,
     text: `not known\n  read test.log and story.txt in ${evidence.folder ?? evidence.plan.cluster}/, or run again with --keep on-failure and inspect the cluster`,
+  };
+}
+
+/** The exit of `test.service` is the failure itself, and not its cause, unless it ran out of memory. */
+function withoutEndOfService(evidence: Evidence): Evidence {
+  const { plan, nodes, engine } = evidence;
+  const key = testNodeIn(plan.readiness.nodes)?.key;
+  const service = nodes.find((node) => node.plan.key === key);
+  if (service === undefined || service.fate?.outOfMemory === true) return evidence;
+  const fate = { status: "running", exitCode: 0, restarts: 0, outOfMemory: false, error: "" };
+  return {
+    ...evidence,
+    nodes: nodes.map((node) => (node === service ? { ...node, fate } : node)),
+    engine: engine.filter(({ node }) => node !== key),
   };
 }
 

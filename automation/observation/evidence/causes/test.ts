@@ -8,7 +8,8 @@ import { missingEndpoint, unknownCall, unnamedPath } from "./refused";
 import { killedDuringTest } from "./start";
 import { unacknowledged } from "./unacknowledged";
 import { unknownField } from "./unknown-field";
-import { firstMatch, messagesOf, nodesWithRole, type Cause } from "./cause";
+import { firstMatch, messagesOf, nodesWithRole, type Cause, libprocessRemedy } from "./cause";
+import { testNodeIn } from "../../../../plan/user-dependencies";
 
 /** Detectors for problems that make a framework fail or hang even though the cluster is healthy. */
 export const testCauses: readonly Cause[] = [
@@ -21,7 +22,7 @@ export const testCauses: readonly Cause[] = [
       const seen = messagesOf(evidence).find(({ pid = "" }) => /@(?:127\.|\[::1\])/.test(pid));
       if (warned === undefined && seen === undefined) return undefined;
       const where = oneLine(seen?.pid?.split("@")[1] ?? "127.0.0.1", 80);
-      return `the framework is bound to ${where}, where no master can reach it\n  set LIBPROCESS_IP to MESOS_MATRIX_HOST_IP`;
+      return `the framework is bound to ${where}, where no master can reach it\n  ${libprocessRemedy(evidence, where) ?? "set LIBPROCESS_IP to MESOS_MATRIX_HOST_IP"}`;
     },
   },
   ...jvmCauses,
@@ -60,12 +61,17 @@ export const testCauses: readonly Cause[] = [
     id: "missing-module",
     title: "a test whose program lacks a module",
     source: "messages of Python and Node.js",
-    find: ({ test }) => {
+    find: ({ test, plan }) => {
+      const service = testNodeIn(plan.readiness.nodes)?.key;
+      const remedy =
+        service === undefined
+          ? "install it, or run mesos-matrix in the environment in which you normally run your tests"
+          : `add it to the image of containers.${service}`;
       const [, name] =
         firstMatch(test?.lines ?? [], /(?:No module named|Cannot find module) '?([\w./@-]+)/) ?? [];
       return name === undefined
         ? undefined
-        : `the test needs the module ${name}, which is not installed where it ran\n  install it, or run mesos-matrix in the environment in which you normally run your tests`;
+        : `the test needs the module ${name}, which is not installed where it ran\n  ${remedy}`;
     },
   },
   unknownCall,

@@ -1,10 +1,13 @@
-import { withoutLogNoise } from "../../../../mesos/log-noise";
 import { failsHealthCheck, troubleOf } from "../../../../readiness/user-trouble";
 import type { Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
 import { securityProblem } from "./secured";
+import { oneLine } from "../../../report/text";
+import { crashOutput } from "../crash-output";
+import { adviceFor } from "./container-advice";
 
-const quotedLines = 3;
+/** A cause is cut at a fixed length, and its advice comes last. */
+const longestQuote = 330;
 
 /** Detects a failure of one of the user's own containers. */
 export const userContainerFailed: Cause = {
@@ -22,17 +25,20 @@ export const userContainerFailed: Cause = {
     const first = exited[0] ?? troubled[0];
     if (first === undefined) return undefined;
     const { node, what } = first;
-    const advice = securityProblem(evidence) ?? `read ${node.plan.name}.log`;
+    const advice =
+      securityProblem(evidence) ?? adviceFor(node, evidence)?.remedy ?? `read ${node.plan.name}.log`;
     return `your container ${node.plan.key} ${what}. ${quotedOutput(node, evidence)}\n  ${advice}`;
   },
 };
 
 function quotedOutput({ plan, log }: NodeEvidence, { up }: Evidence): string {
-  const lines = withoutLogNoise(log.map(({ text }) => text)).slice(-quotedLines);
+  const { lines, error } = crashOutput(log.map(({ text }) => text));
   if (lines.length === 0) return "It printed nothing";
   // The cell's reason already has the log of the container that kept the cluster from being ready.
   const isQuoted = up.kind === "not-ready" && up.message.includes(`container ${plan.name} `);
-  return isQuoted ? `Its last line: ${lines.at(-1) ?? ""}` : `Its last lines: ${lines.join(" | ")}`;
+  const [all, last = ""] = [lines.join(" | "), lines.at(-1)];
+  if (!isQuoted && all.length <= longestQuote) return `Its last lines: ${oneLine(all, longestQuote)}`;
+  return `Its ${(error ?? last) === last ? "last line" : "error"}: ${oneLine(error ?? last, longestQuote)}`;
 }
 
 function troubleIn({ plan, fate }: NodeEvidence, { plan: cluster, test, up }: Evidence): string | undefined {

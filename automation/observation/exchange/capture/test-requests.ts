@@ -4,10 +4,12 @@ import { bridgeOf, userAddressesIn } from "../../../../plan/user-places";
 import { isOwnQuery } from "../../../../readiness/dns";
 import { type Link, mesos, theTest } from "./contact-graph";
 import { isClientHello, offersTls13 } from "./tls/handshake";
+import { testNodeIn } from "../../../../plan/user-dependencies";
 
 const [tcp, udp] = [6, 17];
 const [syn, ack] = [2, 16];
 const zooKeeper = "zookeeper";
+const unknown: ReadonlyMap<string, string> = new Map();
 
 /**
  * The header by which an HTTP request shows that a node sent it. This matters only on ssh hosts, where the nodes share
@@ -70,6 +72,7 @@ export class TestRequests {
   readonly #apis: ReadonlyMap<string, string>;
   readonly #hasMesosDns: boolean;
   readonly #hasBridge: boolean;
+  readonly #hasService: boolean;
   /** The connections that have begun, but have not sent anything yet. */
   readonly #opened = new Set<string>();
   /** The test's connections to ZooKeeper. */
@@ -80,13 +83,16 @@ export class TestRequests {
   own: ReadonlyMap<string, string>;
 
   constructor(plan: ClusterPlan) {
-    const { containers } = plan;
+    // The container of `test.service` is the test, so it is neither a node nor one of the user's containers here.
+    const service = testNodeIn(plan.readiness.nodes)?.key;
+    const containers = plan.containers.filter(({ key }) => key !== service);
+    this.#hasService = service !== undefined;
     this.#plan = plan;
     this.#hasBridge = bridgeOf(plan) !== undefined;
     this.#nodes = new Set(containers.map(({ address }) => address));
     this.#apis = new Map(apiNodes(plan).map(({ address, port, role }) => [`${address}:${port}`, role]));
     this.#hasMesosDns = containers.some(({ role }) => role === "mesos-dns");
-    this.own = new Map(this.#hasBridge ? [] : Object.entries(userAddressesIn(plan)));
+    this.own = this.#hasBridge ? unknown : new Map(Object.entries(userAddressesIn({ ...plan, containers })));
   }
 
   /** Takes the next IPv4 packet. If it shows a request, returns who sent it to whom. */
@@ -131,7 +137,7 @@ export class TestRequests {
   }
 
   #mayBeOfTest({ from, to, toPort }: Packet): boolean {
-    if (this.#plan.network !== undefined) return !this.#mayBeNode(from);
+    if (this.#plan.network !== undefined || this.#hasService) return !this.#mayBeNode(from);
     if (!this.#hasBridge) return true;
     // A tunnel ends on its target's host. The user's containers send from their host's address to another host.
     const key = this.#keyAt(to);
@@ -177,7 +183,9 @@ export class TestRequests {
 
   /** Whether a sender is one of the user's containers. On an ssh host, all other senders have a node's address. */
   #isOwn(address: string): boolean {
-    return this.#hasBridge ? !this.#mayBeNode(address) : this.#keyAt(address) !== undefined;
+    // There, the service has an address only while it runs, so it is the sender that the engine did not name before.
+    const isComplete = !this.#hasBridge || (this.#hasService && this.own !== unknown);
+    return isComplete ? this.#keyAt(address) !== undefined : !this.#mayBeNode(address);
   }
 
   #keyAt(wanted: string): string | undefined {

@@ -2,6 +2,7 @@ import {
   caveats,
   findingLabel,
   omittedLines,
+  failedTaskLines,
   refusalLines,
   tiedFindings,
   tieText,
@@ -19,7 +20,7 @@ const longestLine = 1000;
  * @param anchorOf returns the id of the step that shows the finding with this index, if the page has one
  */
 export function differenceBox(cell: CellResult, anchorOf: (finding: number) => string | undefined): Markup {
-  if (cell.difference === undefined) return refusalBox(cell);
+  if (cell.difference === undefined) return mesosBoxes(cell);
   const { difference } = cell;
   const other = `${difference.against.displayName}, which passed`;
   const tied = tiedFindings(difference);
@@ -40,7 +41,7 @@ export function differenceBox(cell: CellResult, anchorOf: (finding: number) => s
     others.length === 0
       ? ""
       : markup`<details><summary>${untiedHeading(difference)}</summary><ul>${others}</ul></details>\n`;
-  return markup`<div class="difference ${difference.outcome}">${heading}${items}${caveats(difference, cell).map(remark)}${folded}</div>\n${refusalBox(cell)}`;
+  return markup`<div class="difference ${difference.outcome}">${heading}${items}${caveats(difference, cell).map(remark)}${folded}</div>\n${mesosBoxes(cell)}`;
 }
 
 /** Renders the change between two releases that accounts for a finding. */
@@ -49,11 +50,14 @@ export function knownChange({ change }: CellDifference["findings"][number]): Mar
   return markup`<span class="seen">${line(`Since ${change.since}: ${change.fact} (${change.source})`)}</span>`;
 }
 
-function refusalBox(cell: CellResult): Markup {
-  const [heading, ...lines] = refusalLines(cell, Infinity);
+function mesosBoxes(cell: CellResult): Markup {
+  return markup`${listBox(failedTaskLines(cell, Infinity))}${listBox(refusalLines(cell, Infinity))}`;
+}
+
+function listBox([heading, ...lines]: readonly string[]): Markup {
   if (heading === undefined) return markup``;
   const items = lines.map((text) => markup`<li>${line(text.trim())}</li>\n`);
-  return markup`<div class="difference"><h4>${heading.replace(/:$/, "")}</h4><ul>${items}</ul></div>\n`;
+  return markup`<div class="difference"><h4>${capitalized(heading.replace(/:$/, ""))}</h4><ul>${items}</ul></div>\n`;
 }
 
 function remark(text: string): Markup {

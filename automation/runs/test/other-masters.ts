@@ -1,0 +1,75 @@
+// Finds the user's containers that run a Mesos master of their own, by what they do rather than by their names.
+import { setTimeout as pause } from "node:timers/promises";
+import { containerProcesses } from "../../../engine/docker-queries";
+import { dockerStream } from "../../../engine/docker-stream";
+import { errorMessage } from "../../../engine/error-message";
+import { announcedMaster, isMasterProcess } from "../../../mesos/master-signs";
+import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
+import type { OtherMasters } from "../../observation/evidence/facts";
+import { onTheirHost } from "../cell/user-containers";
+
+export interface MasterWatch extends AsyncDisposable {
+  /** @param readsLogs whether to search the logs too, for a master that has another name or ran only briefly */
+  readonly end: (readsLogs: boolean) => Promise<OtherMasters>;
+}
+
+/** The engine runs `ps` for each container, so the pauses grow. In milliseconds. */
+const pauses = { first: 1000, longest: 10_000 };
+const logSeconds = 60;
+
+/** Lists the containers' processes from time to time, because a test may start a master, and stop it again. */
+export function watchOtherMasters(plan: ClusterPlan): MasterWatch {
+  const stop = new AbortController();
+  const found = new Set<string>();
+  const look = async ({ key, container }: ReadinessNode, engine: string | undefined): Promise<void> => {
+    // A container may exit at any moment. Its log remains.
+    const processes = await containerProcesses(container, { engine }).catch(() => []);
+    if (processes.some(isMasterProcess)) found.add(key);
+  };
+  const watching = onTheirHost(plan, async (nodes, engine) => {
+    const lookAtAll = (): Promise<unknown> => Promise.all(nodes.map((node) => look(node, engine)));
+    await lookAtAll();
+    for (
+      let wait = pauses.first;
+      !stop.signal.aborted && found.size === 0;
+      wait = Math.min(wait * 1.2, pauses.longest)
+    ) {
+      await pause(wait, undefined, { signal: stop.signal }).catch(() => undefined);
+      await lookAtAll();
+    }
+  }).then(() => undefined, errorMessage);
+  const finish = (): Promise<string | undefined> => {
+    stop.abort();
+    return watching;
+  };
+  return {
+    end: async (readsLogs) => {
+      const gap = await finish();
+      if (found.size > 0 || !readsLogs || gap !== undefined) return { keys: [...found].sort(), gap };
+      return mastersInLogs(plan).then(
+        (keys) => ({ keys }),
+        (error: unknown) => ({ keys: [], gap: errorMessage(error) }),
+      );
+    },
+    [Symbol.asyncDispose]: async () => {
+      await finish();
+    },
+  };
+}
+
+async function mastersInLogs(plan: ClusterPlan): Promise<string[]> {
+  // A test may print the log of one of our masters.
+  const ours = plan.readiness.nodes.flatMap(({ role, address, port }) =>
+    role === "master" ? `${address}:${port}` : [],
+  );
+  const found = new Set<string>();
+  const read = ({ key, container }: ReadinessNode, engine: string | undefined): Promise<unknown> => {
+    const onLine = (line: string): void => {
+      const address = announcedMaster(line);
+      if (address !== undefined && !ours.includes(address)) found.add(key);
+    };
+    return dockerStream(["logs", container], { engine, both: true, timeout: logSeconds, onLine });
+  };
+  await onTheirHost(plan, (nodes, engine) => Promise.all(nodes.map((node) => read(node, engine))));
+  return [...found].sort();
+}

@@ -1,0 +1,80 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import { verdictTable } from "../../automation/report/formats/table";
+import { runMatrix } from "./containers-example";
+import { Scratch } from "./harness";
+import { askMaster, awaitSubscription, shellContainer, subscribe } from "./shell-containers";
+
+const inScheduler = (script: string): string =>
+  `docker exec "$MESOS_MATRIX_CLUSTER-scheduler" sh -c '${script}'`;
+
+describe("a cell with another Mesos master among its containers", () => {
+  const outcome = async (master: string, MASTER: string): Promise<unknown[]> => {
+    using scratch = new Scratch();
+    const containers = {
+      brain: await shellContainer(`${master} --work_dir=/tmp/master & wait`),
+      scheduler: await shellContainer(subscribe, { environment: { MASTER } }),
+    };
+    const command = ["sh", "-c", `${askMaster} && ${inScheduler(awaitSubscription)}`];
+    const { code, report } = await runMatrix(scratch, { command, cluster: { containers } });
+    return [code, report.cells[0]?.untested, report.cells[0]?.reason.split("\n")[0]];
+  };
+  const ran = "your container brain ran another Mesos master";
+  const untested = [5, true, `${ran}, and no framework registered with the cell's`];
+
+  it("is untested if the scheduler used that master, even a silent one", async () => {
+    assert.deepEqual(await outcome("mesos-master --quiet", "brain:5050"), untested);
+  });
+
+  it("is untested if that master's program has another name @long", async () => {
+    assert.deepEqual(await outcome("exec -a thinker mesos-master", "brain:5050"), untested);
+  });
+
+  it("passes if the scheduler used the cell's master @long", async () => {
+    assert.deepEqual(await outcome("mesos-master", "${MESOS_MATRIX_MASTER}"), [0, undefined, ran]);
+  });
+});
+
+describe("the summary of a first failure", () => {
+  const launch = `
+    const { TestScheduler } = require(${JSON.stringify(require.resolve("../integration/scheduler"))});
+    TestScheduler.subscribe(process.env.MESOS_MATRIX_MASTER).then(async (scheduler) => {
+      await scheduler.launch("work", "true", 0.1, { command: { value: "true", uris: [{ value: "/no/worker.sh" }] } });
+      await scheduler.reached("work", "TASK_FAILED");
+      console.log("expected 1 result, got 0");
+      process.exit(1);
+    });`;
+
+  for (const record of [true, false])
+    it(`quotes why Mesos failed a task that the test does not mention${record ? "" : ", without a record @long"}`, async () => {
+      using scratch = new Scratch();
+      const { report } = await runMatrix(scratch, {
+        command: ["node", scratch.file("test.js", launch)],
+        test: { record },
+      });
+      assert.match(verdictTable(report), /work: TASK_FAILED.*Failed to fetch all URIs.*\/no\/worker\.sh/);
+      for (const file of ["report.html", "report.md", "junit.xml"])
+        assert.match(
+          readFileSync(path.join(report.out, file), "utf8"),
+          /asks that failed[^]*Failed to fetch all URIs/,
+          file,
+        );
+    });
+
+  it("names the variable of a container whose address for the master leads nowhere @long", async () => {
+    using scratch = new Scratch();
+    const scheduler = await shellContainer(subscribe, {
+      environment: { MASTER: "127.0.0.1:5050" },
+      healthcheck: { test: "test -e /tmp/events" },
+    });
+    const { report } = await runMatrix(scratch, {
+      command: ["false"],
+      cluster: { containers: { scheduler } },
+    });
+    assert.match(
+      verdictTable(report),
+      /logged: curl.*\n.*MESOS_MATRIX_MASTER\} in containers\.scheduler\.environment\.MASTER/,
+    );
+  });
+});
