@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, symlinkSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import {
   type ClusterSettings,
@@ -85,6 +86,51 @@ describe("startCluster", () => {
     assert.ok((await fetch(`${cluster.leaderUrl}/health`)).ok);
     await assert.rejects(cluster.saveEvidence(), /no folder was given/);
     assert.ok(existsSync(path.join(await cluster.saveEvidence(project.path), "cluster.json")));
+  });
+
+  it("keeps a secured cluster's secrets out of its evidence, also those that the test wrote @long", async () => {
+    using project = new Scratch();
+    const user = uniqueName("planted");
+    const acls = JSON.stringify({ run_tasks: [{ principals: { values: [user] }, users: { type: "NONE" } }] });
+    await using cluster = await startCluster({
+      ...settings,
+      name: uniqueName("secured"),
+      tls: true,
+      authentication: true,
+      masters: { flags: { acls: { secret: { file: project.file("acls.json", acls) } } } },
+    });
+    const { MESOS_MATRIX_OUT: out = "", MESOS_MATRIX_SECRET: password = "" } = cluster.env;
+    const key = execFileSync(
+      "docker",
+      ["exec", `${cluster.name}-master-1`, "sh", "-c", 'cat "$LIBPROCESS_SSL_KEY_FILE"'],
+      { encoding: "utf8" },
+    );
+    const basic = btoa(`test:${password}`);
+    writeFileSync(
+      path.join(out, "test.txt"),
+      `kept ${JSON.stringify(cluster.env)}\nAuthorization: Basic ${basic}\n${acls}\n${key}`,
+    );
+    writeFileSync(path.join(out, "test.bin"), Buffer.of(0, 255, 10));
+    const framework = await start(
+      ["node_modules/.bin/node", path.join(root, "examples/node-framework/main.js")],
+      { env: cluster.env },
+    ).ended;
+    assert.equal(framework.code, 0, framework.stderr);
+
+    const parent = path.join(project.path, "evidence");
+    const [first, second] = await Promise.all([cluster.saveEvidence(parent), cluster.saveEvidence(parent)]);
+    assert.match(readFileSync(path.join(first, "story.txt"), "utf8"), /TASK_FINISHED/);
+    assert.match(readFileSync(path.join(first, "test.txt"), "utf8"), /^kept /);
+    assert.deepEqual(readFileSync(path.join(first, "test.bin")), Buffer.of(0, 255, 10));
+    const secrets = Object.entries({ password, basic, acls, key: key.split("\n")[2]! });
+    const leaks = readdirSync(parent, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .flatMap(({ parentPath, name }) => {
+        const text = readFileSync(path.join(parentPath, name), "utf8");
+        return secrets.flatMap(([kind, secret]) => (text.includes(secret) ? `${kind} in ${name}` : []));
+      });
+    assert.deepEqual(leaks, []);
+    assert.notEqual(first, second, "each call has its own folder");
   });
 
   it("lets a script exit that never stops its cluster, and then removes the cluster @long", async () => {

@@ -1,8 +1,10 @@
-import { cpSync, mkdirSync } from "node:fs";
+import { cpSync, lstatSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
+import { errorMessage } from "../../../engine/error-message";
 import { failureMessage } from "../../../engine/failure";
 import { keyedFilter, newKey } from "../../../engine/redact";
 import { contentsOf } from "../../../plan/contents";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import { learnPlan, learnVariablesOf } from "../../../plan/hidden/in-cluster";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { keepEvidence } from "../../observation/evidence/keep";
@@ -10,6 +12,7 @@ import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
 import { located } from "../../clusters/inventory/host-addresses";
 import { hideInFolder } from "../../runs/hide-secrets";
 import { unknownCause } from "../../report/summary";
+import { rewriteFile } from "../../system/rewrite-file";
 import { generatedSecrets, readContents } from "../../system/secrets";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 
@@ -42,18 +45,11 @@ export async function saveEvidence(
 ): Promise<SavedEvidence> {
   const { spec, plan } = cluster;
   const ended = new Date().toISOString();
-  // The time is needed in the name, because a warm cluster keeps its name from test to test.
-  const folder = path.join(parent, `${ended.replaceAll(/[-:]|\.\d+/g, "")}-${spec.name}`);
   const outcome = { code: undefined, signal: undefined, timedOut: false };
   const test = since === undefined ? undefined : { started: since, ended, outcome, lines: [] };
   try {
-    mkdirSync(folder, { recursive: true });
-    cpSync(out, folder, {
-      recursive: true,
-      filter: (file) => !path.basename(file).startsWith(".mesos-matrix"),
-    });
     const { secrets } = readContents(contentsOf(spec).filter(({ secret }) => secret));
-    const source = { plan: located(plan), out: folder };
+    const reachable = located(plan);
     const filter = keyedFilter(newKey()).declare([
       ...Object.values(secrets),
       ...generatedSecrets(spec),
@@ -61,11 +57,15 @@ export async function saveEvidence(
     ]);
     learnPlan(plan, filter);
     learnVariablesOf(spec, filter);
-    const unasked = test === undefined ? [] : await learnFromNodes(source.plan, filter);
-    const { cause, warnings } = await keepEvidence(source, up, test, filter);
+    const unasked = test === undefined ? [] : await learnFromNodes(reachable, filter);
+    // The time is needed in the name, because a warm cluster keeps its name from test to test.
+    const folder = newFolder(path.join(parent, `${ended.replaceAll(/[-:]|\.\d+/g, "")}-${spec.name}`));
+    const unfiltered = copyTestFiles(out, folder, filter);
+    const { cause, warnings } = await keepEvidence({ plan: reachable, out: folder }, up, test, filter);
     const likely = cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
     const notes = [
       ...unasked,
+      ...unfiltered,
       ...warnings,
       ...hideInFolder(folder, filter),
       ...likely,
@@ -75,4 +75,43 @@ export async function saveEvidence(
   } catch (error) {
     return { notes: [`the evidence could not be saved: ${failureMessage(error)}`] };
   }
+}
+
+/** Adds a number if the folder exists, because two tests can fail within a second. */
+function newFolder(wanted: string): string {
+  for (let i = 1; ; i++) {
+    const folder = i === 1 ? wanted : `${wanted}-${i}`;
+    if (mkdirSync(folder, { recursive: true }) !== undefined) return folder;
+  }
+}
+
+/**
+ * Copies what the borrower wrote, and hides the known secrets in every text file. Unlike a cell, a loan does not say
+ * which files are reports.
+ * @returns a warning for each file that could not be filtered
+ */
+function copyTestFiles(out: string, folder: string, filter: SecretFilter): string[] {
+  const files: string[] = [];
+  cpSync(out, folder, {
+    recursive: true,
+    filter: (file) => {
+      if (path.basename(file).startsWith(".mesos-matrix")) return false;
+      if (lstatSync(file).isFile()) files.push(path.relative(out, file));
+      return true;
+    },
+  });
+  return files.flatMap((name) => {
+    // Our own file is filtered later, value by value.
+    if (name === "cluster.json") return [];
+    let isBinary = false;
+    try {
+      rewriteFile(path.join(folder, name), (bytes) => {
+        isBinary ||= bytes.includes(0);
+        return isBinary ? bytes : Buffer.from(filter.known(bytes.toString("latin1")), "latin1");
+      });
+      return [];
+    } catch (error) {
+      return `${name} may contain secrets, because it could not be filtered: ${errorMessage(error)}`;
+    }
+  });
 }
