@@ -31,6 +31,7 @@ export const seconds: Kind = {
   accepts: (value) =>
     typeof value === "string" ? parseDuration(value) !== undefined : typeof value === "number" && value >= 0,
 };
+export const internal: Kind = { wanted: "anything", accepts: () => true, isHidden: true };
 export const abortSignal: Kind = {
   wanted: "an AbortSignal",
   accepts: (value) => isObject(value) && "aborted" in value,
@@ -125,9 +126,11 @@ export function requirePlain(
     const cure =
       classOf(value) === "Promise"
         ? "await it first"
-        : typeof value === "function" && ["test", "test.command"].includes(formatPath(path))
-          ? 'write test: { command: ["npm", "test"] }, or pass the function to withCluster'
-          : "pass only strings, numbers, booleans, arrays and plain objects";
+        : classOf(value) === "URL"
+          ? "pass a string, such as fileURLToPath(url)"
+          : typeof value === "function" && ["test", "test.command"].includes(formatPath(path))
+            ? 'write test: { command: ["npm", "test"] }, or pass the function to withCluster'
+            : "pass only strings, numbers, booleans, arrays and plain objects";
     throw new ConfigError([argumentProblem(call, path, message, cure)]);
   }
   for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value as object))

@@ -7,6 +7,7 @@ import {
   choice,
   count,
   flag,
+  internal,
   isObject,
   isWhole,
   type Kind,
@@ -47,10 +48,12 @@ export interface RunOptions extends RunMatrixOptions, InternalRunOptions {
 
 export const runReport: Kind = {
   wanted: "the awaited result of runMatrix, or that of readReport",
-  accepts: (value) => isObject(value) && Array.isArray(value.cells) && "exitCode" in value,
+  accepts: (value) =>
+    isObject(value) &&
+    Array.isArray(value.cells) &&
+    value.cells.every((cell) => isObject(cell) && "verdict" in cell) &&
+    "exitCode" in value,
 };
-
-const internal: Kind = { wanted: "anything", accepts: () => true, isHidden: true };
 
 const reporter = choice(["silent", "terminal", "verbose"]);
 const writtenReports = "every run writes junit.xml in report.out, and formatReport returns other formats";

@@ -24,6 +24,7 @@ function durationCure({ message }: Problem): string | undefined {
 function inScriptWords(text: string): string {
   return withLiterals(text)
     .replace("text, in quotes where YAML would read something else", "a string")
+    .replaceAll("a mapping from", "an object that maps")
     .replaceAll(/\ba mapping\b/g, "an object")
     .replaceAll(/\ba list\b/g, "an array");
 }

@@ -6,13 +6,30 @@ import { valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
 import { show } from "../../config/problems/wording";
 import type { ClusterSpec } from "../../config/spec";
-import { argumentProblem, checkArgument, text, withoutLines } from "./argument-checks";
+import {
+  argumentProblem,
+  checkArgument,
+  internal,
+  isObject,
+  objectOf,
+  requirePlain,
+  text,
+  withoutLines,
+} from "./argument-checks";
 import { asReleasedMatrix, type ReleasedMatrix } from "../runs/released";
 import type { ClusterConfig, MatrixConfig } from "./deprecated/config";
 import type { MatrixSettings } from "./matrix-settings";
 import type { ClusterSettings } from "./settings/cluster";
 
 const apiVersion = "mesos-matrix/v1";
+
+const overrideKinds = objectOf<ClusterOverrides>({
+  version: text,
+  name: text,
+  image: { ...text, accepts: (value) => text.accepts(value) || isObject(value) },
+  isUpgrade: internal,
+  build: internal,
+});
 
 /**
  * Validates the keys of a cluster file and builds a spec.
@@ -31,7 +48,7 @@ export function clusterSpec(cluster: object, name?: string): ClusterSpec {
   }
   const document = { apiVersion, kind: "Cluster", name, cluster };
   return withoutLines("cluster", () =>
-    parseCluster(JSON.stringify(document, null, 2), "cluster", { defaultName: name ?? "cluster" }),
+    parseCluster(jsonOf("clusterSpec", document), "cluster", { defaultName: name ?? "cluster" }),
   );
 }
 
@@ -45,11 +62,7 @@ export function matrixSpec(
   matrix: Omit<MatrixConfig, "name" | "cluster"> & Partial<MatrixConfig>,
 ): ReleasedMatrix;
 export function matrixSpec(matrix: object): ReleasedMatrix {
-  const json = JSON.stringify(
-    { apiVersion, kind: "Matrix", name: "matrix", cluster: {}, ...matrix },
-    null,
-    2,
-  );
+  const json = jsonOf("matrixSpec", { apiVersion, kind: "Matrix", name: "matrix", cluster: {}, ...matrix });
   return asReleasedMatrix(withoutLines("matrix", () => parseMatrix(json, "matrix")));
 }
 
@@ -60,5 +73,17 @@ export function matrixSpec(matrix: object): ReleasedMatrix {
  */
 export function readClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
   checkArgument("readClusterFile", "path", path, text);
-  return loadClusterFile(path, overrides);
+  // A released script may call `files.map(readClusterFile)`, which passes an index here.
+  if (isObject(overrides)) checkArgument("readClusterFile", "overrides", overrides, overrideKinds, "warn");
+  return loadClusterFile(path, overrides ?? {});
+}
+
+/** Refuses only the values that JSON fails on, because released scripts may pass others that it drops or converts. */
+function jsonOf(call: string, document: object): string {
+  try {
+    return JSON.stringify(document, null, 2);
+  } catch (error) {
+    requirePlain(call, document);
+    throw error;
+  }
 }

@@ -35,10 +35,15 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
   ["destroyCluster", [cluster], "destroyCluster: name: a value of type Object"],
   ["clusterSpec", [{ ...cluster, timings: "slow" }], "cluster: cluster.timings: "],
   ["matrixSpec", [{ ...matrix, cluster: {}, test: {} }], "matrix: test.command: "],
+  ["clusterSpec", [circular], "clusterSpec: cluster.masters: this object contains itself"],
+  ["matrixSpec", [{ ...matrix, name: 1n }], "matrixSpec: name: a value of type BigInt"],
+  ["formatReport", [{ cells: [undefined], exitCode: 0 }], "formatReport: report: a value of type Object"],
+  ["readClusterFile", ["a.yaml", { version: 1.11 }], "readClusterFile: overrides.version: 1.11 was given"],
   ["readClusterFile", [], "readClusterFile: path: undefined was given"],
 ];
 
 const remedies: typeof mistakes = [
+  ["runMatrix", [new URL("file:///matrix.yaml")], "fileURLToPath(url)"],
   ["startCluster", ["1.11.0"], 'pass { mesos: "1.11.0" }'],
   ["startCluster", [{ ...cluster, readyTimeout: 60000 }], 'write "60s" if you meant milliseconds'],
   ["startCluster", [{ ...cluster, readyTimeout: 60 }], 'write "60s" for seconds'],
