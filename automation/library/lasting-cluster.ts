@@ -74,7 +74,10 @@ export interface UpResult {
   readonly changes: readonly Change[];
   /** The addresses of its nodes and services, without tunnels. */
   readonly endpoints: Endpoints;
-  /** The URL of the master that was leading when the cluster became ready. */
+  /**
+   * The URL of the master that was leading when the cluster became ready. On other machines, the managed firewall admits
+   * only the cluster's own hosts, so use `mesos-matrix connect` from here.
+   */
   readonly leaderUrl: string;
 }
 

@@ -64,7 +64,8 @@ export interface StartedCluster extends RunningCluster {
   readonly startNode: (node?: string) => Promise<void>;
   /**
    * Saves the logs and Mesos' state in a new subfolder of `folder`, which defaults to the option `evidence`, and returns
-   * that subfolder's path. Call it when a test has failed, before `stop`.
+   * that subfolder's path. Call it when a test has failed, before `stop`. Secrets are hidden, except in binary files
+   * that you wrote to `MESOS_MATRIX_OUT`.
    * @throws ConfigError if neither names a folder
    * @throws PreconditionError if the evidence could not be saved
    */
@@ -122,6 +123,8 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
   const caller = { ...script, signal: AbortSignal.any([script.signal, stopping.signal]) };
   const pending = new Set<Promise<unknown>>();
   let access: Pick<Loan, "endpoints" | "env"> = loan;
+  // A lookup does not show that these are down: it needs a leader, and opens tunnels to stopped nodes too.
+  const killed = new Set<string>();
 
   const whileRunning = <T>(work: () => Promise<T>): Promise<T> => {
     if (stopping.signal.aborted)
@@ -135,8 +138,11 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
     pending.add(settled);
     return result;
   };
+  const update = ({ env, endpoints }: typeof access): void => {
+    access = { env, endpoints: [...killed].reduce(withNodeDown, endpoints) };
+  };
   const followLeader = async (): Promise<void> => {
-    if (!caller.signal.aborted) access = (await loan.reconnect()) ?? access;
+    if (!caller.signal.aborted) update((await loan.reconnect()) ?? access);
   };
   const stop = async (): Promise<void> => {
     // Abort any fault that the test did not await, so that it cannot restart a node during the removal.
@@ -179,8 +185,8 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
         const request = { node, whenTaskRuns: options.whenTaskRuns === true, restart: false };
         const outcome = await killNode(located(cluster.plan), request, caller);
         if (outcome.kind === "timeout") throw new ClusterError("not-ready", outcome.message);
-        // Without a leader, the endpoints cannot be looked up again.
-        access = { env: access.env, endpoints: withNodeDown(access.endpoints, outcome.killed) };
+        killed.add(outcome.killed);
+        update(access);
         await followLeader();
         return { killed: outcome.killed, leader: outcome.leader };
       }),
@@ -189,6 +195,8 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
         if (node !== undefined) checkArgument("startNode", "node", node, text);
         const { startNodes } = await import("../operations/start.js");
         const { problem } = await startNodes(located(cluster.plan), node, caller);
+        if (node === undefined) killed.clear();
+        else killed.delete(node);
         caller.signal.throwIfAborted();
         if (problem !== undefined) throw new ClusterError("not-ready", problem);
         await followLeader();

@@ -14,7 +14,7 @@ for (const version of ["1.4.3", "1.11.0"]) {
     after(() => cluster?.stop());
 
     it("reports its version", async () => {
-      const response = await fetch(`http://${cluster.env.MESOS_MATRIX_MASTER}/version`);
+      const response = await fetch(`${cluster.leaderUrl}/version`);
       assert.ok((await response.text()).includes(version));
     });
 

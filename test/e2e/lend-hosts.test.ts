@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { clusterSpec, withCluster } from "../../automation/library/automation";
+import {
+  type ClusterSettings,
+  clusterSpec,
+  destroyCluster,
+  previewCluster,
+  startCluster,
+  upCluster,
+  withCluster,
+} from "../../automation/library/automation";
 import { until } from "../integration/until";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
@@ -49,5 +57,51 @@ needsLab.describe("withCluster on an SSH host @long", function () {
     assert.match(readFileSync(path.join(scratch.path, folder, "story.txt"), "utf8"), /TASK_RUNNING/);
     await assert.rejects(fetch(`http://${master}/health`));
     assert.equal((await lab.host(1).must("sh", "-c", "docker ps -aq; docker volume ls -q")).trim(), "");
+  });
+});
+
+needsLab.describe("a script's plain settings with an SSH host @long", function () {
+  this.timeout(600_000);
+  let lab: Lab;
+  let settings: ClusterSettings;
+  const onHost = async (): Promise<string> =>
+    (await lab.host(1).must("sh", "-c", "docker ps -aq; docker volume ls -q")).trim();
+
+  before(async () => {
+    lab = await Lab.start([{ images: await clusterImages() }]);
+    const { address, hostKey } = lab.host(1);
+    settings = {
+      target: { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] },
+      mesos: { version: "1.11.0", image: "apache" },
+      agents: [{ resources: "cpus:1;mem:512" }],
+    };
+  });
+  after(() => lab[Symbol.asyncDispose]());
+
+  it("start a cluster whose nodes can be killed, started and read", async () => {
+    await using cluster = await startCluster({ ...settings, name: uniqueName("start-ssh") });
+    assert.ok((await fetch(`${cluster.leaderUrl}/health`)).ok);
+    await cluster.killNode("agent-1");
+    assert.deepEqual(
+      cluster.endpoints.agents.map(({ published }) => published),
+      [undefined],
+    );
+    await cluster.startNode("agent-1");
+    assert.ok((await fetch(`http://${cluster.endpoints.agents[0]!.published!}/health`)).ok);
+    assert.match(await cluster.logs("leader"), /re-?register/i);
+    await cluster.stop();
+    assert.equal(await onHost(), "");
+  });
+
+  it("create, preview and destroy a lasting cluster", async () => {
+    const lasting = { ...settings, name: uniqueName("up-ssh") };
+    try {
+      const { leaderUrl } = await upCluster(lasting);
+      assert.equal(new URL(leaderUrl).hostname, lab.host(1).address);
+      assert.deepEqual((await previewCluster(lasting)).changes, []);
+    } finally {
+      await destroyCluster(lasting.name);
+    }
+    assert.equal(await onHost(), "");
   });
 });
