@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { verdictTable } from "../../automation/report/formats/table";
-import { runMatrix } from "./containers-example";
+import { type Ran, runMatrix } from "./containers-example";
 import { Scratch } from "./harness";
 import { askMaster, awaitSubscription, shellContainer, subscribe } from "./shell-containers";
 
@@ -10,6 +10,11 @@ const inScheduler = (script: string): string =>
   `docker exec "$MESOS_MATRIX_CLUSTER-scheduler" sh -c '${script}'`;
 
 describe("a cell with another Mesos master among its containers", () => {
+  const verdictOf = ({ code, report }: Ran): unknown[] => [
+    code,
+    report.cells[0]?.untested,
+    report.cells[0]?.reason.split("\n")[0],
+  ];
   const outcome = async (master: string, MASTER: string): Promise<unknown[]> => {
     using scratch = new Scratch();
     const containers = {
@@ -17,8 +22,7 @@ describe("a cell with another Mesos master among its containers", () => {
       scheduler: await shellContainer(subscribe, { environment: { MASTER } }),
     };
     const command = ["sh", "-c", `${askMaster} && ${inScheduler(awaitSubscription)}`];
-    const { code, report } = await runMatrix(scratch, { command, cluster: { containers } });
-    return [code, report.cells[0]?.untested, report.cells[0]?.reason.split("\n")[0]];
+    return verdictOf(await runMatrix(scratch, { command, cluster: { containers } }));
   };
   const ran = "your container brain ran another Mesos master";
   const untested = [5, true, `${ran}, and no framework registered with the cell's`];
@@ -27,8 +31,13 @@ describe("a cell with another Mesos master among its containers", () => {
     assert.deepEqual(await outcome("mesos-master --quiet", "brain:5050"), untested);
   });
 
-  it("is untested if that master's program has another name @long", async () => {
-    assert.deepEqual(await outcome("exec -a thinker mesos-master", "brain:5050"), untested);
+  it("is untested if only a log shows that master @long", async () => {
+    using scratch = new Scratch();
+    const brain = await shellContainer("grep -m1 'started on' <(mesos-master --work_dir=/tmp/master 2>&1)", {
+      job: true,
+    });
+    const config = { command: ["sh", "-c", askMaster], cluster: { containers: { brain } } };
+    assert.deepEqual(verdictOf(await runMatrix(scratch, config)), untested);
   });
 
   it("passes if the scheduler used the cell's master @long", async () => {

@@ -48,7 +48,9 @@ export function adviceFor(node: NodeEvidence, evidence: Evidence): Advice | unde
 
 function readOnlyRemedy(line: string, { plan, fate }: NodeEvidence): string | undefined {
   if (!/read-only file system/i.test(line)) return undefined;
-  const folders = plan.hostMounts.filter(({ readOnly }) => readOnly).map(({ path }) => posix.resolve(path));
+  const folders = plan.hostMounts
+    .filter(({ readOnly, path }) => readOnly && plan.env.MESOS_NATIVE_JAVA_LIBRARY !== `${path}/libmesos.so`)
+    .map(({ path }) => posix.resolve(path));
   const [named] = folders.filter((path) => line.includes(path)).sort((a, b) => b.length - a.length);
   // Many entrypoints try to change the owner of a mounted file, and carry on.
   if (fate?.status === "running" && /^ch(?:own|mod|grp): /.test(line)) return undefined;

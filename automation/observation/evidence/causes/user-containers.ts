@@ -38,7 +38,7 @@ function quotedOutput({ plan, log }: NodeEvidence, { up }: Evidence): string {
   const isQuoted = up.kind === "not-ready" && up.message.includes(`container ${plan.name} `);
   const [all, last = ""] = [lines.join(" | "), lines.at(-1)];
   if (!isQuoted && all.length <= longestQuote) return `Its last lines: ${oneLine(all, longestQuote)}`;
-  return `Its ${(error ?? last) === last ? "last line" : "error"}: ${oneLine(error ?? last, longestQuote)}`;
+  return `Its ${error === undefined || error === log.at(-1)?.text ? "last line" : "error"}: ${oneLine(error ?? last, longestQuote)}`;
 }
 
 function troubleIn({ plan, fate }: NodeEvidence, { plan: cluster, test, up }: Evidence): string | undefined {
