@@ -2,7 +2,7 @@ import { z } from "zod";
 import { everyFlagName, type MesosRole } from "../mesos/flags/flags";
 import { allVersions } from "../mesos/versions";
 import { composeKeysForEditors } from "./compose/request";
-import { containersSchema } from "./containers/container-schema";
+import { containerSchema, containersSchema } from "./containers/container-schema";
 import { clusterFileSchema, matrixFileSchema } from "./file-schema";
 import { enumValuesOf } from "./one-meaning";
 
@@ -68,6 +68,7 @@ function listedOnly(): object {
 function allowOtherSpellings(schema: z.core.$ZodType, json: Record<string, unknown>): void {
   if (json.additionalProperties === false) json.patternProperties = { "^x-": {} };
   if (schema === containersSchema) Object.assign(json, composeKeysForEditors);
+  if (schema === containerSchema) json.properties = withUnset(json.properties as object);
   if (json.type === "integer") Object.assign(json, { type: ["integer", "string"], pattern: "^\\d+$" });
   if (json.type === "boolean") {
     Object.assign(json, {
@@ -92,6 +93,19 @@ function allowOtherSpellings(schema: z.core.$ZodType, json: Record<string, unkno
   const takes = (...texts: string[]): boolean => texts.some((text) => schema.safeParse(text).success);
   const others = [...(takes("1", "3.8", "1234567") ? ["number"] : []), ...(takes("true") ? ["boolean"] : [])];
   if (json.type === "string" && others.length > 0) json.type = ["string", ...others];
+}
+
+/** Null unsets a key of a Compose file's service, an entry of a mapping, or a volume. */
+function withUnset(properties: object): object {
+  const unset = { type: "null" };
+  const inMapping = { type: "object", not: { additionalProperties: { not: unset } } };
+  const entries: Readonly<Record<string, object>> = {
+    volumes: containing(having("source", unset)),
+    ...{ depends_on: inMapping, labels: inMapping, sysctls: inMapping, ulimits: inMapping },
+  };
+  return Object.fromEntries(
+    Object.entries(properties).map(([key, one]) => [key, { anyOf: [one, unset, entries[key] ?? []].flat() }]),
+  );
 }
 
 /** Builds a case-insensitive pattern by hand, because JSON Schema patterns have no `i` flag. */

@@ -7,21 +7,23 @@ export const leaderName = "leader.mesos";
 const variable = "MESOS_MATRIX_LEADER";
 
 /** Returns why a cluster has the address, if it does. It is `implied` if the user only wrote its name somewhere. */
-export function leaderAddressUse({
-  leaderAddress,
-  containers = [],
-  apps,
-  mesosDns,
-}: ClusterSpec): "asked" | "implied" | undefined {
+export function leaderAddressUse(spec: ClusterSpec): "asked" | "implied" | undefined {
+  const { leaderAddress, containers = [], apps, mesosDns } = spec;
   if (leaderAddress !== undefined) return leaderAddress ? "asked" : undefined;
   const text = JSON.stringify([containers, apps]);
-  if (text.includes(variable)) return "asked";
+  if (text.includes(variable) || namesFollowLeader(spec)) return "asked";
   const isProvided =
     mesosDns !== undefined ||
     containers.some(({ aliases, settings }) =>
       JSON.stringify([aliases, settings?.extra_hosts, settings?.hostname]).includes(leaderName),
     );
   return text.includes(leaderName) && !isProvided ? "implied" : undefined;
+}
+
+/** A framework whose Compose file has fewer masters than the cluster expects the leader among those that it knows. */
+export function namesFollowLeader({ nodeNames = [], masters }: ClusterSpec): boolean {
+  const services = nodeNames.filter(({ role, isImplied }) => role === "masters" && !isImplied);
+  return services.length > 0 && services.length < masters.count;
 }
 
 export function hasLeaderAddress(spec: ClusterSpec): boolean {

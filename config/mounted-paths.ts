@@ -19,6 +19,10 @@ type Listed = readonly [pathOf: (index: number) => Path, mounts: readonly MountS
 
 const sockets = ["/run/docker.sock", "/var/run/docker.sock"];
 
+export function hasDockerSocket(path: string): boolean {
+  return path.startsWith("/") && sockets.some((socket) => `${socket}/`.startsWith(path.replace(/\/?$/, "/")));
+}
+
 /** Explains why a path cannot be mounted, or returns undefined if it can. */
 export function mountFinding(source: string, found: MountedPath | undefined): Finding | undefined {
   if (found === undefined)
@@ -26,7 +30,7 @@ export function mountFinding(source: string, found: MountedPath | undefined): Fi
   const { real, kind } = found;
   if (real === "/")
     return { message: `${show(source)} is the whole machine`, cure: "name the folder that is needed" };
-  if (sockets.some((socket) => socket === real || socket.startsWith(`${real}/`))) {
+  if (hasDockerSocket(real)) {
     const message = `${show(source)} contains Docker's socket, which grants root on the machine`;
     return {
       message,

@@ -254,6 +254,29 @@ export interface ContainerSpec {
   readonly copies?: readonly MountSpec[];
 }
 
+/** The section of a cluster whose nodes replace a Compose service. */
+export type NodeRole = "masters" | "agents" | "zookeeper";
+
+/** The host names of a Compose service that nodes replace. */
+export interface NodeNames {
+  readonly role: NodeRole;
+  readonly names: readonly string[];
+  readonly replicas: number;
+  /** Whether the user has only left the service out of `services`. */
+  readonly isImplied: boolean;
+}
+
+/** What the user should know about a Compose file in this cluster. It has no effect on the plan. */
+export interface ComposeReview {
+  /** A line that lists the services which nodes replace. */
+  readonly replaced?: string;
+  readonly notes?: readonly string[];
+  /** The addresses that will lead nowhere. */
+  readonly warnings?: readonly string[];
+  /** The entries under `containers` that correct those addresses. */
+  readonly fixes?: Readonly<Record<string, unknown>>;
+}
+
 /** Only a mount from a Compose file has any of these fields. */
 export interface ContainerMount extends MountSpec {
   /** Set if the source is on this machine even if the container is not, as a relative path is. */
@@ -357,6 +380,9 @@ export interface ClusterSpec {
   readonly containers?: readonly ContainerSpec[];
   /** The Compose files and env files that `containers` was read from. */
   readonly composeFiles?: readonly string[];
+  /** The names that the nodes take over from the services of that Compose file, in the order of the services. */
+  readonly nodeNames?: readonly NodeNames[];
+  readonly composeReview?: ComposeReview;
   /** The apps to deploy once Marathon is ready. */
   readonly apps: readonly AppSpec[];
   /** How long to wait for all apps to become healthy, in seconds. */

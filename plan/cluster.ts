@@ -19,6 +19,7 @@ import { knowingLeader, leaderProxyOf, planLeaderProxy } from "./containers/lead
 import { planLoadBalancer } from "./containers/load-balancer";
 import { planMesosDns } from "./containers/mesos-dns";
 import { planMarathons } from "./containers/marathon";
+import { namesOfRole, withServiceNames } from "./containers/node-names";
 import { secured } from "./containers/security";
 import { machineDescription } from "./hosts/gcp";
 import { localHost } from "./host-choice";
@@ -50,7 +51,10 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     ...agents(spec, places, inputs, labels),
     ...services(spec, places, inputs.images, labels),
   ];
-  const ours = planned.map(({ container }) => withOwnHostname(container, inputs));
+  const ours = withServiceNames(
+    spec,
+    planned.map(({ container }) => withOwnHostname(container, inputs)),
+  );
   const nodes = planned.map(readinessNode);
   const network = networkPlan(spec, inputs);
   const tokens = appTokens(
@@ -138,7 +142,8 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
   const { env, uploads } = containerEnvironment(spec.masters.env, "masters");
   const flags = flagsOf(spec, inputs, "masters");
   // TLS passes through the proxy, so its clients see a master's certificate.
-  const sharedNames = hasLeaderAddress(spec) ? [nodeKey.leaderProxy, places.leaderProxy().address] : [];
+  const ofProxy = hasLeaderAddress(spec) ? [nodeKey.leaderProxy, places.leaderProxy().address] : [];
+  const sharedNames = [...ofProxy, ...namesOfRole(spec, "masters")];
   return numbers(spec.masters.count).map((n) => {
     const key = nodeKey.master(n);
     const place = places.master(n);
@@ -212,7 +217,11 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
           uploads: [...uploads, ...flags.uploads, ...(docker?.uploads ?? [])],
         },
       };
-      const node = withKeyLog(secured(agent, spec, group, inputs.subnet), owner, inputs);
+      const node = withKeyLog(
+        secured(agent, spec, group, subnet, namesOfRole(spec, "agents")),
+        owner,
+        inputs,
+      );
       return [...(proxy === undefined ? [] : [proxy]), node];
     });
   });

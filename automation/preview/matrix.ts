@@ -71,7 +71,14 @@ function changed(
     return [{ cell, change: "no longer refused", why: was.map((line) => `until now: ${line}`) }];
   }
   // Ignore the cluster name: a run generates one for each cell.
-  const apart = { name: "", containers: undefined, composeFiles: undefined };
+  const apart = {
+    name: "",
+    containers: undefined,
+    composeFiles: undefined,
+    composeReview: undefined,
+    nodeNames: undefined,
+  };
+  const hasSameNames = JSON.stringify(old.cluster.nodeNames) === JSON.stringify(now.cluster.nodeNames);
   const other = [
     ...described(
       [
@@ -81,6 +88,7 @@ function changed(
       filter,
     ),
     ...changedContainers(old.cluster, now.cluster, filter),
+    ...(hasSameNames ? [] : ["the names that nodes take from the Compose file"]),
     ...described([old.drill, now.drill], filter, "drill"),
     ...test,
   ];

@@ -1,16 +1,18 @@
 // Puts the services of a Compose file in the place of its name, so that the usual rules and axes apply to them.
-import { entriesOf, volumeIn } from "../containers/compose-syntax";
 import { withoutEmpty } from "../containers/without-empty";
+import { isServiceHost, usableName } from "../containers/names";
 import { emptyVariables, unescaped } from "../containers/variables";
-import { isMapping, valueAt, type View } from "../problems/document-part";
-import { formatPath, type Fault, type Path } from "../problems/fault";
-import { nearest } from "../problems/nearest";
-import { ConfigError, type Place, type Problem } from "../problems/problem";
-import { oneOf, show } from "../problems/wording";
+import { valueAt, type View } from "../problems/document-part";
+import type { Fault, Path } from "../problems/fault";
 import type { ClusterSpec, ContainerSpec } from "../spec";
-import { readSource, type Source } from "../yaml/source";
-import { writtenContainers, type ComposeProject, type ComposeRequest, type RunCompose } from "./request";
-import { convertedServices, servicesIn, type Service } from "./services";
+import { flowText } from "../yaml/flow-text";
+import type { Source } from "../yaml/source";
+import { overridden, unsettingRefused, withoutDependencies } from "./overrides";
+import { composeProblems } from "./problems";
+import { composeReview, withNodeNames } from "./replacement";
+import { writtenContainers, type ComposeProject, type RunCompose } from "./request";
+import { addedContainers, entryKey, selectionFaults, selectServices, type Selection } from "./selection";
+import { convertedServices, type Service } from "./services";
 
 /** A cluster whose containers are all written out. */
 export interface ExpandedCluster extends View {
@@ -39,18 +41,19 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
       cluster: () => ({ ...cluster, value, complete: (spec) => spec }),
     };
   }
-  const { request, inline } = written;
+  const test = valueAt(source.value, ["test", "service"]);
+  const request = { ...written.request, ...(typeof test === "string" && { test }) };
   const project = run(request);
-  const available = servicesIn(project);
-  const chosen = available.filter((name) => request.services?.includes(name) ?? true);
-  const services = convertedServices(project, chosen);
+  const selection = selectServices(project, request, written);
+  const services = convertedServices(project, selection);
+  const whole = expanded(cluster, selection, project, services);
+  const containerOf = (service: string): unknown => valueAt(whole.value, ["containers", usableName(service)]);
+  const wrongLists = selectionFaults(selection, request, written.roles, cluster);
   const faults = [
-    ...unknownServices(request, available, cluster),
-    ...[...services.values()]
-      .flatMap(({ findings }) => findings)
-      .map(({ path, ...finding }): Fault => ({ ...finding, path: [inCompose, ...path], at: "key" })),
+    ...wrongLists,
+    ...[...services.values()].flatMap((one) => serviceFaults(one, containerOf(one.service))),
   ];
-  const known = new Map([["", expanded(cluster, inline, project, services)]]);
+  const known = new Map([["", whole]]);
   const texts = [...project.texts.values()];
   const withEmpty = (features: unknown = cluster.value): ExpandedCluster => {
     // Only a form such as `${NAME:-default}` tells an empty variable from our placeholder.
@@ -58,9 +61,24 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
     const found = known.get(empty.join());
     if (found !== undefined) return found;
     const other = run({ ...request, empty });
-    const view = expanded(cluster, inline, other, convertedServices(other, chosen));
+    const view = expanded(cluster, selection, other, convertedServices(other, selection));
     known.set(empty.join(), view);
     return view;
+  };
+  const withUnsetRemedy = (fault: Fault): Fault => {
+    const [, , service = "", key = "", entry] = fault.path.map(String);
+    const keys = unsettingRefused(containerOf(service));
+    if (!Object.hasOwn(keys, key) || entry !== undefined) return fault;
+    const file = valueAt(cluster.value, ["containers"]);
+    const all = Object.fromEntries(selection.chosen.map((one) => [one, unsettingRefused(containerOf(one))]));
+    const cure =
+      typeof file === "string"
+        ? `to unset it, write containers: ${flowText({ file, ...withoutEmpty(all) })}`
+        : `to unset it, add under containers: ${entryKey(service, selection)}: ${flowText(keys)}`;
+    const ifAgent = /agent|slave|mesos/i.test(service)
+      ? "if it is a Mesos agent, list it under agents; otherwise, "
+      : "";
+    return { ...fault, cure: ifAgent + cure };
   };
   const problems: Source["problems"] = (all, hidden) => [
     ...source.problems(
@@ -68,7 +86,8 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
       hidden,
     ),
     ...composeProblems(
-      all.filter(({ path }) => path[0] === inCompose),
+      // A mistake in the lists may leave the file's Mesos among the containers, and its faults would only mislead.
+      all.filter(({ path }) => path[0] === inCompose && wrongLists.length === 0).map(withUnsetRemedy),
       request,
       project,
     ),
@@ -76,35 +95,43 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
   return { source: { ...source, faults: [...source.faults, ...faults], problems }, cluster: withEmpty };
 }
 
-function unknownServices(
-  { services = [], files }: ComposeRequest,
-  available: string[],
-  cluster: View,
-): Fault[] {
-  return services.flatMap((name, i): Fault[] => {
-    if (available.includes(name)) return [];
-    const near = nearest(name, available);
-    const cure = near === undefined ? `write ${oneOf(available)}` : `did you mean ${near}?`;
-    const message = `${show(name)} is not a service of ${show(files[0])}`;
-    return [{ path: cluster.toDocument(["containers", "services", i]), at: "value", message, cure }];
-  });
+/** @param container the service with the user's changes */
+function serviceFaults({ service, findings }: Service, container: unknown): Fault[] {
+  const sources = [valueAt(container, ["volumes"])].flat().map((one) => valueAt(one, ["source"]));
+  const socket = {
+    path: ["services", service, "volumes"],
+    message: "this mounts Docker's socket, which grants root on the machine",
+    cure: "remove it",
+  };
+  return [
+    ...findings.filter(({ path }) => path[0] !== "volumes" || sources.includes(path[1])),
+    ...("volumes" in unsettingRefused(container) ? [socket] : []),
+  ].map(({ path, ...finding }) => ({ ...finding, path: [inCompose, ...path], at: "key" }));
 }
 
 function expanded(
   cluster: View,
-  inline: Readonly<Record<string, unknown>>,
+  selection: Selection,
   project: ComposeProject,
   services: ReadonlyMap<string, Service>,
 ): ExpandedCluster {
-  const merged = [...services].map(
-    ([name, { container }]) => [name, overridden(container, inline[name])] as const,
-  );
-  const added = Object.entries(inline).filter(([name]) => !services.has(name));
-  const value = { ...(cluster.value as object), containers: Object.fromEntries([...merged, ...added]) };
+  const keyOf = (name: string): string => entryKey(services.get(name)?.service ?? name, selection);
+  const { inline } = selection;
+  const entries = [
+    ...[...services].map(
+      ([name, { container }]) => [name, overridden(container, inline[keyOf(name)])] as const,
+    ),
+    ...addedContainers(selection),
+  ];
+  const met = selection.replaced.filter((service) => entries.every(([name]) => name !== service));
+  const containers = Object.fromEntries(entries.map(([name, one]) => [name, withoutDependencies(one, met)]));
+  const value = { ...(cluster.value as object), containers };
+  const ownPath = (path: Path): Path =>
+    path[0] === "containers" && path.length > 1 ? path.with(1, keyOf(String(path[1]))) : path;
   /** Returns the path in the Compose file, unless the user has written that value beside its name. */
   const composePath = ([first, name = "", ...rest]: Path): Path | undefined => {
     const service = first === "containers" ? services.get(String(name))?.service : undefined;
-    const own = valueAt(inline, [name, ...rest.slice(0, 1)]);
+    const own = valueAt(inline, [keyOf(String(name)), ...rest.slice(0, 1)]);
     const isOwn =
       own !== undefined &&
       (typeof own !== "object" || rest.length < 2 || valueAt(own, rest.slice(1, 2)) !== undefined);
@@ -112,38 +139,20 @@ function expanded(
   };
   return {
     value,
-    toDocument: (path) => composePath(path) ?? cluster.toDocument(path),
+    toDocument: (path) => composePath(path) ?? cluster.toDocument(ownPath(path)),
     textAt: (path) =>
-      composePath(path) === undefined ? cluster.textAt(path) : JSON.stringify(valueAt(value, path)),
-    complete: (spec) => ({
-      ...spec,
-      composeFiles: project.files,
-      ...withoutEmpty({
-        containers: spec.containers?.map((one) => completed(one, services.get(one.name), project)),
-      }),
-    }),
-  };
-}
-
-/** Merges as a second Compose file would: variables by name, volumes by target, and other mappings by key. */
-function overridden(service: Readonly<Record<string, unknown>>, own: unknown): unknown {
-  if (!isMapping(own)) return own ?? service;
-  const targetOf = (one: unknown): unknown =>
-    typeof one === "string" ? volumeIn(one)?.target : valueAt(one, ["target"]);
-  const merge = (key: string, mine: unknown): unknown => {
-    const theirs = service[key];
-    const isList = Array.isArray(mine);
-    if (key === "volumes" && isList && Array.isArray(theirs))
-      return [mine, theirs.filter((one) => !mine.map(targetOf).includes(targetOf(one)))].flat() as unknown;
-    const isVariables = key === "environment" && isList && mine.every((line) => typeof line === "string");
-    const mapping = isVariables ? Object.fromEntries(entriesOf(mine)) : mine;
-    return isMapping(theirs) && isMapping(mapping) ? { ...theirs, ...mapping } : mine;
-  };
-  const { build, ...withoutBuild } = service;
-  return {
-    ...withoutBuild,
-    ...(build === undefined || "image" in own ? {} : { build }),
-    ...Object.fromEntries(Object.entries(own).map(([key, mine]) => [key, merge(key, mine)])),
+      composePath(path) === undefined ? cluster.textAt(ownPath(path)) : JSON.stringify(valueAt(value, path)),
+    complete: (built) => {
+      const own = built.containers?.map((one) => completed(one, services.get(one.name), project, built));
+      const spec = withNodeNames(
+        { ...built, composeFiles: project.files, ...withoutEmpty({ containers: own }) },
+        selection,
+      );
+      const review = composeReview(spec, { selection, project, services });
+      const file = valueAt(cluster.value, ["containers"]);
+      const longForm = typeof file === "string" && review.fixes && { fixes: { file, ...review.fixes } };
+      return { ...spec, ...withoutEmpty({ composeReview: { ...review, ...longForm } }) };
+    },
   };
 }
 
@@ -151,6 +160,7 @@ function completed(
   spec: ContainerSpec,
   service: Service | undefined,
   project: ComposeProject,
+  cluster: ClusterSpec,
 ): ContainerSpec {
   if (service === undefined) return spec;
   const isPrivate = ([name, value]: [string, unknown]): boolean => service.privateEnv[name] === value;
@@ -174,6 +184,7 @@ function completed(
     env,
     ...withoutEmpty({
       mounts,
+      aliases: [...(spec.aliases ?? []), ...(isFreeHost(service.service, cluster) ? [service.service] : [])],
       files: service.files,
       privateEnv: Object.fromEntries(
         variables.filter(isPrivate).map(([name]) => [name, unescaped(service.privateEnv[name] ?? "")]),
@@ -185,38 +196,8 @@ function completed(
   };
 }
 
-/** Places faults in the Compose file, and removes the quotations that have a value from elsewhere. */
-function composeProblems(
-  faults: readonly Fault[],
-  { files }: ComposeRequest,
-  project: ComposeProject,
-): Problem[] {
-  const values = Object.values(project.values).filter((value) => value !== "");
-  const texts = [...project.texts.values()];
-  const isPrivate = (quoted: string): boolean =>
-    values.length > 0 && !texts.some((text) => text.includes(quoted));
-  const hide = (text: string): string =>
-    text.replaceAll(/"((?:[^"\\]|\\.)+)"/g, (quote, inner: string) =>
-      isPrivate(inner) ? "[secret]" : quote,
-    );
-  const problems = faults.map(({ path: [, ...path], message, cure, at }): Problem => {
-    const place = placeOf({ path, at, message, cure }, files, texts);
-    return { place, path: formatPath(path), message: hide(message), cure };
-  });
-  return [...new Map(problems.map((one) => [`${one.path} ${one.message}`, one])).values()];
-}
-
-/** Finds the last of the user's files that has the fault's key. It may also come from a file that they include. */
-function placeOf(fault: Fault, files: readonly string[], texts: readonly string[]): Place {
-  const places = files.flatMap((file, i) => {
-    try {
-      const source = readSource(texts[i] ?? "", file);
-      return valueAt(source.value, fault.path.slice(0, 3)) === undefined ? [] : source.problems([fault]);
-    } catch (error) {
-      // Compose knows tags, such as `!reset`, that we do not.
-      if (error instanceof ConfigError) return [];
-      throw error;
-    }
-  });
-  return places.at(-1)?.place ?? { file: files[0] ?? "", line: 0, column: 0 };
+/** A service such as `mesos-dns` answers to that name unless the cluster has our own. */
+function isFreeHost(name: string, { marathon, mesosDns, loadBalancer }: ClusterSpec): boolean {
+  const ours = name === "mesos-dns" ? mesosDns : name === "load-balancer" ? loadBalancer : marathon;
+  return isServiceHost(name) && ours === undefined;
 }

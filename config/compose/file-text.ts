@@ -4,6 +4,7 @@ import { dirname, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { isMapping, valueAt } from "../problems/document-part";
 import { stringsOf } from "../problems/scalars";
+import { isFormat1 } from "./format-1";
 
 /** A file that Compose reads. */
 export interface NamedFile {
@@ -73,7 +74,26 @@ export function mappingAt(document: unknown, key: string): Readonly<Record<strin
   return isMapping(value) ? value : {};
 }
 
-function documentOf(text: string): unknown {
+/** Lists the sources of the mounts and configs as they are written, apart from relative ones. */
+export function mountSourcesIn(text: string): string[] {
+  const document = documentOf(text);
+  const volumes = Object.values(mappingAt(document, "services")).flatMap((one) => valueAt(one, ["volumes"]));
+  return stringsOf([
+    volumes.map((one) =>
+      typeof one === "string" ? /^(?:\$\{[^}]*\}|[^:])*(?=:)/.exec(one)?.[0] : valueAt(one, ["source"]),
+    ),
+    Object.values(mappingAt(document, "configs")).map((one) => valueAt(one, ["file"])),
+  ]).filter((source) => !source.startsWith("."));
+}
+
+/** Parses a Compose file of any format into one that has its services under `services`. */
+export function documentOf(text: string): unknown {
+  const document = parsed(text);
+  return isFormat1(document) ? { services: document } : document;
+}
+
+/** Returns null for an empty file, and undefined for a broken one. */
+export function parsed(text: string): unknown {
   try {
     const document: unknown = parseDocument(text, {
       merge: true,
@@ -88,4 +108,8 @@ function documentOf(text: string): unknown {
   } catch {
     return undefined;
   }
+}
+
+export function hasSyntaxError(text: string): boolean {
+  return parseDocument(text, { uniqueKeys: false, logLevel: "silent" }).errors.length > 0;
 }

@@ -4,6 +4,7 @@ import { isMapping, viewAt, type View } from "../problems/document-part";
 import type { Fault } from "../problems/fault";
 import { field, withRule } from "../problems/hints";
 import { checkSchema } from "../problems/schema-check";
+import type { WrittenRoles } from "./roles";
 
 /** The input of one run of `docker compose config`. */
 export interface ComposeRequest {
@@ -12,6 +13,8 @@ export interface ComposeRequest {
   /** Default: all whose profiles are enabled. */
   readonly services: readonly string[] | undefined;
   readonly profiles: readonly string[];
+  /** The service that is the test, which is always taken. */
+  readonly test?: string | undefined;
   /** The cluster's variables that Compose is to take for empty. */
   readonly empty: readonly string[];
 }
@@ -28,6 +31,8 @@ export interface ComposeProject {
   readonly values: Readonly<Record<string, string>>;
   /** How the result may differ from what the user expects. */
   readonly remarks: readonly string[];
+  /** Reads the config files in a mount's source. Each path continues that of the source. */
+  readonly configsIn: (source: string) => readonly (readonly [path: string, text: string])[];
 }
 
 /** @throws ConfigError */
@@ -45,6 +50,12 @@ const names = (wanted: string, example: string): z.ZodArray<z.ZodString> =>
     example: `[${example}]`,
   });
 
+const replaced = (nodes: string, example: string): z.ZodType<string | string[], string | string[]> =>
+  field(z.union([z.string(), z.array(field(z.string(), { wanted: "a name", example }))]), {
+    wanted: `a list of the Compose file's services that the cluster's ${nodes} replace`,
+    example: `[${example}]`,
+  });
+
 const keys = z.strictObject({
   file: field(z.union([file, z.array(file).min(1)]), {
     wanted: "the path of a Compose file, or a list of them",
@@ -52,10 +63,13 @@ const keys = z.strictObject({
   }),
   services: names("a list of the Compose file's services to take", "db").optional(),
   profiles: names("a list of the Compose file's profiles to enable", "test").optional(),
+  masters: replaced("masters", "mesos-master").optional(),
+  agents: replaced("agents", "mesos-agent").optional(),
+  zookeeper: replaced("ZooKeeper servers", "zk").optional(),
 });
 
 /** The keys under `containers` that name a Compose file. */
-export type ComposeKeys = z.input<typeof keys>;
+export type ComposeKeys = Pick<z.input<typeof keys>, "file" | "services" | "profiles">;
 
 /** A mapping under one of those keys is a container of that name. */
 export const composeKeysForEditors = {
@@ -68,6 +82,7 @@ export const composeKeysForEditors = {
 export interface WrittenContainers {
   /** Undefined if there are faults. */
   readonly request: ComposeRequest | undefined;
+  readonly roles: WrittenRoles;
   /** The containers that are written beside the file's name. */
   readonly inline: Readonly<Record<string, unknown>>;
   readonly faults: readonly Fault[];
@@ -87,7 +102,14 @@ export function writtenContainers(cluster: View): WrittenContainers | undefined 
     viewAt(view, [], Object.fromEntries(entries.filter(isOurs))),
     keys,
   );
+  const list = (one: string | string[] | undefined): string[] | undefined =>
+    typeof one === "string" ? [one] : one;
   return {
+    roles: {
+      masters: list(output?.masters),
+      agents: list(output?.agents),
+      zookeeper: list(output?.zookeeper),
+    },
     request: output && {
       files: [output.file].flat(),
       services: output.services,

@@ -1,12 +1,24 @@
 // Runs Docker Compose. Config files are loaded synchronously, so this cannot go through engine/program.ts.
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
 import { givenVariables, isAddressVariable, optionalVariables, unescaped } from "../containers/variables";
 import { locatorFor, type Locate } from "../files-beside";
 import { ConfigError, type Problem } from "../problems/problem";
 import { printable } from "../problems/wording";
-import { filesNamedIn, mappingAt, profilesOf, variablesNamedIn, type NamedFile } from "./file-text";
+import {
+  filesNamedIn,
+  documentOf,
+  hasSyntaxError,
+  mappingAt,
+  parsed,
+  profilesOf,
+  variablesNamedIn,
+  type NamedFile,
+} from "./file-text";
+import { fromFormat1, isFormat1 } from "./format-1";
+import { valueAt } from "../problems/document-part";
 import type { ComposeProject, ComposeRequest, RunCompose } from "./request";
 
 /** Begins a message that quotes Compose, and so may have a value from an env file. */
@@ -46,16 +58,26 @@ export function runCompose(request: ComposeRequest, locate: Locate, root = ""): 
   const yaml = [...texts.values()];
   const ours = placeholders(files.map((file) => textOf(root + file) ?? "").join("\n"), request.empty);
   const names = yaml.flatMap(variablesNamedIn).filter((name) => name !== "PWD" && !(name in ours));
-  const profiles = [...request.profiles, ...yaml.flatMap((text) => profilesOf(request.services ?? [], text))];
+  const wanted = [request.services ?? [], request.test ?? []].flat();
+  const profiles = [...request.profiles, ...yaml.flatMap((text) => profilesOf(wanted, text))];
   const shown = request.files[0] ?? "";
+  if (yaml.every(isEmpty))
+    throw new ConfigError([
+      problem(shown, "the Compose file has no services", "add them under services:, or remove containers"),
+    ]);
+  // A team runs Compose in the file's folder, so `${PWD}` is that, wherever we were started.
+  const cwd = root + dirname(paths[0] ?? "");
+  using copies = convertedCopies(texts, paths, root);
   const [program = "", ...args] = [
     ...composeCommand(shown),
-    ...[...paths.map((path) => root + path), "-"].flatMap((path) => ["--file", path]),
+    ...[...paths.map((path) => copies.paths.get(root + path) ?? root + path), "-"].flatMap((path) => [
+      "--file",
+      path,
+    ]),
+    ...["--project-directory", cwd],
     ...profiles.map((profile) => `--profile=${profile}`),
     ...["config", "--format", "json"],
   ];
-  // A team runs Compose in the file's folder, so `${PWD}` is that, wherever we were started.
-  const cwd = root + dirname(paths[0] ?? "");
   const ended = spawnSync(program, args, {
     cwd,
     env: { ...process.env, ...ours, PWD: cwd },
@@ -64,8 +86,16 @@ export function runCompose(request: ComposeRequest, locate: Locate, root = ""): 
     timeout: timeoutSeconds * 1000,
     maxBuffer: 64 * largestFile,
   });
-  const restored = (text: string): string =>
-    (root === "" ? text : text.replaceAll(root, "")).replaceAll(/__(MESOS_MATRIX_\w+?)__END__/g, "$${$1}");
+  const restored = (output: string): string => {
+    const text = [...copies.paths].reduce(
+      (result, [path, copy]) => result.replaceAll(copy, () => path),
+      output,
+    );
+    return (root === "" ? text : text.replaceAll(root, "")).replaceAll(
+      /__(MESOS_MATRIX_\w+?)__END__/g,
+      "$${$1}",
+    );
+  };
   if (ended.status !== 0) {
     const output = ended.error === undefined ? restored(ended.stderr) : "";
     const [said, path] = /^.*(?:stat|open) (\/.+): no such file or directory/m.exec(output) ?? [];
@@ -77,7 +107,65 @@ export function runCompose(request: ComposeRequest, locate: Locate, root = ""): 
     ([name, value]) => [name, unescaped(String(value))] as const,
   );
   const remarks = [...unsetVariables(ended.stderr), ...unreadOverrides(paths, root)];
-  return { model, texts, files, values: Object.fromEntries(values), remarks };
+  if (copies.paths.size > 0)
+    remarks.push("the file is in Compose's format 1, but its links set no variables such as DB_PORT here");
+  const configs = new Map<string, [string, string][]>();
+  const configsIn = (source: string): [string, string][] => {
+    const found = configs.get(source) ?? configFiles(root + source);
+    configs.set(source, found);
+    return found;
+  };
+  return { model, texts, files, values: Object.fromEntries(values), remarks, configsIn };
+}
+
+function isEmpty(text: string): boolean {
+  const document = documentOf(text);
+  if (
+    hasSyntaxError(text) ||
+    typeof document !== "object" ||
+    Object.keys(valueAt(document, ["services"]) ?? {}).length > 0
+  )
+    return false;
+  return Object.keys(document ?? {}).every((key) => /^(?:services|version|name)$/.test(key));
+}
+
+/** Writes a copy that Compose can read of each file in format 1. */
+function convertedCopies(
+  texts: ComposeProject["texts"],
+  requested: readonly string[],
+  root: string,
+): Disposable & { readonly paths: ReadonlyMap<string, string> } {
+  const old = [...texts].flatMap(([path, text]) => {
+    // Compose reports a syntax error, which a copy would hide.
+    const document = hasSyntaxError(text) ? undefined : parsed(text);
+    return isFormat1(document) ? { path, document } : [];
+  });
+  if (old.length === 0) return { paths: new Map(), [Symbol.dispose]: () => undefined };
+  const folder = mkdtempSync(join(tmpdir(), "mesos-matrix-compose-"));
+  const paths = new Map(old.map(({ path }, i) => [root + path, join(folder, `${i}.json`)]));
+  for (const [i, { path, document }] of old.entries()) {
+    const base = root + dirname(requested.includes(path) ? (requested[0] ?? "") : path);
+    const copy = fromFormat1(document, base, (other) => paths.get(other) ?? other);
+    writeFileSync(join(folder, `${i}.json`), JSON.stringify(copy));
+  }
+  return { paths, [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }) };
+}
+
+/** Reads a mounted file, or the settings at the top of a mounted folder, which may have Mesos' address. */
+function configFiles(source: string): [string, string][] {
+  const isSettings = (name: string): boolean =>
+    /\.(?:json|ya?ml|toml|ini|conf|cfg|properties|edn)$/.test(name);
+  try {
+    const names = statSync(source).isDirectory() ? readdirSync(source) : undefined;
+    // A whole project has files for many purposes.
+    if (names?.some((name) => /^\.git$|compose.*\.ya?ml$/.test(name))) return [];
+    return (names?.filter(isSettings).map((name) => `/${name}`) ?? [""])
+      .slice(0, 20)
+      .map((path): [string, string] => [path, textOf(source + path) ?? ""])
+      .filter(([, text]) => text.length < 64 * 1024 && !text.includes("\0"));
+  } catch {
+    return [];
+  }
 }
 
 /** Gives each of the cluster's variables a value that we recognise in Compose's output. */
@@ -162,7 +250,7 @@ function problemsOf(
     problem(
       file,
       `${composeSays}: ${lines.join("; ").slice(0, 400)}`,
-      "correct it until docker compose config accepts it",
+      ["correct it until docker compose config accepts it", ...unsetVariables(ended.stderr)].join("; "),
     ),
   ];
 }

@@ -1,15 +1,16 @@
 // Rewrites the services that Compose has resolved as the containers of a cluster file.
 import { posix } from "node:path";
 import { withKnownKeys } from "../containers/ignored-keys";
-import { usableName } from "../containers/names";
+import { isServiceHost, usableName } from "../containers/names";
 import { unescaped, variablesIn } from "../containers/variables";
 import { isMapping, valueAt } from "../problems/document-part";
 import type { Finding, Path } from "../problems/fault";
 import { mapScalars } from "../problems/scalars";
 import { show } from "../problems/wording";
 import type { ContainerMount, ContainerSpec } from "../spec";
-import { assignmentsIn, mappingAt } from "./file-text";
+import { assignmentsIn, mappingAt, mountSourcesIn } from "./file-text";
 import type { ComposeProject } from "./request";
+import type { Selection } from "./selection";
 
 type Mapping = Readonly<Record<string, unknown>>;
 
@@ -29,23 +30,17 @@ export interface Service {
   readonly findings: readonly (Finding & { readonly path: Path })[];
 }
 
-/** Lists the services that `docker compose up` would start. */
-export function servicesIn({ model }: ComposeProject): string[] {
-  const replicas = (one: unknown): unknown => valueAt(one, ["scale"]) ?? valueAt(one, ["deploy", "replicas"]);
-  return entriesAt(model, "services").flatMap(([name, one]) => (replicas(one) === 0 ? [] : name));
-}
-
 /** Converts the chosen services, and returns them by the names that they have in a cluster. */
-export function convertedServices(project: ComposeProject, chosen: readonly string[]): Map<string, Service> {
+export function convertedServices(project: ComposeProject, selection: Selection): Map<string, Service> {
   const written = new Set([...project.texts.values()].flatMap(assignmentsIn));
   return new Map(
-    chosen.map((service) => [usableName(service), converted(service, chosen, project, written)]),
+    selection.chosen.map((service) => [usableName(service), converted(service, selection, project, written)]),
   );
 }
 
 function converted(
   service: string,
-  chosen: readonly string[],
+  { chosen, replaced, isListOnly }: Selection,
   project: ComposeProject,
   written: ReadonlySet<string>,
 ): Service {
@@ -69,7 +64,7 @@ function converted(
     ...rest,
     ...imageOf(resolved, project),
     ...dependencies,
-    ...(name === service ? {} : { networks: withAlias(resolved, service) }),
+    ...(name === service || isServiceHost(service) ? {} : { networks: withAlias(resolved, service) }),
     environment: Object.fromEntries(environment),
     volumes: storage.volumes,
     tmpfs: storage.tmpfs,
@@ -82,7 +77,13 @@ function converted(
     mounts: storage.mounts,
     files: storage.files,
     privateEnv: Object.fromEntries(environment.filter(isPrivate)),
-    ignored: [...unknown, ...storage.ignored, ...leftOut.map((other) => `depends_on.${other}`)],
+    ignored: [
+      ...unknown,
+      ...storage.ignored,
+      ...leftOut
+        .filter((other) => isListOnly || !replaced.includes(other))
+        .map((other) => `depends_on.${other}`),
+    ],
     remarks:
       name === service ? [] : [`the service ${service} is the container ${name}, and answers to both names`],
     findings: [...nameFindings(service, chosen), ...storage.findings],
@@ -145,10 +146,11 @@ function storageOf(service: string, resolved: Mapping, { model, texts, values }:
   const files: Service["files"][number][] = [];
   const findings: Service["findings"][number][] = [];
   const tmpfs = listAt(resolved, "tmpfs");
+  const sources = [...texts.values()].flatMap(mountSourcesIn);
   const bind = (source: string, target: string, readOnly: boolean, how: Partial<ContainerMount>): void => {
     storage.volumes.push({ type: "bind", source, target, read_only: readOnly });
     // Compose has made every path absolute. One that was already so belongs to the container's machine.
-    const isLocal = ![...texts.values()].some((text) => text.includes(source));
+    const isLocal = !sources.some((written) => written.includes(source));
     const places = { source: unescaped(source), target: unescaped(target), readOnly };
     storage.mounts.push({ ...places, ...(isLocal ? { isLocal } : {}), ...how });
   };
@@ -205,7 +207,13 @@ function sharedVolume(name: string, model: unknown): Service["findings"] {
   const key = ["external", "driver_opts"].find((one) => Boolean(valueAt(model, ["volumes", name, one])));
   if (key === undefined || valueAt(model, ["volumes", name, key, "type"]) === "tmpfs") return [];
   const message = `all cells would share the data of the volume ${show(name)}`;
-  return [{ path: ["volumes", name, key], message, cure: `remove ${key}, or override it in a second file` }];
+  return [
+    {
+      path: ["volumes", name, key],
+      message,
+      cure: `remove ${key}, or give its target another volume under containers`,
+    },
+  ];
 }
 
 function entriesAt(value: unknown, key: string): [string, unknown][] {

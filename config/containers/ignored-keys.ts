@@ -58,7 +58,8 @@ export function portEntries({ ports = [] }: ContainerInput): PortEntry[] {
 
 /** Returns one note about everything in which the user's containers differ from Compose's, if there is anything. */
 export function containerNotes(spec: ClusterSpec): string[] {
-  return asNote([...ignoredLines(spec), ...remarksOf(spec)]);
+  const { replaced = [], notes = [] } = spec.composeReview ?? {};
+  return [...asNote([replaced, notes, ignoredLines(spec), remarksOf(spec)].flat()), ...addressWarnings(spec)];
 }
 
 /** The part of that note which lists the ignored keys. */
@@ -68,7 +69,14 @@ export function ignoredKeyNotes(spec: ClusterSpec): string[] {
 
 /** The rest of that note, such as the variables that are not set. */
 export function containerRemarks(spec: ClusterSpec): string[] {
-  return asNote(remarksOf(spec));
+  const { replaced = [], fixes } = spec.composeReview ?? {};
+  const remedy =
+    fixes === undefined ? [] : ["mesos-matrix check prints the lines that correct these addresses"];
+  return [...asNote([replaced, remarksOf(spec)].flat()), ...addressWarnings(spec), ...remedy];
+}
+
+function addressWarnings({ composeReview }: ClusterSpec): string[] {
+  return (composeReview?.warnings ?? []).map((line) => `warning: ${printable(line)}`);
 }
 
 function asNote(lines: readonly string[]): string[] {

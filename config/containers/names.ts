@@ -16,7 +16,7 @@ export function containerNameRule(name: string): Finding | undefined {
   if (!ours.test(name)) return undefined;
   return {
     message: `${show(name)} is a name that mesos-matrix uses for its own containers`,
-    cure: `rename it, as in my-${name}, or leave it out if it is part of Mesos (for a Compose file, list the others under services)`,
+    cure: `rename it, as in my-${name}, or leave it out if it is part of Mesos (for a Compose file, list it under masters, agents or zookeeper, or list the others under services)`,
   };
 }
 
@@ -31,10 +31,18 @@ export function aliasRule(alias: string): Finding | undefined {
   };
 }
 
+/** Whether a name is that of a node which only some clusters have. */
+export function isServiceHost(name: string): boolean {
+  return /^(?:marathon-\d.*|mesos-dns|load-balancer)$/.test(name);
+}
+
 /** Returns the nearest name that a container may have, because a Compose file's service cannot simply be renamed. */
 export function usableName(service: string): string {
   const name = service.toLowerCase().replaceAll(".", "-");
-  const valid = ourHosts.test(name) || containerNameRule(name) === undefined ? name : `my-${name}`;
+  const valid =
+    (ourHosts.test(name) && !isServiceHost(name)) || containerNameRule(name) === undefined
+      ? name
+      : `my-${name}`;
   return containerNameRule(valid) === undefined ? valid : service;
 }
 

@@ -10,6 +10,7 @@ export const givenVariables = ["MASTER", "MASTERS", "ZK", "SCHEME", "CA_FILE", "
 /** The variables that a container gets only if it refers to them, so that a change in one replaces no other container. */
 export const optionalVariables = [
   "LEADER",
+  "ZK_SERVERS",
   "MESOS_VERSION",
   "MARATHON",
   "DNS",

@@ -5,7 +5,7 @@ import { tokenRemedy, unknownTokens } from "./tokens";
 /** The environment variables passed to a test. Some are set only for a remote cluster or for a particular service. */
 const names = [
   ...["MASTER", "MASTERS", "LEADER", "ZK", "DNS", "LB", "MARATHON", "MESOS_VERSION", "HOST_IP", "PROXY"],
-  ...["CELL", "CLUSTER", "CLUSTER_FILE", "OUT", "DRILL"],
+  ...["CELL", "CLUSTER", "CLUSTER_FILE", "OUT", "DRILL", "ZK_SERVERS"],
   ...["SCHEME", "CA_FILE", "PRINCIPAL", "SECRET"],
 ].map((name) => `MESOS_MATRIX_${name}`);
 

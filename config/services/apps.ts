@@ -10,6 +10,7 @@ import { writtenApps } from "./exported-apps";
  */
 export const APP_TOKENS = [
   "MESOS_MATRIX_ZK",
+  "MESOS_MATRIX_ZK_SERVERS",
   "MESOS_MATRIX_MASTERS",
   "MESOS_MATRIX_LEADER",
   "MESOS_MATRIX_MESOS_VERSION",

@@ -196,7 +196,10 @@ function explained({ code, message }: YAMLError): { message: string; cure: strin
     ],
     TAB_AS_INDENT: ["this is not YAML: a tab is used instead of spaces", "indent with spaces"],
     RESOURCE_EXHAUSTION: tooDeep,
-    TAG_RESOLVE_FAILED: [`YAML tags are not supported (${printable(message)})`, "remove the !... tag"],
+    TAG_RESOLVE_FAILED: [
+      `YAML tags are not supported (${printable(message)})`,
+      message.includes("!reset") ? "write null, without the tag" : "remove the !... tag",
+    ],
     BLOCK_AS_IMPLICIT_KEY: [
       "this is not YAML: a second `key: value` begins on one line",
       "put the value in quotes if it holds a colon and a space, or begin a new line",

@@ -114,6 +114,7 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
     case "label":
       return [{ what: `label ${name} ${change(from, to)}`, key: labelKeys[name] ?? own }];
     case "setting":
+      if (name === "aliases") return [{ what: "other names from the Compose file", key: "containers" }];
       if (name === "publish") return [{ what: `${name} ${change(from, to)}`, key: "--fixed-ports" }];
       // If both the mounts and the capabilities changed, the cause is that Docker tasks were turned on or off. In that
       // case, do not attribute the change to the user's `mounts` setting.

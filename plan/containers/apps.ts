@@ -42,6 +42,7 @@ export function appTokens(
   const [leader] = of("leader-proxy");
   return {
     MESOS_MATRIX_ZK: known.zk,
+    MESOS_MATRIX_ZK_SERVERS: known.zk.split("/")[2] ?? "",
     MESOS_MATRIX_MASTERS: of("master")
       .map((master) => at(master))
       .join(),

@@ -146,6 +146,7 @@ describe("the ways into a secured cluster with a user's container", function () 
         MESOS_MATRIX_MASTER: "SUBNET.21:5050",
         MESOS_MATRIX_MASTERS: "SUBNET.21:5050",
         MESOS_MATRIX_ZK: "zk://SUBNET.11:2181/mesos",
+        MESOS_MATRIX_ZK_SERVERS: "SUBNET.11:2181",
         MESOS_MATRIX_MESOS_VERSION: "1.11.0",
         MESOS_MATRIX_SCHEDULER_HOST: "SUBNET.60",
         MESOS_MATRIX_SCHEDULER_PORT: "8000",

@@ -3,8 +3,12 @@ import { noteLine, refusedCell, reviewCluster } from "../../../config/compatibil
 import { loadAnyFile } from "../../../config/load";
 import type { ClusterSpec, MatrixSpec } from "../../../config/spec";
 import { printableLines } from "../../../config/problems/wording";
+import { withKeys } from "../../../config/compose/overrides";
+import { withoutEmpty } from "../../../config/containers/without-empty";
+import { isMapping } from "../../../config/problems/document-part";
+import { yamlLines } from "../../../config/yaml/flow-text";
 import { count } from "../../../plan/changes/wording";
-import { answer, warn } from "../messages";
+import { answer, print, warn } from "../messages";
 import { missingInputs } from "./missing-inputs";
 import { checkCertificates } from "../../system/certificates";
 import { readContents } from "../../system/secrets";
@@ -38,8 +42,27 @@ export function checkCommand(file: string, options: { readonly json?: boolean })
     found.kind === "Cluster"
       ? [clusterJson(found.cluster), clusterLines(found.cluster)]
       : [matrixJson(found.matrix), matrixLines(found.matrix)];
-  answer(options, value, `${printableLines(lines.join("\n"))}\n`);
+  const containers = addressFixes(clusters);
+  answer(options, { ...value, ...withoutEmpty({ containers }) }, `${printableLines(lines.join("\n"))}\n`);
+  if (options.json !== true && Object.keys(containers).length > 0) {
+    print(
+      `to correct the addresses, write this under containers${"file" in containers ? ", instead of the file's name" : ", in place of any entry of the same name"}:\n`,
+    );
+    // Wrapping would break these lines.
+    process.stdout.write(`${yamlLines(containers, "    ").join("\n")}\n`);
+  }
   return found.kind === "Matrix" && found.matrix.cells.every(({ refused }) => refused.length > 0) ? 2 : 0;
+}
+
+/** Combines the entries that the cells need. Those for TLS or for hosts come last, because they work in every cell. */
+function addressFixes(clusters: readonly ClusterSpec[]): Record<string, unknown> {
+  const demands = ({ tls, target }: ClusterSpec): number =>
+    Number(tls === true) + (target.kind === "local" ? 0 : 2);
+  const fixes = new Map<string, unknown>();
+  for (const { composeReview } of clusters.toSorted((a, b) => demands(a) - demands(b)))
+    for (const [name, entry] of Object.entries(composeReview?.fixes ?? {}))
+      fixes.set(name, isMapping(entry) ? withKeys(fixes.get(name), entry) : entry);
+  return Object.fromEntries(fixes);
 }
 
 function clusterLines(cluster: ClusterSpec): string[] {

@@ -6,6 +6,7 @@ import { PreconditionError } from "../../../engine/precondition";
 import { shellQuoted } from "../../../plan/hosts/shell";
 import { say } from "../messages";
 import { Project, type FoundTests, type ProjectScript } from "./build-tools/project";
+import { findComposeFile, withComposeKeys } from "./compose-project";
 import { jvmNeeds, jvmNotes, withJvmKeys } from "./jvm-project";
 import { masterVariable, readsOurVariable, type MasterVariable } from "./master-variable";
 import { testCommand } from "./test-command";
@@ -25,10 +26,17 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   const { kind = /matrix/i.test(path.basename(file ?? "")) ? "matrix" : "cluster", json } = options;
   const target = file ?? `${kind}.yaml`;
   const jvm = jvmNeeds(process.cwd());
-  const variable = kind === "matrix" ? masterVariable(process.cwd()) : undefined;
+  const { found, notes: composeNotes } = findComposeFile(process.cwd(), target);
+  const service = kind === "matrix" ? found?.request.test : undefined;
+  const hasCommand = kind === "matrix" && service === undefined;
+  const variable = hasCommand ? masterVariable(process.cwd()) : undefined;
   const needs = { jar: jvm?.executor, variable: variable?.name };
-  const test = kind === "matrix" ? testCommand(process.cwd(), needs) : undefined;
-  const text = withJvmKeys(startingFile(kind, target, test ?? { command: [] }, variable), jvm);
+  const test = hasCommand ? testCommand(process.cwd(), needs) : undefined;
+  const template = withJvmKeys(startingFile(kind, target, test ?? { command: [] }, variable), jvm);
+  const start =
+    service === undefined ? template : template.replace(/^ {2}command: .*$/m, `  service: ${service}`);
+  const { text, notes } =
+    found === undefined ? { text: start, notes: [] } : withComposeKeys(start, target, found);
   create(target, text);
   const scriptNotes = test?.script === undefined ? [] : [provideScript(test.script, target)];
   process.stdout.write(
@@ -36,9 +44,13 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   );
   const name = printable(target);
   const chosen = options.kind !== undefined || /cluster/i.test(file ?? "");
-  for (const line of [...jvmNotes(jvm), ...scriptNotes]) say(line);
-  for (const line of kind === "matrix" ? matrixHints(name, test, variable) : clusterHints(name, chosen))
-    say(line);
+  const hints =
+    service !== undefined
+      ? [`the test is the service ${service}`, `next: mesos-matrix run ${name}`]
+      : hasCommand
+        ? matrixHints(name, test, variable)
+        : clusterHints(name, chosen);
+  for (const line of [...jvmNotes(jvm), ...scriptNotes, ...notes, ...composeNotes, ...hints]) say(line);
   return 0;
 }
 
@@ -92,18 +104,7 @@ function matrixHints(
     ...(test?.turns === undefined ? [] : [`the cells take turns, because ${printable(test.turns)}`]),
     ...(test?.note === undefined ? [] : [test.note]),
     master,
-    ...composeHints(file, process.cwd()),
     `next: ${test === undefined ? "write the command, then " : ""}mesos-matrix run ${file}`,
-  ];
-}
-
-/** Only a hint, because a project's Compose file often starts a Mesos of its own. */
-export function composeHints(matrixFile: string, folder: string): string[] {
-  const names = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
-  const file = names.find((name) => existsSync(path.join(folder, name)));
-  if (file === undefined) return [];
-  return [
-    `to start the services of ${file} too, write "containers: ${file}" under "cluster:" in ${matrixFile}\n  they do not get the test's "env:", so use \${MESOS_MATRIX_MASTER} in ${file}`,
   ];
 }
 

@@ -39,6 +39,7 @@ export function clusterVariables(
     MESOS_MATRIX_MASTERS: endpoints.masters.map(reach).join(","),
     ...(endpoints.leaderAddress && { MESOS_MATRIX_LEADER: reach(endpoints.leaderAddress) }),
     MESOS_MATRIX_ZK: endpoints.zookeeper,
+    MESOS_MATRIX_ZK_SERVERS: endpoints.zookeeper.split("/")[2] ?? "",
     ...(endpoints.dns === undefined ? {} : { MESOS_MATRIX_DNS: reach(endpoints.dns) }),
     ...(endpoints.loadBalancer === undefined ? {} : { MESOS_MATRIX_LB: reach(endpoints.loadBalancer) }),
     MESOS_MATRIX_MESOS_VERSION: plan.readiness.nodes.find(({ role }) => role === "master")?.version ?? "",

@@ -14,7 +14,38 @@ export interface ComposeFile {
    * @default none
    */
   readonly profiles?: readonly string[];
-  readonly [name: string]: Container | string | readonly string[] | undefined;
+  /**
+   * The services that the cluster's masters replace.
+   * @default those that are recognised as masters
+   */
+  readonly masters?: string | readonly string[] | Container;
+  /**
+   * The services that the cluster's agents replace.
+   * @default those that are recognised as agents
+   */
+  readonly agents?: string | readonly string[] | Container;
+  /**
+   * The services that the cluster's ZooKeeper replaces.
+   * @default those that the file's Mesos uses
+   */
+  readonly zookeeper?: string | readonly string[] | Container;
+  readonly [name: string]: Container | ServiceChanges | string | readonly string[] | undefined;
+}
+
+/** Changes to a service of a Compose file. Null unsets a key. */
+export type ServiceChanges = {
+  readonly [Key in keyof Container | "network_mode" | "pid" | "ipc" | "privileged"]?:
+    | (Key extends keyof Container ? Container[Key] : never)
+    | (Key extends "volumes" ? readonly (string | ContainerVolume | RemovedVolume)[] : never)
+    | null;
+};
+
+/** Removes a volume from a service of a Compose file. */
+export interface RemovedVolume {
+  /** The volume's path in the container. */
+  readonly target: string;
+  /** Always null. */
+  readonly source: null;
 }
 
 /** Your own container, with the keys of a Compose service (docs/containers.md). */

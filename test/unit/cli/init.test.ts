@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { composeHints, startingFile } from "../../../automation/cli/info/init";
+import { findComposeFile } from "../../../automation/cli/info/compose-project";
+import { startingFile } from "../../../automation/cli/info/init";
 import { masterVariable } from "../../../automation/cli/info/master-variable";
 import { testCommand } from "../../../automation/cli/info/test-command";
 import { packageRoot } from "../../../automation/system/paths";
@@ -48,7 +49,8 @@ describe("mesos-matrix init", () => {
   });
 
   it("says how to use a project's Compose file", () => {
-    const hints = (example: string) => composeHints("m.yaml", path.join(packageRoot, "examples", example));
+    const hints = (example: string) =>
+      findComposeFile(path.join(packageRoot, "examples", example), "m.yaml").notes;
     assert.match(hints("containers").join(), /"containers: compose\.yaml"[^]*\$\{MESOS_MATRIX_MASTER\}/);
     assert.deepEqual(hints("guide"), []);
   });

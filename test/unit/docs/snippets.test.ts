@@ -120,6 +120,7 @@ function oneService(): ComposeProject {
     files: [],
     values: {},
     remarks: [],
+    configsIn: () => [],
   };
 }
 

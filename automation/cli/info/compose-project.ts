@@ -1,0 +1,200 @@
+// What `init` takes from a project's Compose file.
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+import { parse } from "yaml";
+import { nodeSettings } from "../../../config/compose/node-settings";
+import { unsettingRefused } from "../../../config/compose/overrides";
+import type { ComposeProject, ComposeRequest } from "../../../config/compose/request";
+import { nodeRoles } from "../../../config/compose/roles";
+import { runCompose } from "../../../config/compose/run";
+import { selectServices, type Selection } from "../../../config/compose/selection";
+import { documentOf, mappingAt } from "../../../config/compose/file-text";
+import { withoutEmpty } from "../../../config/containers/without-empty";
+import { parseAny } from "../../../config/load";
+import { ConfigError } from "../../../config/problems/problem";
+import { printableLines } from "../../../config/problems/wording";
+import type { ClusterSpec } from "../../../config/spec";
+import { yamlLines } from "../../../config/yaml/flow-text";
+import { newestRelease } from "../../../mesos/versions";
+import { Project } from "./build-tools/project";
+
+type Mapping = Readonly<Record<string, unknown>>;
+
+/** A Compose file that starts a Mesos of its own. */
+export interface FoundCompose {
+  readonly request: ComposeRequest;
+  readonly project: ComposeProject;
+  readonly selection: Selection;
+}
+
+const anyName = /(?:^|\/)(?:[^/]*compose(?:[-._][^/]*)?|fig)\.ya?ml$/;
+const usualName = /(?:^|\/)(?:docker-)?compose\.ya?ml$/;
+const testName = /^(?:sut|e2e|(?:i|e2e[-_]|integration[-_]?)?tests?)$/;
+
+/** Compose takes a moment for each file, and a repository of examples may have hundreds. */
+const mostFiles = 8;
+
+/** Looks for the Compose file with the project's Mesos. Prefers one with a test, then one with more than Mesos, then the usual name. */
+export function findComposeFile(folder: string, config: string): { found?: FoundCompose; notes: string[] } {
+  const tree = new Project(folder);
+  const files = tree
+    .files(anyName)
+    .filter((file) => !file.includes(".override."))
+    .toSorted((a, b) => Number(usualName.test(b)) - Number(usualName.test(a)));
+  const read = files
+    .filter((file) => /mesos(?![_-]matrix)/i.test(tree.text(file)))
+    .slice(0, mostFiles)
+    .map((file) => orProblems(() => readCompose(tree, file)));
+  const withMesos = read.flatMap((one) =>
+    one instanceof ConfigError || one.selection.replaced.length === 0 ? [] : one,
+  );
+  const found =
+    withMesos.find(({ request }) => request.test !== undefined) ??
+    withMesos.find(({ selection }) => selection.chosen.length > 0) ??
+    withMesos[0];
+  const [first] = read;
+  const unread = first instanceof ConfigError ? [`nothing was taken from ${first.message}`] : [];
+  if (found === undefined) {
+    const hints = files
+      .slice(0, 1)
+      .map(
+        (file) =>
+          `to start the services of ${file} too, write "containers: ${file}" under "cluster:" in ${config}\n  they do not get the test's "env:", so use \${MESOS_MATRIX_MASTER} in ${file}`,
+      );
+    return { notes: [...unread, ...hints].map(printableLines) };
+  }
+  const others = withMesos.filter((one) => one !== found).map(({ request }) => request.files[0]);
+  const unused = others.length === 0 ? [] : [`also with a Mesos, but not used: ${others.join(", ")}`];
+  return { found, notes: [...unread, ...unused].map(printableLines) };
+}
+
+function readCompose(tree: Project, file: string): FoundCompose {
+  // A plain `docker compose up` would merge this file too.
+  const overrides = ["yaml", "yml"].map((end) => file.replace(/ya?ml$/, `override.${end}`));
+  const files = [file, ...overrides.filter((one) => tree.has(one))];
+  const test = Object.keys(mappingAt(documentOf(tree.text(file)), "services")).find((name) =>
+    testName.test(name),
+  );
+  const request = { files, test, services: undefined, profiles: [], empty: [] };
+  const project = runCompose(request, (one) => path.join(tree.folder, one));
+  return { request, project, selection: selectServices(project, request, { roles: {}, inline: {} }) };
+}
+
+/**
+ * Writes the settings of the file's Mesos, and its other services, into the text of a new config file.
+ * @param config that file's path
+ */
+export function withComposeKeys(
+  text: string,
+  config: string,
+  found: FoundCompose,
+): { text: string; notes: string[] } {
+  const { request, project, selection } = found;
+  const pathOf = (file: string): string | undefined =>
+    existsSync(file) ? path.relative(path.dirname(config), file) : undefined;
+  const start = parse(text) as { cluster: Mapping; axes?: { mesos: string[] }; test?: Mapping };
+  /** Returns the clusters that no rule refuses, if the config file has these keys. */
+  const tried = (keys: Mapping): ClusterSpec[] | ConfigError =>
+    orProblems(() => {
+      const test =
+        start.test && ("containers" in keys && "service" in start.test ? start.test : { command: ["true"] });
+      const file = parseAny(
+        JSON.stringify({ ...start, test, cluster: { ...start.cluster, ...keys } }),
+        config,
+      );
+      if (file.kind === "Cluster") return [file.cluster];
+      const { cells } = file.matrix;
+      return cells.some(({ refused }) => refused.length > 0) ? [] : cells.map(({ cluster }) => cluster);
+    });
+  const { keys, leftOut } = nodeSettings(selection.all, {
+    pathOf,
+    versions: start.axes?.mesos ?? [newestRelease()],
+    accepts: (some) => {
+      const result = tried(some);
+      return !(result instanceof ConfigError) && result.length > 0;
+    },
+    isWritten: (value) => [...project.texts.values()].some((one) => one.includes(value)),
+  });
+  const [name = ""] = request.files;
+  const notes = [
+    `our nodes replace ${selection.replaced.join(", ")} of ${name}, and take over their settings`,
+    ...grouped([...leftOut].map(([service, names]) => [service, names.join(", ")])).map(
+      ([services, names]) => `  left out of ${services}: ${names}`,
+    ),
+    ...([...leftOut.values()].flat().includes("credentials")
+      ? ["  if your framework logs in, add credentials: { file: PATH } to the masters' flags"]
+      : []),
+  ];
+  const result = (more: Mapping, ...lines: string[]): { text: string; notes: string[] } => ({
+    text: withClusterKeys(text, { ...keys, ...more }),
+    notes: [notes.join("\n"), lines.join("\n  ")].map(printableLines),
+  });
+  if (selection.chosen.length === 0)
+    return result({}, `${name} has nothing but Mesos, so ${config} does not need it`);
+
+  const files = request.files.map(pathOf);
+  const roles = nodeRoles.map(
+    (role) => [role, selection.all.flatMap((one) => (one.role === role ? one.service : []))] as const,
+  );
+  const unset = selection.all.flatMap((one) =>
+    one.role === undefined ? [[one.service, unsettingRefused(one.keys)] as const] : [],
+  );
+  const changes = withoutEmpty(Object.fromEntries(unset));
+  const containers = {
+    file: files.length === 1 ? files[0] : files,
+    ...withoutEmpty(Object.fromEntries(roles)),
+    ...changes,
+  };
+  const first = tried({ ...keys, containers });
+  const fixes = first instanceof ConfigError ? {} : first[0]?.composeReview?.fixes;
+  const last = tried({ ...keys, containers: { ...containers, ...fixes } });
+  const isClean = !(last instanceof ConfigError) && last[0] !== undefined && !last[0].composeReview?.warnings;
+  return result(
+    { containers: { ...containers, ...fixes } },
+    `the cluster also starts ${selection.chosen.join(", ")}`,
+    ...Object.entries({ ...changes, ...fixes }).map(
+      ([service, entry]) => `${service}: ${changesIn(entry as Mapping)}`,
+    ),
+    ...(last instanceof ConfigError ? [] : (last[0]?.composeReview?.notes ?? [])),
+    ...(isClean ? [] : [`more needs changing: see mesos-matrix check ${config}`]),
+  );
+}
+
+function changesIn({ environment, volumes, ...rest }: Mapping): string {
+  const entries = Object.entries({ ...rest, ...(environment as Mapping | undefined) });
+  if (volumes !== undefined) entries.push(["the mount of Docker's socket", null]);
+  return grouped(entries.map(([key, value]) => [key, value === null ? "unset" : "corrected the address in"]))
+    .map(([keys, what]) => `${what} ${keys}`)
+    .join("; ");
+}
+
+/** Joins the names that have the same text. */
+function grouped(pairs: readonly (readonly [name: string, text: string])[]): [names: string, text: string][] {
+  const namesWith = (text: string): string[] => pairs.flatMap(([name, own]) => (own === text ? name : []));
+  return [...new Set(pairs.map(([, text]) => text))].map((text) => [namesWith(text).join(", "), text]);
+}
+
+/** Replaces keys of `cluster:` in a template, and puts `containers` after the agents. */
+function withClusterKeys(template: string, { containers, ...keys }: Mapping): string {
+  const block = (key: string): RegExp => new RegExp(`^ {2}${key}:.*\\n(?: {4}.*\\n)*`, "m");
+  const lines = (mapping: Mapping): string => `${yamlLines(mapping, "  ").join("\n")}\n`;
+  const withJava = (groups: unknown, old: string): unknown =>
+    /^ +java: true/m.test(old) ? (groups as Mapping[]).map((group) => ({ ...group, java: true })) : groups;
+  const text = Object.entries(keys).reduce(
+    (result, [key, value]) => result.replace(block(key), (old) => lines({ [key]: withJava(value, old) })),
+    template,
+  );
+  if (containers === undefined) return text;
+  const comment =
+    "  # Our nodes replace the services under masters, agents and zookeeper. Other keys change a service; null unsets.\n";
+  return text.replace(block("agents"), (agents) => agents + comment + lines({ containers }));
+}
+
+function orProblems<T>(read: () => T): T | ConfigError {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof ConfigError) return error;
+    throw error;
+  }
+}

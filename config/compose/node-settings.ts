@@ -1,0 +1,168 @@
+// Translates the settings of a Compose file's Mesos into the keys of a cluster, for `init`.
+import { posix } from "node:path";
+import { flagFileIsSecret } from "../../mesos/flags/flag-files";
+import { flagStatus } from "../../mesos/flags/flag-history";
+import { withoutEmpty } from "../containers/without-empty";
+import type { ServiceWithRole } from "./roles";
+
+type Mapping = Readonly<Record<string, unknown>>;
+
+export interface NodeSettings {
+  /** The cluster's `zookeeper`, `masters` and `agents`, as far as the file has them. */
+  readonly keys: Mapping;
+  /** The settings of each service that are not among them. */
+  readonly leftOut: ReadonlyMap<string, readonly string[]>;
+}
+
+/** The flags of each service, as a config file would have them. */
+type Flags = ReadonlyMap<ServiceWithRole, Map<string, unknown>>;
+
+export interface SettingsContext {
+  /** The versions of Mesos that the settings are for. */
+  readonly versions: readonly string[];
+  /** Returns a file's path as the config file should have it, or undefined if there is no such file. */
+  readonly pathOf: (file: string) => string | undefined;
+  /** Whether a cluster may have these keys. */
+  readonly accepts: (keys: Mapping) => boolean;
+  /** Whether the Compose file spells out a value, which is then no secret from the shell. */
+  readonly isWritten: (value: string) => boolean;
+}
+
+const logins =
+  /^(?:authenticate(?:_\w+)?|(?:http_)?credentials?|http_(?:framework_)?authenticators|\w+_secret_key|acls)$/;
+
+/** The flags that frameworks notice, and that do not depend on the image, the network or the machine. */
+const portable =
+  /^(?:roles|weights|default_role|rate_limits|domain|root_submissions|switch_user|executor_environment_variables|max_\w+|\w+_(?:timeout|period|interval|delay|sorter))$/;
+
+const groupKeys = ["resources", "attributes", "containerizers"];
+
+export function nodeSettings(all: readonly ServiceWithRole[], context: SettingsContext): NodeSettings {
+  const having = (role: string): ServiceWithRole[] => all.filter((one) => one.role === role);
+  const nodes = [...having("masters").slice(0, 1), ...having("agents")];
+  const carried = carriedFlags(nodes, context);
+  // With a part of its credentials missing, nothing could log in to the cluster.
+  const lacksFile = [...carried].some(([one, flags]) =>
+    Object.keys(one.flags).some((name) => name.includes("credential") && !flags.has(name)),
+  );
+  if (lacksFile)
+    for (const flags of carried.values())
+      for (const name of flags.keys()) if (logins.test(name)) flags.delete(name);
+  const leftOut = new Map(
+    [...carried].map(([one, flags]) => [one.service, settingsOf(one).filter((name) => !flags.has(name))]),
+  );
+  const keysOf = (one: ServiceWithRole): Mapping => nodeKeys(one, carried, context);
+  const ensemble = (role: string): Mapping | undefined => {
+    const [first] = having(role);
+    if (first === undefined) return undefined;
+    const wanted = having(role).reduce((sum, { replicas }) => sum + replicas, 0);
+    const count = [wanted, 3].find((n) => context.accepts({ [role]: { count: n } })) ?? 1;
+    if (count !== wanted)
+      leftOut.set(first.service, [`the count of ${wanted}`, ...(leftOut.get(first.service) ?? [])]);
+    return { count, ...keysOf(first) };
+  };
+  const agents = agentGroups(carried, context);
+  return {
+    keys: withoutEmpty({ zookeeper: ensemble("zookeeper"), masters: ensemble("masters"), agents }),
+    leftOut,
+  };
+}
+
+/** Only neighbours share a group, because the agents take the services' names in order. */
+function agentGroups(flags: Flags, context: SettingsContext): Mapping[] {
+  const groups: { count: number; keys: Mapping }[] = [];
+  for (const one of [...flags.keys()].filter(({ role }) => role === "agents")) {
+    const [last, keys] = [groups.at(-1), nodeKeys(one, flags, context)];
+    if (last && JSON.stringify(last.keys) === JSON.stringify(keys)) last.count += one.replicas;
+    else groups.push({ count: one.replicas, keys });
+  }
+  return groups.map(({ count, keys }) => ({ count, ...keys }));
+}
+
+/** Takes as many flags as the cluster's own rules accept. */
+function carriedFlags(nodes: readonly ServiceWithRole[], context: SettingsContext): Flags {
+  const wanted = nodes.flatMap((node) =>
+    Object.entries(node.flags)
+      .filter(([name]) => portable.test(name) || logins.test(name) || groupKeys.includes(name))
+      .map(([name, text]) => ({ node, name, value: valueOf(name, text, node, context) }))
+      .filter(({ value }) => value !== undefined),
+  );
+  const byNode = (some: typeof wanted): Flags =>
+    new Map(
+      nodes.map((node) => [
+        node,
+        new Map(some.flatMap((one) => (one.node === node ? [[one.name, one.value]] : []))),
+      ]),
+    );
+  const master = nodes.find(({ role }) => role === "masters");
+  const accepts = (flags: Flags): boolean =>
+    context.accepts(
+      withoutEmpty({
+        masters: master && nodeKeys(master, flags, context),
+        agents: agentGroups(flags, context),
+      }),
+    );
+  if (accepts(byNode(wanted))) return byNode(wanted);
+  const carried: typeof wanted = [];
+  // Twice, because a flag may be valid only beside a later one.
+  for (const flag of [...wanted, ...wanted])
+    if (!carried.includes(flag) && accepts(byNode([...carried, flag]))) carried.push(flag);
+  return byNode(wanted.filter((flag) => carried.includes(flag)));
+}
+
+function valueOf(name: string, written: string, one: ServiceWithRole, context: SettingsContext): unknown {
+  const text = written.trim().replace(/^(["'])(.*)\1$/s, "$2");
+  const [, path] = /^(?:file:\/\/)?(\/.*)$/.exec(text) ?? [];
+  if (path === undefined) {
+    const mayBeSecret = name === "executor_environment_variables" && !context.isWritten(text);
+    // A dollar sign is left for the container's shell.
+    if (text === "" || text.includes("$") || flagFileIsSecret(name) || mayBeSecret) return undefined;
+    return name === "containerizers" && text === "docker" ? "docker,mesos" : text;
+  }
+  // A file that is not mounted is in the image, and usually comes from the folder that this is built from.
+  const mount = bindMounts(one).findLast(({ target }) => `${path}/`.startsWith(posix.join(target, "/")));
+  const source =
+    mount === undefined
+      ? one.buildFolder && posix.join(one.buildFolder, posix.basename(path))
+      : posix.join(mount.source, posix.relative(mount.target, path));
+  const file = source && context.pathOf(source);
+  if (file === undefined) return undefined;
+  return name === "resources" ? `file://${file}` : { file };
+}
+
+function nodeKeys(node: ServiceWithRole, all: Flags, { versions }: SettingsContext): Mapping {
+  const { role } = node;
+  const flags = [...(all.get(node) ?? [])].flatMap(([name, value]) =>
+    versions.map((version): [string, unknown] => {
+      const status = flagStatus(role === "masters" ? "master" : "agent", version, name);
+      return [status.kind === "renamed" ? status.to : name, value];
+    }),
+  );
+  const isKey = ([name]: [string, unknown]): boolean => role === "agents" && groupKeys.includes(name);
+  return {
+    ...Object.fromEntries(flags.filter(isKey)),
+    ...withoutEmpty({ flags: Object.fromEntries(flags.filter((flag) => !isKey(flag))) }),
+  };
+}
+
+/** Lists a service's settings, apart from the addresses and folders that every node has its own of. */
+function settingsOf(one: ServiceWithRole): string[] {
+  const own =
+    /^(?:zk|master|quorum|ip|port|hostname|advertise_\w+|work_dir|log_dir|LIBPROCESS_IP|MESOS_\w+|PATH)$/;
+  const named = Object.values(one.flags).join();
+  const mounts = bindMounts(one).filter(
+    ({ target }) => !named.includes(target) && !/^\/sys|docker/.test(target),
+  );
+  return [
+    ...[...Object.keys(one.flags), ...Object.keys(one.keys.environment ?? {})].filter(
+      (name) => !own.test(name),
+    ),
+    ...mounts.map(({ target }) => `the mount ${target}`),
+    one.buildFolder === undefined ? "its image" : "what its Dockerfile installs",
+  ];
+}
+
+function bindMounts({ keys }: ServiceWithRole): { source: string; target: string }[] {
+  const volumes = (keys.volumes ?? []) as { type: string; source: string; target: string }[];
+  return volumes.filter(({ type }) => type === "bind");
+}

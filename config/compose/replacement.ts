@@ -1,0 +1,121 @@
+// Gives a cluster's nodes the names of the services that they replace, and tells the user what follows from that.
+import { usableName } from "../containers/names";
+import { withoutEmpty } from "../containers/without-empty";
+import { stringsOf } from "../problems/scalars";
+import type { ClusterSpec, ComposeReview, NodeNames } from "../spec";
+import { addressAdvice } from "./address-advice";
+import { droppedEntries, withKeys } from "./overrides";
+import type { ComposeProject } from "./request";
+import { isZookeeper, nodeRoles } from "./roles";
+import { entryKey, type Selection } from "./selection";
+import { wordsIn } from "./service-facts";
+import type { Service } from "./services";
+
+/** On a host, the clusters share an address and differ in their ports, so `master:5050` could be another cell's. */
+export function withNodeNames(spec: ClusterSpec, { all, isListOnly }: Selection): ClusterSpec {
+  if (spec.target.kind !== "local") return spec;
+  const { containers = [] } = spec;
+  const taken = containers.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
+  const settings = stringsOf(containers.map((one) => [one.env, one.privateEnv, one.entrypoint, one.command]));
+  const isUsed = (name: string): boolean =>
+    settings.some((text) => text === name || (wordsIn(text).includes(name) && text.includes(`${name}:`)));
+  // A file that already works without these names keeps exactly the cluster that it had.
+  const isGiven = (name: string): boolean => !taken.includes(name) && (!isListOnly || isUsed(name));
+  const nodeNames = all.flatMap(({ role, names, replicas }): NodeNames[] =>
+    role === undefined ? [] : [{ role, replicas, names: names.filter(isGiven), isImplied: isListOnly }],
+  );
+  return nodeNames.some(({ names }) => names.length > 0) ? { ...spec, nodeNames } : spec;
+}
+
+export function composeReview(
+  spec: ClusterSpec,
+  {
+    selection,
+    project,
+    services,
+  }: { selection: Selection; project: ComposeProject; services: ReadonlyMap<string, Service> },
+): ComposeReview {
+  const { all, inline } = selection;
+  const texts = [...project.texts.values(), JSON.stringify(inline)];
+  const isWritten = (part: string): boolean => texts.some((text) => text.includes(part));
+  const parts = all.flatMap((own) => {
+    const name = usableName(own.service);
+    const [service, container] = [services.get(name), spec.containers?.find((one) => one.name === name)];
+    if (service === undefined || container === undefined) return [];
+    const mounted = (container.mounts ?? [])
+      .filter(({ isSecret }) => isSecret !== true)
+      .flatMap(({ source, target }) =>
+        project.configsIn(source).map(([path, text]) => [target + path, text] as const),
+      );
+    const { warnings, keys } = addressAdvice(
+      container,
+      Object.fromEntries(mounted),
+      { own, all, spec },
+      isWritten,
+    );
+    const key = entryKey(own.service, selection);
+    const notes = droppedEntries(service.container, inline[key]).map(({ key: what, entries }) => {
+      const shown = entries.map((entry) => (isWritten(entry) || services.has(entry) ? entry : "[secret]"));
+      return `${key}: ${what} replaces that of the Compose file, and so drops ${shown.join(", ")}`;
+    });
+    const fixes = Object.keys(keys).length === 0 ? [] : [[key, withKeys(inline[key], keys)] as const];
+    return { warnings, notes, fixes };
+  });
+  return withoutEmpty({
+    replaced: replacedLine(selection),
+    notes: [
+      ...roleNotes(spec, selection),
+      ...hostNetworkNotes(selection),
+      ...parts.flatMap(({ notes }) => notes),
+    ],
+    warnings: parts.flatMap(({ warnings }) => warnings),
+    fixes: Object.fromEntries(parts.flatMap(({ fixes }) => fixes)),
+  });
+}
+
+function hostNetworkNotes({ all, chosen }: Selection): string[] {
+  const moved = all
+    .filter((one) => one.usesHostNetwork && chosen.includes(one.service))
+    .map(({ service }) => service);
+  if (moved.length === 0) return [];
+  return [
+    `off the host's network: ${moved.join(", ")}; add the ports that the test needs, and override any default address of localhost`,
+  ];
+}
+
+function replacedLine({ all }: Selection): string | undefined {
+  const lists = nodeRoles.flatMap((role) => {
+    const names = all.filter((one) => one.role === role).map(({ service }) => service);
+    return names.length === 0 ? [] : `${role}: [${names.join(", ")}]`;
+  });
+  return lists.length === 0 ? undefined : `our nodes replace ${lists.join(", ")}`;
+}
+
+function roleNotes(spec: ClusterSpec, selection: Selection): string[] {
+  const { all, chosen, replaced, inline, isListOnly } = selection;
+  if (replaced.length === 0) return [];
+  const having = (role: string): Selection["all"] => all.filter((one) => one.role === role);
+  const agents = having("agents").reduce((sum, { replicas }) => sum + replicas, 0);
+  const ours = spec.agents.reduce((sum, { count }) => sum + count, 0);
+  const [master, ...more] = having("masters");
+  const isLocal = spec.target.kind === "local";
+  const notes = [
+    !isLocal &&
+      "their names lead to our nodes only on this machine; on hosts, use ${MESOS_MATRIX_MASTER} or ${MESOS_MATRIX_ZK}",
+    isLocal &&
+      isListOnly &&
+      "write those keys beside services if an image or a mounted file uses their names",
+    ours < agents && `the file has ${agents} agents, and the cluster ${ours}`,
+    isLocal &&
+      master !== undefined &&
+      spec.masters.count > more.length + 1 &&
+      `with several masters, libmesos needs a zk:// address instead of ${master.service}:5050`,
+    ...all
+      .filter((one) => chosen.includes(one.service) && isZookeeper(one))
+      .map(({ service }) => `${service} stays a container; if Mesos uses it, list it under zookeeper`),
+    ...replaced
+      .filter((service) => !isListOnly && Object.hasOwn(inline, entryKey(service, selection)))
+      .map((service) => `your changes to ${service} have no effect, because it is not started`),
+  ];
+  return notes.filter((note) => note !== false);
+}

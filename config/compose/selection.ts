@@ -1,0 +1,93 @@
+// Sorts a Compose file's services into those that become containers and those that nodes replace.
+import { usableName } from "../containers/names";
+import { valueAt, type View } from "../problems/document-part";
+import type { Fault, Finding, Path } from "../problems/fault";
+import { nearest } from "../problems/nearest";
+import { oneOf, show } from "../problems/wording";
+import type { ComposeProject, ComposeRequest } from "./request";
+import { nodeRoles, withRoles, type ServiceWithRole, type WrittenRoles } from "./roles";
+import { serviceFacts } from "./service-facts";
+
+type Mapping = Readonly<Record<string, unknown>>;
+
+export interface Selection {
+  /** The services that `docker compose up` would start. */
+  readonly all: readonly ServiceWithRole[];
+  /** The services that become containers. */
+  readonly chosen: readonly string[];
+  readonly replaced: readonly string[];
+  /** Whether the user has listed `services` without giving any a role, as was usual before there were roles. */
+  readonly isListOnly: boolean;
+  /** The entries beside the file's name, as the user wrote them. */
+  readonly inline: Mapping;
+}
+
+export function selectServices(
+  { model }: ComposeProject,
+  { services, test }: ComposeRequest,
+  { roles, inline }: { readonly roles: WrittenRoles; readonly inline: Mapping },
+): Selection {
+  const started = serviceFacts(model).filter(({ replicas }) => replicas !== 0);
+  const isTest = (name: string): boolean => name === test || usableName(name) === test;
+  const kept = [...(services ?? []), ...started.map(({ service }) => service).filter(isTest)];
+  const all = withRoles(started, roles, kept);
+  const others = all.flatMap(({ service, role }) => (role === undefined ? service : []));
+  return {
+    ...{ all, inline },
+    chosen: others.filter((service) => services === undefined || kept.includes(service)),
+    replaced: all.flatMap(({ service, role }) => (role === undefined ? [] : service)),
+    isListOnly: services !== undefined && nodeRoles.every((role) => roles[role] === undefined),
+  };
+}
+
+/** Returns the key of a service's entry, which may be the name of its container. */
+export function entryKey(service: string, { inline }: Pick<Selection, "inline">): string {
+  return Object.hasOwn(inline, usableName(service)) ? usableName(service) : service;
+}
+
+/** Lists the entries that are containers of their own, rather than changes to a service. */
+export function addedContainers(selection: Selection): [string, unknown][] {
+  const { inline, chosen, replaced, isListOnly } = selection;
+  const services = [...chosen, ...(isListOnly ? [] : replaced)].map((one) => entryKey(one, selection));
+  return Object.entries(inline).filter(([name]) => !services.includes(name));
+}
+
+export function selectionFaults(
+  selection: Selection,
+  { services, files }: ComposeRequest,
+  roles: WrittenRoles,
+  cluster: View,
+): Fault[] {
+  const available = selection.all.map(({ service }) => service);
+  const file = show(files[0]);
+  const fault = (path: Path, finding: Finding): Fault => ({
+    ...finding,
+    path: cluster.toDocument(["containers", ...path]),
+    at: "value",
+  });
+  const lists = Object.entries({ services, ...roles });
+  const inLists = lists.flatMap(([key, names = []]) =>
+    names.flatMap((name, i) => {
+      const path = Array.isArray(valueAt(cluster.value, ["containers", key])) ? [key, i] : [key];
+      if (!available.includes(name)) {
+        const near = nearest(name, available);
+        const cure = near === undefined ? `write ${oneOf(available)}` : `did you mean ${near}?`;
+        return fault(path, { message: `${show(name)} is not a service of ${file}`, cure });
+      }
+      const [first = key] = lists.find(([, others]) => others?.includes(name)) ?? [];
+      if (first === key) return [];
+      return fault(path, {
+        message: `${show(name)} is also listed under ${first}`,
+        cure: "keep one of the two",
+      });
+    }),
+  );
+  const hasContainers = selection.chosen.length + addedContainers(selection).length > 0;
+  if (inLists.length > 0 || hasContainers || selection.replaced.length === 0) return inLists;
+  return [
+    fault([], {
+      message: `${file} has nothing but Mesos (${selection.replaced.join(", ")}), which the cluster's nodes replace`,
+      cure: "remove containers; mesos-matrix init carries that Mesos' settings over",
+    }),
+  ];
+}

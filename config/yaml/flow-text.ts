@@ -1,0 +1,25 @@
+import { isMapping } from "../problems/document-part";
+import { yamlText } from "../problems/wording";
+
+/** Writes a value as YAML on one line. */
+export function flowText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(flowText).join(", ")}]`;
+  if (!isMapping(value)) return typeof value === "string" ? yamlText(value) : JSON.stringify(value);
+  return `{ ${Object.entries(value)
+    .map(([key, one]) => `${yamlText(key)}: ${flowText(one)}`)
+    .join(", ")} }`;
+}
+
+/** Writes a mapping as lines of YAML. A value that is short enough stays on its key's line. */
+export function yamlLines(mapping: object, indent = ""): string[] {
+  return Object.entries(mapping).flatMap(([key, value]: [string, unknown]) => {
+    const start = `${indent}${yamlText(key)}:`;
+    const line = `${start} ${flowText(value)}`;
+    if (isMapping(value) && (line.length > 72 || key === "containers"))
+      return [start, ...yamlLines(value, `${indent}  `)];
+    if (!Array.isArray(value) || line.length <= 72 || !value.every(isMapping)) return line;
+    const item = (one: object): string[] =>
+      yamlLines(one, `${indent}    `).map((text, i) => (i === 0 ? `${indent}  - ${text.trimStart()}` : text));
+    return [start, ...value.flatMap(item)];
+  });
+}

@@ -1,0 +1,44 @@
+// Gives the nodes the host names of the Compose services that they replace.
+import { hasLeaderAddress, namesFollowLeader } from "../../config/leader-address";
+import type { ClusterSpec, NodeRole } from "../../config/spec";
+import type { ClusterPlan, ContainerPlan, Role } from "../types";
+
+/** Lists the further names of all nodes of a role, for their certificates. */
+export function namesOfRole({ nodeNames = [] }: ClusterSpec, role: NodeRole): string[] {
+  return [...new Set(nodeNames.flatMap((one) => (one.role === role ? one.names : [])))];
+}
+
+/** Pairs services and nodes in order. If the services outnumber the nodes, a node replaces several. */
+export function withServiceNames(spec: ClusterSpec, nodes: readonly ContainerPlan[]): ContainerPlan[] {
+  const roles: Readonly<Record<NodeRole, Role>> = {
+    masters: namesFollowLeader(spec) && hasLeaderAddress(spec) ? "leader-proxy" : "master",
+    agents: "agent",
+    zookeeper: "zookeeper",
+  };
+  const pairs = Object.entries(roles).flatMap(([role, kind]) => {
+    const ours = nodes.filter((node) => node.role === kind);
+    const theirs = (spec.nodeNames ?? [])
+      .filter((one) => one.role === role)
+      .flatMap(({ names, replicas }) => Array.from({ length: Math.min(replicas, ours.length) }, () => names));
+    // A ZooKeeper client tries every address of a name, and so survives the loss of one server.
+    const length = kind === "zookeeper" ? Math.max(ours.length, theirs.length) : theirs.length;
+    return Array.from({ length }, (_, i) => {
+      const node = ours[i % ours.length];
+      return { key: node?.networkOf ?? node?.key, names: theirs[i % theirs.length] ?? [] };
+    });
+  });
+  const taken = new Set(nodes.map(({ key }) => key));
+  return nodes.map((node) => {
+    const names = pairs.flatMap((pair) => (pair.key === node.key ? pair.names : []));
+    const aliases = [...new Set(names)].filter((name) => !taken.has(name));
+    return aliases.length === 0 ? node : { ...node, aliases };
+  });
+}
+
+/** A new name replaces a node, so a cluster of an earlier release gets none until the user writes the roles. */
+export function keepingWithoutNames(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
+  const { nodeNames = [], ...rest } = spec;
+  if (deployed === undefined || !nodeNames.some(({ isImplied }) => isImplied)) return spec;
+  const hasNames = deployed.containers.some(({ role, aliases }) => role !== "user" && aliases !== undefined);
+  return hasNames || deployed.containers.every(({ role }) => role !== "user") ? spec : rest;
+}
