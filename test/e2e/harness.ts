@@ -102,7 +102,7 @@ export function start(
 
 /** Returns the environment of a user's shell, without the test runner's Pulumi variables. */
 function shellEnvironment(): NodeJS.ProcessEnv {
-  const runnerVariable = /^(PULUMI_|NODE_COMPILE_CACHE$|MESOS_MATRIX_PULUMI_ROOT$)/;
+  const runnerVariable = /^(PULUMI_|NODE_COMPILE_CACHE$|MESOS_MATRIX_PULUMI_ROOT$|MESOS_MATRIX_OWN_ENV$)/;
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !runnerVariable.test(name)));
 }
 
