@@ -23,7 +23,12 @@ export function composeProblems(
     const place = placeOf({ path, at, message, cure }, files, texts);
     return { place, path: formatPath(path), message: hide(message), cure };
   });
-  return [...new Map(problems.map((one) => [`${one.path} ${one.message}`, one])).values()];
+  const distinct = [...new Map(problems.map((one) => [`${one.path} ${one.message}`, one])).values()];
+  const isRepeated = ({ cure }: Problem, i: number): boolean =>
+    cure.includes("null") && distinct.slice(0, i).some((earlier) => earlier.cure.endsWith(cure));
+  return distinct.map((one, i) =>
+    isRepeated(one, i) ? { ...one, cure: "the remedy above unsets this too" } : one,
+  );
 }
 
 /** Finds the last of the user's files that has the fault's key. It may also come from a file that they include. */

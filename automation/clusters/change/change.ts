@@ -10,6 +10,7 @@ import { same } from "../../../plan/changes/same";
 import { type HeldBack, holdingBack, stagesOf } from "../../../plan/changes/stages";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import { keepingWithoutLeader } from "../../../plan/containers/leader-proxy";
+import { keepingWithoutNames } from "../../../plan/containers/node-names";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
@@ -69,7 +70,7 @@ export function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise
 
 async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
   const { deployed: before, refresh = false, fixedPorts, say, signal } = options;
-  const spec = keepingWithoutLeader(wanted, before?.plan);
+  const spec = keepingWithoutLeader(keepingWithoutNames(wanted, before?.plan), before?.plan);
   const { identity = options.ownership, proof: known = { identities: [] } } = options.stored ?? before ?? {};
   const ownership = withIdentity(options.ownership, identity);
   const proof = proofWith(known, ownership);
