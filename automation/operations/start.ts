@@ -9,6 +9,7 @@ import { downLines, findDownNodes } from "../clusters/access/stopped-nodes";
 import { clearDrills } from "../drills/clear";
 import { holdCluster } from "../clusters/inventory/holds/hold";
 import type { Caller } from "./caller";
+import { testNodeIn } from "../../plan/user-dependencies";
 
 export interface StartOutcome {
   readonly started: readonly string[];
@@ -34,6 +35,10 @@ export async function startNodes(
   if (wanted !== undefined && !keys.includes(wanted))
     throw new PreconditionError(
       `${name} has no node ${wanted}\nwrite one of ${keys.join(", ")}, or none for all`,
+    );
+  if (wanted !== undefined && wanted === testNodeIn(readiness.nodes)?.key)
+    throw new PreconditionError(
+      `${wanted} is the test, which only a run starts\nto repeat it by hand: docker start --attach ${name}-${wanted}`,
     );
   // Start an agent's Docker proxy too, because the agent shares the proxy's network. The proxy starts first,
   // because it comes before the agent in the plan.

@@ -6,7 +6,7 @@ import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
 import { writeFiles } from "./compose-project";
-import { assertPassed, greeter, type Ran, runMatrix, textsBelow } from "./containers-example";
+import { assertPassed, debian, greeter, type Ran, runMatrix, textsBelow } from "./containers-example";
 import { cli, clustersIn, Scratch, start } from "./harness";
 import { matrixFile } from "./matrix-file";
 import { askMaster, awaitSubscription, shellContainer, subscribe } from "./shell-containers";
@@ -64,6 +64,17 @@ describe("a service as the test", () => {
     assert.deepEqual(
       ["test.log", "last.txt", "attempt-1/last.txt"].map((file) => fileOf(ran, file).trim()),
       ["waiting", "bye", "bye"],
+    );
+  });
+
+  it("says so if its image lacks its program @long", async () => {
+    using scratch = new Scratch();
+    const cluster = { containers: { sut: { image: debian, command: ["pytest"] } } };
+    const { code, report } = await runMatrix(scratch, { cluster, test: { service } });
+    assert.equal(code, 5);
+    assert.match(
+      report.cells[0]?.cause?.text ?? "",
+      /cannot run "pytest": .*not found.*\n.*containers\.sut$/,
     );
   });
 

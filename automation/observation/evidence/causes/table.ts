@@ -50,12 +50,12 @@ export function likelyCause(gathered: Evidence): LikelyCause {
   };
 }
 
-/** The exit of `test.service` is the failure itself, and not its cause, unless it ran out of memory. */
+/** The exit of `test.service` is the failure itself. Only a failed start or a lack of memory is a cause. */
 function withoutEndOfService(evidence: Evidence): Evidence {
   const { plan, nodes, engine } = evidence;
   const key = testNodeIn(plan.readiness.nodes)?.key;
   const service = nodes.find((node) => node.plan.key === key);
-  if (service === undefined || service.fate?.outOfMemory === true) return evidence;
+  if (service?.fate === undefined || service.fate.outOfMemory || service.fate.error !== "") return evidence;
   const fate = { status: "running", exitCode: 0, restarts: 0, outOfMemory: false, error: "" };
   return {
     ...evidence,

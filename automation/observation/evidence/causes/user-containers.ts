@@ -25,9 +25,13 @@ export const userContainerFailed: Cause = {
     const first = exited[0] ?? troubled[0];
     if (first === undefined) return undefined;
     const { node, what } = first;
+    const { key } = node.plan;
+    const [, missing] = /exec: (".+": .+?)(?:: unknown)?$/.exec(node.fate?.error ?? "") ?? [];
+    if (missing !== undefined)
+      return `your container ${key} cannot run ${oneLine(missing, longestQuote)}\n  check the command, entrypoint and image of containers.${key}`;
     const advice =
       securityProblem(evidence) ?? adviceFor(node, evidence)?.remedy ?? `read ${node.plan.name}.log`;
-    return `your container ${node.plan.key} ${what}. ${quotedOutput(node, evidence)}\n  ${advice}`;
+    return `your container ${key} ${what}. ${quotedOutput(node, evidence)}\n  ${advice}`;
   },
 };
 
