@@ -57,7 +57,7 @@ export interface TestOutcome {
 
 /** The user's containers that ran a Mesos master of their own. */
 export interface OtherMasters {
-  readonly keys: readonly string[];
+  readonly names: readonly string[];
   /** Why one may have been missed. */
   readonly gap?: string | undefined;
 }

@@ -169,14 +169,14 @@ export function ignoredFailures({ code, tests }: Pick<TestOutcome, "code" | "tes
 
 /** Beside another master, a request to ours may be a mere health check. Only a framework shows which Mesos was tested. */
 function otherMesos({ otherMasters, contact }: TestOutcome, policy: VerdictPolicy): Doubt[] {
-  const { keys = [], gap } = otherMasters ?? {};
-  if (contact === "framework") return keys.length === 0 ? [] : [{ text: ranOwnMaster(keys), fails: false }];
+  const { names = [], gap } = otherMasters ?? {};
+  if (contact === "framework") return names.length === 0 ? [] : [{ text: ranOwnMaster(names), fails: false }];
   const fails = policy.framework === false ? policy.strict : failsUntested(policy);
-  if (keys.length === 0) {
+  if (names.length === 0) {
     const what = "could not observe whether one of your containers is a Mesos master";
     return gap === undefined ? [] : [{ mark: "unverified", text: lines(what, gap), fails }];
   }
-  const text = lines(...otherMasterLines(keys, contact, policy.service?.name));
+  const text = lines(...otherMasterLines(names, contact, policy.service?.name));
   return [{ mark: contact === "none" ? "untested" : "unverified", text, fails }];
 }
 

@@ -7,6 +7,7 @@ import { announcedMaster, isMasterProcess } from "../../../mesos/master-signs";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import type { OtherMasters } from "../../observation/evidence/facts";
 import { onTheirHost } from "../cell/user-containers";
+import { usableName } from "../../../config/containers/names";
 
 export interface MasterWatch extends AsyncDisposable {
   /** @param readsLogs whether to search the logs too, for a master that has another name or ran only briefly */
@@ -45,10 +46,10 @@ export function watchOtherMasters(plan: ClusterPlan): MasterWatch {
   return {
     end: async (readsLogs) => {
       const gap = await finish();
-      if (found.size > 0 || !readsLogs || gap !== undefined) return { keys: [...found].sort(), gap };
+      if (found.size > 0 || !readsLogs || gap !== undefined) return { names: writtenNames(found, plan), gap };
       return mastersInLogs(plan).then(
-        (keys) => ({ keys }),
-        (error: unknown) => ({ keys: [], gap: errorMessage(error) }),
+        (names) => ({ names }),
+        (error: unknown) => ({ names: [], gap: errorMessage(error) }),
       );
     },
     [Symbol.asyncDispose]: async () => {
@@ -71,5 +72,12 @@ async function mastersInLogs(plan: ClusterPlan): Promise<string[]> {
     return dockerStream(["logs", container], { engine, both: true, timeout: logSeconds, onLine });
   };
   await onTheirHost(plan, (nodes, engine) => Promise.all(nodes.map((node) => read(node, engine))));
-  return [...found].sort();
+  return writtenNames(found, plan);
+}
+
+/** A service such as `master` has another key in a cluster, but the remedy needs its name in the Compose file. */
+function writtenNames(keys: ReadonlySet<string>, { containers }: ClusterPlan): string[] {
+  return containers
+    .filter(({ key }) => keys.has(key))
+    .map(({ key, aliases }) => aliases?.find((alias) => usableName(alias) === key) ?? key);
 }
