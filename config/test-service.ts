@@ -75,6 +75,8 @@ export function withTestService(cell: CellSpec, { service, command, env }: TestS
     isJob: true,
     restart: "no",
     testVariables: {
+      // A value that changed with `test.upgrade` would replace the running test.
+      MESOS_MATRIX_MESOS_VERSION: cell.cluster.masters.version,
       MESOS_MATRIX_OUT: serviceOut,
       MESOS_MATRIX_CELL: cell.displayName,
       MESOS_MATRIX_DRILL: cell.drill?.name ?? "",

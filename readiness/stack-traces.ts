@@ -32,7 +32,7 @@ export function withoutErrorFields(lines: readonly string[]): string[] {
   let inside: string | undefined;
   return lines.filter((line) => {
     if (inside !== undefined) {
-      if (line.trimEnd() === `${inside}}`) inside = undefined;
+      if (line.startsWith(`${inside}}`)) inside = undefined;
       return false;
     }
     const opened = /^(\s*) {4}at .* \{$/.exec(line);

@@ -7,7 +7,7 @@ import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
 import { writeFiles } from "./compose-project";
 import { assertPassed, debian, greeter, type Ran, runMatrix, textsBelow } from "./containers-example";
-import { cli, clustersIn, Scratch, start } from "./harness";
+import { cli, clustersIn, Scratch, start, vendorMesos } from "./harness";
 import { matrixFile } from "./matrix-file";
 import { askMaster, awaitSubscription, shellContainer, subscribe } from "./shell-containers";
 
@@ -117,13 +117,15 @@ describe("a service as the test", () => {
     }
   });
 
-  it("keeps running through an upgrade, and learns of its end @long", async () => {
-    using scratch = new Scratch();
-    const script = `MASTER=$MESOS_MATRIX_MASTER; ${subscribe} & ${awaitSubscription}; ${awaitFile("upgraded")}`;
-    const test = { service, timeout: "5m", upgrade: { to: "1.11.0", after: "1s" } };
-    const cluster = { containers: { sut: await shellContainer(script) } };
-    assertPassed(await runMatrix(scratch, { versions: ["1.8.1"], cluster, test }));
-  });
+  for (const how of ["in place", "that replaces the nodes"])
+    it(`keeps running through an upgrade ${how}, and learns of its end @long`, async () => {
+      using scratch = new Scratch();
+      const script = `MASTER=$MESOS_MATRIX_MASTER; ${subscribe} & ${awaitSubscription}; ${awaitFile("upgraded")}`;
+      const to = how === "in place" ? "1.11.0" : await vendorMesos("1.11.0");
+      const test = { service, timeout: "5m", upgrade: { to, after: "1s" } };
+      const cluster = { containers: { sut: await shellContainer(script) } };
+      assertPassed(await runMatrix(scratch, { versions: ["1.8.1"], cluster, test }));
+    });
 
   it("learns of a drill and its end @long", async () => {
     using scratch = new Scratch();

@@ -23,6 +23,6 @@ export function crashOutput(log: readonly string[]): CrashOutput {
   const uncaught = fatalException(log)?.[0]?.trimEnd();
   const error = recent.find((line) => line === uncaught) ?? recent.findLast((line) => errorLine.test(line));
   const last = told.slice(-quotedLines);
-  const lines = error === undefined || last.includes(error) ? last : [error, "...", ...last.slice(-1)];
+  const lines = error === undefined || last.includes(error) ? last : [error, "...", ...last];
   return { lines, error };
 }

@@ -14,8 +14,8 @@ export interface MasterWatch extends AsyncDisposable {
   readonly end: (readsLogs: boolean) => Promise<OtherMasters>;
 }
 
-/** The engine runs `ps` for each container, so the pauses grow. In milliseconds. */
-const pauses = { first: 1000, longest: 10_000 };
+/** Each look costs a `ps` and one of the 256 events that an engine remembers, so the pauses grow. In milliseconds. */
+const pauses = { first: 1000, longest: 60_000 };
 const logSeconds = 60;
 
 /** Lists the containers' processes from time to time, because a test may start a master, and stop it again. */
@@ -33,7 +33,7 @@ export function watchOtherMasters(plan: ClusterPlan): MasterWatch {
     for (
       let wait = pauses.first;
       !stop.signal.aborted && found.size === 0;
-      wait = Math.min(wait * 1.2, pauses.longest)
+      wait = Math.min(wait * 1.5, pauses.longest)
     ) {
       await pause(wait, undefined, { signal: stop.signal }).catch(() => undefined);
       await lookAtAll();
@@ -47,10 +47,7 @@ export function watchOtherMasters(plan: ClusterPlan): MasterWatch {
     end: async (readsLogs) => {
       const gap = await finish();
       if (found.size > 0 || !readsLogs || gap !== undefined) return { names: writtenNames(found, plan), gap };
-      return mastersInLogs(plan).then(
-        (names) => ({ names }),
-        (error: unknown) => ({ names: [], gap: errorMessage(error) }),
-      );
+      return mastersInLogs(plan);
     },
     [Symbol.asyncDispose]: async () => {
       await finish();
@@ -58,21 +55,28 @@ export function watchOtherMasters(plan: ClusterPlan): MasterWatch {
   };
 }
 
-async function mastersInLogs(plan: ClusterPlan): Promise<string[]> {
+async function mastersInLogs(plan: ClusterPlan): Promise<OtherMasters> {
   // A test may print the log of one of our masters.
   const ours = plan.readiness.nodes.flatMap(({ role, address, port }) =>
     role === "master" ? `${address}:${port}` : [],
   );
   const found = new Set<string>();
+  const gaps: string[] = [];
+  const missed = (error: unknown): void => void gaps.push(errorMessage(error));
   const read = ({ key, container }: ReadinessNode, engine: string | undefined): Promise<unknown> => {
     const onLine = (line: string): void => {
       const address = announcedMaster(line);
       if (address !== undefined && !ours.includes(address)) found.add(key);
     };
-    return dockerStream(["logs", container], { engine, both: true, timeout: logSeconds, onLine });
+    return dockerStream(["logs", container], { engine, both: true, timeout: logSeconds, onLine }).catch(
+      missed,
+    );
   };
-  await onTheirHost(plan, (nodes, engine) => Promise.all(nodes.map((node) => read(node, engine))));
-  return writtenNames(found, plan);
+  await onTheirHost(plan, (nodes, engine) => Promise.all(nodes.map((node) => read(node, engine)))).catch(
+    missed,
+  );
+  // The verdict reports a container that the test has removed anyway.
+  return { names: writtenNames(found, plan), gap: gaps.find((why) => !/no such container/i.test(why)) };
 }
 
 /** A service such as `master` has another key in a cluster, but the remedy needs its name in the Compose file. */

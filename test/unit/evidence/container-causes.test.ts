@@ -45,6 +45,7 @@ describe("a container of the user's as the cause", () => {
   });
 
   const crashes = {
+    "Error: later": "Error: handled\n    at a (/a.js:1:7) {\n  code: 1\n} retrying\n@",
     "panic: no store":
       "@\n\ngoroutine 1 [running]:\nmain.(*Q).open(0x0, {0x1, 0x2})\n\t/src/q.go:9 +0x5c\nmain.main()\n\t/src/main.go:31\nexit status 2",
     "Caused by: java.io.IOException: no store":
@@ -62,7 +63,7 @@ describe("a container of the user's as the cause", () => {
       const up = { kind: "not-ready", message: "container c-db exited" } as const;
       const log = output.replace("@", error).split("\n");
       const { text } = causeWith({ status: "exited", exitCode: 2 }, { ...evidence(), up }, log);
-      assert.equal(/Its (?:error|last line): (.*)/.exec(text)?.[1], error);
+      assert.equal(/Its (?:error|last line): ([^;\n]*)/.exec(text)?.[1], error);
     });
 
   it("gets advice that names its own key", () => {
@@ -74,6 +75,7 @@ describe("a container of the user's as the cause", () => {
       advice("dial tcp: lookup zk: no such host"),
       /MESOS_MATRIX_ZK\} in containers\.db\.environment$/,
     );
+    assert.match(advice("Unable to connect to MASTER"), /read c-db\.log$/);
     assert.match(advice("dial tcp: lookup cache: no such host"), /read c-db\.log$/);
   });
 

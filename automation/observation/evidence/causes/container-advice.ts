@@ -17,7 +17,7 @@ const searchedLines = 60;
 /** The messages of curl, glibc, Go, the JVM, Node and Python for an address that leads nowhere. */
 const unreachable =
   /resolve host|Name or service not known|in name resolution|no such host|server misbehaving|UnknownHostException|ENOTFOUND|EAI_AGAIN|refused|(?:Failed|Unable) to connect|No route to host|is unreachable/i;
-const aboutMesos = /master|mesos|\b5050\b/i;
+const aboutMesos = /mesos|\b5050\b/i;
 const aboutZooKeeper = /zookeeper|\bzk\b|\b2181\b/i;
 
 /** Detects a container that keeps running, although it cannot do its work. */
@@ -80,17 +80,26 @@ function addressRemedy(line: string, { plan }: NodeEvidence, evidence: Evidence)
   if (!unreachable.test(line)) return undefined;
   // A logger's name or a path says nothing about the address.
   const text = line.replace(/\b(?:org|com|io)\.[\w.$]+|mesos-matrix/g, "");
-  const name = aboutZooKeeper.test(text) ? "ZK" : aboutMesos.test(text) ? "MASTER" : undefined;
+  // It may be waiting for another of the user's containers, as Kafka does for a ZooKeeper of its own.
+  const words = new Set(text.match(/[\w.-]+/g));
+  const isAboutPeer = nodesWithRole(evidence, "user").some(
+    ({ plan: { key, address, aliases = [] } }) =>
+      key !== plan.key && [key, address, ...aliases].some((one) => words.has(one)),
+  );
   // The address is right if a framework has subscribed, and a fault refuses connections on purpose.
   const { outcome, faults = [], drill } = evidence.test ?? {};
-  if (name === undefined || outcome?.contact === "framework" || faults.length > 0 || drill !== undefined)
+  if (isAboutPeer || outcome?.contact === "framework" || faults.length > 0 || drill !== undefined)
     return undefined;
   const hasHost = (value: string): boolean => {
-    const host = /([\w.-]+):(?:5050|2181)\b/.exec(value)?.[1];
-    return host !== undefined && line.includes(host);
+    const [, host, port = ""] = /([\w.-]+):(5050|2181)\b/.exec(value) ?? [];
+    return host !== undefined && words.has(host) && (!/^(?:localhost|[\d.]+)$/.test(host) || words.has(port));
   };
-  const [variable] =
-    Object.entries(plan.env).find(([key, value]) => !key.startsWith("MESOS_MATRIX_") && hasHost(value)) ?? [];
+  const [variable, value = plan.argv.find(hasHost) ?? ""] =
+    Object.entries(plan.env).find(([key, one]) => !key.startsWith("MESOS_MATRIX_") && hasHost(one)) ?? [];
+  const zooKeeper = value === "" || value.includes("zk://") ? "ZK" : "ZK_SERVERS";
+  const about = `${text} ${value}`;
+  const name = aboutZooKeeper.test(about) ? zooKeeper : aboutMesos.test(about) ? "MASTER" : undefined;
+  if (name === undefined) return undefined;
   const key =
     variable === undefined
       ? plan.argv.some(hasHost)

@@ -25,6 +25,11 @@ export function otherMasterLines(
   contact: Contact | undefined,
   service: string | undefined,
 ): [problem: string, remedy: string] {
+  if (contact === undefined)
+    return [
+      `${ranOwnMaster(names)}, so a pass needs a framework on the cell's`,
+      "remove that master, or remove framework: false so that we look for one",
+    ];
   const ours =
     contact === "none" ? "no framework registered with the cell's" : "no framework was seen on the cell's";
   const address = "give your framework the address in MESOS_MATRIX_MASTER";
@@ -32,6 +37,6 @@ export function otherMasterLines(
     `${ranOwnMaster(names)}, and ${ours}`,
     names.some((name) => usableName(name) === service)
       ? address
-      : `${address}, or replace a Compose file's master with masters: [${names.join(", ")}] under containers`,
+      : `${address}, or, for a Compose service that is only a master, write masters: [${names.join(", ")}] under containers and omit it from services`,
   ];
 }

@@ -8,6 +8,7 @@ import { adviceFor } from "./container-advice";
 
 /** A cause is cut at a fixed length, and its advice comes last. */
 const longestQuote = 330;
+const longestEnd = 130;
 
 /** Detects a failure of one of the user's own containers. */
 export const userContainerFailed: Cause = {
@@ -42,7 +43,10 @@ function quotedOutput({ plan, log }: NodeEvidence, { up }: Evidence): string {
   const isQuoted = up.kind === "not-ready" && up.message.includes(`container ${plan.name} `);
   const [all, last = ""] = [lines.join(" | "), lines.at(-1)];
   if (!isQuoted && all.length <= longestQuote) return `Its last lines: ${oneLine(all, longestQuote)}`;
-  return `Its ${error === undefined || error === log.at(-1)?.text ? "last line" : "error"}: ${oneLine(error ?? last, longestQuote)}`;
+  // The program may have handled that error, so show how the log ends too.
+  if (error !== undefined && error !== last)
+    return `Its error: ${oneLine(error, longestQuote - longestEnd)}; its last line: ${oneLine(last, longestEnd)}`;
+  return `Its ${error === undefined || error === log.at(-1)?.text ? "last line" : "error"}: ${oneLine(last, longestQuote)}`;
 }
 
 function troubleIn({ plan, fate }: NodeEvidence, { plan: cluster, test, up }: Evidence): string | undefined {
