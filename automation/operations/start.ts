@@ -6,6 +6,7 @@ import { hasFinished } from "../../readiness/judge-user";
 import { proveReady } from "../../readiness/prove";
 import { observeContainers } from "../../readiness/observe";
 import { downLines, findDownNodes } from "../clusters/access/stopped-nodes";
+import { restoreFirewalls } from "../clusters/hosts/restore-firewalls";
 import { clearDrills } from "../drills/clear";
 import { holdCluster } from "../clusters/inventory/holds/hold";
 import type { Caller } from "./caller";
@@ -26,10 +27,11 @@ export interface StartOutcome {
  * @throws PreconditionError if a node is unknown, or cannot be started
  */
 export async function startNodes(
-  { cluster: name, readiness, containers }: ClusterPlan,
+  plan: ClusterPlan,
   wanted: string | undefined,
   { signal, say, working, rest }: Caller,
 ): Promise<StartOutcome> {
+  const { cluster: name, readiness, containers } = plan;
   using hold = holdCluster(name, "fault", { work: "start" });
   const keys = readiness.nodes.map(({ key }) => key);
   if (wanted !== undefined && !keys.includes(wanted))
@@ -46,6 +48,7 @@ export async function startNodes(
     wanted === undefined ? keys : [wanted, containers.find(({ key }) => key === wanted)?.networkOf];
 
   for (const line of await clearDrills(name)) say(`after a drill was killed, ${line}`);
+  await restoreFirewalls(plan, plan, say);
   const { started, others, isDone } = await withHosts(readiness.hosts, async (links) => {
     const seen = await observeContainers(readiness, links);
     // A container that exited with 0 may have been stopped, so it is started unless it is known to be a job.

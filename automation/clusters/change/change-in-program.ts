@@ -20,6 +20,7 @@ import { earlierCredentials } from "../security/generated";
 import { recovered, recoveryRefusal } from "./lost-plan";
 import { programUpdate, type ProgramUpdate } from "./program-update";
 import { ownStack } from "../hosts/connections";
+import { restoreFirewalls } from "../hosts/restore-firewalls";
 import { newIdentity } from "../inventory/ownership";
 import { driftWarning } from "./drift";
 
@@ -84,6 +85,7 @@ export async function changeInProgram(
   if (drift !== undefined) await pulumi.log.warn(drift);
   const update = await programUpdate(change, say);
   if (!pulumi.runtime.isDryRun()) {
+    await restoreFirewalls(change.after.plan, change.before?.applied, say);
     // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
     if (change.before !== undefined && update.begin === undefined) await killForgottenProcesses(spec.name);
     if (deployed?.plan !== undefined) recordProgramPlan(deployed.plan);

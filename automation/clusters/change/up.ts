@@ -11,6 +11,7 @@ import { cellStartsVariable, newClusterVariable, reportVariable } from "../../..
 import { refusalOfUpdate } from "../hosts/gcp/refusals";
 import { updateSshRule } from "../hosts/gcp/ssh-access";
 import { openBridgesForRefresh } from "../hosts/provider-connections";
+import { restoreFirewalls } from "../hosts/restore-firewalls";
 import { changeRecord, recordCluster } from "../inventory/cluster-record";
 import { unchangedStack } from "../inventory/deployed";
 import { holdCluster, type Hold } from "../inventory/holds/hold";
@@ -111,6 +112,7 @@ async function applyChange(
     if (before !== undefined && (before.doubts.length > 0 || before.attempted !== undefined))
       await recoverStack(stack, found, change, (line) => options.onProgress("create", line));
     if (opened.existed) {
+      await restoreFirewalls(plan, before?.applied, onProgress);
       await readyToChange(change, { signal, onProgress });
       await followMovedHelpers(stack);
     }
