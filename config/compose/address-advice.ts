@@ -78,8 +78,15 @@ export function addressAdvice(
 function setting(key: string, text: string, context: AddressContext, isWritten: IsWritten): Setting {
   const found = staleAddresses(text, key, context);
   const value = withReplacements(text, found);
-  const words = value.replaceAll(/\$\{MESOS_MATRIX_\w+\}/g, " ").match(/[\p{L}\d_]+/gu) ?? [];
-  const isPublic = words.every((word) => isWritten(word) || /^(?:zk|mesos|5051)$/.test(word));
+  // Of an address, a correction keeps only the login and the path.
+  const kept = found.map((one) => ({
+    ...one,
+    replacement:
+      one.replacement &&
+      ` ${one.replacement.replace(/^\S*?:\/\//, "").replace(/^([^@/]*@)?[^/]*(?:\/mesos$)?/, "$1 ")} `,
+  }));
+  const parts = withReplacements(text, kept).split(/[\s"'\\]+|\$\{MESOS_MATRIX_\w+\}|\$\$/);
+  const isPublic = parts.every((part) => part === "" || isWritten(part));
   return { key, found, value: isPublic ? value : undefined };
 }
 

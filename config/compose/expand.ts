@@ -4,6 +4,9 @@ import { isServiceHost, usableName } from "../containers/names";
 import { emptyVariables, unescaped } from "../containers/variables";
 import { valueAt, type View } from "../problems/document-part";
 import type { Fault, Path } from "../problems/fault";
+import { stringsOf } from "../problems/scalars";
+import { show } from "../problems/wording";
+import { hasDockerSocket } from "../mounted-paths";
 import type { ClusterSpec, ContainerSpec } from "../spec";
 import { flowText } from "../yaml/flow-text";
 import type { Source } from "../yaml/source";
@@ -71,10 +74,13 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
     if (!Object.hasOwn(keys, key) || entry !== undefined) return fault;
     const file = valueAt(cluster.value, ["containers"]);
     const all = Object.fromEntries(selection.chosen.map((one) => [one, unsettingRefused(containerOf(one))]));
+    const name = entryKey(service, selection);
     const cure =
       typeof file === "string"
         ? `to unset it, write containers: ${flowText({ file, ...withoutEmpty(all) })}`
-        : `to unset it, add under containers: ${entryKey(service, selection)}: ${flowText(keys)}`;
+        : Object.hasOwn(selection.inline, name)
+          ? `to unset it, add to containers.${name}: ${flowText(keys)}`
+          : `to unset it, add under containers: ${name}: ${flowText(keys)}`;
     const ifAgent = /agent|slave|mesos/i.test(service)
       ? "if it is a Mesos agent, list it under agents; otherwise, "
       : "";
@@ -100,7 +106,7 @@ function serviceFaults({ service, findings }: Service, container: unknown): Faul
   const sources = [valueAt(container, ["volumes"])].flat().map((one) => valueAt(one, ["source"]));
   const socket = {
     path: ["services", service, "volumes"],
-    message: "this mounts Docker's socket, which grants root on the machine",
+    message: `${show(stringsOf(sources).find(hasDockerSocket))} exposes Docker's socket, which grants root on the machine`,
     cure: "remove it",
   };
   return [

@@ -51,6 +51,17 @@ export function nodeSettings(all: readonly ServiceWithRole[], context: SettingsC
   const leftOut = new Map(
     [...carried].map(([one, flags]) => [one.service, settingsOf(one).filter((name) => !flags.has(name))]),
   );
+  const [master, ...otherMasters] = having("masters");
+  for (const one of [...otherMasters, ...having("zookeeper")]) {
+    const isCarried = (name: string): boolean =>
+      master !== undefined &&
+      carried.get(master)?.has(name) === true &&
+      master.flags[name] === one.flags[name];
+    leftOut.set(
+      one.service,
+      settingsOf(one).filter((name) => !isCarried(name)),
+    );
+  }
   const keysOf = (one: ServiceWithRole): Mapping => nodeKeys(one, carried, context);
   const ensemble = (role: string): Mapping | undefined => {
     const [first] = having(role);

@@ -37,7 +37,11 @@ export function composeReview(
 ): ComposeReview {
   const { all, inline } = selection;
   const texts = [...project.texts.values(), JSON.stringify(inline)];
-  const isWritten = (part: string): boolean => texts.some((text) => text.includes(part));
+  // A variable's value or default may also occur in the files. Copying it would disclose or freeze it.
+  const isWritten = (part: string): boolean =>
+    texts.some((text) => text.includes(part)) &&
+    !Object.values(project.values).includes(part) &&
+    !texts.some((text) => text.includes(`:-${part}}`));
   const parts = all.flatMap((own) => {
     const name = usableName(own.service);
     const [service, container] = [services.get(name), spec.containers?.find((one) => one.name === name)];
@@ -104,7 +108,7 @@ function roleNotes(spec: ClusterSpec, selection: Selection): string[] {
       "their names lead to our nodes only on this machine; on hosts, use ${MESOS_MATRIX_MASTER} or ${MESOS_MATRIX_ZK}",
     isLocal &&
       isListOnly &&
-      "write those keys beside services if an image or a mounted file uses their names",
+      "write masters, agents and zookeeper beside services, if an image, a mounted file or a running cluster needs those names",
     ours < agents && `the file has ${agents} agents, and the cluster ${ours}`,
     isLocal &&
       master !== undefined &&

@@ -61,6 +61,8 @@ const signs = [
 /** A scheduler often runs in a Mesos image for the sake of libmesos, and has MESOS_MASTER, so neither proves much. */
 function mesosRole(one: ServiceFacts): NodeRole | undefined {
   const { service, commands, flags, keys } = one;
+  // An agent that the user points at our masters is meant to run beside ours.
+  if (flags.master?.includes("${MESOS_MATRIX_") === true && !("quorum" in flags)) return undefined;
   const programs = commands.flatMap(([first = "", second = "", third = "--"]) =>
     // A wrapper may start Mesos, but `wait-for mesos-master 5050` only names a host.
     /entrypoint|init/.test(first) && third.startsWith("--") ? second : first,
@@ -75,12 +77,13 @@ function mesosRole(one: ServiceFacts): NodeRole | undefined {
     const shortName = new RegExp(`^(?:${word}|mesos)${number}`, "i");
     const isGivenMesos = role === "masters" ? "zk" in flags : "master" in flags;
     const hasFlags = typical.some((flag) => flag in flags) || (isGivenMesos && "work_dir" in flags);
-    const hasName = shortName.test(service);
+    const hasName = shortName.test(service) || fullName.test(service);
     const hasImage = [...images, ...stringsOf(keys.image).map(repositoryOf)].some((text) =>
       fullName.test(text),
     );
     const points = [
-      fullName.test(service) ? 2 : Number(hasName),
+      // A longer name may be that of a helper, such as wait-for-mesos-master.
+      fullName.test(service) && /^mesos/i.test(service) ? 2 : Number(hasName),
       hasImage
         ? hasOwnProgram
           ? Number(hasName)

@@ -29,7 +29,10 @@ export function selectServices(
 ): Selection {
   const started = serviceFacts(model).filter(({ replicas }) => replicas !== 0);
   const isTest = (name: string): boolean => name === test || usableName(name) === test;
-  const kept = [...(services ?? []), ...started.map(({ service }) => service).filter(isTest)];
+  const hasOwnProgram = (name: string): boolean =>
+    ["command", "entrypoint"].some((key) => valueAt(inline, [entryKey(name, { inline }), key]) !== undefined);
+  const names = started.map(({ service }) => service);
+  const kept = [...(services ?? names.filter(hasOwnProgram)), ...names.filter(isTest)];
   const all = withRoles(started, roles, kept);
   const others = all.flatMap(({ service, role }) => (role === undefined ? service : []));
   return {

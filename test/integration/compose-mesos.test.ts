@@ -71,6 +71,29 @@ describe("the Mesos in a Compose file", function () {
     ]);
   });
 
+  it("does not include a helper, an agent that joins our masters, or a service with a command from the matrix file", () => {
+    const compose = `${mesos}
+  wait-for-mesos-master: { image: a }
+  extra: { image: a, command: "mesos-agent --master=\${MESOS_MATRIX_ZK}" }
+  app: { image: team/mesos-slave }`;
+    assert.deepEqual(names(load(compose, { app: { command: "run" } })), [
+      "app",
+      "extra",
+      "wait-for-mesos-master",
+    ]);
+  });
+
+  it("copies no variable's value or default into a correction, even if the file has that word", () => {
+    scratch.file(".env", "WORD=boss\n");
+    const app = {
+      image: "a",
+      command: "run ${OTHER_WORD:-dev} localhost:5050",
+      environment: { A: "http://u:${WORD}@localhost:5050", B: "${WORD} localhost:5050" },
+    };
+    const { warnings, fixes } = load(`${mesos}  app: ${JSON.stringify(app)}`).composeReview ?? {};
+    assert.deepEqual([warnings?.length, fixes], [3, undefined]);
+  });
+
   it("has the roles that the matrix file gives it, and its one master is the leader of three", () => {
     const keys = { masters: "box", zookeeper: [], master: { depends_on: ["box"] } };
     const spec = load(`${mesos}  box: { image: a }`, keys, { masters: { count: 3 } });

@@ -35,16 +35,22 @@ const testName = /^(?:sut|e2e|(?:i|e2e[-_]|integration[-_]?)?tests?)$/;
 const mostFiles = 8;
 
 /** Looks for the Compose file with the project's Mesos. Prefers one with a test, then one with more than Mesos, then the usual name. */
-export function findComposeFile(folder: string, config: string): { found?: FoundCompose; notes: string[] } {
+export function findComposeFile(
+  folder: string,
+  config: string,
+  hasTest = true,
+): { found?: FoundCompose; notes: string[] } {
   const tree = new Project(folder);
   const files = tree
     .files(anyName)
-    .filter((file) => !file.includes(".override."))
+    .filter((file) => !/\.override\.|(?:^|\/)testdata\//.test(file))
     .toSorted((a, b) => Number(usualName.test(b)) - Number(usualName.test(a)));
   const read = files
-    .filter((file) => /mesos(?![_-]matrix)/i.test(tree.text(file)))
+    .filter((file) =>
+      /mesos(?![_-]matrix)/i.test(tree.text(file).replaceAll(/^\s*#.*|\$\{MESOS_MATRIX_.*/gm, "")),
+    )
     .slice(0, mostFiles)
-    .map((file) => orProblems(() => readCompose(tree, file)));
+    .map((file) => orProblems(() => readCompose(tree, file, hasTest)));
   const withMesos = read.flatMap((one) =>
     one instanceof ConfigError || one.selection.replaced.length === 0 ? [] : one,
   );
@@ -53,7 +59,10 @@ export function findComposeFile(folder: string, config: string): { found?: Found
     withMesos.find(({ selection }) => selection.chosen.length > 0) ??
     withMesos[0];
   const [first] = read;
-  const unread = first instanceof ConfigError ? [`nothing was taken from ${first.message}`] : [];
+  const unread =
+    first instanceof ConfigError
+      ? [`nothing was taken from ${first.message}\n  then remove ${config}, and run init again`]
+      : [];
   if (found === undefined) {
     const hints = files
       .slice(0, 1)
@@ -61,19 +70,19 @@ export function findComposeFile(folder: string, config: string): { found?: Found
         (file) =>
           `to start the services of ${file} too, write "containers: ${file}" under "cluster:" in ${config}\n  they do not get the test's "env:", so use \${MESOS_MATRIX_MASTER} in ${file}`,
       );
-    return { notes: [...unread, ...hints].map(printableLines) };
+    return { notes: (unread.length > 0 ? unread : hints).map(printableLines) };
   }
   const others = withMesos.filter((one) => one !== found).map(({ request }) => request.files[0]);
   const unused = others.length === 0 ? [] : [`also with a Mesos, but not used: ${others.join(", ")}`];
   return { found, notes: [...unread, ...unused].map(printableLines) };
 }
 
-function readCompose(tree: Project, file: string): FoundCompose {
+function readCompose(tree: Project, file: string, hasTest: boolean): FoundCompose {
   // A plain `docker compose up` would merge this file too.
   const overrides = ["yaml", "yml"].map((end) => file.replace(/ya?ml$/, `override.${end}`));
   const files = [file, ...overrides.filter((one) => tree.has(one))];
-  const test = Object.keys(mappingAt(documentOf(tree.text(file)), "services")).find((name) =>
-    testName.test(name),
+  const test = Object.keys(mappingAt(documentOf(tree.text(file)), "services")).find(
+    (name) => hasTest && testName.test(name),
   );
   const request = { files, test, services: undefined, profiles: [], empty: [] };
   const project = runCompose(request, (one) => path.join(tree.folder, one));
@@ -121,6 +130,9 @@ export function withComposeKeys(
     ...grouped([...leftOut].map(([service, names]) => [service, names.join(", ")])).map(
       ([services, names]) => `  left out of ${services}: ${names}`,
     ),
+    ...(selection.all.some(({ role, flags }) => role === "agents" && flags.containerizers === "docker")
+      ? ["  our agents have the mesos containerizer beside docker"]
+      : []),
     ...([...leftOut.values()].flat().includes("credentials")
       ? ["  if your framework logs in, add credentials: { file: PATH } to the masters' flags"]
       : []),

@@ -26,8 +26,8 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   const { kind = /matrix/i.test(path.basename(file ?? "")) ? "matrix" : "cluster", json } = options;
   const target = file ?? `${kind}.yaml`;
   const jvm = jvmNeeds(process.cwd());
-  const { found, notes: composeNotes } = findComposeFile(process.cwd(), target);
-  const service = kind === "matrix" ? found?.request.test : undefined;
+  const { found, notes: composeNotes } = findComposeFile(process.cwd(), target, kind === "matrix");
+  const service = found?.request.test;
   const hasCommand = kind === "matrix" && service === undefined;
   const variable = hasCommand ? masterVariable(process.cwd()) : undefined;
   const needs = { jar: jvm?.executor, variable: variable?.name };

@@ -5,7 +5,7 @@ cluster:
   masters: { count: 3 }
   tls: true
   containers:
-    file: compose.yaml
+    file: services.yaml
     services: [scheduler, shell, zookeeper]
     scheduler: { command: null, ports: [9090], environment: { MESOS_MATRIX_CLUSTER: null } }
 axes: { mesos: ["1.11.0"] }
