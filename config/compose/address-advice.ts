@@ -133,12 +133,14 @@ function staleHosts({ settings }: ContainerSpec, { all }: AddressContext, isWrit
   );
   const isStale = ([name = "", ip = ""]: string[]): boolean =>
     serviceAt(ip, all) !== undefined || serviceAt(name, all)?.role !== undefined;
+  const isResolved = (name: string): boolean =>
+    all.some((one) => (one.role === undefined ? one.service === name : one.names.includes(name)));
   const rest = entries.filter((entry) => !isStale(entry));
   return {
     key: "extra_hosts",
     found: entries
       .filter(isStale)
-      .map(([name = "", address = ""]) => ({ address, replacement: serviceAt(name, all) && "" })),
+      .map(([name = "", address = ""]) => ({ address, replacement: isResolved(name) ? "" : undefined })),
     value: rest.flat().every(isWritten) ? rest.map((entry) => entry.join("=")) : undefined,
   };
 }
@@ -157,13 +159,16 @@ function warningsOf(one: Setting, { own, spec }: AddressContext, isWritten: IsWr
   const lines = one.found.map(({ address, replacement }) => {
     const isShown = address !== "" && (isFile || isWritten(address)) && !address.includes("@");
     const problem = `${own.service}: ${isShown ? address : "the address"} in ${one.key} will lead nowhere`;
+    if (replacement === undefined && one.key === "extra_hosts")
+      return `${problem}; unset it, and write that name under links, as SERVICE:NAME`;
     if (replacement === undefined)
       return `${problem}; use ${isLocal ? "the name of a service that is started" : "a container's name, or a variable such as ${MESOS_MATRIX_MASTER}"}`;
     if (isCorrected(one)) return problem;
     const part = isShown ? replacement : /\$\{MESOS_MATRIX_(?!SCHEME)\w+\}/.exec(replacement)?.[0];
     const better = part === undefined || part === "" ? "a service's name" : part;
-    if (!isFile) return `${problem}; override it with a value that has ${better}`;
-    return `${problem}; ${isLocal ? `mount a copy that has ${literal(better, spec.tls === true)}` : `pass ${better} in a variable`}`;
+    if (!isFile)
+      return `${problem}; override ${one.key} in a second Compose file, listed under file, with ${better} for ${isShown || better.endsWith("_ZK}") ? "that address" : "its host and port"}`;
+    return `${problem}; ${isLocal ? `under its volumes, mount a copy that has ${literal(better, spec.tls === true)}` : `pass ${better} in a variable`}`;
   });
   return [...new Set(lines)];
 }

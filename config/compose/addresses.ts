@@ -65,7 +65,7 @@ export function correctedPair(
     return target?.service === undefined
       ? [host, port]
       : [target.service.service, port && String(target.port)];
-  const name = leadsToNode(host, context) ? host : nodeName(target, context);
+  const name = target.service !== undefined && leadsToNode(host, context) ? host : nodeName(target, context);
   return name === undefined ? undefined : [name, port && String(nodePorts[target.role])];
 }
 
@@ -117,8 +117,8 @@ function correctedServer(
 ): string | undefined {
   const { role, service, port } = target;
   if (role === undefined) return service && `${service.service}:${port}`;
-  const isUsual = service?.role === role && server.endsWith(`:${nodePorts[role]}`);
-  if (isUsual && leadsToNode(hostOf(server), context)) return server;
+  if (service?.role === role && leadsToNode(hostOf(server), context))
+    return `${hostOf(server)}:${nodePorts[role]}`;
   if (role === "zookeeper") return "${MESOS_MATRIX_ZK_SERVERS}";
   if (role === "masters") return count > 1 ? "${MESOS_MATRIX_MASTERS}" : "${MESOS_MATRIX_MASTER}";
   const name = nodeName(target, context);
@@ -139,9 +139,11 @@ function targetOf(server: string, hint: string, context: AddressContext): Target
   const { own, all, spec } = context;
   const [host, port] = [hostOf(server), Number(server.split(":").at(-1))];
   const to = (service: ServiceWithRole, at = port): Target => {
-    // A service with all of Mesos in it has the other roles' ports too.
-    const role = service.role === "masters" && at === nodePorts.zookeeper ? "zookeeper" : service.role;
-    return role !== undefined || isStarted(service, context) ? { service, role, port: at } : { port };
+    if (service.role === "masters")
+      return besideMaster(service, at, hint, all) ?? { service, role: "masters", port: at };
+    return service.role !== undefined || isStarted(service, context)
+      ? { service, role: service.role, port: at }
+      : { port };
   };
   const named = serviceAt(host, all);
   const isContainer = spec.containers?.some(({ name, aliases = [] }) => [name, ...aliases].includes(host));
@@ -149,6 +151,10 @@ function targetOf(server: string, hint: string, context: AddressContext): Target
   if (named !== undefined && (named.role !== undefined || isStarted(named, context))) return to(named);
   if (/^(?:(?:master|agent|zookeeper)-\d.*|.*\.mesos)$/.test(host) && named === undefined) return undefined;
   const isOwnPort = portsOf(own).includes(port) || /listen|bind|advertise/i.test(hint);
+  // On the host's network, agents could fetch from the scheduler's localhost.
+  const isForOthers =
+    own.usesHostNetwork && /artifact|executor|advertise|callback|public|external/i.test(hint);
+  if (isMachine(host) && isOwnPort && isForOthers && host !== "") return to(own);
   if (isMachine(host) && isOwnPort) return undefined;
   const published = all.flatMap((one) =>
     one.ports.flatMap((entry) => (entry.published === port ? to(one, entry.target) : [])),
@@ -168,6 +174,21 @@ function targetOf(server: string, hint: string, context: AddressContext): Target
     (one) => one !== own && one.role === undefined && hint.toLowerCase().startsWith(`${one.service}_`),
   );
   return found.service === undefined && hinted !== undefined ? to(hinted) : found;
+}
+
+/** Finds what else listens in a master's container: the rest of Mesos, a service that shares its network, or a framework. */
+function besideMaster(
+  master: ServiceWithRole,
+  port: number,
+  hint: string,
+  all: AddressContext["all"],
+): Target | undefined {
+  if (port === Number(master.flags.port ?? nodePorts.masters)) return undefined;
+  if (port === nodePorts.zookeeper) return { role: "zookeeper", port };
+  const guest = all.find(({ keys }) => keys.network_mode === `service:${master.service}`);
+  if (guest !== undefined) return { service: guest, role: guest.role, port };
+  if (all.some(({ role }) => role === "agents") || /master/i.test(hint + master.service)) return undefined;
+  return port === nodePorts.agents ? { role: "agents", port } : { port };
 }
 
 /** Lists the ports that a service is known to listen on. */

@@ -8,13 +8,20 @@ import { stringsOf } from "../problems/scalars";
 import { show } from "../problems/wording";
 import { hasDockerSocket } from "../mounted-paths";
 import type { ClusterSpec, ContainerSpec } from "../spec";
-import { flowText } from "../yaml/flow-text";
+import { flowText, yamlLines } from "../yaml/flow-text";
 import type { Source } from "../yaml/source";
 import { overridden, unsettingRefused, withoutDependencies } from "./overrides";
 import { composeProblems } from "./problems";
 import { composeReview, withNodeNames } from "./replacement";
 import { writtenContainers, type ComposeProject, type RunCompose } from "./request";
-import { addedContainers, entryKey, selectionFaults, selectServices, type Selection } from "./selection";
+import {
+  addedContainers,
+  entryKey,
+  missingRoles,
+  selectionFaults,
+  selectServices,
+  type Selection,
+} from "./selection";
 import { convertedServices, type Service } from "./services";
 
 /** A cluster whose containers are all written out. */
@@ -68,24 +75,6 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
     known.set(empty.join(), view);
     return view;
   };
-  const withUnsetRemedy = (fault: Fault): Fault => {
-    const [, , service = "", key = "", entry] = fault.path.map(String);
-    const keys = unsettingRefused(containerOf(service));
-    if (!Object.hasOwn(keys, key) || entry !== undefined) return fault;
-    const file = valueAt(cluster.value, ["containers"]);
-    const all = Object.fromEntries(selection.chosen.map((one) => [one, unsettingRefused(containerOf(one))]));
-    const name = entryKey(service, selection);
-    const cure =
-      typeof file === "string"
-        ? `to unset it, write containers: ${flowText({ file, ...withoutEmpty(all) })}`
-        : Object.hasOwn(selection.inline, name)
-          ? `to unset it, add to containers.${name}: ${flowText(keys)}`
-          : `to unset it, add under containers: ${name}: ${flowText(keys)}`;
-    const ifAgent = /agent|slave|mesos/i.test(service)
-      ? "if it is a Mesos agent, list it under agents; otherwise, "
-      : "";
-    return { ...fault, cure: ifAgent + cure };
-  };
   const problems: Source["problems"] = (all, hidden) => [
     ...source.problems(
       all.filter(({ path }) => path[0] !== inCompose),
@@ -93,12 +82,53 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
     ),
     ...composeProblems(
       // A mistake in the lists may leave the file's Mesos among the containers, and its faults would only mislead.
-      all.filter(({ path }) => path[0] === inCompose && wrongLists.length === 0).map(withUnsetRemedy),
+      all
+        .filter(({ path }) => path[0] === inCompose && wrongLists.length === 0)
+        .map((fault) =>
+          withUnsetRemedy(fault, selection, valueAt(cluster.value, ["containers"]), containerOf),
+        ),
       request,
       project,
     ),
   ];
   return { source: { ...source, faults: [...source.faults, ...faults], problems }, cluster: withEmpty };
+}
+
+/**
+ * Gives the fault of a refused key a remedy that leaves the Compose file as it is.
+ * @param written the value of `containers`
+ */
+function withUnsetRemedy(
+  fault: Fault,
+  selection: Selection,
+  written: unknown,
+  containerOf: (service: string) => unknown,
+): Fault {
+  const [, , service = "", key = "", entry] = fault.path.map(String);
+  const keys = unsettingRefused(containerOf(service));
+  if (!Object.hasOwn(keys, key) || entry !== undefined) return fault;
+  const roles = missingRoles(selection);
+  const staying = selection.chosen.filter((one) => !stringsOf(roles).includes(one));
+  const isMesos = !staying.includes(service);
+  const mayBeAgent =
+    /agent|slave|mesos/i.test(service) || JSON.stringify(containerOf(service)).includes('"/sys');
+  const ifAgent = mayBeAgent ? "if it is a Mesos agent, list it under agents; otherwise, " : "";
+  const cure = (how: string): Fault => ({
+    ...fault,
+    cure: `${isMesos ? "to leave the file's Mesos out" : `${ifAgent}to unset it`}, ${how}`,
+  });
+  if (typeof written === "string") {
+    const unset = withoutEmpty(
+      Object.fromEntries(staying.map((one) => [one, unsettingRefused(containerOf(one))])),
+    );
+    return cure(
+      ["write:", ...yamlLines({ containers: { file: written, ...roles, ...unset } }, "  ")].join("\n"),
+    );
+  }
+  if (isMesos) return cure(["write under containers:", ...yamlLines({ ...roles }, "    ")].join("\n"));
+  const name = entryKey(service, selection);
+  const place = Object.hasOwn(selection.inline, name) ? `to containers.${name}` : `under containers: ${name}`;
+  return cure(`add ${place}: ${flowText(keys)}`);
 }
 
 /** @param container the service with the user's changes */

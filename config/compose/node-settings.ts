@@ -73,6 +73,10 @@ export function nodeSettings(all: readonly ServiceWithRole[], context: SettingsC
     return { count, ...keysOf(first) };
   };
   const agents = agentGroups(carried, context);
+  for (const { service, flags } of all) {
+    const names = leftOut.get(service)?.map((name) => (Object.hasOwn(flags, name) ? `--${name}` : name));
+    if (names !== undefined) leftOut.set(service, names);
+  }
   return {
     keys: withoutEmpty({ zookeeper: ensemble("zookeeper"), masters: ensemble("masters"), agents }),
     leftOut,

@@ -3,11 +3,12 @@ import { usableName } from "../containers/names";
 import { withoutEmpty } from "../containers/without-empty";
 import { stringsOf } from "../problems/scalars";
 import type { ClusterSpec, ComposeReview, NodeNames } from "../spec";
+import { flowText } from "../yaml/flow-text";
 import { addressAdvice } from "./address-advice";
 import { droppedEntries, withKeys } from "./overrides";
 import type { ComposeProject } from "./request";
-import { isZookeeper, nodeRoles } from "./roles";
-import { entryKey, type Selection } from "./selection";
+import { isZookeeper } from "./roles";
+import { entryKey, missingRoles, rolesOf, type Selection } from "./selection";
 import { wordsIn } from "./service-facts";
 import type { Service } from "./services";
 
@@ -65,14 +66,20 @@ export function composeReview(
     const fixes = Object.keys(keys).length === 0 ? [] : [[key, withKeys(inline[key], keys)] as const];
     return { warnings, notes, fixes };
   });
+  const listed = (roles: object): string => flowText(roles).slice(2, -2);
+  const missing = missingRoles(selection);
+  const ownMesos =
+    missing === undefined
+      ? []
+      : [`the Dockerfiles show a second Mesos; to replace it, write ${listed(missing)} beside file`];
   return withoutEmpty({
-    replaced: replacedLine(selection),
+    replaced: selection.replaced.length === 0 ? undefined : `our nodes replace ${listed(rolesOf(all))}`,
     notes: [
       ...roleNotes(spec, selection),
       ...hostNetworkNotes(selection),
       ...parts.flatMap(({ notes }) => notes),
     ],
-    warnings: parts.flatMap(({ warnings }) => warnings),
+    warnings: [...ownMesos, ...parts.flatMap(({ warnings }) => warnings)],
     fixes: Object.fromEntries(parts.flatMap(({ fixes }) => fixes)),
   });
 }
@@ -85,14 +92,6 @@ function hostNetworkNotes({ all, chosen }: Selection): string[] {
   return [
     `off the host's network: ${moved.join(", ")}; add the ports that the test needs, and override any default address of localhost`,
   ];
-}
-
-function replacedLine({ all }: Selection): string | undefined {
-  const lists = nodeRoles.flatMap((role) => {
-    const names = all.filter((one) => one.role === role).map(({ service }) => service);
-    return names.length === 0 ? [] : `${role}: [${names.join(", ")}]`;
-  });
-  return lists.length === 0 ? undefined : `our nodes replace ${lists.join(", ")}`;
 }
 
 function roleNotes(spec: ClusterSpec, selection: Selection): string[] {
@@ -109,6 +108,9 @@ function roleNotes(spec: ClusterSpec, selection: Selection): string[] {
     isLocal &&
       isListOnly &&
       "write masters, agents and zookeeper beside services, if an image, a mounted file or a running cluster needs those names",
+    agents === 0 &&
+      !isListOnly &&
+      "no service is replaced as an agent; if one is an agent, list it under agents",
     ours < agents && `the file has ${agents} agents, and the cluster ${ours}`,
     isLocal &&
       master !== undefined &&

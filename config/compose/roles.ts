@@ -60,7 +60,7 @@ const signs = [
 
 /** A scheduler often runs in a Mesos image for the sake of libmesos, and has MESOS_MASTER, so neither proves much. */
 function mesosRole(one: ServiceFacts): NodeRole | undefined {
-  const { service, commands, flags, keys } = one;
+  const { service, commands, flags } = one;
   // An agent that the user points at our masters is meant to run beside ours.
   if (flags.master?.includes("${MESOS_MATRIX_") === true && !("quorum" in flags)) return undefined;
   const programs = commands.flatMap(([first = "", second = "", third = "--"]) =>
@@ -71,6 +71,8 @@ function mesosRole(one: ServiceFacts): NodeRole | undefined {
   if (program !== undefined) return /master|local/.test(program) ? "masters" : "agents";
   const hasOwnProgram = programs.some((word) => !word.startsWith("-"));
   const images = imageNames(one);
+  // Few schedulers manage cgroups.
+  const hasCgroups = stringsOf(one.keys.volumes).includes("/sys/fs/cgroup");
   const scores = signs.map(({ role, word, flags: typical }) => {
     const number = "(?:[-_.]?\\d+|[-_](?:one|two|three|[a-e]))?$";
     const fullName = new RegExp(`(?:^|[-_./])mesos[-_./]?${word}${number}`, "i");
@@ -78,9 +80,7 @@ function mesosRole(one: ServiceFacts): NodeRole | undefined {
     const isGivenMesos = role === "masters" ? "zk" in flags : "master" in flags;
     const hasFlags = typical.some((flag) => flag in flags) || (isGivenMesos && "work_dir" in flags);
     const hasName = shortName.test(service) || fullName.test(service);
-    const hasImage = [...images, ...stringsOf(keys.image).map(repositoryOf)].some((text) =>
-      fullName.test(text),
-    );
+    const hasImage = [...images, ...one.images.map(repositoryOf)].some((text) => fullName.test(text));
     const points = [
       // A longer name may be that of a helper, such as wait-for-mesos-master.
       fullName.test(service) && /^mesos/i.test(service) ? 2 : Number(hasName),
@@ -90,6 +90,9 @@ function mesosRole(one: ServiceFacts): NodeRole | undefined {
           : 2
         : Number(images.includes("mesos") && (hasName || !hasOwnProgram)),
       Number(hasFlags),
+      role === "agents" && hasCgroups && (hasImage || /\/(?:agent|slave)$/.test(one.buildFolder ?? ""))
+        ? 2
+        : 0,
     ];
     return { role, score: points.reduce((sum, n) => sum + n) };
   });
@@ -126,9 +129,9 @@ function ensembleOfMesos(all: readonly ServiceWithRole[]): ServiceWithRole[] {
 }
 
 /** Lists the last parts of a service's image name, Dockerfile and build stage. Its folder may be the checkout, whose name means nothing. */
-function imageNames({ keys }: ServiceFacts): string[] {
+function imageNames({ keys, images }: ServiceFacts): string[] {
   const build = stringsOf([valueAt(keys, ["build", "dockerfile"]), valueAt(keys, ["build", "target"])]);
-  return [...stringsOf(keys.image).map(repositoryOf), ...build].map((name) =>
+  return [...images.map(repositoryOf), ...build].map((name) =>
     posix.basename(name.replace(/[./]Dockerfile$/, "")),
   );
 }

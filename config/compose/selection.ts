@@ -1,5 +1,6 @@
 // Sorts a Compose file's services into those that become containers and those that nodes replace.
 import { usableName } from "../containers/names";
+import { withoutEmpty } from "../containers/without-empty";
 import { valueAt, type View } from "../problems/document-part";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
@@ -16,6 +17,8 @@ export interface Selection {
   /** The services that become containers. */
   readonly chosen: readonly string[];
   readonly replaced: readonly string[];
+  /** The roles if Dockerfiles count too. They only serve as advice, because a preview has no Dockerfile to read. */
+  readonly likely: readonly ServiceWithRole[];
   /** Whether the user has listed `services` without giving any a role, as was usual before there were roles. */
   readonly isListOnly: boolean;
   /** The entries beside the file's name, as the user wrote them. */
@@ -23,7 +26,7 @@ export interface Selection {
 }
 
 export function selectServices(
-  { model }: ComposeProject,
+  { model, configsIn }: ComposeProject,
   { services, test }: ComposeRequest,
   { roles, inline }: { readonly roles: WrittenRoles; readonly inline: Mapping },
 ): Selection {
@@ -33,14 +36,33 @@ export function selectServices(
     ["command", "entrypoint"].some((key) => valueAt(inline, [entryKey(name, { inline }), key]) !== undefined);
   const names = started.map(({ service }) => service);
   const kept = [...(services ?? names.filter(hasOwnProgram)), ...names.filter(isTest)];
+  const built = serviceFacts(model, (path) => configsIn(path)[0]?.[1] ?? "");
   const all = withRoles(started, roles, kept);
   const others = all.flatMap(({ service, role }) => (role === undefined ? service : []));
   return {
     ...{ all, inline },
+    likely: withRoles(
+      built.filter(({ replicas }) => replicas !== 0),
+      roles,
+      kept,
+    ),
     chosen: others.filter((service) => services === undefined || kept.includes(service)),
     replaced: all.flatMap(({ service, role }) => (role === undefined ? [] : service)),
     isListOnly: services !== undefined && nodeRoles.every((role) => roles[role] === undefined),
   };
+}
+
+/** Lists the services of each role that has any, as the keys beside a file's name do. */
+export function rolesOf(all: readonly ServiceWithRole[]): WrittenRoles {
+  const having = (role: string): string[] => all.flatMap((one) => (one.role === role ? one.service : []));
+  return withoutEmpty(Object.fromEntries(nodeRoles.map((role) => [role, having(role)])));
+}
+
+/** Returns the roles to write if a Dockerfile shows that one of the containers is part of Mesos. */
+export function missingRoles({ likely, chosen }: Selection): WrittenRoles | undefined {
+  return likely.some(({ service, role }) => role !== undefined && chosen.includes(service))
+    ? rolesOf(likely)
+    : undefined;
 }
 
 /** Returns the key of a service's entry, which may be the name of its container. */

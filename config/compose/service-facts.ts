@@ -1,4 +1,5 @@
 // Reads from a resolved Compose project what each service runs, and how the others reach it.
+import { resolve } from "node:path";
 import { valueAt } from "../problems/document-part";
 import { stringsOf } from "../problems/scalars";
 import { splitCommand } from "../containers/compose-syntax";
@@ -15,6 +16,8 @@ export interface ServiceFacts {
   readonly ports: readonly { readonly target: number; readonly published: number | undefined }[];
   readonly usesHostNetwork: boolean;
   readonly replicas: number;
+  /** The image that it runs, and the one that its Dockerfile starts from. */
+  readonly images: readonly string[];
   /** The folder from which it, or another service, builds its image. */
   readonly buildFolder: string | undefined;
   /** The commands in its entrypoint and command, including those of a shell script, each as its arguments. */
@@ -25,18 +28,35 @@ export interface ServiceFacts {
 
 export const mesosProgram = /(?:^|\/)mesos-(master|local|agent|slave)(?:\.sh)?$/;
 
-export function serviceFacts(model: unknown): ServiceFacts[] {
+/** @param read returns a file's text. Without it, Dockerfiles are not considered. */
+export function serviceFacts(model: unknown, read: (path: string) => string = () => ""): ServiceFacts[] {
   const services = mappingAt(model, "services");
   const links = Object.values(services)
     .flatMap((one) => stringsOf(valueAt(one, ["links"])))
     .map((link) => link.split(":"));
+  const hosts = Object.values(services)
+    .flatMap((one) => stringsOf(valueAt(one, ["extra_hosts"])))
+    .map((entry) => entry.split(/[=:]/));
   return Object.keys(services).map((service) => {
     const keys = mappingAt(services, service);
     const onNetworks = (key: string): string[] =>
       Object.values(mappingAt(keys, "networks")).flatMap((one) => stringsOf(valueAt(one, [key])));
     const linked = links.flatMap(([target, alias]) => (target === service ? alias : undefined));
-    const names = stringsOf([service, keys.container_name, keys.hostname, onNetworks("aliases"), linked]);
-    const commands = commandsIn(stringsOf([keys.entrypoint, keys.command]).map(unescaped));
+    const byIp = hosts.map(([name, ip = ""]) => onNetworks("ipv4_address").includes(ip) && name);
+    const names = stringsOf([
+      service,
+      keys.container_name,
+      keys.hostname,
+      onNetworks("aliases"),
+      linked,
+      byIp,
+    ]);
+    const path = stringsOf(["context", "dockerfile"].map((key) => valueAt(keys, ["build", key])));
+    const stage = lastStage(path.length === 2 ? read(resolve(...path)) : "");
+    const words = keys.entrypoint
+      ? [keys.entrypoint, keys.command]
+      : [stage("ENTRYPOINT"), keys.command ?? stage("CMD")];
+    const commands = commandsIn(stringsOf(words).map(unescaped));
     const ports = [keys.ports ?? [], keys.expose ?? []].flat().map((port) => ({
       target: Number(valueAt(port, ["target"]) ?? port),
       published: Number(valueAt(port, ["published"])) || undefined,
@@ -50,6 +70,7 @@ export function serviceFacts(model: unknown): ServiceFacts[] {
       names: [...new Set(names)].filter(
         (name) => /^\w[\w.-]*$/.test(name) && !isMachine(name) && !isIp(name),
       ),
+      images: stringsOf([keys.image, stage("FROM").find((word) => !word.startsWith("--"))]),
       fixedIps: onNetworks("ipv4_address"),
       usesHostNetwork: keys.network_mode === "host",
       replicas: Number(keys.scale ?? valueAt(keys, ["deploy", "replicas"]) ?? 1),
@@ -74,6 +95,20 @@ export function serviceAt<T extends ServiceFacts>(host: string, all: readonly T[
 /** Lists the host names, numbers and other words in a value. */
 export function wordsIn(value: unknown): string[] {
   return stringsOf(value).flatMap((text) => text.match(/[\w.-]+/g) ?? []);
+}
+
+/** Returns a look-up of the arguments of an instruction in a Dockerfile's last stage. */
+function lastStage(dockerfile: string): (instruction: string) => string[] {
+  const lines =
+    dockerfile
+      .replaceAll(/\\\r?\n/g, " ")
+      .split(/^(?=FROM\s)/im)
+      .at(-1)
+      ?.split("\n") ?? [];
+  return (instruction) => {
+    const line = lines.findLast((one) => one.toUpperCase().startsWith(`${instruction} `)) ?? "";
+    return splitCommand(line.slice(instruction.length).replaceAll(/^\s*\[|\]\s*$|(?<=")\s*,/g, " ")) ?? [];
+  };
 }
 
 function commandsIn(words: readonly string[]): string[][] {

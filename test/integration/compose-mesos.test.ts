@@ -94,6 +94,24 @@ describe("the Mesos in a Compose file", function () {
     assert.deepEqual([warnings?.length, fixes], [3, undefined]);
   });
 
+  it("is pointed out if only its Dockerfiles show it", () => {
+    writeFiles(scratch.path, {
+      "a/Dockerfile": "FROM team/mesos-master:1\n",
+      "b/Dockerfile": 'FROM debian\nCMD ["mesos-agent", "--work_dir=/w"]\n',
+      "c/Dockerfile": 'FROM team/mesos-master:1\nENTRYPOINT ["java"]\n',
+    });
+    const spec = load("services: { a: { build: a }, b: { build: b }, c: { build: c } }");
+    assert.match(buildNotes(spec).join(), /warning: .* write masters: \[a\], agents: \[b\] beside file/);
+  });
+
+  it("may be one container, whose other ports are not the master's", () => {
+    const spec = load(
+      'services: { mesos: { image: mesos-mini }, app: { image: a, command: "mesos:5051 mesos:8080" } }',
+    );
+    assert.deepEqual(spec.composeReview?.fixes, { app: { command: ["agent-1:5051", "mesos:8080"] } });
+    assert.match(buildNotes(spec).join(), /mesos:8080 in command will lead nowhere/);
+  });
+
   it("has the roles that the matrix file gives it, and its one master is the leader of three", () => {
     const keys = { masters: "box", zookeeper: [], master: { depends_on: ["box"] } };
     const spec = load(`${mesos}  box: { image: a }`, keys, { masters: { count: 3 } });
@@ -135,8 +153,8 @@ describe("the Mesos in a Compose file", function () {
     assert.doesNotMatch(stdout, /plum/);
     const corrected = load(compose, lines);
     assert.deepEqual(corrected.composeReview?.warnings, [
-      "app: localhost:5050 in PRIVATE will lead nowhere; override it with a value that has ${MESOS_MATRIX_MASTER}",
-      "app: localhost:5050 in /conf/app.ini will lead nowhere; mount a copy that has master-1:5050",
+      "app: localhost:5050 in PRIVATE will lead nowhere; override PRIVATE in a second Compose file, listed under file, with ${MESOS_MATRIX_MASTER} for that address",
+      "app: localhost:5050 in /conf/app.ini will lead nowhere; under its volumes, mount a copy that has master-1:5050",
     ]);
     const [server, ...others] = planned(corrected).containers;
     assert.equal(others.at(-1)?.argv.at(-1), `${server?.address ?? ""}:2181`);
@@ -240,7 +258,7 @@ app: { build: ., net: host, environment: { ZK: "localhost:2181", RUN: "echo $(da
       },
       app: { network_mode: null, environment: { ZK: "${MESOS_MATRIX_ZK_SERVERS}" } },
     });
-    assert.match(stderr, /left out of master: credentials, authenticate.*\n.*slave1, slave2: hooks/);
+    assert.match(stderr, /left out of master: --credentials, --authenticate.*\n.*slave1, slave2: --hooks/);
   });
 
   it("gives init the credentials that its Dockerfile copies @long", async () => {

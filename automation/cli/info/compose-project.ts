@@ -5,9 +5,8 @@ import { parse } from "yaml";
 import { nodeSettings } from "../../../config/compose/node-settings";
 import { unsettingRefused } from "../../../config/compose/overrides";
 import type { ComposeProject, ComposeRequest } from "../../../config/compose/request";
-import { nodeRoles } from "../../../config/compose/roles";
 import { runCompose } from "../../../config/compose/run";
-import { selectServices, type Selection } from "../../../config/compose/selection";
+import { rolesOf, selectServices, type Selection } from "../../../config/compose/selection";
 import { documentOf, mappingAt } from "../../../config/compose/file-text";
 import { withoutEmpty } from "../../../config/containers/without-empty";
 import { parseAny } from "../../../config/load";
@@ -43,11 +42,14 @@ export function findComposeFile(
   const tree = new Project(folder);
   const files = tree
     .files(anyName)
+    .filter((file) => !/^apiVersion:/m.test(tree.text(file)))
     .filter((file) => !/\.override\.|(?:^|\/)testdata\//.test(file))
     .toSorted((a, b) => Number(usualName.test(b)) - Number(usualName.test(a)));
   const read = files
     .filter((file) =>
-      /mesos(?![_-]matrix)/i.test(tree.text(file).replaceAll(/^\s*#.*|\$\{MESOS_MATRIX_.*/gm, "")),
+      /mesos(?![_-]matrix)|\b5050\b|zk:\/\//i.test(
+        tree.text(file).replaceAll(/^\s*#.*|\$\{MESOS_MATRIX_.*/gm, ""),
+      ),
     )
     .slice(0, mostFiles)
     .map((file) => orProblems(() => readCompose(tree, file, hasTest)));
@@ -68,12 +70,19 @@ export function findComposeFile(
       .slice(0, 1)
       .map(
         (file) =>
-          `to start the services of ${file} too, write "containers: ${file}" under "cluster:" in ${config}\n  they do not get the test's "env:", so use \${MESOS_MATRIX_MASTER} in ${file}`,
+          `to start the services of ${file} too, write "containers: ${file}" under "cluster:" in ${config}\n  they do not get the test's "env:", so use \${MESOS_MATRIX_MASTER} in ${file}\n  if some of them are Mesos, list those under masters, agents and zookeeper (docs/containers.md)`,
       );
     return { notes: (unread.length > 0 ? unread : hints).map(printableLines) };
   }
-  const others = withMesos.filter((one) => one !== found).map(({ request }) => request.files[0]);
-  const unused = others.length === 0 ? [] : [`also with a Mesos, but not used: ${others.join(", ")}`];
+  const [used = ""] = found.request.files;
+  const beside = files.filter(
+    (file) =>
+      path.dirname(file) === path.dirname(used) && !found.project.texts.has(path.resolve(folder, file)),
+  );
+  const others = new Set(
+    [...withMesos.map(({ request }) => request.files[0]), ...beside].filter((file) => file !== used),
+  );
+  const unused = others.size === 0 ? [] : [`not used: ${[...others].join(", ")}`];
   return { found, notes: [...unread, ...unused].map(printableLines) };
 }
 
@@ -86,7 +95,10 @@ function readCompose(tree: Project, file: string, hasTest: boolean): FoundCompos
   );
   const request = { files, test, services: undefined, profiles: [], empty: [] };
   const project = runCompose(request, (one) => path.join(tree.folder, one));
-  return { request, project, selection: selectServices(project, request, { roles: {}, inline: {} }) };
+  const { likely } = selectServices(project, request, { roles: {}, inline: {} });
+  const none = { masters: [], agents: [], zookeeper: [] };
+  const selection = selectServices(project, request, { roles: { ...none, ...rolesOf(likely) }, inline: {} });
+  return { request, project, selection: { ...selection, all: likely } };
 }
 
 /**
@@ -133,7 +145,12 @@ export function withComposeKeys(
     ...(selection.all.some(({ role, flags }) => role === "agents" && flags.containerizers === "docker")
       ? ["  our agents have the mesos containerizer beside docker"]
       : []),
-    ...([...leftOut.values()].flat().includes("credentials")
+    ...(selection.all.some(
+      ({ role, service }) => role === "agents" && /the mount|Dockerfile/.test(String(leftOut.get(service))),
+    )
+      ? ["  if tasks need those files, give the agents mounts: or install:"]
+      : []),
+    ...([...leftOut.values()].flat().includes("--credentials")
       ? ["  if your framework logs in, add credentials: { file: PATH } to the masters' flags"]
       : []),
   ];
@@ -145,16 +162,17 @@ export function withComposeKeys(
     return result({}, `${name} has nothing but Mesos, so ${config} does not need it`);
 
   const files = request.files.map(pathOf);
-  const roles = nodeRoles.map(
-    (role) => [role, selection.all.flatMap((one) => (one.role === role ? one.service : []))] as const,
-  );
   const unset = selection.all.flatMap((one) =>
     one.role === undefined ? [[one.service, unsettingRefused(one.keys)] as const] : [],
   );
+  // An empty list keeps a service that only its Dockerfile shows to be no node.
+  const { all: guessed } = selectServices(project, request, { roles: {}, inline: {} });
+  const none = Object.fromEntries(Object.keys(rolesOf(guessed)).map((role) => [role, []]));
   const changes = withoutEmpty(Object.fromEntries(unset));
   const containers = {
     file: files.length === 1 ? files[0] : files,
-    ...withoutEmpty(Object.fromEntries(roles)),
+    ...none,
+    ...rolesOf(selection.all),
     ...changes,
   };
   const first = tried({ ...keys, containers });
@@ -168,7 +186,7 @@ export function withComposeKeys(
       ([service, entry]) => `${service}: ${changesIn(entry as Mapping)}`,
     ),
     ...(last instanceof ConfigError ? [] : (last[0]?.composeReview?.notes ?? [])),
-    ...(isClean ? [] : [`more needs changing: see mesos-matrix check ${config}`]),
+    ...(isClean ? [] : [`before you go on, see what else needs changing: mesos-matrix check ${config}`]),
   );
 }
 
