@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import "./node-check";
 import "../system/one-pulumi";
+import "../system/english-only";
 import { type Command, CommanderError, InvalidArgumentError } from "commander";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import type { ViewOptions } from "./progress/choose";
