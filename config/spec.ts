@@ -270,6 +270,8 @@ export interface NodeNames {
 export interface ComposeReview {
   /** A line that lists the services which nodes replace. */
   readonly replaced?: string;
+  /** The services that nodes replace, although the user has not given them a role. */
+  readonly recognised?: Readonly<Partial<Record<NodeRole, readonly string[] | undefined>>>;
   readonly notes?: readonly string[];
   /** The addresses that will lead nowhere. */
   readonly warnings?: readonly string[];

@@ -74,6 +74,7 @@ export function composeReview(
       : [`the Dockerfiles show a second Mesos; to replace it, write ${listed(missing)} beside file`];
   return withoutEmpty({
     replaced: selection.replaced.length === 0 ? undefined : `our nodes replace ${listed(rolesOf(all))}`,
+    recognised: selection.recognised,
     notes: [
       ...roleNotes(spec, selection),
       ...hostNetworkNotes(selection),

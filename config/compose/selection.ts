@@ -17,6 +17,8 @@ export interface Selection {
   /** The services that become containers. */
   readonly chosen: readonly string[];
   readonly replaced: readonly string[];
+  /** The roles that the user has not written, of services that would otherwise be containers. */
+  readonly recognised: WrittenRoles;
   /** The roles if Dockerfiles count too. They only serve as advice, because a preview has no Dockerfile to read. */
   readonly likely: readonly ServiceWithRole[];
   /** Whether the user has listed `services` without giving any a role, as was usual before there were roles. */
@@ -48,6 +50,10 @@ export function selectServices(
     ),
     chosen: others.filter((service) => services === undefined || kept.includes(service)),
     replaced: all.flatMap(({ service, role }) => (role === undefined ? [] : service)),
+    recognised:
+      services === undefined
+        ? rolesOf(all.filter(({ role }) => role !== undefined && roles[role] === undefined))
+        : {},
     isListOnly: services !== undefined && nodeRoles.every((role) => roles[role] === undefined),
   };
 }

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import { planned } from "../../automation/cli/info/plan";
+import { requireWrittenRoles } from "../../automation/clusters/checks/written-roles";
 import { loadMatrixFile } from "../../config/load";
 import { ConfigError } from "../../config/problems/problem";
 import type { ClusterSpec } from "../../config/spec";
@@ -226,6 +227,17 @@ describe("the Mesos in a Compose file", function () {
     const spec = load(`${mesos}  app: { image: a, command: "run master:5050" }`, { services: ["app"] });
     assert.deepEqual(aliases(keepingWithoutNames(spec, planned(spec))), ["master-1=master"]);
     assert.deepEqual(aliases(keepingWithoutNames(spec, planned({ ...spec, nodeNames: [] }))), []);
+  });
+
+  it("is not taken out of a running cluster until the user writes its roles", () => {
+    const file = "services: { master: { image: team/mesos-master }, app: { image: a } }";
+    const [kept, recognised] = [load(file, { masters: [] }), load(file, {})];
+    assert.throws(
+      () => requireWrittenRoles(recognised, planned(kept)),
+      /nothing changed: .*\nto replace it, .* masters: \[master\]\nto keep it, .* masters: \[\]$/,
+    );
+    for (const spec of [kept, load(file, { masters: ["master"] })]) requireWrittenRoles(spec, planned(kept));
+    requireWrittenRoles(recognised, planned(recognised));
   });
 
   it("gives init its settings, also in format 1 and from a subfolder", async () => {

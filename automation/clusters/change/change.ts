@@ -21,6 +21,7 @@ import { isFullyRunning } from "../inventory/engine-labels";
 import { checkCertificates } from "../../system/certificates";
 import { requireOpenssl } from "../security/authority";
 import { throwIfRefused, reviewForLocalEngine } from "../checks/engine-review";
+import { requireWrittenRoles } from "../checks/written-roles";
 import { withClusterPasswords } from "../security/passwords";
 import { findImages, prepareCluster } from "./prepare";
 import { tasksAtRisk } from "../checks/tasks-at-risk";
@@ -78,6 +79,7 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
   options.onReview?.(review);
   if (options.reportOnly !== true) {
     throwIfRefused(spec.name, review);
+    if (before?.ownership !== undefined) requireWrittenRoles(spec, before.applied);
     for (const warning of checkCertificates([spec])) say(warning);
     await requireOpenssl([spec]);
   }
