@@ -3,7 +3,7 @@ import { usableName } from "../containers/names";
 import { withoutEmpty } from "../containers/without-empty";
 import { stringsOf } from "../problems/scalars";
 import type { ClusterSpec, ComposeReview, NodeNames } from "../spec";
-import { flowText } from "../yaml/flow-text";
+import { flowEntries } from "../yaml/flow-text";
 import { addressAdvice } from "./address-advice";
 import { droppedEntries, withKeys } from "./overrides";
 import type { ComposeProject } from "./request";
@@ -66,14 +66,13 @@ export function composeReview(
     const fixes = Object.keys(keys).length === 0 ? [] : [[key, withKeys(inline[key], keys)] as const];
     return { warnings, notes, fixes };
   });
-  const listed = (roles: object): string => flowText(roles).slice(2, -2);
   const missing = missingRoles(selection);
   const ownMesos =
     missing === undefined
       ? []
-      : [`the Dockerfiles show a second Mesos; to replace it, write ${listed(missing)} beside file`];
+      : [`the Dockerfiles show a second Mesos; to replace it, write ${flowEntries(missing)} beside file`];
   return withoutEmpty({
-    replaced: selection.replaced.length === 0 ? undefined : `our nodes replace ${listed(rolesOf(all))}`,
+    replaced: selection.replaced.length === 0 ? undefined : `our nodes replace ${flowEntries(rolesOf(all))}`,
     recognised: selection.recognised,
     notes: [
       ...roleNotes(spec, selection),

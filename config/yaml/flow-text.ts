@@ -5,9 +5,14 @@ import { yamlText } from "../problems/wording";
 export function flowText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(flowText).join(", ")}]`;
   if (!isMapping(value)) return typeof value === "string" ? yamlText(value) : JSON.stringify(value);
-  return `{ ${Object.entries(value)
+  return `{ ${flowEntries(value)} }`;
+}
+
+/** Writes a mapping's entries on one line, without the braces. */
+export function flowEntries(mapping: object): string {
+  return Object.entries(mapping)
     .map(([key, one]) => `${yamlText(key)}: ${flowText(one)}`)
-    .join(", ")} }`;
+    .join(", ");
 }
 
 /** Writes a mapping as lines of YAML. A value that is short enough stays on its key's line. */

@@ -2,7 +2,7 @@
 // provider's own ssh client ignores the user's configuration. The argument is the command that reads the script.
 import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { shellQuoted } from "../../plan/hosts/shell";
+import { withStdin } from "../../plan/hosts/shell";
 import { HostError, LoginError, SshLink } from "./link";
 import type { Reachable } from "./login";
 
@@ -25,7 +25,7 @@ async function main(command: string): Promise<number> {
   try {
     const link = await patiently(order);
     try {
-      const line = `printf %s ${shellQuoted(order.script)} | { ${command}\n} 2>&1`;
+      const line = `${withStdin(order.script, command)} 2>&1`;
       return (await link.shell(line, { timeout: seconds.script, onLine: say })).code;
     } finally {
       await link.close();

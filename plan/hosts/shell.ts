@@ -8,6 +8,11 @@ export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : shellQuoted(text);
 }
 
+/** Builds a command line that pipes text to a command, which may be a compound one. */
+export function withStdin(text: string, command: string): string {
+  return `printf %s ${shellQuoted(text)} | { ${command}\n}`;
+}
+
 /** Generates shell variable assignments to prepend to a script. */
 export function shellVariables(values: Readonly<Record<string, string>>): string {
   return Object.entries(values)

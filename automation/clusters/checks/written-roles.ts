@@ -1,7 +1,7 @@
 import { usableName } from "../../../config/containers/names";
 import { stringsOf } from "../../../config/problems/scalars";
 import type { ClusterSpec } from "../../../config/spec";
-import { flowText } from "../../../config/yaml/flow-text";
+import { flowEntries } from "../../../config/yaml/flow-text";
 import { PreconditionError } from "../../../engine/precondition";
 import type { ClusterPlan } from "../../../plan/types";
 
@@ -23,8 +23,8 @@ export function requireWrittenRoles(
   throw new PreconditionError(
     [
       `nothing changed: ${name} runs its Compose file's own Mesos (${running.join(", ")})`,
-      `to replace it, write beside containers.file: ${flowText(recognised).slice(2, -2)}`,
-      `to keep it, write there: ${flowText(none).slice(2, -2)}`,
+      `to replace it, write beside containers.file: ${flowEntries(recognised)}`,
+      `to keep it, write there: ${flowEntries(none)}`,
     ].join("\n"),
   );
 }

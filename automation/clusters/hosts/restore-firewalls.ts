@@ -5,7 +5,7 @@ import { withLinks } from "../../../engine/hosts";
 import { HostError, type SshLink } from "../../../engine/ssh/link";
 import type { CommandResult } from "../../../engine/ssh/session";
 import { type FirewallPlan, firewallVariables } from "../../../plan/hosts/firewall";
-import { shellQuoted } from "../../../plan/hosts/shell";
+import { withStdin } from "../../../plan/hosts/shell";
 import type { ClusterPlan, SshHostPlan } from "../../../plan/types";
 
 /**
@@ -51,7 +51,7 @@ async function restoreOn(
 ): Promise<string | undefined> {
   const { key } = link.host;
   const run = (text: string, ...words: string[]): Promise<CommandResult> =>
-    link.shell(`printf %s ${shellQuoted(text)} | { ${asRoot(...words)}\n}`, { timeout: 60 });
+    link.shell(withStdin(text, asRoot(...words)), { timeout: 60 });
   const rules = await run('PATH="/usr/sbin:/sbin:$PATH" iptables -w -t mangle -S PREROUTING');
   if (rules.code !== 0 || rules.stdout.includes(`-j ${firewall.chain}-bar`)) return undefined;
   say(`${key} has lost the cluster's firewall rules; loading them again`);

@@ -2,7 +2,7 @@ import { asRoot, script } from "../../../components/hosts/script";
 import { withLinks } from "../../../engine/hosts";
 import { HostError } from "../../../engine/ssh/link";
 import { chainOf } from "../../../plan/hosts/firewall";
-import { shellQuoted } from "../../../plan/hosts/shell";
+import { withStdin } from "../../../plan/hosts/shell";
 import type { SshHostPlan } from "../../../plan/types";
 
 /**
@@ -23,7 +23,7 @@ export async function undoHostSetup(
         ["prepare", "undo"],
       ] as const
     )
-      .map(([name, verb]) => `printf %s ${shellQuoted(script([name], variables))} | { ${asRoot(verb)}\n}`)
+      .map(([name, verb]) => withStdin(script([name], variables), asRoot(verb)))
       .join(" && ");
     try {
       return await withLinks(
