@@ -15,7 +15,7 @@ export interface Login {
   readonly secret: string;
 }
 
-/** What a client presents to masters that verify their clients. */
+/** A client certificate for masters that require mutual TLS. */
 export interface ClientCertificate {
   /** The certificate, as PEM. */
   readonly certificate: string;

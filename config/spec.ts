@@ -266,7 +266,7 @@ export interface NodeNames {
   readonly isImplied: boolean;
 }
 
-/** What the user should know about a Compose file in this cluster. It has no effect on the plan. */
+/** Findings about the cluster's Compose file. They do not affect the plan. */
 export interface ComposeReview {
   /** A line that lists the services which nodes replace. */
   readonly replaced?: string;

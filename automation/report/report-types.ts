@@ -372,7 +372,7 @@ export type CellDifference = {
   readonly findings: readonly DifferenceFinding[];
   /** How many further findings were left out. */
   readonly omitted?: number | undefined;
-  /** What the records lack, and how the framework's own calls differed. */
+  /** Notes on gaps in the recordings, and on differences in the framework's own calls. */
   readonly notes: readonly string[];
 };
 
@@ -408,13 +408,13 @@ export type DifferenceFinding = {
 export type KnownChange = {
   /** The first version with the change. */
   readonly since: string;
-  /** What changed. */
+  /** A description of the change. */
   readonly fact: string;
-  /** Where that is documented. */
+  /** The source that documents the change. */
   readonly source: string;
 };
 
-/** What a drill did, and which of its claims held. */
+/** The outcome of a drill, including the result of each claim. */
 export type DrillResult = {
   /** The drill's name, such as `leader-dies`. */
   readonly name: string;
@@ -428,7 +428,7 @@ export type DrillResult = {
   readonly ended: string;
   /** The checks of the recovery. */
   readonly claims: readonly Claim[];
-  /** What the leading master reported over time. */
+  /** Timelines of the state reported by the leading master. */
   readonly lanes: readonly Lane[];
   /** How many frameworks and tasks are left out of `lanes`. */
   readonly omittedLanes: number;
@@ -442,11 +442,11 @@ export type DrillResult = {
 export type Claim = {
   /** The id to list under `waive`. */
   readonly id: ClaimId;
-  /** What was checked. */
+  /** A short description of the claim. */
   readonly title: string;
   /** Whether the claim held. */
   readonly outcome: "passed" | "failed" | "skipped";
-  /** What was observed and, after a failure, what to do. It may have several lines. */
+  /** The observed result, plus a remedy if the claim failed. May span several lines. */
   readonly message: string;
   /** Set if the claim failed because of the cluster, not the framework. */
   readonly blame?: "cluster" | undefined;
@@ -458,7 +458,7 @@ export type Claim = {
 
 /** The history of the leader, a framework or a task during a drill. */
 export type Lane = {
-  /** What the lane follows. */
+  /** The kind of object that this lane tracks. */
   readonly kind: "leader" | "framework" | "task";
   /** The lane's label. */
   readonly name: string;

@@ -78,7 +78,7 @@ export function addressAdvice(
 function setting(key: string, text: string, context: AddressContext, isWritten: IsWritten): Setting {
   const found = staleAddresses(text, key, context);
   const value = withReplacements(text, found);
-  // Of an address, a correction keeps only the login and the path.
+  // Only the login and the path are copied from the original address, so only they can leak a secret.
   const kept = found.map((one) => ({
     ...one,
     replacement:

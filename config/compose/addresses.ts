@@ -69,7 +69,7 @@ export function correctedPair(
   return name === undefined ? undefined : [name, port && String(nodePorts[target.role])];
 }
 
-/** What an address reached under Compose. It has neither a role nor a service if that was the machine. */
+/** An address's destination under Compose. Role and service are both unset for the host machine. */
 interface Target {
   readonly role?: NodeRole | undefined;
   readonly service?: ServiceWithRole | undefined;
@@ -169,7 +169,7 @@ function targetOf(server: string, hint: string, context: AddressContext): Target
   if (named !== undefined) return { port };
   const reachedMachine = host === "host.docker.internal" ? found.service !== undefined : own.usesHostNetwork;
   if (host === "" || port === 0 || !isMachine(host) || !reachedMachine) return undefined;
-  // On the host's network a service lists no ports, but MARATHON_URL says whose address it is.
+  // Services on the host network list no ports, so infer the service from a name such as MARATHON_URL.
   const hinted = all.find(
     (one) => one !== own && one.role === undefined && hint.toLowerCase().startsWith(`${one.service}_`),
   );

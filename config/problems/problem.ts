@@ -12,7 +12,7 @@ export interface Place {
 
 /** One problem in the user's config. All strings except `place.file` are safe to print on a terminal. */
 export interface Problem {
-  /** Where the problem is. For settings from a program, `file` names the function or resource, and `line` is 0. */
+  /** The problem's location. For settings from a program, `file` names the function or resource, and `line` is 0. */
   readonly place: Place;
   /** The key path: `cluster.agents[0].count`, `mesos-matrix:cluster.masters` or "". */
   readonly path: string;

@@ -41,7 +41,7 @@ export interface UnknownCluster extends Unknown {
 }
 
 interface ClusterOptions extends FindOptions {
-  /** Whether to leave the hosts out if the stack has the cluster, so that only the local engine is sighted. */
+  /** Whether to skip querying the hosts if the stack already shows that the cluster exists. */
   readonly skipHosts?: boolean;
 }
 

@@ -1,9 +1,9 @@
 import { withoutStackTraces } from "../../../readiness/stack-traces";
 import { fatalException } from "./exceptions";
 
-/** What a container that is in trouble said about it. */
+/** The relevant part of a failing container's log. */
 export interface CrashOutput {
-  /** The last lines that are no stack trace. The error comes first if it is not one of them. */
+  /** The last lines outside any stack trace. The error comes first if it is not one of them. */
   readonly lines: readonly string[];
   readonly error: string | undefined;
 }
@@ -19,7 +19,7 @@ const errorLine =
 export function crashOutput(log: readonly string[]): CrashOutput {
   const told = withoutStackTraces(log);
   const recent = told.slice(-searchedLines);
-  // After a restart, the log also has the exceptions of earlier lives.
+  // After a restart, the log also has the exceptions from earlier runs.
   const uncaught = fatalException(log)?.[0]?.trimEnd();
   const error = recent.find((line) => line === uncaught) ?? recent.findLast((line) => errorLine.test(line));
   const last = told.slice(-quotedLines);

@@ -121,7 +121,7 @@ describe("the library's types", function () {
 
   const diagnosticsOf = (code: string): readonly ts.Diagnostic[] =>
     program.getSemanticDiagnostics(program.getSourceFile(files[sources.indexOf(code)]!));
-  /** What `tsc` prints to a pipe. It does not quote the program. */
+  /** The output of `tsc` when piped, which has no source excerpts. */
   const errorsOf = (code: string): string => ts.formatDiagnostics(diagnosticsOf(code), host);
 
   it("accept inputs at any depth, and plain settings", () => assert.equal(errorsOf(correct), ""));
