@@ -200,8 +200,9 @@ async function fetchState() {
     const state = await fetchJsonp(url).catch(() => undefined);
     if (state !== undefined) return { state, standby: true };
     throw new RequestError(
-      "This master is not the leader, and the leader is not responding. Your browser may be unable to reach it, " +
-        "or you may need to log in. Open the leader's page directly. `mesos-matrix status` shows which master leads.",
+      "This master is not the leader, and the leader is not responding. If this browser cannot reach it, run " +
+        "`mesos-matrix connect NAME --open`. If it requires a login, open its page first: `mesos-matrix status NAME` " +
+        "shows which master leads.",
     );
   }
   if (response.status === 401) {
@@ -483,9 +484,9 @@ function unreachableView(agent, target) {
       el(
         "li",
         {},
-        "The address belongs to the cluster's own network, which only the machine that runs the cluster can reach. ",
-        el("code", {}, "mesos-matrix up"),
-        " shows how to reach each agent from your machine. Enter that address here:",
+        "The address belongs to the cluster's own network, which this browser cannot reach. ",
+        el("code", {}, "mesos-matrix connect NAME --open"),
+        " starts a browser that can. Or enter the address that this command prints for the agent:",
         el(
           "form",
           { "data-agent": agent.id },
