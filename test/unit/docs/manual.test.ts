@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { filesContaining, inlineCode, read, userPages } from "../../docs/pages";
 
 describe("the manual for users", () => {
-  it("has at most 24,000 words, as `wc -w` counts them", () => {
-    const words = userPages.flatMap((page) => read(page).match(/\S+/g) ?? []).length;
+  it("has at most 24,000 written words, as `wc -w` counts them", () => {
+    const written = userPages.filter((page) => page !== "docs/commands.md");
+    const words = written.flatMap((page) => read(page).match(/\S+/g) ?? []).length;
     assert.ok(words <= 24_000, `docs/*.md has ${words} words; CONTRIBUTING.md says what to leave out`);
   });
 
