@@ -25,11 +25,14 @@ function printSummary(results, heading) {
     suites.map((name) => `${name}: ${countsLine(countsOf(name))}`),
   );
   section("skipped", skippedLines(all));
-  section(
-    "failed",
-    results.flatMap(({ suite, reasons = [] }) => reasons.map((one) => `${suite}: ${shortenFailure(one)}`)),
+  const failures = results.flatMap(({ suite, reasons = [] }) =>
+    reasons.map((one) => `${suite}: ${shortenFailure(one)}`),
   );
-  if (all.passed + all.failed === 0) console.error("no test ran");
+  section("failed", failures);
+  const { MM_TEST_FAILURES: forCi, MM_TEST_RUN: outerRun } = process.env;
+  if (forCi && !outerRun) fs.appendFileSync(forCi, failures.map((one) => `failed in ${one}\n`).join(""));
+  if (all.passed + all.failed === 0)
+    console.error("no test ran; those tagged @long run only with test:release or --grep");
   console.log(countsLine(all));
   return all.failed === 0 && all.passed > 0;
 }
