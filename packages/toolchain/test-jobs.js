@@ -17,6 +17,7 @@ const { slowUnits } = require("./test-files");
  * @property {typeof import("../../launch/run").run} run runs a command as part of this test run
  * @property {string | undefined} grep selects tests by title
  * @property {string | undefined} file a regular expression that selects test files by name
+ * @property {string[] | undefined} [paths] selects the test files at these paths
  * @property {string[]} args the arguments for a suite's script
  * @property {boolean} stream whether output is shown as it arrives, instead of when the job ends
  */
@@ -135,13 +136,15 @@ function looksAllLong(file) {
 
 /** @param {string} file @param {string} text */
 const contains = (file, text) => fs.readFileSync(path.join(root, file), "utf8").includes(text);
+const hasLongTests = (/** @type {string} */ file) => contains(file, longTag);
+const usesLab = (/** @type {string} */ file) => contains(file, '/lab/images"');
 
 /**
  * Lists test files from the sources, because dist may still contain deleted ones.
  * @param {Context} context @param {string[]} places files or folders @param {MochaSettings} settings
  * @returns {string[]}
  */
-function testFiles({ file = "" }, places, { long, random }) {
+function testFiles({ file = "", paths }, places, { long, random }) {
   const below = (/** @type {string} */ folder) =>
     fs
       .readdirSync(path.join(root, folder), { recursive: true, encoding: "utf8" })
@@ -149,7 +152,8 @@ function testFiles({ file = "" }, places, { long, random }) {
   return places
     .flatMap((place) => (place.endsWith(".ts") ? [place] : below(place)))
     .filter((name) => name.endsWith(".test.ts") && new RegExp(file).test(name))
-    .filter((name) => (!long || contains(name, longTag)) && (!random || contains(name, '"fast-check"')));
+    .filter((name) => paths?.some((one) => `${name}/`.startsWith(`${one}/`)) ?? true)
+    .filter((name) => (!long || hasLongTests(name)) && (!random || contains(name, '"fast-check"')));
 }
 
 /** @param {Context} context @param {string[]} files @param {MochaSettings} settings @returns {Promise<Result>} */
@@ -158,16 +162,9 @@ async function mocha({ run, grep, stream }, files, { long = false, env, hours = 
   const counts = path.join(folder, "counts.json");
   const argv = tool(
     "mocha/bin/mocha.js",
-    ...[
-      "--reporter",
-      path.join(__dirname, "mocha-reporter.js"),
-      "--require",
-      path.join(__dirname, "test-seed.js"),
-    ],
-    ...["--require", "./launch/lean-pulumi.js"],
-    ...(files.some((file) => contains(file, '/lab/images"'))
-      ? ["--require", "./dist/test/lab/global-setup.js"]
-      : []),
+    ...["--no-config", "--reporter", path.join(__dirname, "mocha-reporter.js")],
+    ...["--require", path.join(__dirname, "test-process.js")],
+    ...(files.some(usesLab) ? ["--require", "./dist/test/lab/global-setup.js"] : []),
     ...["--forbid-only", "--timeout", "300000"],
     ...(grep === undefined ? ["--fgrep", longTag, ...(long ? [] : ["--invert"])] : ["--grep", grep]),
     ...files.map((file) => `dist/${file.replace(/\.ts$/, ".js")}`),
@@ -185,7 +182,7 @@ async function mocha({ run, grep, stream }, files, { long = false, env, hours = 
     /** @type {import("./test-counts").Counts} */
     const counted = JSON.parse(fs.readFileSync(counts, "utf8"));
     // A test file that runs no tests counts as a failure, unless a filter excluded its tests.
-    const filtered = grep !== undefined || (!long && files.some((file) => contains(file, longTag)));
+    const filtered = grep !== undefined || (!long && files.some(hasLongTests));
     if (counted.passed + counted.failed + (counted.skipped?.length ?? 0) === 0 && !filtered)
       return { ...counted, failed: 1, reasons: [`${files[0]}: nothing ran`], output };
     return ended.code !== 0 && counted.failed === 0
@@ -215,4 +212,15 @@ function goTests({ run }, folder) {
   return { name: folder, cores: 1, needsSetUp: true, work };
 }
 
-module.exports = { cores, withDocker, tool, check, script, inParts, fileByFile, goTests };
+module.exports = {
+  cores,
+  withDocker,
+  tool,
+  check,
+  script,
+  inParts,
+  fileByFile,
+  goTests,
+  hasLongTests,
+  usesLab,
+};

@@ -1,6 +1,7 @@
 // @ts-check
 // Keeps a test run apart from the user's own clusters, and removes whatever it leaves, also after an interruption.
 "use strict";
+const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
@@ -17,43 +18,63 @@ const marker = "MM_TEST_RUN";
 function openSandbox(signal) {
   // A runner that a suite started joins the outer run, which then cleans up for both.
   const outer = process.env[marker] || undefined;
-  const folder = outer ?? fs.mkdtempSync(path.join(os.tmpdir(), "mm-tests-"));
-  const state = path.join(folder, "state");
-  const backend = path.join(state, "mesos-matrix", "pulumi");
-  fs.mkdirSync(backend, { recursive: true });
-
-  // Pulumi's variables are read for each command, because the set-up may finish during the run.
-  const environment = () => ({
-    PATH: [path.dirname(nodeBinary()), process.env.PATH].join(path.delimiter),
-    ...pulumiEnvironment(),
-    XDG_STATE_HOME: state,
-    PULUMI_BACKEND_URL: backendUrl(backend),
-    [marker]: folder,
-  });
-
+  const folder = outer ?? newFolder();
   return {
     /** @type {typeof run} */
     run: (argv, options = {}) =>
-      run(argv, { cwd: root, signal, ...options, env: { ...environment(), ...options.env } }),
+      run(argv, { cwd: root, signal, ...options, env: { ...environment(folder), ...options.env } }),
 
     /** @param {boolean} usedDocker @returns {Promise<boolean>} whether everything was removed */
-    async close(usedDocker) {
-      if (outer !== undefined) return true;
-      await killProcesses(`${marker}=${folder}`);
-      const cleanUp = [nodeBinary(), "dist/test/clean-up.js"];
-      // The signal never aborts. It puts the command in its own process group, out of reach of a second Ctrl-C.
-      const options = {
-        cwd: root,
-        env: environment(),
-        tee: true,
-        timeout: 600,
-        signal: new AbortController().signal,
-      };
-      const clean = !usedDocker || (await run(cleanUp, options)).code === 0;
-      fs.rmSync(folder, { recursive: true, force: true });
-      return clean;
-    },
+    close: (usedDocker) => (outer === undefined ? close(folder, usedDocker) : Promise.resolve(true)),
   };
+}
+
+/** Moves this very process into a sandbox, which is closed when it exits. @param {boolean} usesDocker */
+function enterSandbox(usesDocker) {
+  if (process.env[marker]) return;
+  const [folder, env] = [newFolder(), { ...process.env }];
+  Object.assign(process.env, environment(folder));
+  // These modules have read the user's state folder from the environment.
+  for (const file of Object.keys(require.cache))
+    if (path.dirname(file) === path.join(root, "launch")) delete require.cache[file];
+
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => process.exit(130));
+  // Block while another process cleans up, so that an interrupted test cannot start anything new.
+  process.on("exit", () => {
+    const call = `require(process.argv[1]).close(process.argv[2], ${usesDocker}).then((clean) => process.exit(+!clean))`;
+    const args = ["-e", call, __filename, folder];
+    if (spawnSync(process.execPath, args, { env, stdio: [0, 2, 2] }).status !== 0) process.exit(1);
+  });
+}
+
+/** @param {string} folder */
+const backendIn = (folder) => path.join(folder, "state", "mesos-matrix", "pulumi");
+
+function newFolder() {
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "mm-tests-"));
+  fs.mkdirSync(backendIn(folder), { recursive: true });
+  return folder;
+}
+
+/** Pulumi's variables are read for each command, because the set-up may finish during the run. @param {string} folder */
+const environment = (folder) => ({
+  PATH: [path.dirname(nodeBinary()), process.env.PATH].join(path.delimiter),
+  ...pulumiEnvironment(),
+  XDG_STATE_HOME: path.join(folder, "state"),
+  PULUMI_BACKEND_URL: backendUrl(backendIn(folder)),
+  [marker]: folder,
+});
+
+/** @param {string} folder @param {boolean} usedDocker @returns {Promise<boolean>} whether everything was removed */
+async function close(folder, usedDocker) {
+  await killProcesses(`${marker}=${folder}`);
+  const cleanUp = [nodeBinary(), "dist/test/clean-up.js"];
+  // The signal never aborts. It puts the command in its own process group, out of reach of a second Ctrl-C.
+  const { signal } = new AbortController();
+  const options = { cwd: root, env: environment(folder), tee: true, timeout: 600, signal };
+  const clean = !usedDocker || (await run(cleanUp, options)).code === 0;
+  fs.rmSync(folder, { recursive: true, force: true });
+  return clean;
 }
 
 /**
@@ -98,4 +119,4 @@ async function countClusters(runInSandbox, signal) {
   return new Set(stdout.split("\n").filter(Boolean)).size;
 }
 
-module.exports = { openSandbox, countClusters };
+module.exports = { openSandbox, enterSandbox, close, countClusters };

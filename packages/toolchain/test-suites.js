@@ -9,6 +9,8 @@ const { tool, check, script, inParts, fileByFile, goTests } = require("./test-jo
  * @typedef {object} Suite
  * @property {string} about
  * @property {(context: import("./test-jobs").Context) => import("./test-jobs").Job[]} jobs
+ * @property {string[]} [places] the files and folders of its own tests
+ * @property {Record<string, Suite>} [parts] scripts that it includes, and that can also be run by name
  * @property {boolean} [mocha] whether --file and --grep apply to it
  * @property {string[][]} [setUp] the arguments of each call of setup.js that it needs
  * @property {number} [minutes] how long to expect it to take, after its set-up
@@ -43,6 +45,7 @@ const simulator = "packages/simulator/test";
  */
 const dockerSuite = (about, place, setUp = forTests, settings = {}) => ({
   about,
+  places: [place],
   mocha: true,
   setUp,
   jobs: (context) => fileByFile(context, [place], settings),
@@ -55,10 +58,28 @@ const scriptSuite = (about, argv, setUp = product) => ({
   jobs: (context) => script(context, ...argv),
 });
 
-/** A suite of test/releases/frameworks.js. @param {string} name @param {string} about */
-const exampleSuite = (name, about) => ({
-  [name]: scriptSuite(about, ["node", "test/releases/frameworks.js", name], forExamples),
+/** A suite of Mocha files that need no Docker. @param {string} about @param {string} place @returns {Suite} */
+const unitSuite = (about, place) => ({
+  about,
+  places: [place],
+  mocha: true,
+  jobs: (context) => inParts(context, [place]),
 });
+
+/**
+ * Adds scripts with the same set-up and subject to a suite. Arguments are meant for its first script, which then runs alone.
+ * @param {Suite} suite @param {Record<string, Suite>} parts @returns {Suite}
+ */
+const withParts = (suite, parts) => ({
+  ...suite,
+  parts,
+  jobs: (context) =>
+    [suite, ...(context.args.length > 0 ? [] : Object.values(parts))].flatMap(({ jobs }) => jobs(context)),
+});
+
+/** A suite of test/releases/frameworks.js. @param {string} name @param {string} about */
+const exampleSuite = (name, about) =>
+  scriptSuite(about, ["node", "test/releases/frameworks.js", name], forExamples);
 
 /** @type {Record<string, Suite>} */
 const checks = {
@@ -84,17 +105,13 @@ const checks = {
       check(context, "lint", tool("oxlint/bin/oxlint", "--config", "oxlint.config.mjs"), { compiled: true }),
     ],
   },
-  unit: { about: "tests without Docker", mocha: true, jobs: (context) => inParts(context, ["test/unit"]) },
+  unit: unitSuite("tests without Docker", "test/unit"),
 };
 
 /** @type {Record<string, Suite>} */
 const quick = {
   ...checks,
-  components: {
-    about: "the components, on Pulumi's mocks",
-    mocha: true,
-    jobs: (context) => inParts(context, ["test/components"]),
-  },
+  components: unitSuite("the components, on Pulumi's mocks", "test/components"),
   mesos: dockerSuite("the main uses, once each, on real Mesos", "test/quick", product),
 };
 
@@ -118,11 +135,7 @@ const full = {
       }),
     ],
   },
-  simulator: {
-    about: "the simulator's unit tests",
-    mocha: true,
-    jobs: (context) => inParts(context, [`${simulator}/unit`]),
-  },
+  simulator: unitSuite("the simulator's unit tests", `${simulator}/unit`),
 };
 
 const gcp = (/** @type {string[]} */ ...files) => [
@@ -150,15 +163,19 @@ const release = {
       return parts.flatMap((PART) => fileByFile(context, ["test/pairs"], { env: { SEED, PART }, hours: 3 }));
     },
   },
-  releases: scriptSuite("tasks, restarts and failover on all 14 releases", [
-    "node",
-    "test/releases/table.js",
-  ]),
-  candidates: scriptSuite("the sample framework on the 14 real candidates", [
-    "bin/mesos-matrix",
-    "run",
-    "test/releases/candidates.yaml",
-  ]),
+  releases: withParts(
+    scriptSuite("tasks, restarts and failover on all 14 releases, and their candidates", [
+      "node",
+      "test/releases/table.js",
+    ]),
+    {
+      candidates: scriptSuite("the sample framework on the 14 real candidates", [
+        "bin/mesos-matrix",
+        "run",
+        "test/releases/candidates.yaml",
+      ]),
+    },
+  ),
   behaviours: scriptSuite("our fetcher and executors, on 1.4.3 and 1.11.0", [
     "bin/mesos-matrix",
     "run",
@@ -169,20 +186,35 @@ const release = {
     ["sh", "-c", 'cd test/libmesos && ./build.sh && ../../bin/mesos-matrix run matrix.yaml "$@"', "sh"],
     forTests,
   ),
-  ...exampleSuite("frameworks", "the example frameworks on each release"),
-  ...exampleSuite("secured", "TLS and authentication on each release, and with Go and Java clients"),
-  ...exampleSuite("frameworks-twice", "two runs of each example framework show no difference"),
-  differences: scriptSuite(
-    "the summary names ten planted differences between releases",
-    ["node", "test/differences/main.js"],
-    forTests,
+  frameworks: exampleSuite("frameworks", "the example frameworks on each release"),
+  secured: exampleSuite("secured", "TLS and authentication on each release, and with Go and Java clients"),
+  "frameworks-twice": exampleSuite(
+    "frameworks-twice",
+    "two runs of each example framework show no difference",
   ),
-  explanations: scriptSuite(
-    "a version is blamed only for the failures that it caused",
-    ["node", "test/explanations/main.js"],
-    forTests,
+  differences: withParts(
+    scriptSuite(
+      "the summary names ten planted differences, and blames the right one",
+      ["node", "test/differences/main.js"],
+      forTests,
+    ),
+    {
+      explanations: scriptSuite(
+        "a version is blamed only for the failures that it caused",
+        ["node", "test/explanations/main.js"],
+        forTests,
+      ),
+    },
   ),
-  ...exampleSuite("framework-drills", "three example frameworks in every drill"),
+  "framework-drills": withParts(
+    exampleSuite("framework-drills", "example frameworks in every drill, and in sweeps"),
+    {
+      "framework-sweeps": exampleSuite(
+        "framework-sweeps",
+        "faults at every step of frameworks on mesos-go, pymesos and libmesos",
+      ),
+    },
+  ),
   drills: dockerSuite("every drill ten times, on 1.4.3, and on ssh hosts", "test/drills"),
   tls: dockerSuite("the record of TLS, its key log, and leader.mesos", "test/tls", forTests),
   sweeps: dockerSuite(
@@ -191,7 +223,6 @@ const release = {
     forTests,
     { hours: 4 },
   ),
-  ...exampleSuite("framework-sweeps", "faults at every step of frameworks on mesos-go, pymesos and libmesos"),
   warm: scriptSuite(
     "50 tests in a row on the same warm clusters",
     ["node", "dist/test/warm/rounds.js"],
@@ -287,12 +318,10 @@ const release = {
 const gate = {
   long: 95,
   pairs: 25,
-  releases: 10,
-  candidates: 4,
+  releases: 14,
   behaviours: 4,
   secured: 8,
-  differences: 5,
-  explanations: 10,
+  differences: 15,
   images: 2,
   "released-stacks": 20,
   current: 22,
@@ -303,11 +332,10 @@ const bySubject = {
   libmesos: [11, "the JNI library in images/mesos/jni"],
   frameworks: [28, "examples/frameworks, our executors, or the list of releases"],
   "frameworks-twice": [24, "how exchanges are recorded or compared"],
-  "framework-drills": [19, "the claims, or the services in examples/frameworks"],
+  "framework-drills": [44, "the claims, the steps of a sweep, or the services in examples/frameworks"],
   drills: [47, "how a drill causes or undoes its fault"],
   tls: [14, "how TLS is recorded or held, or leader.mesos"],
   sweeps: [116, "faults at a message, baselines, or the claim outcome"],
-  "framework-sweeps": [25, "the steps of a sweep, or the services in examples/frameworks"],
   warm: [53, "how warm clusters are kept and reset"],
   "build-tools": [12, "what init writes, or how JUnit files are read"],
   "old-images": [7, "the conversion of schema 1 images"],
@@ -323,6 +351,21 @@ const bySubject = {
   faults: [22, "test/faults/faults.json, or a file that it names"],
 };
 
+/** The places of the release suites that are more than one folder of Mocha files. @type {Record<string, string[]>} */
+const ownPlaces = {
+  pairs: ["test/pairs"],
+  behaviours: ["test/behaviours"],
+  libmesos: ["test/libmesos"],
+  differences: ["test/differences", "test/explanations"],
+  warm: ["test/warm"],
+  install: ["test/install"],
+  gcp: ["test/gcp"],
+  "gcp-boot": ["test/gcp/boot.test.ts"],
+  "simulator-all": ["random", "integration", "against-real"].map((name) => `${simulator}/${name}`),
+  faults: ["test/faults"],
+};
+
+for (const [name, places] of Object.entries(ownPlaces)) Object.assign(release[name] ?? {}, { places });
 for (const [name, minutes] of Object.entries(gate)) Object.assign(release[name] ?? {}, { minutes });
 for (const [name, [minutes, subject]] of Object.entries(bySubject))
   Object.assign(release[name] ?? {}, { minutes, subject });
@@ -330,4 +373,24 @@ for (const [name, [minutes, subject]] of Object.entries(bySubject))
 /** The suites of each npm script. @type {Record<string, Record<string, Suite>>} */
 const commands = { check: checks, test: quick, "test:full": full, "test:release": release };
 
-module.exports = { commands };
+/** @type {Record<string, Suite>} */
+const allSuites = { ...quick, ...full, ...release };
+
+/** @param {string} name of a suite, or of a part of one @returns {Suite} */
+function suiteNamed(name) {
+  const suite =
+    allSuites[name] ??
+    Object.values(allSuites)
+      .map(({ parts }) => parts?.[name])
+      .find(Boolean);
+  if (suite === undefined) throw new Error(`there is no suite ${name}`);
+  return suite;
+}
+
+/** Returns the distinct calls of setup.js that these suites need. @param {string[]} names @returns {string[][]} */
+function setUpCalls(names) {
+  const calls = names.flatMap((name) => suiteNamed(name).setUp ?? []);
+  return [...new Map(calls.map((call) => [call.join(" "), call])).values()];
+}
+
+module.exports = { commands, allSuites, suiteNamed, setUpCalls };

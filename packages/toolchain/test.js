@@ -1,24 +1,24 @@
 // @ts-check
-// The test runner behind `npm run check`, `npm test`, `npm run test:full` and `npm run test:release`. It sets up what
-// the chosen suites need, and runs them in parallel where possible.
-// Usage: test.js SCRIPT [SUITE...] [--all] [--list] [--file PATTERN] [--grep TEXT] [--repeat N] [-- ARGUMENTS OF A SUITE]
+// The test runner behind `npm test` and its sibling scripts; test-request.js has the usage. It sets up what the chosen
+// suites need, and runs them in parallel where possible.
 "use strict";
 const { setMaxListeners } = require("node:events");
 const path = require("node:path");
-const { parseArgs } = require("node:util");
 const { nodeBinary } = require("../../launch/layout");
 const { packagesPresent } = require("../../launch/packages");
 const { run } = require("../../launch/run");
 const { longest } = require("./test-files");
 const { cores, withDocker, check } = require("./test-jobs");
+const { suiteList } = require("./test-list");
 const { runJobs } = require("./test-queue");
+const { readRequest, usage } = require("./test-request");
 const { openSandbox, countClusters } = require("./test-sandbox");
-const { commands } = require("./test-suites");
+const { suiteNamed, setUpCalls } = require("./test-suites");
 const { printSummary } = require("./test-summary");
 
 /** @typedef {import("./test-queue").Job} Job */
 /** @typedef {import("./test-jobs").Context} Context */
-/** @typedef {ReturnType<typeof readRequest>} Request */
+/** @typedef {import("./test-request").Request} Request */
 
 /** @param {string[]} args @returns {Promise<number>} the exit code */
 async function main(args) {
@@ -29,8 +29,13 @@ async function main(args) {
     console.error(/** @type {Error} */ (error).message);
     return 2;
   }
-  if (request.list || request.command === "test:release") console.error(suiteList(request));
-  if (request.list) return 0;
+  if (request.help) {
+    console.log(usage);
+    return 0;
+  }
+  if (request.list || ["test:release", "test:changed"].includes(request.command))
+    console.error(suiteList(request));
+  if (request.list || request.choices.length === 0) return 0;
 
   const interruption = new AbortController();
   const { signal } = interruption;
@@ -53,81 +58,33 @@ async function main(args) {
   return printSummary(results, heading) ? 0 : 1;
 }
 
-/** @param {string[]} all @throws if the arguments are invalid */
-function readRequest(all) {
-  const end = all.includes("--") ? all.indexOf("--") : all.length;
-  const text = /** @type {const} */ ({ type: "string" });
-  const { values, positionals } = parseArgs({
-    args: all.slice(0, end),
-    allowPositionals: true,
-    options: { all: { type: "boolean" }, list: { type: "boolean" }, file: text, grep: text, repeat: text },
-  });
-  const [command = "", ...names] = positionals;
-  const offered = Object.hasOwn(commands, command) ? commands[command] : undefined;
-  if (offered === undefined)
-    throw new Error(`the first argument must be one of: ${Object.keys(commands).join(", ")}`);
-  const unknown = names.filter((name) => !Object.hasOwn(offered, name));
-  if (unknown.length > 0)
-    throw new Error(
-      `${command} has no suite ${unknown.join(" or ")}\nchoose from: ${Object.keys(offered).join(", ")}`,
-    );
-  const { list = false, file, grep, repeat = "1" } = values;
-  if (!/^[1-9]\d*$/.test(repeat)) throw new Error(`--repeat ${repeat} is not a positive whole number`);
-  const filtered = file !== undefined || grep !== undefined;
-  const suites = Object.entries(offered).filter(([name, { mocha, subject }]) => {
-    if (names.length > 0) return names.includes(name);
-    return filtered ? mocha : subject === undefined || values.all || list;
-  });
-  const unfiltered = suites.find(([, { mocha }]) => filtered && !mocha);
-  if (unfiltered)
-    throw new Error(`--file and --grep do not apply to ${unfiltered[0]}; put its own arguments after --`);
-  return { command, suites, list, file, grep, repeat: Number(repeat), args: all.slice(end + 1) };
-}
-
-/** Lists the suites. Those of a release are in two groups, each with its total time. @param {Request} request */
-function suiteList({ command, suites }) {
-  const width = Math.max(...suites.map(([name]) => name.length));
-  if (command !== "test:release")
-    return suites.map(([name, { about }]) => `${name.padEnd(width)}  ${about}`).join("\n");
-
-  /** @param {string} heading @param {Request["suites"]} members */
-  const group = (heading, members) => {
-    const total = members.reduce((sum, [, { minutes = 0 }]) => sum + minutes, 0);
-    const rows = members.flatMap(([name, { about, minutes, subject }]) => [
-      `  ${name.padEnd(width)}  ${(minutes === undefined ? "not timed" : `${minutes} min`).padStart(9)}  ${about}`,
-      ...(subject === undefined ? [] : [`${" ".repeat(width + 15)}subject: ${subject}`]),
-    ]);
-    return members.length === 0 ? [] : [[`${heading}: ${total} min`, ...rows].join("\n")];
-  };
-  const inGate = suites.filter(([, { subject }]) => subject === undefined);
-  const others = suites.filter((suite) => !inGate.includes(suite));
-  return [
-    ...group("in the gate of every release", inGate),
-    ...group("to run by name when their subject changes", others),
-  ].join("\n\n");
-}
-
 /** @param {Request} request @param {AbortSignal} signal */
-async function runSuites({ suites, file, grep, args, repeat }, signal) {
+async function runSuites({ choices, file, grep, args, repeat }, signal) {
   const sandbox = openSandbox(signal);
   /** @type {Context} */
   const context = { run: sandbox.run, file, grep, args, stream: false };
+  const contexts = choices.map(({ name, paths }) => ({ ...context, suite: name, paths }));
   const jobs = inOrder(
-    suites.flatMap(([suite, { jobs }]) => jobs(context).map((job) => ({ ...job, suite }))),
+    contexts.flatMap((own) =>
+      suiteNamed(own.suite)
+        .jobs(own)
+        .map((job) => ({ ...job, suite: own.suite })),
+    ),
   );
-  context.stream = jobs.length === 1;
-  const used = suites.filter(([name]) => jobs.some(({ suite }) => suite === name));
-  const calls = new Map(used.flatMap(([, suite]) => suite.setUp ?? []).map((call) => [call.join(" "), call]));
+  for (const own of contexts) own.stream = jobs.length === 1;
+  const calls = setUpCalls(
+    choices.map(({ name }) => name).filter((name) => jobs.some(({ suite }) => suite === name)),
+  );
 
   const finished = new AbortController();
   /** @type {Promise<number> | undefined} */
   let counting;
   const work = async () => {
-    const counts = await setUp([...calls.values()], signal);
+    const counts = await setUp(calls, signal);
     if (counts.failed === 0) counting = countClusters(sandbox.run, finished.signal);
     return counts;
   };
-  const first = calls.size === 0 ? [] : [{ suite: "set-up", name: "set-up", cores: 1, setUp: true, work }];
+  const first = calls.length === 0 ? [] : [{ suite: "set-up", name: "set-up", cores: 1, setUp: true, work }];
 
   /** @type {import("./test-summary").Result[]} */
   const results = [];

@@ -72,6 +72,12 @@ describe("the test suites", () => {
     );
   });
 
+  it("are explained by --help", () => {
+    const { status, stdout } = runner("test", "--help");
+    assert.equal(status, 0);
+    assert.match(stdout, /^Usage: [^]*test:changed[^]*--grep/);
+  });
+
   it("are refused, with the valid names, if a name is unknown", () => {
     const { status, stderr } = runner("test:full", "e2e", "gcp");
     assert.equal(status, 2);
@@ -116,6 +122,17 @@ describe(".ci/run", () => {
       1,
       "12 passed, 2 failed",
     ]);
+  });
+
+  it("repeats the failures of the first command at the end", () => {
+    using scratch = new Scratch();
+    const results = [{ suite: "unit", passed: 5, failed: 1, reasons: ["a plan is sorted"] }];
+    const summary = `require("./packages/toolchain/test-summary").printSummary(${JSON.stringify(results)}, "")`;
+    const npm = `#!/bin/sh\ncase $3 in test) node -e '${summary}' ;; *) echo 7 passed, 0 failed ;; esac\n`;
+    chmodSync(scratch.file("npm", npm), 0o755);
+    const env = { PATH: `${scratch.path}:${process.env.PATH}` };
+    const { stdout } = spawnSync(path.join(root, ".ci/run"), { env, encoding: "utf8" });
+    assert.match(stdout, /\nfailed in unit: a plan is sorted\n12 passed, 1 failed\n$/);
   });
 
   it("fails if a command dies before it prints its counts", () => {

@@ -1,0 +1,48 @@
+// @ts-check
+// Gives `npx mocha` what test.js gives its jobs: the set-up, a current build, and a sandbox. The tests run from dist/,
+// because the product starts its own compiled files as child processes.
+"use strict";
+const { spawnSync } = require("node:child_process");
+const { registerHooks } = require("node:module");
+const path = require("node:path");
+const { root } = require("../../launch/layout");
+const { ownTests } = require("./mocha-paths");
+const { usesLab } = require("./test-jobs");
+const { enterSandbox } = require("./test-sandbox");
+const { suitesAt } = require("./test-selection");
+const { setUpCalls } = require("./test-suites");
+
+/** @param {string} script @param {string[]} args */
+function must(script, ...args) {
+  const { status } = spawnSync(process.execPath, [path.join(__dirname, script), ...args], {
+    stdio: [0, 2, 2],
+  });
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+if (ownTests?.watch) {
+  console.error(
+    "--watch would test the first build again and again\nrun npx mocha after each change instead",
+  );
+  process.exit(2);
+}
+
+const calls = setUpCalls((ownTests?.paths ?? []).flatMap((one) => suitesAt(one)));
+for (const args of calls) must("setup.js", ...args);
+must("compile.js");
+enterSandbox(calls.length > 0);
+require("./test-process");
+
+let needsLab = false;
+registerHooks({
+  resolve(specifier, context, next) {
+    if (!specifier.endsWith(".test.ts")) return next(specifier, context);
+    const file = path.relative(root, specifier);
+    needsLab ||= usesLab(file);
+    return next(path.join(root, "dist", file.replace(/ts$/, "js")), context);
+  },
+});
+
+exports.mochaGlobalSetup = async () => {
+  if (needsLab) await require(path.join(root, "dist/test/lab/global-setup.js")).mochaGlobalSetup();
+};

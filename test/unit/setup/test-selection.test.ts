@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { root, Scratch } from "../../e2e/harness";
+import { load } from "./machine";
+
+interface Choice {
+  name: string;
+  paths?: string[];
+}
+
+const { suitesAt, suitesFor, changedFiles, filesAt } = load("packages/toolchain/test-selection.js") as Record<
+  "suitesAt" | "suitesFor" | "changedFiles" | "filesAt",
+  (first?: string, second?: string) => string[]
+>;
+const { readRequest } = load("packages/toolchain/test-request.js") as {
+  readRequest: (args: string[]) => { choices: Choice[] };
+};
+const { subjects } = load("packages/toolchain/test-subjects.js") as { subjects: Record<string, string[]> };
+const { allSuites } = load("packages/toolchain/test-suites.js") as {
+  allSuites: Record<string, { jobs: (context: object) => { name: string }[] }>;
+};
+const faults = load("test/faults/faults.json") as { file: string; noticedBy: string }[];
+
+const checks = ["format", "types", "lint", "unit"];
+const chosen = (...args: string[]) => readRequest(args).choices.map(({ name }) => name);
+
+describe("the suites that a change needs", () => {
+  it("are known for every source file", () => {
+    const sources = filesAt("").filter((file) => /\/.*(\.(m?[jt]s|py|go|c|cpp|sh)|Dockerfile)$/.test(file));
+    assert.ok(sources.length > 1000);
+    const orphans = sources.filter(
+      (file) =>
+        [...suitesAt(file), ...suitesFor(file)].every((name) => name === "faults") &&
+        !file.startsWith("test/faults/"),
+    );
+    assert.deepEqual(orphans, [], "add their folders to packages/toolchain/test-subjects.js");
+  });
+
+  it("come from a table of existing paths, and can be any suite", () => {
+    const files = filesAt("");
+    assert.deepEqual(
+      Object.keys(subjects).filter((start) => !files.some((file) => file.startsWith(start))),
+      [],
+    );
+    assert.deepEqual(
+      Object.values(subjects)
+        .flat()
+        .filter((name) => !(name in allSuites)),
+      [],
+    );
+    assert.deepEqual(chosen("test:changed", root), Object.keys(allSuites));
+  });
+
+  it("include the test that catches each fault in faults.json", () => {
+    const missed = faults.filter(
+      ({ file, noticedBy }) =>
+        !chosen("test:changed", file).some((name) => suitesAt(noticedBy).includes(name)),
+    );
+    assert.deepEqual(missed, []);
+  });
+
+  it("are only the checks for a page of the manual", () => {
+    assert.deepEqual(chosen("test:changed", "docs/hosts.md", "images/mesos/README.md"), checks);
+  });
+
+  it("run a changed test file alone, unless its suite is needed anyway", () => {
+    const test = "test/e2e/reuse.test.ts";
+    const paths = (...changed: string[]) =>
+      readRequest(["test:changed", ...changed])
+        .choices.slice(checks.length)
+        .map((one) => [one.name, one.paths]);
+    assert.deepEqual(paths(test), [
+      ["e2e", [test]],
+      ["long", [test]],
+    ]);
+    assert.deepEqual(paths(test, "docs/getting-started.md"), [
+      ["e2e", undefined],
+      ["long", [test]],
+    ]);
+  });
+
+  it("follow from a branch's commits, moves, edits and new files, but not from later commits of its base", () => {
+    using scratch = new Scratch();
+    const git = (line: string) =>
+      execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@example.com", ...line.split(" ")], {
+        cwd: scratch.path,
+        stdio: "pipe",
+      });
+    for (const name of ["edited", "moved", "same", "theirs"]) scratch.file(name, name);
+    ["init -b main", "add .", "commit -m one", "branch mine", "rm theirs", "commit -m two"].forEach(git);
+    ["checkout mine", "mv moved here", "commit -m three"].forEach(git);
+    for (const name of ["edited", "new é"]) scratch.file(name, "changed");
+    assert.deepEqual(changedFiles("main", scratch.path), ["edited", "here", "moved", "new é"]);
+    assert.deepEqual(changedFiles(undefined, scratch.path), ["edited", "new é"]);
+    git("update-ref refs/remotes/origin/main main");
+    assert.deepEqual(changedFiles(undefined, scratch.path), changedFiles("main", scratch.path));
+    assert.throws(() => changedFiles("mian", scratch.path), /no common commit of HEAD and mian/);
+  });
+});
+
+describe("a path given to npm test", () => {
+  it("runs only that file, in the suite that has it", () => {
+    const { choices } = readRequest(["test", "./test/e2e/run.test.ts"]);
+    const jobs = choices.flatMap(({ name, paths }) => allSuites[name]!.jobs({ paths }));
+    assert.deepEqual(
+      jobs.map(({ name }) => name),
+      ["test/e2e/run.test.ts"],
+    );
+    assert.deepEqual(chosen("test:release", "test/e2e/run.test.ts"), ["long"]);
+    assert.deepEqual(chosen("test", "lint", "test/unit/plan/"), ["lint", "unit"]);
+  });
+
+  it("is refused if it has no tests", () => {
+    assert.throws(
+      () => chosen("test", "test/unit/no.test.ts", "plan/cluster.ts"),
+      /no tests at test\/unit\/no.test.ts or plan\/cluster.ts\n/,
+    );
+  });
+});
