@@ -2,6 +2,7 @@
 import type { DrillSpec } from "../../config/drills/drill-spec";
 import { lingerSeconds } from "../../plan/drills/linger";
 import { type BaselineFacts, stepsIn } from "../observation/claims/baseline-facts";
+import { launchedIn } from "../observation/claims/fields";
 import { activityOf } from "../observation/claims/outcome/rest";
 import type { Observer } from "../observation/claims/outcome/observer";
 import type { Message } from "../observation/exchange/message";
@@ -19,14 +20,17 @@ export interface BaselineContext {
   readonly finish: () => Promise<void>;
 }
 
-/** Waits until the framework has stayed idle, lets the test end, and summarises the run. */
+/** A test may launch nothing until the drill is over, so the wait for a launch needs a limit. */
+const firstLaunchSeconds = 120;
+
+/** Waits until the framework has done its work and stayed idle, lets the test end, and summarises the run. */
 export async function observeBaseline(
   observer: Observer,
   drill: DrillSpec,
   { stopped, started, timeout, say, finish }: BaselineContext,
 ): Promise<BaselineFacts> {
   // The test needs some of its time for what it does after the drill.
-  const halfTime = Date.now() + (timeout / 2) * 1000;
+  const halfTime = Date.now() + ((timeout + (drill.work ?? 0)) / 2) * 1000;
   const until = async (holds: (messages: readonly Message[]) => boolean, limit: number): Promise<void> => {
     const look = async (): Promise<true | undefined> => (holds(await observer.messages()) ? true : undefined);
     await poll(look, (limit - Date.now()) / 1000, stopped, { isGentle: true, pauseMilliseconds: 500 });
@@ -34,7 +38,16 @@ export async function observeBaseline(
   await until((messages) => messages.length > 0, Math.max(halfTime, Date.now() + drill.recovery * 1000));
   // A step includes another start of the scheduler.
   const linger = Math.min(Date.now() - started, drill.recovery * 1000) + lingerSeconds(drill) * 1000;
-  const workEnds = Date.now() + Math.min(drill.recovery, timeout / 2) * 1000;
+  const latestRest = Math.max(halfTime, Date.now() + (timeout / 2) * 1000);
+  if (drill.work === undefined) {
+    say("waiting for the framework's first launch");
+    const limit = Date.now() + Math.max(drill.recovery, firstLaunchSeconds) * 1000;
+    await until((messages) => messages.some((one) => launchedIn(one).length > 0), Math.min(limit, halfTime));
+  } else {
+    say(`waiting ${drill.work} s for the framework's work`);
+    await until(() => false, Date.now() + drill.work * 1000);
+  }
+  const workEnds = Math.min(Date.now() + drill.recovery * 1000, latestRest);
   await until((messages) => Date.now() >= activityOf(messages).rests, workEnds);
   const atRest = await observer.footprint();
   say("watching what else the framework does without a fault");

@@ -10,6 +10,7 @@ import { monitorCluster } from "../observation/claims/monitor";
 import { requireFullView } from "../observation/claims/visibility";
 import type { Witness } from "../observation/claims/witness";
 import type { DrillOutcome } from "../observation/evidence/facts";
+import type { Message } from "../observation/exchange/message";
 import { faultMoment } from "../report/fault-moment";
 import type { DrillResult } from "../report/run-report";
 import { awaitMessage, awaitMoment, type Miss } from "./await-moment";
@@ -139,6 +140,8 @@ export async function performDrill(
       name,
       when: drill.when,
       message: gate?.gate.message,
+      // The gate cannot tell which connections have gone silent. An answer in the record shows that a call arrived.
+      lost: lostAt(gate, name === "leader-dies" || name === "connection-cut"),
       started: released,
       ended: Date.now(),
     };
@@ -164,10 +167,14 @@ export async function performDrill(
 function withMoment(result: DrillResult, { name, when }: DrillSpec, open: OpenGate | undefined): DrillResult {
   if (!isAtMessage(when) || open?.gate.message === undefined) return result;
   // The gate dies with its master, and so does all that it holds.
-  const lost = open.gate.withheld.flatMap(({ message, link }) =>
-    link.isCut === true || name === "leader-dies" ? message : [],
-  );
+  const lost = lostAt(open, name === "leader-dies");
   return { ...result, moment: faultMoment(when, open.gate.message, lost) };
+}
+
+function lostAt(open: OpenGate | undefined, losesAll: boolean): Message[] {
+  return (
+    open?.gate.withheld.flatMap(({ message, link }) => (losesAll || link.isCut === true ? message : [])) ?? []
+  );
 }
 
 /** Waits for the drill's trigger. Returns the cluster's state at that time, or the reason why it never occurred. */

@@ -1,8 +1,9 @@
 // Follows the claim `outcome` through a drill at a message, and on to the end of its test.
 import type { DrillSpec } from "../../config/drills/drill-spec";
 import { type Finding, notChecked } from "../observation/claims/facts";
-import type { Fault } from "../observation/claims/outcome/account";
+import type { Fault } from "../observation/claims/outcome/fault";
 import {
+  durationOf,
   type ExpectedOutcome,
   isOutcomePending,
   outcomeClaim,
@@ -21,27 +22,23 @@ export class StepOutcome {
     [this.#observer, this.#drill, this.#expected] = [observer, drill, expected];
   }
 
-  /** How long the baselines' work took. After an early fault, all of it remains to be done on top of the recovery. */
+  /** The longest time for which the claim can stay pending after the drill's recovery time. */
   get workSeconds(): number {
-    if ("unknown" in this.#expected) return 0;
-    const times = this.#expected.drilled.flatMap(({ began, launches, lastOperation }) =>
-      [lastOperation, ...launches.map(({ at, ended = at }) => ended)].map((time) => time - began),
-    );
-    return times.reduce((most, time) => Math.max(most, time), 0) / 1000;
+    return "unknown" in this.#expected ? 0 : durationOf(this.#expected.drilled) / 1000;
   }
 
   async isPending(): Promise<boolean> {
     if (this.#drill.waive?.includes("outcome") === true) return false;
-    const [step, facts] = await Promise.all([this.#observer.footprint(), this.#facts()]);
+    const [step, facts] = await Promise.all([this.#observer.footprint(undefined, this.fault), this.#facts()]);
     return typeof facts !== "string" && (step === undefined || isOutcomePending(facts, step));
   }
 
   /** @param finish tells the test that the drill is over, and waits for its end */
   async judge(finish: () => Promise<void>): Promise<Finding> {
-    const drilled = await this.#observer.footprint();
+    const drilled = await this.#observer.footprint(undefined, this.fault);
     await finish();
     if (drilled === undefined) return notChecked("no leading master answered GET_STATE");
-    const ended = await this.#observer.footprint(drilled.taken);
+    const ended = await this.#observer.footprint(drilled.taken, this.fault);
     const facts = await this.#facts();
     return typeof facts === "string" ? notChecked(facts) : outcomeClaim(facts, drilled, ended);
   }

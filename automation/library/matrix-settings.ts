@@ -218,10 +218,15 @@ export interface TestDrillSettings {
    */
   readonly recovery?: Duration;
   /**
-   * The claims and differences that must not fail the drill.
+   * How long the framework's work takes from its first call. The runs without a fault last at least this long.
+   * @default until the framework has launched a task and become idle
+   */
+  readonly work?: Duration;
+  /**
+   * The claims and differences that must not fail the drill. `coverage` accepts an incomplete sweep.
    * @default none
    */
-  readonly waive?: readonly (ClaimId | DifferenceKind)[];
+  readonly waive?: readonly (ClaimId | DifferenceKind | "coverage")[];
   /**
    * How often the scheduler runs each piece of work.
    * @default "exactly-once"

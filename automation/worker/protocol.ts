@@ -51,6 +51,8 @@ export interface Expectation {
   readonly outcome: ExpectedOutcome;
   /** Set if a sweep chose the message, and not the user. */
   readonly isSwept?: true;
+  /** Set if that sweep leaves out launches or kills. */
+  readonly isPartial?: true;
   /** How long the test took. */
   readonly seconds?: number | undefined;
 }

@@ -31,7 +31,7 @@ const nameSchema = field(
   { wanted: "the name of a drill", example: "leader-dies", editor: { enum: drillNames } },
 );
 
-const waivers = [...claimIds, ...differenceKinds];
+const waivers = [...claimIds, ...differenceKinds, "coverage"];
 const waiverRule = choiceRule(waivers, "the id of a claim or a kind of difference");
 
 const waiveSchema = field(
@@ -74,6 +74,7 @@ export const drillSchema = field(
       after: durationSchema("5s").optional(),
       for: durationSchema("20s").optional(),
       recovery: durationSchema("90s").optional(),
+      work: durationSchema("1m").optional(),
       waive: waiveSchema.optional(),
       guarantee: field(withRule(z.string(), choiceRule(guarantees, "a guarantee")), {
         wanted: "how often the scheduler runs its work: exactly-once, at-least-once or at-most-once",
@@ -106,6 +107,7 @@ export function buildDrill(name: string, input: DrillInput): DrillSpec {
   const waive = claimIds.filter((id) => input.waive?.includes(id));
   const waivedDifferences = differenceKinds.filter((kind) => input.waive?.includes(kind));
   const guarantee = guarantees.find((one) => one === input.guarantee && one !== "exactly-once");
+  const work = parseDuration(input.work ?? "");
   const { when = "task", container } = input;
   return {
     name: name as DrillName,
@@ -113,6 +115,8 @@ export function buildDrill(name: string, input: DrillInput): DrillSpec {
     after: parseDuration(input.after ?? "") ?? 0,
     for: parseDuration(input.for ?? ""),
     recovery: parseDuration(input.recovery ?? "") ?? defaultRecovery,
+    ...(work === undefined ? {} : { work }),
+    ...(input.waive?.includes("coverage") === true ? { waivesCoverage: true } : {}),
     ...(waive.length === 0 ? {} : { waive }),
     ...(waivedDifferences.length === 0 ? {} : { waivedDifferences }),
     ...(guarantee === undefined ? {} : { guarantee }),

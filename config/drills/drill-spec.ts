@@ -93,6 +93,10 @@ export interface DrillSpec {
   readonly for: number | undefined;
   /** How long the cluster and its frameworks get to recover once the fault is undone. */
   readonly recovery: number;
+  /** How long the framework's work takes from its first call, if the user has said so. No baseline is shorter. */
+  readonly work?: number;
+  /** Set by `waive: [coverage]`, which accepts that a sweep leaves out launches, kills or faults. */
+  readonly waivesCoverage?: true;
   /** The claims that cannot fail the drill. Absent if there are none, so that older fingerprints still match. */
   readonly waive?: readonly ClaimId[];
   /** The kinds of difference that the user has listed under `waive`. Absent if there are none. */

@@ -53,6 +53,11 @@ export function drillObstacle(drill: DrillSpec, facts: DrillFacts): Finding | un
 
 /** Reports a drill (an injected fault) that cannot finish before the test times out. */
 export function timeObstacle(drill: DrillSpec, facts: DrillFacts, timeout: number): Finding | undefined {
+  if (drill.work !== undefined && drill.work >= timeout)
+    return {
+      message: `the work takes ${drill.work} s, but the test is stopped after ${timeout} s`,
+      cure: "raise test.timeout, or shorten work:",
+    };
   const waitsForMaster = drill.for === undefined && ["agent-lost", "agent-partitioned"].includes(drill.name);
   const minimum = drill.after + (waitsForMaster ? facts.agentTimeout : (drill.for ?? 0));
   if (minimum < timeout) return undefined;

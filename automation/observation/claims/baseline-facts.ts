@@ -23,6 +23,8 @@ export interface TakenStep {
   readonly step: Step;
   /** Counted from 1, as a drill's gate counts. */
   readonly occurrence: number;
+  /** In epoch milliseconds. */
+  readonly at: number;
   readonly tasks: readonly string[];
   /** The types of an ACCEPT's operations. */
   readonly operations: readonly string[];
@@ -46,8 +48,8 @@ export function stepsIn(
     const occurrence = (counts.get(stepText(step)) ?? 0) + 1;
     counts.set(stepText(step), occurrence);
     const operations = operationsIn(message).map((one) => textAt(one, "type"));
-    const taken = { step, occurrence, tasks: tasksIn(message), operations };
-    if (Date.parse(message.at) >= drilled) return [{ ...taken, unfit: "drilled" }];
+    const taken = { step, occurrence, at: Date.parse(message.at), tasks: tasksIn(message), operations };
+    if (taken.at >= drilled) return [{ ...taken, unfit: "drilled" }];
     return [
       statusIn(message)?.reason === "REASON_RECONCILIATION" ? { ...taken, unfit: "reconciled" } : taken,
     ];

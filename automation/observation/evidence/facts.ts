@@ -73,6 +73,8 @@ export interface DrillOutcome {
   readonly missed?: string;
   /** Like `missed`, for a message that a sweep chose. Whether it comes may depend on timing, so the framework is not to blame. */
   readonly absent?: string;
+  /** `partial`: the step's sweep leaves out launches or kills. `waived`: the user accepts that, and an absent message. */
+  readonly coverage?: "partial" | "waived";
   /** The results of a run without the fault. They are unfiltered, so they must not be written. */
   readonly baseline?: BaselineFacts | undefined;
   /** Why the fault could not be injected or undone. */

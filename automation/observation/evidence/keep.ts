@@ -4,9 +4,10 @@ import { errorMessage } from "../../../engine/error-message";
 import { filterOf, type Secrets } from "../../../engine/redact";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import { clip, readableLine } from "../../report/text";
+import { outcomeWord } from "../../report/claims";
 import { causeLabel } from "../../report/explanation";
 import { unknownCause } from "../../report/summary";
-import type { CellEvent } from "../../report/run-report";
+import type { CellEvent, Claim } from "../../report/run-report";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import type { LikelyCause, KeptEvidence } from "./facts";
 import { likelyCause } from "./causes/table";
@@ -35,6 +36,7 @@ const maxEvents = 150;
  * Gathers evidence about a failed cell and returns the likely cause. The evidence is saved in the cell's folder
  * with secrets redacted. Never throws: evidence that cannot be collected results in a warning.
  * @param steps what a drill or an upgrade did. They go only into story.txt, because a cell's events have them anyway.
+ * @param claims a drill's claims, with secrets already hidden
  */
 export async function keepEvidence(
   cell: EvidenceSource,
@@ -42,6 +44,7 @@ export async function keepEvidence(
   test: TestEvidence | undefined,
   secrets: Secrets,
   steps: readonly CellEvent[] = [],
+  claims: readonly Claim[] = [],
 ): Promise<KeptEvidence> {
   const filter = filterOf(secrets);
   const found = await gather(cell, up, test);
@@ -58,7 +61,7 @@ export async function keepEvidence(
     return file.endsWith(".log") ? filter.text(text) : filter.sentence(text);
   };
   const warnings = [...gathered.warnings];
-  for (const [file, text] of evidenceFiles(shared, cause, mergeByTime(story, steps))) {
+  for (const [file, text] of evidenceFiles(shared, cause, mergeByTime(story, steps), claims)) {
     try {
       const target = path.join(cell.out, file);
       mkdirSync(path.dirname(target), { recursive: true });
@@ -103,6 +106,7 @@ function evidenceFiles(
   { evidence, inspected, answers, zookeeper }: Gathered,
   cause: LikelyCause,
   story: readonly CellEvent[],
+  claims: readonly Claim[],
 ): Map<string, string> {
   return new Map([
     ...evidence.nodes
@@ -119,7 +123,7 @@ function evidenceFiles(
     ["containers.json", `${JSON.stringify(inspected, null, 2)}\n`],
     ["exit-codes.txt", exitCodes(evidence)],
     ["zookeeper.txt", `${zookeeper.join("\n")}\n`],
-    ["story.txt", storyText(evidence, cause, story)],
+    ["story.txt", storyText(evidence, cause, story, claims)],
     ...answers,
   ]);
 }
@@ -136,12 +140,27 @@ function exitCodes({ nodes }: Evidence): string {
     .join("");
 }
 
-function storyText({ plan }: Evidence, cause: LikelyCause, story: readonly CellEvent[]): string {
+function storyText(
+  { plan }: Evidence,
+  cause: LikelyCause,
+  story: readonly CellEvent[],
+  claims: readonly Claim[],
+): string {
   const width = Math.max(0, ...story.map(({ source }) => source.length));
   const lines = story.map(({ at, source, text }) => `${at}  ${source.padEnd(width)}  ${text}`);
+  const broken = (["failed", "unverified"] as const).flatMap((word) =>
+    claims
+      .filter((claim) => outcomeWord(claim) === word)
+      .map(({ id, message }) => `${word} claim ${id}: ${message.replaceAll("\n", "\n  ")}`),
+  );
+  const isKnown = cause.id !== unknownCause;
+  const why = isKnown
+    ? cause.text
+    : "not known (report.html compares this cell with one that passed, if there is one)";
   return [
     plan.cluster,
-    `${causeLabel({ cause })}: ${cause.id === unknownCause ? "not known (report.html compares this cell with one that passed, if there is one)" : cause.text}`,
+    ...broken,
+    ...(isKnown || broken.length === 0 ? [`${causeLabel({ cause })}: ${why}`] : []),
     "",
     ...lines,
     "",

@@ -11,6 +11,7 @@ import type { PlannedCells, RunCell } from "../planned-cells";
 import { chooseCells, type ChosenCell, type Selection } from "../selection";
 import { isInShard } from "../shard";
 import { isLaterStep } from "../later-step";
+import { changesTasks, type Omission } from "./coverage";
 import type { Baseline } from "./learn";
 
 /** The baselines of a run, by the family of cells that shares each. */
@@ -106,21 +107,36 @@ export function cellsAfter(cell: RunCell, baseline: Baseline): RunCell[] {
       (delivery): MessageMoment => ({ ...step, delivery }),
     ),
   );
-  const beyond = moments.slice(maxSteps).map(momentText).join(", ");
+  const omissions: Omission[] = [
+    ...baseline.leftOut,
+    ...(hasAfter
+      ? []
+      : [{ text: `${aboutSweep} the steps after a call, because libmesos gets no answer to lose` }]),
+    ...excess(moments.slice(maxSteps)),
+  ];
+  const isPartial = omissions.some(({ remedy }) => remedy !== undefined);
   const omittedSteps = [
     ...baseline.uncompared,
-    ...baseline.leftOut,
-    ...(hasAfter ? [] : [`${aboutSweep} the steps after a call, because libmesos gets no answer to lose`]),
-    ...(beyond === "" ? [] : [`${aboutSweep} what exceeds its ${maxSteps} cells: ${beyond}`]),
+    ...omissions.map(({ text, remedy }) =>
+      remedy === undefined || drill.waivesCoverage
+        ? text
+        : `${text}\n  ${remedy}\n  --strict fails for this, unless the drill has waive: [coverage]`,
+    ),
   ];
   return moments.slice(0, maxSteps).map((when) => ({
     ...ready,
     drill: { ...drill, when },
-    expected: { ...baseline.expected, isSwept: true },
+    expected: { ...baseline.expected, isSwept: true, ...(isPartial && { isPartial }) },
     omittedSteps,
     coordinates: { ...cell.coordinates, [stepAxis]: momentText(when) },
     displayName: `${cell.displayName} ${stepAxis}=${momentText(when)}`,
   }));
+}
+
+function excess(moments: readonly MessageMoment[]): Omission[] {
+  if (moments.length === 0) return [];
+  const text = `${aboutSweep} what exceeds its ${maxSteps} cells: ${moments.map(momentText).join(", ")}`;
+  return [{ text, remedy: moments.some(changesTasks) ? "divide the work among several tests" : undefined }];
 }
 
 function needsBaseline({ drill, refused }: CellSpec): boolean {

@@ -6,6 +6,7 @@ import type { CellResult } from "../../report/run-report";
 import type { Expectation, Judged } from "../../worker/protocol";
 import type { StoredCell } from "../results/differences";
 import { isPass } from "../results/verdicts";
+import type { Omission } from "./coverage";
 import { type SweptStep, sweptSteps } from "./steps";
 
 /** One run of the test without a fault. */
@@ -23,7 +24,7 @@ export type Baseline = { readonly evidence: StoredCell } & (
       readonly expected: Expectation;
       readonly steps: readonly SweptStep[];
       /** Notes on the messages that are no steps, and on the work that cannot be compared. */
-      readonly leftOut: readonly string[];
+      readonly leftOut: readonly Omission[];
       readonly uncompared: readonly string[];
       readonly hasAnswers: boolean;
     }

@@ -74,7 +74,11 @@ export async function drillDuringTest(
     const outcome = await runDrill(job, drill, { ...context, ...test, ...cues })
       .catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }))
       .finally(cues.onPrepared);
-    return isAtMessage(when) && job.isBaseline !== true ? { ...outcome, when: momentYaml(when) } : outcome;
+    if (!isAtMessage(when) || job.isBaseline === true) return outcome;
+    const coverage = drill.waivesCoverage
+      ? ("waived" as const)
+      : job.expected?.isPartial && ("partial" as const);
+    return { ...outcome, when: momentYaml(when), ...(coverage && { coverage }) };
   });
   await aborted(prepared.signal);
   return { ...running, gate, begin: () => begun.abort(), afterFault: async () => (await fault) === true };

@@ -1,6 +1,5 @@
 import { count } from "../../../plan/changes/wording";
 import { drillDoubt, drillProblem } from "../../drills/problem";
-import { outcomeWord } from "../../report/claims";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
 import { clip } from "../../report/text";
@@ -103,7 +102,7 @@ function judgeSuccess(
     ...failedCases(test, policy),
     ...crashedContainers(containers, policy),
     ...unverifiedClaims(drill, policy),
-    ...badTiming(drill),
+    ...missingFaults(drill, policy),
     ...otherMesos(test, policy),
     ...missingEvidence(test, policy, containers),
     ...missingResults(test, policy),
@@ -133,11 +132,18 @@ function unverifiedClaims(drill: DrillOutcome | undefined, { strict }: VerdictPo
   return text === undefined ? [] : [{ mark: "unverified", text, fails: strict }];
 }
 
-/** Timing can keep a step from showing anything. Such a step is not green, but a correct scheduler must never fail for it. */
-function badTiming({ absent, result }: Partial<DrillOutcome> = {}): Doubt[] {
-  const late = result?.claims.find((claim) => claim.id === "outcome" && outcomeWord(claim) === "skipped");
-  const text = absent === undefined ? late?.message : `this step had no fault, because ${absent}`;
-  return text === undefined ? [] : [{ mark: "unverified", text, fails: false }];
+/** A sweep shows nothing about a moment at which it caused no fault. */
+function missingFaults(drill: DrillOutcome | undefined, { strict }: VerdictPolicy): Doubt[] {
+  const { absent, coverage } = drill ?? {};
+  const fails = strict && coverage !== "waived";
+  if (absent !== undefined) {
+    const remedy =
+      "have the test cause the same messages in every run, or write waive: [coverage] in the drill";
+    const text = lines(`this step had no fault, because ${absent}`, fails ? remedy : "");
+    return [{ mark: "unverified", text, fails }];
+  }
+  const text = "the sweep leaves out launches or kills, which --strict counts as a failure";
+  return fails && coverage === "partial" ? [{ mark: "unverified", text, fails }] : [];
 }
 
 /** A test need not notice that the scheduler or its database has crashed. */

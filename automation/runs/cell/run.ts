@@ -132,5 +132,6 @@ async function collectEvidence(
     evidence,
     secrets,
     steps,
+    drill?.result?.claims,
   );
 }

@@ -1,5 +1,6 @@
 import { type BaselineFacts, stepsIn } from "../../../automation/observation/claims/baseline-facts";
 import { statusIn } from "../../../automation/observation/claims/fields";
+import type { Fault } from "../../../automation/observation/claims/outcome/fault";
 import { footprintOf } from "../../../automation/observation/claims/outcome/footprint";
 import type { Message } from "../../../automation/observation/exchange/message";
 import type { OperatorResource, OperatorState } from "../../../readiness/operator-state";
@@ -41,17 +42,21 @@ export interface Run extends Untold {
   readonly atEnd?: Untold;
 }
 
-export function observed({ wire, drilled = 20, atEnd, ...untold }: Run) {
+export function observed(
+  { wire, drilled = 20, atEnd, ...untold }: Run,
+  faultIn?: (messages: readonly Message[]) => Fault,
+) {
   const { messages } = exchangeOf(
     0,
     wire.toSorted((a, b) => a.second - b.second),
   );
+  const fault = faultIn?.(messages);
   const told = drilled * 1000;
   const early = messages.filter(({ at }) => Date.parse(at) <= told);
   return {
     messages,
-    drilled: footprintOf(messages, stateAfter(early, untold), told),
-    ended: footprintOf(messages, stateAfter(messages, atEnd ?? untold), told + 5000, told),
+    drilled: footprintOf(messages, stateAfter(early, untold), told, undefined, fault),
+    ended: footprintOf(messages, stateAfter(messages, atEnd ?? untold), told + 5000, told, fault),
   };
 }
 

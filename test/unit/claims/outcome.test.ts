@@ -6,9 +6,10 @@ import {
   type StepFacts,
 } from "../../../automation/observation/claims/outcome/claim";
 import { activityOf } from "../../../automation/observation/claims/outcome/rest";
+import type { Message } from "../../../automation/observation/exchange/message";
 import { outcomeWord } from "../../../automation/report/claims";
 import { observed, type Run } from "./footprints";
-import { acknowledge, call, event, exchangeOf, type Sent, subscribe, update } from "./wire";
+import { acknowledge, call, event, exchangeOf, response, type Sent, subscribe, update } from "./wire";
 
 /** A task's name is the part of its id before the dot. */
 const launch = (second: number, id: string, command = "work", more = {}): Sent => {
@@ -38,34 +39,38 @@ const decline = (second: number, id: string, refuse_seconds = 1) =>
   call(second, "DECLINE", { offer_ids: [{ value: id }], filters: { refuse_seconds } });
 
 type Given = Run | Sent[];
-interface Options extends Pick<StepFacts, "guarantee" | "waivedDifferences" | "waive"> {
+interface Options extends Pick<StepFacts, "guarantee" | "waivedDifferences"> {
   /** The second baseline, if it differs from the first. */
   readonly other?: Given;
   readonly name?: StepFacts["fault"]["name"];
+  /** The second at which a killed scheduler subscribes again. */
+  readonly back?: number;
+  readonly delivery?: "before" | "after";
 }
 
 /** The fault comes at second 2, just before the last earlier message reaches Mesos. */
 function factsOf(
   baseline: Given,
   step: Given,
-  { other = baseline, name = "scheduler-dies", ...drill }: Options,
+  { other = baseline, name = "scheduler-dies", back = 3, delivery = "before", ...drill }: Options,
 ) {
-  const of = (given: Given, more: Sent[] = []) => {
-    const run = Array.isArray(given) ? { wire: given } : given;
-    return observed({ ...run, wire: [...subscribe(0), ...more, ...run.wire] });
+  const faultIn = (messages: readonly Message[]): StepFacts["fault"] => {
+    const message = messages.findLast(({ at }) => Date.parse(at) < 2000)!;
+    const when = { kind: "call", type: message.type, occurrence: 1, delivery } as const;
+    return { name, when, message, lost: delivery === "before" ? [message] : [], started: 2000, ended: 2000 };
   };
-  const [a, b, { messages, drilled, ended }] = [
-    of(baseline),
-    of(other),
-    of(step, name === "scheduler-dies" ? subscribe(3) : []),
-  ];
-  const message = messages.findLast(({ at }) => Date.parse(at) < 2000)!;
-  const when = { kind: "call", type: message.type, occurrence: 1, delivery: "before" } as const;
+  const of = (given: Given, more?: Sent[]) => {
+    const run = Array.isArray(given) ? { wire: given } : given;
+    return observed({ ...run, wire: [...subscribe(0), ...(more ?? []), ...run.wire] }, more && faultIn);
+  };
+  const [a, b] = [of(baseline), of(other)];
+  const { messages, drilled, ended } = of(step, name === "scheduler-dies" ? subscribe(back) : []);
   const facts: StepFacts = {
     ...drill,
+    recovery: 60,
     expected: { drilled: [a.drilled, b.drilled], ended: [a.ended, b.ended] },
-    fault: { name, when, message, started: 2000, ended: 2000 },
-    messages: messages.filter(({ kind }) => kind !== "response"),
+    fault: faultIn(messages),
+    messages,
   };
   return { facts, drilled, ended };
 }
@@ -165,6 +170,39 @@ describe("the claim about the outcome", () => {
       { waivedDifferences: ["omissions"] },
     ],
     [
+      "a service that stays down",
+      service,
+      [launch(1, "web.1"), ...calledLost(4, "web.1")],
+      /has 0 running tasks/,
+      { waivedDifferences: ["omissions"] },
+    ],
+    [
+      "a service that ends early",
+      service,
+      [...service, ...told(5, "web.1", "FINISHED")],
+      /has 0 running tasks/,
+      { waivedDifferences: ["omissions"] },
+    ],
+    [
+      "a cancelled job that finishes",
+      [...service, ...kills(1, "web.1")],
+      [...service, kill(1, "web.1"), ...told(15, "web.1", "FINISHED")],
+      /ran to its end, but was killed once[^]*was not repeated/,
+      { waivedDifferences: ["leftovers"] },
+    ],
+    [
+      "an unreachable job that finishes as well as its replacement",
+      job,
+      [
+        ...runs(1, "load.1"),
+        update(4, "load.1", "UNREACHABLE", { uuid: "" }),
+        ...finishes(5, "load.2"),
+        ...told(6, "load.1", "FINISHED"),
+      ],
+      /finished twice/,
+      { guarantee: "at-least-once" },
+    ],
+    [
       "a lost KILL",
       [...upgrade, ...kills(1, "old.1")],
       [...upgrade, kill(1, "old.1")],
@@ -215,12 +253,12 @@ describe("the claim about the outcome", () => {
     ],
   ];
   for (const [what, baseline, step, text, allowing] of differences)
-    it(`fails for ${what}, unless the drill has the line that it names`, () => {
-      const { guarantee, waivedDifferences } = allowing;
-      const line = guarantee ? `guarantee: ${guarantee}` : `waive: [${waivedDifferences?.join()}]`;
+    it(`fails for ${what}, unless the drill allows it`, () => {
+      const { guarantee } = allowing;
       const message = judged(baseline, step);
       assert.match(message, text);
-      assert.ok(message.startsWith("failed") && message.endsWith(`write ${line} in the drill`), message);
+      assert.match(message, /^failed/);
+      assert.equal(/write (.*) in the drill/.exec(message)?.[1], guarantee && `guarantee: ${guarantee}`);
       assert.match(judged(baseline, step, allowing), /^passed: the drill allows what differs/);
       for (const other of ["at-least-once", "at-most-once"] as const)
         if (other !== guarantee) assert.match(judged(baseline, step, { guarantee: other }), /^failed/);
@@ -241,16 +279,21 @@ describe("the claim about the outcome", () => {
     holds(job, { wire: job, tasks: { "load.1": null } });
   });
 
-  it("excuses what the fault had to cause", () => {
+  it("excuses what the fault had to cause, and lists it", () => {
     const givenUp = (id: string) => update(4, id, "UNREACHABLE", { uuid: "" });
-    holds(service, [...service, givenUp("web.1"), ...runs(5, "web.2"), ...kills(6, "web.1")]);
-    holds(job, [
+    const excuses = (why: string, ...given: Parameters<typeof judged>) =>
+      assert.match(judged(...given), new RegExp(`^passed: excused: .*${why}`));
+    excuses("came back", service, [...service, givenUp("web.1"), ...runs(5, "web.2"), ...kills(6, "web.1")]);
+    excuses('lost "load.1"', job, [
       ...runs(1, "load.1"),
-      givenUp("load.1"),
+      ...told(4, "load.1", "LOST"),
       ...finishes(5, "load.2"),
-      ...told(6, "load.1", "FINISHED"),
     ]);
-    holds({ wire: [], resources: [disk(100)] }, [], { name: "agent-lost" });
+    excuses("was erased", { wire: [], resources: [disk(100)] }, [], { name: "agent-lost" });
+    const cancelled = [...service, ...kills(1, "web.1")];
+    excuses("was to be killed", cancelled, [launch(1, "web.1")]);
+    const finished = update(15, "web.1", "FINISHED", { timestamp: 8 });
+    excuses("not back in time", cancelled, [...service, kill(1, "web.1"), finished], { back: 10 });
     assert.match(
       judged(service, [...service, givenUp("web.1"), ...runs(5, "web.2")]),
       /^failed: "web" has 2 running tasks/,
@@ -263,12 +306,47 @@ describe("the claim about the outcome", () => {
     assert.match(judged(hoards, { wire: declined, offers: ["o1"] }), /^failed: 1 offer/);
   });
 
-  it("does not hold against a step what comes later than the baselines lasted", () => {
+  it("is unverified for what comes later than the baselines lasted, and names the setting", () => {
     const after = (later: Sent[]) => judged(service, { wire: [...service, ...later], drilled: 30 });
-    for (const later of [runs(25, "cache.1"), told(25, "web.1", "FINISHED")])
-      assert.match(after(later), /^passed/);
-    for (const later of [runs(25, "web.2"), kills(25, "web.1")])
-      assert.match(after(later), /^skipped: "web" .*the baselines ended too early/);
+    assert.match(after(told(25, "web.1", "FINISHED")), /^passed: excused: .*ended before the task did$/);
+    for (const later of [runs(27, "cache.1"), runs(27, "web.2"), kills(27, "web.1")])
+      assert.match(after(later), /^unverified: .*later than the baselines lasted\n.*write work: 40s/);
+  });
+
+  it("does not count the scheduler's downtime", () => {
+    const step = { wire: [...job, ...finishes(35, "load.2")], drilled: 40 };
+    assert.match(judged(job, step, { back: 33 }), /^failed: "load" finished twice[^]*work: 50s/);
+  });
+
+  it("offers no guarantee for work that the fault did not touch", () => {
+    for (const step of [[call(1, "REVIVE")], [...job, ...declined, ...finishes(5, "load.2")]])
+      assert.match(judged(job, step), /^failed: .*\nthe fault: .*\nthen: .*$/);
+  });
+
+  it("does not excuse a repeat with the refusal of a second ACCEPT", () => {
+    const refusal = update(4, "load.1", "LOST", { uuid: "", reason: "REASON_INVALID_OFFERS" });
+    const retried = [launch(1, "load.1"), launch(4, "load.1"), refusal, ...told(6, "load.1", "FINISHED")];
+    holds(job, retried);
+    assert.match(
+      judged(job, [...retried, ...finishes(5, "load.2")]),
+      /^failed: "load" finished twice[^]*refused a second ACCEPT.*$/,
+    );
+  });
+
+  it("counts a KILL only if Mesos got it", () => {
+    const after = (calls: Sent[], options: Options = {}) =>
+      judged(
+        [...service, ...kills(1, "web.1")],
+        [...service, ...calls, ...told(12, "web.1", "FINISHED")],
+        options,
+      );
+    const twice = [kill(1, "web.1"), kill(9, "web.1")];
+    const ofDriver = twice.map((one): Sent => ({ ...one, protocol: "libmesos" }));
+    for (const calls of [twice, [...twice, response(9, "KILL", 403)], ofDriver.slice(0, 1)])
+      assert.match(after(calls), /^failed/);
+    for (const calls of [[...twice, response(9, "KILL", 202)], ofDriver])
+      assert.match(after(calls), /^passed: nothing differs/);
+    assert.match(after(twice.slice(0, 1), { delivery: "after" }), /^passed: nothing differs/);
   });
 
   it("does not tell work apart by its port, its host, or which replica is killed", () => {
@@ -295,7 +373,7 @@ describe("the claim about the outcome", () => {
         launch(1, `job.${i}`, "work", { data: btoa(data) }),
         ...told(1, `job.${i}`, "FINISHED"),
       ]);
-    assert.match(judged(jobs("a", "b"), jobs("a", "a")), /write waive: \[repeats, omissions\] in/);
+    assert.match(judged(jobs("a", "b"), jobs("a", "a")), /^failed: .*twice.*\n.*never ran(?![^]*guarantee)/);
   });
 
   it("takes a task that finishes on request for killed", () => {
@@ -425,9 +503,13 @@ describe("a step's wait for its outcome", () => {
   it("lasts as long as the baselines if the scheduler has not heard of its task since its restart", () => {
     const heard = [...service, update(4, "web.1", "RUNNING", { uuid: "" })];
     assert.deepEqual(
-      [waits(service, service, 15), waits(service, service, 19), waits(service, heard, 15)],
+      [waits(service, service, 15), waits(service, service, 21), waits(service, heard, 15)],
       [true, false, false],
     );
+  });
+
+  it("ends with the recovery time, unless the scheduler has only just come back", () => {
+    assert.deepEqual([waits(job, [], 70), waits(job, [], 70, { back: 60 })], [false, true]);
   });
 
   it("lasts until an update whose acknowledgement was lost has come again", () => {

@@ -101,14 +101,47 @@ describe("a sweep", () => {
     const shutdown = [launch(21, "b"), call(21, "KILL"), update(21, "a-1", "KILLED"), call(21, "TEARDOWN")];
     const cells = cellsAfter(
       sweep,
-      lesson([...usual, ...shutdown], [call(0, "DECLINE"), ...usual, ...shutdown]),
+      lesson([...usual, ...shutdown], [call(0, "REVIVE"), ...usual, ...shutdown]),
     );
     assert.equal(cells.length, 8);
     assert.deepEqual(cells[0]?.omittedSteps, [
-      "the sweep leaves out what came in only one of two runs without a fault: DECLINE",
-      'the sweep leaves out what came only after the file "drilled": KILL, TEARDOWN, UPDATE TASK_KILLED, a further ACCEPT',
+      "the sweep leaves out what came in only one of two runs without a fault: REVIVE",
+      'the sweep leaves out what came only after the file "drilled": KILL, TEARDOWN, UPDATE TASK_KILLED, a further ACCEPT' +
+        "\n  write work: 40s in the drill, and have the test do its work before it waits for that file" +
+        "\n  --strict fails for this, unless the drill has waive: [coverage]",
     ]);
   });
+
+  it("has no note on idle offers", () => {
+    const idle = [1, 2, 21].flatMap((second) => [event(second, "OFFERS"), call(second, "DECLINE")]);
+    for (const other of [usual, [...usual, ...idle]])
+      assert.deepEqual(cellsAfter(sweep, lesson([...usual, ...idle], other))[0]?.omittedSteps, []);
+  });
+
+  const kill = (second: number) => call(second, "KILL", { task_id: { value: "a-1" } });
+  const ticks = [1, 6, 11, 16, 21].flatMap((at) => [
+    launch(at, `tick-${at}`),
+    update(at, `tick-${at}`, "FINISHED"),
+  ]);
+  const batch = [launch(0, "a-1", "b"), update(0, "a-1", "RUNNING"), update(0, "b", "RUNNING")];
+  const coverages: [string, boolean, Sent[], Sent[]?][] = [
+    ["no launch", true, subscribe(0)],
+    ["a late launch", true, [...usual, launch(21, "a-2")]],
+    ["a late kill", true, [...usual, kill(30)]],
+    ["a kill in only one baseline", true, usual, [...usual, kill(1)]],
+    ["more launches than fit", true, "abcdefghijklmnopqrstu".split("").flatMap(starts)],
+    ["a clean-up after the drill", false, [...usual, kill(21)]],
+    ["recurring work", false, [...usual, ...ticks]],
+    ["launches that share an ACCEPT in only one baseline", false, [...usual, ...starts("b")], batch],
+  ];
+  for (const [what, isPartial, first, second] of coverages)
+    it(`is ${isPartial ? "partial" : "complete"} with ${what}`, () => {
+      const [{ expected, omittedSteps = [] } = {}] = cellsAfter(sweep, lesson(first, second));
+      assert.deepEqual(
+        [expected?.isPartial === true, omittedSteps.join().includes("--strict fails")],
+        [isPartial, isPartial],
+      );
+    });
 
   it("leaves out a state that only reconciliation reported, even if it did in both runs", () => {
     const answers = ["STAGING", "RUNNING"].map((state) =>
@@ -142,16 +175,16 @@ describe("a sweep", () => {
       ].map((step) => `before ${step}`),
     );
     assert.deepEqual(cells[0]?.omittedSteps, [
-      "the sweep leaves out repetitions that do nothing new: ACCEPT, ACKNOWLEDGE TASK_RUNNING, DECLINE, UPDATE TASK_RUNNING",
+      "the sweep leaves out repetitions for the same work, which a drill can name with occurrence: ACCEPT",
     ]);
   });
 
   it("stops at its limit, and names the rest", () => {
-    const calls = Array.from({ length: maxSteps / 2 + 1 }, (_, i) => call(0, `CALL_${100 + i}`));
-    const cells = cellsAfter(sweep, lesson(calls));
+    const calls = Array.from({ length: maxSteps / 2 }, (_, i) => call(0, `CALL_${100 + i}`));
+    const cells = cellsAfter(sweep, lesson([launch(0, "a"), ...calls]));
     assert.equal(cells.length, maxSteps);
     assert.deepEqual(cells[0]?.omittedSteps, [
-      "the sweep leaves out what exceeds its 40 cells: before CALL_120, after CALL_120",
+      "the sweep leaves out what exceeds its 40 cells: before CALL_119, after CALL_119",
     ]);
   });
 

@@ -25,6 +25,29 @@ describe("the timeline of a matrix cell", () => {
     );
   });
 
+  it("opens story.txt with a failed claim, instead of an unknown cause", async () => {
+    using scratch = new Scratch();
+    const { plan } = evidence();
+    const test = { started: at(10), ended: at(20), outcome: undefined, lines: [] };
+    const claim = {
+      id: "outcome",
+      title: "",
+      outcome: "failed",
+      message: "it ran twice\nthe fault: a crash",
+    } as const;
+    await keepEvidence(
+      { plan: { ...plan, hosts: [] }, out: scratch.path },
+      { kind: "ready" },
+      test,
+      [],
+      [],
+      [claim],
+    );
+    const story = readFileSync(path.join(scratch.path, "story.txt"), "utf8");
+    assert.match(story, /^.*\nfailed claim outcome: it ran twice\n {2}the fault: a crash\n/);
+    assert.doesNotMatch(story, /not known/);
+  });
+
   it("merges log lines, Docker events and test events in chronological order", () => {
     const scene = evidence({
       nodes: {

@@ -126,9 +126,16 @@ async function cellOf(story: Story, secrets: string[]): Promise<{ result: CellRe
     testimony: { ...testimony, until: at(9) },
   });
   const when = { kind: "call", type: "ACCEPT", occurrence: 1, delivery: "after" } as const;
-  const fault = { name: "message-lost", when, message: messages[2], started: at(-2), ended: at(0) } as const;
+  const fault = {
+    name: "message-lost",
+    lost: [],
+    when,
+    message: messages[2],
+    started: at(-2),
+    ended: at(0),
+  } as const;
   const expected = { drilled: [baseline, baseline], ended: [baseline, baseline] } as const;
-  const outcome = outcomeClaim({ expected, fault, messages }, footprint, footprint);
+  const outcome = outcomeClaim({ expected, fault, messages, recovery: 90 }, footprint, footprint);
   const drill = {
     ...recovery,
     claims: [...recovery.claims, judgeOutcome(outcome, { nodes: [], waive: [] })],

@@ -1,21 +1,13 @@
 // Tells what happened between a fault and a difference, from the record alone. Pure.
-import type { DrillName, MessageMoment } from "../../../../config/drills/drill-spec";
 import { stepText } from "../../../../config/drills/message-moment";
 import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, offersIn, operationsIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
-import type { Difference } from "./compare";
+import type { Difference } from "./difference";
+import type { Fault } from "./fault";
+import { hasRun, usedOffer } from "./launches";
 import { quoted } from "./work";
-
-/** A fault at a message. Times are in epoch milliseconds. */
-export interface Fault {
-  readonly name: DrillName;
-  readonly when: MessageMoment;
-  readonly message: Message | undefined;
-  readonly started: number;
-  readonly ended: number;
-}
 
 const mostMessages = 6;
 
@@ -44,6 +36,7 @@ function faultText({ name, when, message }: Fault): string {
 
 function bearsOn({ launches, offers }: Difference, tasks: ReadonlySet<string>, message: Message): boolean {
   const { kind, type } = message;
+  if (kind === "response") return false;
   if (type === "SUBSCRIBE" || type === "ERROR" || type === "TEARDOWN") return true;
   if (offers !== undefined) return offersIn(message).some((id) => offers.includes(id));
   if (launches === undefined) return otherOperations(message).length > 0;
@@ -98,11 +91,20 @@ function adviceOn(
   }
   if (kind === "leftovers") {
     const [sent, repeated] = [named(before, "KILL"), named(after, "KILL")];
-    return ids("running")
+    return [...ids("running"), ...ids("finished"), ...ids("failed")]
       .filter((id) => sent.has(id) && !repeated.has(id))
       .map((id) => `the KILL for ${quoted(id)} was not repeated; send it until the task has ended`);
   }
   if (kind !== "repeats") return [];
+  const [refused] = after
+    .flatMap((one) => statusIn(one) ?? [])
+    .filter(
+      ({ task, reason }) => reason === usedOffer && launches.some((one) => one.id === task && hasRun(one)),
+    );
+  if (refused !== undefined)
+    return [
+      `Mesos refused a second ACCEPT for ${quoted(refused.task)}, but ran the first; reconcile instead of repeating an ACCEPT`,
+    ];
   const acknowledged = new Set(before.map((one) => textAt(detailsOf(one), "uuid")));
   const [finished, lost] = [new Set(ids("finished")), /^TASK_(?:LOST|GONE|UNKNOWN)$/];
   const forgotten = new Set(

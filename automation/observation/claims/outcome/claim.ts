@@ -3,10 +3,13 @@ import type { DrillSpec } from "../../../../config/drills/drill-spec";
 import { count } from "../../../../plan/changes/wording";
 import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
-import { failed, type Finding, notChecked, passed, skipped } from "../facts";
-import { detailsOf } from "../fields";
-import { accountOf, type Fault } from "./account";
-import { compare, type Comparison, type Difference, tallyOf } from "./compare";
+import { failed, type Finding, notChecked, passed } from "../facts";
+import { detailsOf, tasksIn } from "../fields";
+import { accountOf } from "./account";
+import { compare, type Comparison } from "./compare";
+import { tallyOf } from "./compare-work";
+import { type Difference, timerMargin } from "./difference";
+import { afterUptime, downtimeOf, type Fault } from "./fault";
 import type { Footprint } from "./footprint";
 import { activityOf, quiet } from "./rest";
 import type { Pair } from "./work";
@@ -21,7 +24,7 @@ export interface Checkpoints<T> {
 /** The footprints of the two baselines, or why they are not known. */
 export type ExpectedOutcome = Checkpoints<Pair<Footprint>> | { readonly unknown: string };
 
-export interface StepFacts extends Pick<DrillSpec, "waive" | "waivedDifferences" | "guarantee"> {
+export interface StepFacts extends Pick<DrillSpec, "recovery" | "waivedDifferences" | "guarantee"> {
   readonly expected: Checkpoints<Pair<Footprint>>;
   readonly fault: Fault;
   /** The calls and events of the test's frameworks. */
@@ -30,16 +33,19 @@ export interface StepFacts extends Pick<DrillSpec, "waive" | "waivedDifferences"
 
 /** In milliseconds. A shorter delay is worth waiting for, and only a longer one is a failure. */
 const offerGrace = { awaited: 2000, failed: 5000 };
-/** A timer that had just not fired when a baseline ended may fire slightly earlier in a step. */
-const horizonMargin = 2000;
 /** A framework with recurring work may never become idle. */
 const longestUnrest = 30_000;
 const mostDifferences = 4;
+const mostRemarks = 20;
+
+/** The part of a step that is compared: as long as the baselines by the clock or by the scheduler's uptime, or all of it. */
+type Span = "clock" | "uptime" | "all";
 
 /** Whether more time could change the claim, for better or worse. */
 export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
-  const { expected, fault, messages } = facts;
-  const open = compared(facts, "drilled", step, 0, offerGrace.awaited).differences.filter(
+  const { fault, messages } = facts;
+  if (step.taken >= deadlineOf(facts)) return false;
+  const open = compared(facts, "drilled", step, "all", offerGrace.awaited).differences.filter(
     (one) => !isAllowed(one, facts),
   );
   if (open.length > 0 && !open.some(({ nature }) => nature === "final")) return true;
@@ -47,55 +53,99 @@ export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
   const back = recoveredAt(facts);
   if (step.taken > back + longestUnrest) return false;
   // A scheduler that has lost sight of a task may yet time out and replace it.
-  if (open.length === 0 && hasUnheardTask && step.taken < horizonOf(expected.drilled, step)) return true;
+  if (open.length === 0 && hasUnheardTask && step.taken < horizonOf(facts, "drilled", step, "uptime"))
+    return true;
   return step.taken < Math.max(rests, back + quiet) || awaitsRepetition(fault, messages);
 }
 
 /** @param ended undefined if Mesos could not be asked after the test */
 export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footprint | undefined): Finding {
-  const overall = (extension: number): Comparison => {
-    const first = compared(facts, "drilled", drilled, extension);
-    return ended === undefined ? first : combined(first, compared(facts, "ended", ended, extension));
+  const overall = (span: Span): Comparison => {
+    const first = compared(facts, "drilled", drilled, span);
+    return ended === undefined ? first : combined(first, compared(facts, "ended", ended, span));
   };
-  const { differences, leftOut, isVoid } = overall(0);
-  const wrong = differences.filter((one) => !isAllowed(one, facts));
+  const wrongIn = (span: Span): Difference[] =>
+    overall(span).differences.filter((one) => !isAllowed(one, facts));
+  const longer = `work: ${Math.ceil(((ended ?? drilled).taken + timerMargin - drilled.began) / 10_000) * 10}s`;
+  const wrong = wrongIn("uptime");
   if (wrong[0] !== undefined)
     return failed(
-      [...listed(wrong), ...accountOf(wrong[0], facts.fault, facts.messages), remedyFor(wrong, facts)].join(
-        "\n",
-      ),
+      [
+        ...listed(wrong.map(({ text }) => text)),
+        ...accountOf(wrong[0], facts.fault, facts.messages),
+        ...guaranteeFor(wrong, facts),
+        // Timers keep running while a scheduler is down.
+        ...(wrongIn("clock").length === 0
+          ? [`if a timer does that without the fault too, ${longer} in the drill will show it`]
+          : []),
+      ].join("\n"),
     );
+  const { differences, excused, leftOut, isVoid } = overall("all");
   if (isVoid) return notChecked(`the baselines leave nothing to compare: ${leftOut[0] ?? ""}`);
   if (ended === undefined) return notChecked("no leading master answered GET_STATE after the test");
-  // A slow recovery can push a mistake past the horizon, where it looks just like work that was due anyway.
-  const late = overall(Infinity).differences.find((one) => !isAllowed(one, facts) && one.isNewWork !== true);
+  const late = differences.find((one) => !isAllowed(one, facts));
   if (late !== undefined)
-    return skipped(`${late.text}; the baselines ended too early to show whether the fault is to blame`);
-  if (differences.length > 0)
-    return passed(`the drill allows what differs: ${listed(differences).join("; ")}`);
+    return notChecked(
+      `${late.text}, later than the baselines lasted\nto see whether the fault is to blame, write ${longer} in the drill`,
+    );
+  const remarks = Object.entries({
+    "the drill allows what differs": differences.map(({ text }) => text),
+    excused,
+    "not compared": leftOut,
+  }).flatMap(([label, texts]) =>
+    texts.length === 0 ? [] : `${label}: ${listed(texts, mostRemarks).join("; ")}`,
+  );
   const { ran, running } = tallyOf(drilled.launches);
   return passed(
-    `nothing ${leftOut.length === 0 ? "" : "comparable "}differs from the baselines: ${count(ran, "task")} launched, ${running} running`,
+    remarks.join("\n") ||
+      `nothing differs from the baselines: ${count(ran, "task")} launched, ${running} running`,
   );
 }
 
+/** Returns how many milliseconds the shorter baseline lasted. */
+export function durationOf(baselines: Pair<Footprint>): number {
+  return Math.min(...baselines.map(({ began, taken }) => taken - began));
+}
+
 function compared(
-  { expected, fault }: StepFacts,
+  facts: StepFacts,
   checkpoint: keyof Checkpoints<unknown>,
   step: Footprint,
-  extension: number,
+  span: Span,
   grace = offerGrace.failed,
 ): Comparison {
+  const { expected, fault, messages } = facts;
   return compare(expected[checkpoint], step, {
     fault: fault.started,
-    horizon: horizonOf(expected[checkpoint], step) + extension,
+    struck: [fault.message ?? [], fault.lost].flat().flatMap(tasksIn),
+    downtime: downtimeOf(fault, messages),
+    horizon: horizonOf(facts, checkpoint, step, span),
     erasesAgent: fault.name === "agent-lost",
     offerGrace: grace,
   });
 }
 
-function horizonOf(baselines: Pair<Footprint>, step: Footprint): number {
-  return step.began + Math.min(...baselines.map(({ began, taken }) => taken - began)) - horizonMargin;
+function horizonOf(
+  { expected, fault, messages }: StepFacts,
+  checkpoint: keyof Checkpoints<unknown>,
+  { began }: Footprint,
+  span: Span,
+): number {
+  if (span === "all") return Infinity;
+  const downtime = span === "uptime" ? downtimeOf(fault, messages) : [];
+  return afterUptime(began, durationOf(expected[checkpoint]) - timerMargin, downtime);
+}
+
+/** After an early fault, all work remains to be done. A scheduler that is back only just in time gets a whole run for it. */
+function deadlineOf(facts: StepFacts): number {
+  const { expected, fault, recovery } = facts;
+  const work = expected.drilled
+    .flatMap(({ began, launches, lastOperation }) =>
+      [lastOperation, ...launches.map(({ at, ended = at }) => ended)].map((time) => time - began),
+    )
+    .reduce((most, time) => Math.max(most, time), 0);
+  const [back, due] = [recoveredAt(facts), fault.ended + recovery * 1000];
+  return Math.max(due + work, back <= due ? back + durationOf(expected.drilled) : 0);
 }
 
 /**
@@ -117,7 +167,11 @@ function combined(first: Comparison, last: Comparison): Comparison {
   const added = last.differences.filter(
     (one) => !isShortfall(one) && one.kind !== "offers" && !isSettled(one),
   );
-  return { ...first, differences: [...kept, ...added] };
+  const unawaited = last.differences
+    .filter((one) => isShortfall(one) && !isSettled(one))
+    .map(({ text }) => `${text}, in the part of the test after the drill`);
+  const excused = [...new Set([...first.excused, ...last.excused, ...unawaited])];
+  return { ...first, differences: [...kept, ...added], excused };
 }
 
 function isAllowed(
@@ -141,28 +195,16 @@ function awaitsRepetition({ name, when, message, started }: Fault, messages: rea
   return !messages.some((one) => Date.parse(one.at) > started && textAt(detailsOf(one), "uuid") === uuid);
 }
 
-function listed(differences: readonly Difference[]): string[] {
-  const more = differences.length - mostDifferences;
-  return [
-    ...differences.slice(0, mostDifferences).map(({ text }) => text),
-    ...(more > 0 ? [`and ${count(more, "more difference")}`] : []),
-  ];
+function listed(texts: readonly string[], most = mostDifferences): string[] {
+  const more = texts.length - most;
+  return [...texts.slice(0, most), ...(more > 0 ? [`and ${count(more, "more difference")}`] : [])];
 }
 
-function remedyFor(
-  wrong: readonly Difference[],
-  { waive = [], waivedDifferences = [], guarantee = "exactly-once" }: StepFacts,
-): string {
-  const [needed, opposite] = new Set(wrong.flatMap((one) => one.guarantee ?? []));
-  const weaker = guarantee === "exactly-once" && opposite === undefined ? needed : undefined;
-  const kinds = wrong
-    .filter((one) => weaker === undefined || one.guarantee !== weaker)
-    .map(({ kind }) => kind);
-  const lines = [
-    ...(weaker === undefined ? [] : [`guarantee: ${weaker}`]),
-    ...(kinds.length === 0
-      ? []
-      : [`waive: [${[...new Set([...waive, ...waivedDifferences, ...kinds])].join(", ")}]`]),
-  ];
-  return `if that is intended, write ${lines.join(" and ")} in the drill`;
+/** Suggests a weaker guarantee if the fault explains every difference. Otherwise it would only hide a bug. */
+function guaranteeFor(wrong: readonly Difference[], { guarantee = "exactly-once" }: StepFacts): string[] {
+  const weaker = wrong[0]?.guarantee;
+  const isEnough = wrong.every((one) => one.isExplained === true && one.guarantee === weaker);
+  return guarantee === "exactly-once" && weaker !== undefined && isEnough
+    ? [`if that is intended, write guarantee: ${weaker} in the drill`]
+    : [];
 }

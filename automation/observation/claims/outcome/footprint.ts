@@ -3,6 +3,7 @@ import type { OperatorResource, OperatorState } from "../../../../readiness/oper
 import { listAt, textAt } from "../../exchange/json";
 import type { Json, Message } from "../../exchange/message";
 import { launchedIn, offersIn, operationsIn, statusIn } from "../fields";
+import type { Fault } from "./fault";
 import { type Launch, launchesOf } from "./launches";
 
 /** Times are in epoch milliseconds, and durations in milliseconds. */
@@ -32,7 +33,7 @@ export interface HeldOffer {
 }
 
 /**
- * @param messages the calls and events of the test's frameworks
+ * @param messages the calls and events of the test's frameworks, and the answers to their KILL calls
  * @param taken when the leading master was asked for its state
  * @param drilled when the test was told that the drill is over, if it has been
  */
@@ -41,6 +42,7 @@ export function footprintOf(
   state: OperatorState,
   taken: number,
   drilled = Infinity,
+  fault?: Fault,
 ): Footprint {
   // The state would contradict what came after it.
   const known = messages.filter(({ at }) => Date.parse(at) <= taken);
@@ -54,7 +56,7 @@ export function footprintOf(
   return {
     began: known[0] === undefined ? taken : Date.parse(known[0].at),
     taken,
-    launches: launchesOf(known, state, drilled),
+    launches: launchesOf(known, state, drilled, fault),
     reserved: Object.fromEntries(reserved),
     volumes: resources.filter(({ disk }) => disk?.persistence !== undefined).length,
     erasedVolumes: erasedVolumes(known),

@@ -1,10 +1,11 @@
 // Derives the fate of each launched task from Mesos' updates and state, never from what the framework believes.
 import { isLost, type OperatorState, type OperatorTask } from "../../../../readiness/operator-state";
 import { groupBy } from "../../../system/group-by";
-import { listAt, textAt } from "../../exchange/json";
+import { listAt, textAt, valueAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, launchedIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
+import { deliveredKills, type Fault } from "./fault";
 import { type Traits, traitsOf } from "./traits";
 
 /** One attempt to run a task. Times are in epoch milliseconds. */
@@ -15,12 +16,14 @@ export interface Launch {
   readonly at: number;
   /** `dropped`: it never started. `lost`: it started, and the cluster lost it. */
   readonly fate: "dropped" | "lost" | "running" | "finished" | "failed" | "killed";
-  /** When it ended, or was first asked to. */
+  /** When it ended, or Mesos first got a KILL for it. */
   readonly ended?: number;
   /** When the framework first acknowledged that it runs. */
   readonly confirmed?: number;
-  /** Set if Mesos reported it as lost before its end, which entitles the framework to replace it. */
+  /** Set if Mesos reported it as lost before its end, so the framework may have to kill it or its replacement. */
   readonly wasGivenUp?: true;
+  /** Set if the framework sent a KILL that Mesos did not get. */
+  readonly isKillLost?: true;
   /**
    * Set if it was stopped after the drill, in which case it counts as running. It is `awaited` if the framework killed it,
    * and stayed to hear of its end.
@@ -28,15 +31,27 @@ export interface Launch {
   readonly shutdown?: "awaited" | "begun";
 }
 
+/** With this reason, TASK_LOST refuses one ACCEPT. An earlier ACCEPT may well have launched the task. */
+export const usedOffer = "REASON_INVALID_OFFERS";
+
 type Draft = { -readonly [Key in keyof Launch]: Launch[Key] } & {
   killed?: number;
+  /** Whether Mesos got a KILL after it had reported the task as running. */
+  isStoppable?: boolean;
   isRemoved?: boolean;
   isTold?: boolean;
 };
 
 /** @param drilled when the test was told that the drill is over */
-export function launchesOf(messages: readonly Message[], state: OperatorState, drilled: number): Launch[] {
-  const drafts = fromRecord(messages);
+export function launchesOf(
+  messages: readonly Message[],
+  state: OperatorState,
+  drilled: number,
+  fault: Fault | undefined,
+): Launch[] {
+  const delivered = deliveredKills(messages, fault);
+  // A scheduler that shuts down need not wait for the answer.
+  const drafts = fromRecord(messages, (kill) => delivered.has(kill) || Date.parse(kill.at) >= drilled);
   const { tasks = [], unreachable_tasks = [], completed_tasks = [] } = state.get_tasks ?? {};
   const listed = groupBy([...completed_tasks, ...unreachable_tasks, ...tasks], (task) =>
     keyOf(task.framework_id.value, task.task_id.value),
@@ -54,7 +69,10 @@ export function hasRun({ fate }: Launch): boolean {
 }
 
 /** A master forgets completed tasks when it fails over or has too many, but their last updates are in the record. */
-function fromRecord(messages: readonly Message[]): Map<string, Draft[]> {
+function fromRecord(
+  messages: readonly Message[],
+  isDelivered: (kill: Message) => boolean,
+): Map<string, Draft[]> {
   const drafts = new Map<string, Draft[]>();
   const hostnames = new Map<string, string>();
   const stateByUuid = new Map<string, string>();
@@ -72,14 +90,22 @@ function fromRecord(messages: readonly Message[]): Map<string, Draft[]> {
     }
     const draft = current(drafts.get(keyOf(framework, tasksIn(message)[0] ?? "")) ?? []);
     if (draft === undefined) continue;
-    if (type === "KILL") draft.killed ??= at;
+    if (type === "KILL" && isDelivered(message)) {
+      draft.killed ??= at;
+      draft.isStoppable ||= draft.fate === "running";
+    } else if (type === "KILL") draft.isKillLost = true;
     if (type === "ACKNOWLEDGE" && stateByUuid.get(textAt(detailsOf(message), "uuid")) === "TASK_RUNNING")
       draft.confirmed ??= at;
     const status = statusIn(message);
     if (status === undefined || stateByUuid.has(status.uuid)) continue;
     const source = textAt(detailsOf(message), "status", "source");
-    const task = { state: status.state, statuses: [{ source, reason: status.reason, timestamp: at / 1000 }] };
-    if (isLost(task)) draft.wasGivenUp = true;
+    // An update waits while the scheduler is down, so only its own timestamp says when the task ended.
+    const timestamp = Math.min(
+      at / 1000,
+      Number(valueAt(detailsOf(message), "status", "timestamp")) || Infinity,
+    );
+    const task = { state: status.state, statuses: [{ source, reason: status.reason, timestamp }] };
+    if (isLost(task) && status.reason !== usedOffer) draft.wasGivenUp = true;
     // Without a uuid, the master speaks for itself: it refuses a launch, or repeats what its state says.
     if (status.uuid === "") continue;
     stateByUuid.set(status.uuid, status.state);
@@ -130,7 +156,13 @@ function fateOf(task: Pick<OperatorTask, "state" | "statuses">): Launch["fate"] 
 }
 
 /** A test rarely waits for its shutdown, so how far Mesos has got with that must not matter. */
-function finished({ killed, isRemoved, isTold, ended, ...launch }: Draft, drilled: number): Launch {
+function finished(
+  { killed: asked, isStoppable, isRemoved, isTold, ended, ...launch }: Draft,
+  drilled: number,
+): Launch {
+  // A KILL cannot stop a task that has already ended. Some executors round their timestamps down to seconds.
+  const latestEnd = ended === undefined ? Infinity : ended + (ended % 1000 === 0 ? 1000 : 0);
+  const killed = launch.fate !== "killed" && latestEnd < (asked ?? 0) ? undefined : asked;
   const end = killed ?? ended ?? (isRemoved === true ? drilled : undefined);
   if (end === undefined || !hasRun(launch)) return launch;
   if (end >= drilled && drilled < Infinity && (killed !== undefined || launch.fate === "killed"))
@@ -141,7 +173,7 @@ function finished({ killed, isRemoved, isTold, ended, ...launch }: Draft, drille
     };
   if (launch.fate === "running" || end === Infinity) return launch;
   // An executor may answer a KILL with any final state.
-  const wasStopped = killed !== undefined && killed >= (launch.confirmed ?? Infinity);
+  const wasStopped = killed !== undefined && isStoppable === true;
   return { ...launch, ended: end, fate: wasStopped ? "killed" : launch.fate };
 }
 

@@ -4,11 +4,12 @@ import { leaderState } from "../../../../readiness/ask";
 import type { Message } from "../../exchange/message";
 import type { Recording } from "../../exchange/recording";
 import { isOfTest } from "../steps";
+import type { Fault } from "./fault";
 import { type Footprint, footprintOf } from "./footprint";
 
 /** Gathers the facts of the claim `outcome`, in the same way for a baseline and a step. */
 export interface Observer extends Disposable {
-  /** The calls and events of the test's frameworks so far. Unlike the record's file, they have no secrets hidden. */
+  /** The calls and events of the test's frameworks so far, and the answers to KILL. No secrets are hidden in them. */
   readonly messages: () => Promise<readonly Message[]>;
   /** Why the record is incomplete, if it is. */
   readonly gap: () => string | undefined;
@@ -16,22 +17,23 @@ export interface Observer extends Disposable {
    * Returns undefined if no leading master answers.
    * @param drilled when the test was told that the drill is over, if it has been
    */
-  readonly footprint: (drilled?: number) => Promise<Footprint | undefined>;
+  readonly footprint: (drilled?: number, fault?: Fault) => Promise<Footprint | undefined>;
 }
 
 export function observerOf(recording: Recording, plan: ReadinessPlan, signal: AbortSignal): Observer {
   const all: Message[] = [];
   const listening = recording.listen((line) => {
-    if ((line.kind === "call" || line.kind === "event") && isOfTest(line)) all.push(line);
+    if (line.kind === "gap" || !isOfTest(line)) return;
+    if (line.kind === "call" || line.kind === "event" || line.type === "KILL") all.push(line);
   });
   const messages = (): Promise<Message[]> => recording.catchUp().then(() => all);
   return {
     messages,
     gap: () => recording.gaps.find(({ minor }) => minor !== true)?.text,
-    footprint: async (drilled) => {
+    footprint: async (drilled, fault) => {
       const taken = Date.now();
       const { value: state } = await withHosts(plan.hosts, (links) => leaderState(plan, links, signal));
-      return state && footprintOf(await messages(), state, taken, drilled);
+      return state && footprintOf(await messages(), state, taken, drilled, fault);
     },
     [Symbol.dispose]: () => listening[Symbol.dispose](),
   };

@@ -1,0 +1,214 @@
+// Compares the tasks of one piece of work with those of the baselines. Pure.
+import { count } from "../../../../plan/changes/wording";
+import { type Circumstances, type Difference, type Part, timerMargin } from "./difference";
+import { afterUptime } from "./fault";
+import { hasRun, type Launch } from "./launches";
+import { quiet } from "./rest";
+import { type Pair, quoted, type Work, workName } from "./work";
+
+type Tally = Readonly<Record<"ran" | "running" | "finished" | "failed" | "killed", number>>;
+
+export function tallyOf(launches: readonly Launch[]): Tally {
+  const of = (wanted: Launch["fate"]): number => launches.filter(({ fate }) => fate === wanted).length;
+  const ran = launches.filter(hasRun).length;
+  return {
+    ran,
+    running: of("running"),
+    finished: of("finished"),
+    failed: of("failed"),
+    killed: of("killed"),
+  };
+}
+
+/** @param taken when each baseline was observed */
+export function compareWork(work: Work, taken: Pair<number>, about: Circumstances): Part {
+  const name = workName(work);
+  if (work.isRecurring)
+    return {
+      differences: stalled(work, about),
+      leftOut: `how often ${name} runs, because it keeps recurring`,
+    };
+  const [one, other] = [tallyOf(work.baselines[0]), tallyOf(work.baselines[1])];
+  const unequal = (["ran", "killed", "failed"] as const).find((what) => one[what] !== other[what]);
+  if (unequal !== undefined)
+    return {
+      leftOut: `${name}, which ${happened(unequal, Math.max(one[unequal], other[unequal]))} in one baseline, but ${times(Math.min(one[unequal], other[unequal]))} in the other`,
+    };
+  // A task may have ended just as the baselines did. The one that saw less of that asks less of the step.
+  const [first, second] = work.baselines;
+  const usual = lasting(first) >= lasting(second) ? first : second;
+  const watched = work.baselines.flatMap((launches, run) =>
+    launches.filter(({ fate }) => fate === "running").map(({ at }) => (taken[run] ?? at) - at),
+  );
+  const shortest = watched.reduce((least, time) => Math.min(least, time), Infinity);
+  const mayFinish = one.finished === other.finished ? shortest - timerMargin : 0;
+  const found = [...tooMuch(usual, work.step, about), ...tooLittle(usual, work.step, mayFinish, about)];
+  const lost = work.step.filter(({ fate }) => fate === "lost");
+  return {
+    differences: found
+      .filter((each) => typeof each !== "string")
+      .map((each) => ({ ...each, launches: work.step, text: `${name} ${each.text}` })),
+    excused: [
+      ...lost.map(({ id }) => `the cluster lost ${quoted(id)} before its end`),
+      ...found.filter((each) => typeof each === "string").map((text) => `${name} ${text}`),
+    ],
+  };
+}
+
+/** A string describes a difference that is excused. */
+type Found = Difference | string;
+
+/** Counts the tasks of a baseline that were not seen to end. */
+function lasting(launches: readonly Launch[]): number {
+  return launches.filter(({ fate, shutdown }) => fate === "running" && shutdown !== "awaited").length;
+}
+
+function tooMuch(baseline: readonly Launch[], all: readonly Launch[], about: Circumstances): Found[] {
+  const usual = tallyOf(baseline);
+  const step = all.filter(hasRun).filter(({ at }, i) => i < usual.ran || at <= about.horizon);
+  const now = tallyOf(step);
+  const givenUp = tallyOf(step.filter(({ wasGivenUp }) => wasGivenUp));
+  const killed = step.filter(({ fate, ended = 0 }) => fate === "killed" && ended <= about.horizon);
+  const kills = Math.max(0, killed.length - usual.killed);
+  const mayRun = lasting(baseline);
+  const stillRun = step.filter(({ fate, shutdown }) => fate === "running" && shutdown === undefined).length;
+  const unfinished = Math.max(0, usual.finished + usual.failed - now.finished - now.failed);
+  const isJob = usual.running + usual.killed === 0 && usual.ran > 0;
+  const leftovers = isJob ? 0 : Math.max(0, stillRun - mayRun - unfinished);
+  const found: Found[] = [];
+  if (leftovers > 0) {
+    const text = `has ${count(stillRun, "running task")}, but ${mayRun === 0 ? "none" : mayRun} without the fault`;
+    found.push({ kind: "leftovers", nature: "surplus", text });
+  }
+  const further = now.ran - usual.ran - leftovers - kills;
+  const repeats = Math.max(further - givenUp.failed, now.finished - (usual.ran - usual.failed));
+  if (repeats > 0)
+    found.push({
+      kind: "repeats",
+      // The scheduler may yet kill a task that has come back, or its replacement.
+      nature: givenUp.ran > 0 && now.running > 0 ? "surplus" : "final",
+      guarantee: "at-least-once",
+      isExplained: step.filter((launch) => mayBeRepeated(launch, about)).length >= repeats,
+      text: versus(now.finished > usual.finished && now.running === 0 ? "finished" : "ran", now, usual),
+    });
+  else if (further > 0)
+    found.push(`${versus("ran", now, usual)}, because a task that Mesos had given up failed`);
+  if (kills > givenUp.ran) {
+    // Either guarantee lets a scheduler settle a launch that is in doubt by killing the task.
+    const isSettling = killed.filter((launch) => isUnconfirmed(launch, about)).length >= kills - givenUp.ran;
+    const guarantee = now.ran > usual.ran ? "at-least-once" : "at-most-once";
+    found.push({
+      kind: "kills",
+      nature: isSettling && now.ran <= usual.ran ? "surplus" : "final",
+      text: versus("killed", now, usual),
+      ...(isSettling && { guarantee, isExplained: true }),
+    });
+  } else if (kills > 0)
+    found.push(`${versus("killed", now, usual)}, because a task that Mesos had given up came back`);
+  return [...found, ...missedKills(baseline, step, about)];
+}
+
+/** Finds work that the baselines cancel, but that ran to its end in the step. */
+function missedKills(
+  baseline: readonly Launch[],
+  step: readonly Launch[],
+  { downtime }: Circumstances,
+): Found[] {
+  const [usual, now] = [tallyOf(baseline), tallyOf(step)];
+  const ends = step.filter(({ fate }) => fate === "finished" || fate === "failed");
+  const missed = Math.min(usual.killed - now.killed, ends.length - usual.finished - usual.failed);
+  if (missed <= 0) return [];
+  const killedAfter = baseline.reduce(
+    (most, { fate, at, ended = at }) => (fate === "killed" ? Math.max(most, ended - at) : most),
+    0,
+  );
+  // The first period is the fault itself, and any other is a time without a subscription.
+  const outages = downtime.filter(({ from, to }, i) => i > 0 || to - from > quiet);
+  const unattended = ends.filter(
+    ({ at, ended = Infinity }) =>
+      outages.some(({ to }) => at < to) &&
+      downtime.some(({ from }) => from <= ended) &&
+      ended <= afterUptime(at, killedAfter + quiet, downtime),
+  );
+  const text = `ran to its end, but ${happened("killed", usual.killed)} without the fault`;
+  // Tasks that end in the baselines too must not lend their excuse to a cancelled one.
+  const attended = ends.length - unattended.length;
+  if (
+    attended <= ends.length - missed &&
+    ends.every((one) => unattended.includes(one) || one.isKillLost !== true)
+  )
+    return [`${text}, because the scheduler was not back in time to kill it`];
+  return [{ kind: "leftovers", nature: "final", text }];
+}
+
+/** @param mayFinish the age in milliseconds from which a task may finish that the baselines still had running */
+function tooLittle(
+  baseline: readonly Launch[],
+  step: readonly Launch[],
+  mayFinish: number,
+  { horizon, struck }: Circumstances,
+): Found[] {
+  const [usual, now] = [tallyOf(baseline), tallyOf(step)];
+  const old = tallyOf(step.filter(({ at, ended = Infinity }) => ended - at >= mayFinish));
+  const late = tallyOf(step.filter(({ ended = 0 }) => ended > horizon));
+  const outlasted =
+    Math.min(old.finished, Math.max(0, now.finished - usual.finished)) + late.killed + late.failed;
+  const shortfall = { kind: "omissions", nature: "shortfall" } as const;
+  const fewer = `has ${count(now.running, "running task")}, but ${usual.running} without the fault`;
+  // No guarantee allows a service to stay down.
+  if (now.running + outlasted < usual.running) return [{ ...shortfall, text: fewer }];
+  // A launch that was only sent twice is no loss.
+  const started = new Set(step.filter(hasRun).map(({ id }) => id));
+  const taken = step.filter(
+    ({ id, fate }) => fate === "lost" || (fate === "dropped" && struck.includes(id) && !started.has(id)),
+  ).length;
+  const settled = Math.max(0, now.killed - usual.killed);
+  const missing = (number: number, text: string): Found[] => [
+    { ...shortfall, guarantee: "at-most-once", isExplained: taken + settled >= number, text },
+  ];
+  if (now.finished < usual.finished)
+    return missing(usual.finished - now.finished, versus(now.ran === 0 ? "ran" : "finished", now, usual));
+  const absent = usual.ran - now.ran;
+  if (absent > Math.min(usual.killed - now.killed, taken) && absent > 0)
+    return missing(absent, versus("ran", now, usual));
+  if (now.failed < usual.failed && now.running > usual.running)
+    return [{ ...shortfall, text: versus("failed", now, usual) }];
+  return [
+    ...(absent > 0
+      ? [`${versus("ran", now, usual)}, because the fault took a task that was to be killed`]
+      : []),
+    ...(now.running < usual.running ? [`${fewer}, because the baselines ended before the task did`] : []),
+  ];
+}
+
+function isUnconfirmed({ at, confirmed = Infinity }: Launch, { fault }: Circumstances): boolean {
+  return at <= fault && confirmed > fault;
+}
+
+/** Whether the fault hid the task's launch or its result from the scheduler. */
+function mayBeRepeated(launch: Launch, about: Circumstances): boolean {
+  const { id, wasGivenUp = false, ended = Infinity } = launch;
+  return wasGivenUp || (about.struck.includes(id) && (isUnconfirmed(launch, about) || ended <= about.fault));
+}
+
+/** All that can be asked of recurring work is that it goes on. */
+function stalled(work: Work, { fault }: Circumstances): Difference[] {
+  const ran = work.step.filter(hasRun);
+  const usual = Math.min(...work.baselines.map(({ length }) => length));
+  if (ran.length >= usual || ran.some(({ at }) => at > fault)) return [];
+  const text = `${workName(work)} has not been launched since the fault, but keeps recurring without it`;
+  return [{ kind: "omissions", nature: "shortfall", text, launches: work.step }];
+}
+
+function versus(what: Exclude<keyof Tally, "running">, now: Tally, usual: Tally): string {
+  const without = now[what] === 0 ? happened(what, usual[what]) : times(usual[what]);
+  return `${happened(what, now[what])}, but ${without} without the fault`;
+}
+
+function happened(what: Exclude<keyof Tally, "running">, number: number): string {
+  return `${what === "killed" ? "was " : ""}${number === 0 ? `never ${what}` : `${what} ${times(number)}`}`;
+}
+
+function times(number: number): string {
+  return ["never", "once", "twice"][number] ?? `${number} times`;
+}
