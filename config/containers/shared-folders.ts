@@ -1,17 +1,32 @@
+import { needsBaseline } from "../drills/needs-baseline";
 import { printable } from "../problems/wording";
 import type { CellSpec } from "../spec";
 
-/** Warns about the folders that the containers of several cells may write to. */
+/** Warns about the folders that the containers of several cells may write to. Baselines and steps are cells too. */
 export function sharedFolderWarnings(cells: readonly CellSpec[]): string[] {
-  const written = cells.flatMap(({ cluster: { containers = [] } }) =>
-    containers.flatMap(({ name, mounts = [] }) =>
-      mounts.filter(({ readOnly }) => !readOnly).map(({ target }) => `${printable(target)} (${name})`),
-    ),
+  const written = cells
+    .filter(({ refused }) => refused.length === 0)
+    .flatMap((cell) =>
+      (cell.cluster.containers ?? []).flatMap(({ name, mounts = [] }) =>
+        mounts
+          .filter(({ readOnly }) => !readOnly)
+          .map(({ source, target }) => ({ cell, source, label: `${printable(target)} (${name})` })),
+      ),
+    );
+  const lastWriter = new Map(written.map(({ source, cell }) => [source, cell]));
+  const sources = new Set(
+    written
+      .filter(({ source, cell }) => needsBaseline(cell) || lastWriter.get(source) !== cell)
+      .map(({ source }) => source),
   );
-  const shared = [...new Set(written.filter((one, i) => written.indexOf(one) !== i))];
+  const shared = written.filter(({ source }) => sources.has(source));
   if (shared.length === 0) return [];
+  const writers = shared.some(({ cell }) => needsBaseline(cell))
+    ? "a drill's baselines and steps"
+    : "several cells";
+  const labels = [...new Set(shared.map(({ label }) => label))];
   return [
-    `containers: several cells can write to the same mounts: ${shared.join(", ")}\n` +
+    `containers: ${writers} can write to the same mounts: ${labels.join(", ")}\n` +
       "  write :ro for sources, and a named volume for data, so that each cell has its own",
   ];
 }

@@ -177,6 +177,31 @@ describe("containers", () => {
     assert.deepEqual([notes("rw", "a"), notes("ro", "a, b")], ["", ""]);
   });
 
+  it("warns that a drill's baselines share a writable folder with its steps", () => {
+    const notes = (drill: string): string => {
+      const rest = `axes: { drill: [message-lost] }\ntest: { command: [x], drill: { ${drill} } }`;
+      return cellNotes(
+        matrix(matrixFile(keys('db: { image: a, volumes: ["./a:/a:rw"] }'), rest)).cells,
+      ).join();
+    };
+    for (const drill of ["when: every", "when: every, waive: [outcome]", "when: { call: ACCEPT }"])
+      assert.match(notes(drill), /baselines and steps can write .*: \/a \(db\)\n.*named volume/);
+    assert.equal(notes("when: { call: ACCEPT }, waive: [outcome]"), "");
+  });
+
+  it("recognises a shared folder by its source, not by its mount point", () => {
+    const notes = (...volumes: string[]): string => {
+      const [cell] = matrix(
+        matrixFile(keys("db: { image: a }"), "axes: { masters.count: [1] }\ntest: { command: [x] }"),
+      ).cells;
+      return cellNotes(
+        volumes.map((list) => ({ ...cell!, cluster: cluster(file(`db: { image: a, volumes: [${list}] }`)) })),
+      ).join();
+    };
+    assert.match(notes("./a:/x:rw", "./a:/y:rw"), /: \/x \(db\), \/y \(db\)\n/);
+    assert.deepEqual([notes("./a:/x:rw", "./b:/x:rw"), notes("./a:/x:rw, ./a:/y:rw")], ["", ""]);
+  });
+
   it("reports all problems together", () => {
     const text = file("a: { image: x, restart: often, depends_on: [a] }\nleader: { build: ., ports: [0] }");
     assert.equal(refusals(() => cluster(text)).length, 4);
