@@ -16,7 +16,9 @@ async function advance() {
   const tasks = /** @type {{state: string}[]} */ (await (await fetch(url, { signal })).json());
   // A request that failed may still have been saved, so ask before each one.
   const body = commands[tasks.length];
-  if (body !== undefined) await fetch(url, { method: "POST", body, signal });
+  // One launch at a time gives every run the same steps. Otherwise the two tasks would sometimes share an ACCEPT.
+  const isDue = tasks.every(({ state }) => state === "TASK_RUNNING");
+  if (body !== undefined && isDue) await fetch(url, { method: "POST", body, signal });
   return tasks.map(({ state }) => state).join(", ");
 }
 

@@ -16,13 +16,26 @@ const cluster = { masters: { flags: patient } };
 describe("a drill at a message", function () {
   this.timeout(900_000);
 
-  it("shows that a scheduler which saves too late survives a lost ACCEPT, but not a crash after it", async () => {
-    await using folder = new RunFolder();
+  it("sweeps a scheduler that saves too late: it survives a lost ACCEPT, but a crash after it only once corrected", async () => {
+    await using folder = new RunFolder(false);
+    await using other = new RunFolder(false);
     const axes = { drill: ["scheduler-dies", "message-lost"] };
-    const drill = { when: { call: "ACCEPT" }, recovery: "30s" };
+    const drill = { when: "every", recovery: "30s" };
     // A secret within the tasks' names must not change what the baseline and the claims see.
     const test = { env: { PIN: { secret: { file: folder.scratch.file("pin", "mand-") } } } };
-    const report = await folder.run(sweepFile({ axes, drill, test, mistake: "launch-before-save" }));
+    const crash = ["--only", "drill=scheduler-dies when=after ACCEPT"];
+    const loss = ["--only", "drill=message-lost when=before ACCEPT"];
+    const [report, corrected] = await Promise.all([
+      folder.run(sweepFile({ axes, drill, test, mistake: "launch-before-save" }), ...crash, ...loss),
+      other.run(sweepFile({ axes, drill, test }), ...crash),
+    ]);
+    assert.deepEqual([failuresIn(corrected), corrected.exitCode], [[], 0]);
+    assert.deepEqual(
+      corrected.cells.map((cell) => cell.drill?.claims.at(-1)?.outcome),
+      ["passed"],
+    );
+    assertDiedAfterAccept(messagesOf(corrected, corrected.cells[0]!));
+
     const [dies, lost] = report.cells;
     assert.deepEqual(
       [report.exitCode, dies?.verdict, lost?.verdict],

@@ -40,7 +40,15 @@ export function sweepFile({ axes, drill, mistake = "", cluster, test }: Settings
 export class RunFolder implements AsyncDisposable {
   readonly scratch = new Scratch();
 
-  constructor(readonly reuses = true) {}
+  readonly #out: string;
+
+  /** @param out the folder for the runs, if they should outlive this one */
+  constructor(
+    readonly reuses = true,
+    out?: string,
+  ) {
+    this.#out = out ?? path.join(this.scratch.path, "runs");
+  }
 
   async run(text: string, ...args: string[]): Promise<RunReport> {
     const { scratch } = this;
@@ -52,8 +60,7 @@ export class RunFolder implements AsyncDisposable {
       ...(this.reuses ? ["--reuse"] : []),
       ...args,
     ];
-    const out = path.join(scratch.path, "runs");
-    const { stdout, stderr } = await cli([...argv, "--out", out], { cwd: scratch.path, seconds: 3600 });
+    const { stdout, stderr } = await cli([...argv, "--out", this.#out], { cwd: scratch.path, seconds: 3600 });
     assert.notEqual(stdout, "", stderr);
     return JSON.parse(stdout) as RunReport;
   }
@@ -70,6 +77,30 @@ export function failuresIn({ cells }: RunReport): string[] {
   return cells.flatMap(({ displayName, verdict, reason }) =>
     verdict === "passed" ? [] : `${displayName}: ${verdict}: ${reason}`,
   );
+}
+
+/** Checks that each drill has swept a task's whole launch, and that every step had its fault and was compared. */
+export function assertWholeSweepPassed(report: RunReport, drills: readonly string[]): void {
+  assert.deepEqual(failuresIn(report), []);
+  const uncompared = report.cells.flatMap(({ displayName, drill, reason }) => {
+    const claim = drill?.claims.find(({ id }) => id === "outcome");
+    return claim?.outcome === "passed" ? [] : `${displayName}: ${claim?.message ?? reason}`;
+  });
+  assert.deepEqual(uncompared, []);
+  const swept = report.cells.map(({ coordinates: { drill, when } }) => `${drill} ${when}`);
+  const launch = [
+    ...["SUBSCRIBE", "ACCEPT", "ACKNOWLEDGE TASK_RUNNING"].flatMap((call) => [
+      `before ${call}`,
+      `after ${call}`,
+    ]),
+    ...["SUBSCRIBED", "OFFERS", "UPDATE TASK_RUNNING"].map((event) => `before ${event}`),
+  ];
+  const wanted = drills.flatMap((drill) => launch.map((step) => `${drill} ${step}`));
+  assert.deepEqual(
+    wanted.filter((step) => !swept.includes(step)),
+    [],
+  );
+  assert.equal(report.exitCode, 0);
 }
 
 /** Returns the messages of a cell's record, which must be complete. The restart of a master may leave a minor gap. */

@@ -2,15 +2,17 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { assertDiedAfterAccept, failuresIn, messagesOf, sweepFile, RunFolder } from "../e2e/sweep-example";
+import { keepFailedRuns } from "./kept-runs";
 
 const runs = 20;
 
 describe("scheduler-dies after an ACCEPT", function () {
   this.timeout(3_600_000);
+  const out = keepFailedRuns(this);
 
   for (const isBusy of [false, true])
     it(`is exact in ${runs} of ${runs} runs${isBusy ? " while every processor is busy" : ""}`, async () => {
-      await using folder = new RunFolder();
+      await using folder = new RunFolder(true, out());
       using loops = new DisposableStack();
       for (let i = 0; isBusy && i < availableParallelism(); i++)
         loops.adopt(
@@ -21,7 +23,7 @@ describe("scheduler-dies after an ACCEPT", function () {
         axes: { drill: ["scheduler-dies"] },
         drill: { when: { call: "ACCEPT" }, waive: ["outcome"] },
       });
-      await using other = new RunFolder();
+      await using other = new RunFolder(true, out());
       const series = async (one: RunFolder): Promise<void> => {
         for (let i = 0; i < runs / 2; i++) {
           const report = await one.run(text);

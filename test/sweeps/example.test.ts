@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { clusterDrills } from "../../config/drills/drill-spec";
 import { patient } from "../e2e/harness";
-import { failuresIn, sweepFile, RunFolder } from "../e2e/sweep-example";
+import { assertWholeSweepPassed, sweepFile, RunFolder } from "../e2e/sweep-example";
+import { keepFailedRuns } from "./kept-runs";
 
 const every = { when: "every", recovery: "45s" };
 const threeMasters = { masters: { count: 3, flags: { agent_ping_timeout: patient.agent_ping_timeout } } };
@@ -11,76 +11,27 @@ const several = ["--concurrency", "3"];
 
 describe("the example scheduler", function () {
   this.timeout(7_200_000);
+  const out = keepFailedRuns(this);
 
   for (const drill of ["scheduler-dies", "message-lost", "leader-dies"])
     it(`passes a whole sweep of ${drill} three times in a row`, async () => {
-      await using folder = new RunFolder();
+      await using folder = new RunFolder(true, out());
       const cluster = drill === "leader-dies" ? threeMasters : {};
       for (let round = 0; round < 3; round++) {
         const report = await folder.run(
           sweepFile({ axes: { drill: [drill] }, drill: every, cluster }),
           ...several,
         );
-        assert.deepEqual(failuresIn(report), []);
+        assertWholeSweepPassed(report, [drill]);
         assert.ok(report.cells.length >= 16, `there are only ${report.cells.length} steps`);
-        // Whether the two tasks share an ACCEPT depends on timing, so a step at the second one may get no fault.
-        for (const { drill: result, displayName } of report.cells)
-          if (result !== undefined || !displayName.endsWith("ACCEPT number 2"))
-            assert.equal(result?.claims.at(-1)?.outcome, "passed", displayName);
       }
     });
 
   it("passes a whole sweep over TLS", async () => {
-    await using folder = new RunFolder();
+    await using folder = new RunFolder(true, out());
     const text = sweepFile({ axes: { drill: ["scheduler-dies"] }, drill: every, cluster: secured });
     const report = await folder.run(text, ...several);
-    assert.deepEqual(failuresIn(report), []);
+    assertWholeSweepPassed(report, ["scheduler-dies"]);
     assert.ok(report.cells.length >= 16, `there are only ${report.cells.length} steps`);
-    assert.equal(report.exitCode, 0);
-  });
-
-  /** Each mistake may fail a later occurrence of its step too. */
-  const mistakes = [
-    ["launch-before-save", "after ACCEPT", /"command-1" has 2 running tasks, but 1/],
-    ["acknowledge-before-save", "after ACKNOWLEDGE TASK_FINISHED", /finished twice[^]*save an update before/],
-    ["no-reconciliation", "before ACCEPT", /"command-1" has 0 running tasks[^]*never asked about/],
-  ] as const;
-  for (const [mistake, step, reason] of mistakes)
-    it(`fails ${step} with the mistake ${mistake}`, async () => {
-      await using folder = new RunFolder();
-      const text = sweepFile({
-        axes: { drill: ["scheduler-dies"] },
-        drill: { ...every, recovery: "30s" },
-        mistake,
-      });
-      const { cells } = await folder.run(text, ...several);
-      const right = cells.find(({ coordinates }) => coordinates.when === step);
-      assert.equal(right?.verdict, "failed");
-      assert.match(right.reason, reason);
-      for (const cell of cells)
-        if (cell.coordinates.when?.startsWith(step) !== true)
-          assert.equal(cell.verdict, "passed", `${cell.displayName}: ${cell.reason}`);
-    });
-
-  for (const [mistake, step, reason] of mistakes)
-    it(`fails ${step} with the mistake ${mistake} over TLS`, async () => {
-      await using folder = new RunFolder(false);
-      const drill = { ...every, recovery: "30s" };
-      const text = sweepFile({ axes: { drill: ["scheduler-dies"] }, drill, mistake, cluster: secured });
-      const [cell] = (await folder.run(text, "--only", `when=${step}`)).cells;
-      assert.equal(cell?.verdict, "failed");
-      assert.match(cell.reason, reason);
-    });
-
-  it("passes the seven drills that strike once a task runs, with all three mistakes", async () => {
-    await using folder = new RunFolder(false);
-    const cluster = {
-      masters: { count: 3, flags: { ...patient, agent_ping_timeout: "4secs" } },
-      agents: [{ count: 2, resources: "cpus:1;mem:512" }],
-    };
-    const mistake = mistakes.map(([name]) => name).join(" ");
-    // Let the job run first. A task fails if its agent restarts while it starts, and the example does not retry it.
-    const text = sweepFile({ axes: { drill: clusterDrills }, drill: { after: "5s" }, mistake, cluster });
-    assert.deepEqual(failuresIn(await folder.run(text)), []);
   });
 });

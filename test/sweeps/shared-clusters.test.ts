@@ -10,12 +10,17 @@ import { labelled, patient, root, type Running } from "../e2e/harness";
 import { failuresIn } from "../e2e/sweep-example";
 import { until } from "../integration/until";
 import { fullCluster, messyTest, Project } from "../warm/project";
+import { keepFailedRuns } from "./kept-runs";
 
 const framework = `node "${path.join(root, "examples/node-framework/main.js")}" 1`;
 const oneStep = ["--only", "when=before ACCEPT"];
 
 /** A sweep that runs one cell at a time. Its script finds the number of its attempt within the run in `$n`. */
 class Sweep extends Project {
+  constructor(readonly out: string) {
+    super();
+  }
+
   begin(script: string, args: readonly string[], { cluster = {}, drills = ["message-lost"] } = {}): Running {
     this.write({
       command: ["sh", "-ec", `echo $MESOS_MATRIX_CLUSTER >> used; n=$(wc -l < used); ${script}`],
@@ -23,7 +28,7 @@ class Sweep extends Project {
       axes: { drill: drills },
       test: { drill: { when: "every" }, timeout: "3m" },
     });
-    return this.start("run", "matrix.yaml", "--json", "--concurrency", "1", ...args);
+    return this.start("run", "matrix.yaml", "--json", "--concurrency", "1", "--out", this.out, ...args);
   }
 
   /** The cluster of each attempt so far. */
@@ -59,9 +64,10 @@ async function reportOf({ ended }: Running): Promise<RunReport & { readonly stde
 
 describe("a sweep without --reuse", function () {
   this.timeout(900_000);
+  const out = keepFailedRuns(this);
 
   it("shares a cluster with three masters, TLS and a container, but not with an ordinary cell", async () => {
-    await using sweep = new Sweep();
+    await using sweep = new Sweep(out());
     const cluster = {
       ...{ tls: true, authentication: true, masters: { count: 3, flags: patient } },
       containers: {
@@ -86,7 +92,7 @@ describe("a sweep without --reuse", function () {
   });
 
   it("leaves the next cell no task, framework, reservation or volume, and cleans up after Ctrl-C", async () => {
-    await using sweep = new Sweep();
+    await using sweep = new Sweep(out());
     const messy = messyTest.map((arg) => `"${arg}"`).join(" ");
     const script = `if [ $n = 1 ]; then ${messy}; touch messy; else test -e messy; ${messy} look; touch clean; sleep 600; fi`;
     const running = sweep.begin(script, [], { cluster: fullCluster });
@@ -103,13 +109,13 @@ describe("a sweep without --reuse", function () {
   });
 
   it("retries a step after a reset, and keeps its cluster if it fails again", async () => {
-    await using sweep = new Sweep();
+    await using sweep = new Sweep(out());
     const script = `case $n in 3|4) docker exec $MESOS_MATRIX_CLUSTER-agent-1 touch /tmp/attempt-$n; exit 1;; esac; ${framework}`;
     const args = ["--only", "when=* ACCEPT", "--retry", "1", "--keep", "on-failure"];
-    const { cells, out } = await reportOf(sweep.begin(script, args));
+    const { cells, out: run } = await reportOf(sweep.begin(script, args));
     assert.deepEqual([cells.map(({ kept }) => kept), sweep.pattern()], [[true, false], "aaaab"]);
     const { cluster = "", name } = cells[0]!;
-    const events = readFileSync(path.join(out, name, "engine-events.jsonl"), "utf8");
+    const events = readFileSync(path.join(run, name, "engine-events.jsonl"), "utf8");
     assert.deepEqual([events.includes("attempt-3"), events.includes("attempt-4")], [false, true]);
     await sweep.cli("gc", cluster);
     assert.equal(
@@ -122,7 +128,7 @@ describe("a sweep without --reuse", function () {
   });
 
   it("goes on with new clusters if a reset fails", async () => {
-    await using sweep = new Sweep();
+    await using sweep = new Sweep(out());
     const script = `rm -f "${sweep.state}/stacks/$MESOS_MATRIX_CLUSTER/blueprint.json"; ${framework}`;
     const report = await reportOf(sweep.begin(script, oneStep));
     assert.deepEqual([failuresIn(report), sweep.pattern()], [[], "abc"]);
@@ -131,7 +137,7 @@ describe("a sweep without --reuse", function () {
   });
 
   it("loses its cluster to gc once it has been killed, but not before", async () => {
-    await using sweep = new Sweep();
+    await using sweep = new Sweep(out());
     const running = sweep.begin("[ $n = 1 ] || sleep 600", []);
     const cluster = await until("the second baseline", () => sweep.used()[1], 600);
     await sweep.cli("gc", cluster);

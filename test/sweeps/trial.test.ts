@@ -1,54 +1,45 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
-import { patient, root } from "../e2e/harness";
-import { failuresIn, RunFolder } from "../e2e/sweep-example";
-
-// A model wrote these schedulers, and labelled them in truth.json, without seeing the claims' source or running a sweep.
-const folder = path.join(root, "test/sweeps/trial");
-const truth = JSON.parse(readFileSync(path.join(folder, "truth.json"), "utf8")) as {
-  file: string;
-  correct: boolean;
-  guarantee: string;
-  drill?: string;
-  step?: string;
-}[];
+import { assertWholeSweepPassed, RunFolder } from "../e2e/sweep-example";
+import { keepFailedRuns } from "./kept-runs";
+import { trialFile, trialSchedulers } from "./trial-schedulers";
 
 /** This bug changes only the order of a kill and a launch, which docs/drills.md lists as a limit. */
 const missed = "bugs/larch.py";
 
+/** The claim and the message that describe each bug's effect in truth.json. */
+const findings: Readonly<Record<string, RegExp>> = {
+  "bugs/alder.py": /^outcome: "server" has 0 running tasks, but 1 /m,
+  // The drill may end in either half of its crash loop.
+  "bugs/birch.py": /^(?:updates: .*TASK_FINISHED|subscription: .* but then disconnected)/m,
+  "bugs/cedar.py": /^outcome: "bill" finished twice, but once /m,
+  "bugs/elm.py": /^subscription: Mesos removed .*failover_timeout/m,
+  "bugs/fir.py": /^subscription: .* did not subscribe again/m,
+  "bugs/hazel.py": /^outcome: "mail" finished twice, but once /m,
+  "bugs/maple.py": /^outcome: "driver" has 2 running tasks, but 1 /m,
+  "bugs/oak.py": /^outcome: "node" has 1 running task, but 2 /m,
+  "bugs/pine.py": /^outcome: 1 offer stayed open/m,
+};
+
 describe("a sweep of a scheduler that was written blind", function () {
   this.timeout(3_600_000);
+  const out = keepFailedRuns(this);
 
-  for (const { file, correct, guarantee, drill, step } of truth.filter((one) => one.file !== missed))
-    it(correct ? `passes every step of ${file}` : `fails a claim ${step} in ${file}`, async () => {
-      await using runs = new RunFolder(false);
-      const text = JSON.stringify({
-        ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix" },
-        cluster: {
-          mesos: { version: "1.11.0", image: "apache" },
-          masters: { flags: patient },
-          agents: [{ resources: "cpus:1;mem:512;disk:512" }],
-        },
-        axes: { drill: correct ? ["scheduler-dies", "message-lost"] : [drill] },
-        test: {
-          command: [path.join(folder, "test.sh"), file],
-          drill: { when: "every", recovery: "30s", guarantee },
-          timeout: "5m",
-        },
-      });
-      const report = await runs.run(
-        text,
-        "--concurrency",
-        "4",
-        ...(correct ? [] : ["--only", `when=${step}*`]),
-      );
-      const claims = report.cells.flatMap((cell) => cell.drill?.claims ?? []);
-      if (correct) assert.deepEqual(failuresIn(report), []);
-      const wanted = correct ? "passed" : "failed";
-      assert.ok(
-        claims.some(({ outcome, blame }) => outcome === wanted && blame === undefined),
-        failuresIn(report).join("\n"),
-      );
+  for (const scheduler of trialSchedulers.filter(({ correct }) => correct))
+    it(`passes every step of ${scheduler.file}`, async () => {
+      await using runs = new RunFolder(false, out());
+      const drills = ["scheduler-dies", "message-lost"];
+      assertWholeSweepPassed(await runs.run(trialFile(scheduler, drills), "--concurrency", "4"), drills);
     });
+
+  for (const scheduler of trialSchedulers.filter(({ correct, file }) => !correct && file !== missed)) {
+    const { file, drill = "", step } = scheduler;
+    it(`finds the bug of ${file} ${step}`, async () => {
+      await using runs = new RunFolder(false, out());
+      const report = await runs.run(trialFile(scheduler, [drill]), "--only", `when=${step}`);
+      const [cell] = report.cells;
+      const failed = (cell?.drill?.claims ?? []).filter(({ outcome }) => outcome === "failed");
+      assert.match(failed.map(({ id, message }) => `${id}: ${message}`).join("\n"), findings[file]!);
+      assert.deepEqual([report.exitCode, cell?.coordinates.when, cell?.verdict], [5, step, "failed"]);
+    });
+  }
 });

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Usage: test.sh SCHEDULER.py (relative to the current folder or to this script)
+# Usage: test.sh SCHEDULER.py [RESTART_SECONDS] (the file is relative to the current folder or to this script)
 # Keeps the scheduler running until the drill ends, or for TRIAL_SECONDS without a drill. Asserts nothing.
 here=$(cd "$(dirname "$0")" && pwd)
 scheduler=${1:?usage: test.sh SCHEDULER.py}
@@ -9,7 +9,9 @@ out=${MESOS_MATRIX_OUT:?}
 export PYTHONPATH="$here" PYTHONDONTWRITEBYTECODE=1 PYTHONUNBUFFERED=1
 
 rm -f "$out/stopping"
-until sh -c 'echo $$ > "$1/scheduler.pid"; [ -e "$1/stopping" ] || exec python3 "$2"' sh "$out" "$scheduler"; do sleep 1; done &
+until sh -c 'echo $$ > "$1/scheduler.pid"; [ -e "$1/stopping" ] || exec python3 "$2"' sh "$out" "$scheduler"; do
+  [ -e "$out/stopping" ] || sleep "${2:-1}"
+done &
 
 stop() {
   touch "$out/stopping"
