@@ -1,8 +1,9 @@
 // The baselines that a drill at a message needs before it, and the cells that a sweep turns into. Pure.
 import { crc32 } from "node:zlib";
 import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
-import { isAtMessage, type MessageMoment } from "../../../config/drills/drill-spec";
+import type { MessageMoment } from "../../../config/drills/drill-spec";
 import { momentText } from "../../../config/drills/message-moment";
+import { needsBaseline } from "../../../config/drills/needs-baseline";
 import type { CellSpec, MatrixSpec } from "../../../config/spec";
 import { lingerSeconds } from "../../../plan/drills/linger";
 import { groupBy } from "../../system/group-by";
@@ -137,11 +138,6 @@ function excess(moments: readonly MessageMoment[]): Omission[] {
   if (moments.length === 0) return [];
   const text = `${aboutSweep} what exceeds its ${maxSteps} cells: ${moments.map(momentText).join(", ")}`;
   return [{ text, remedy: moments.some(changesTasks) ? "divide the work among several tests" : undefined }];
-}
-
-function needsBaseline({ drill, refused }: CellSpec): boolean {
-  if (drill === undefined || refused.length > 0) return false;
-  return drill.when === "every" || (isAtMessage(drill.when) && drill.waive?.includes("outcome") !== true);
 }
 
 /**
