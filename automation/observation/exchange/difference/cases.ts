@@ -1,6 +1,7 @@
 import type { Exchange } from "../message";
 import type { Action } from "./action";
 import { activityOf, type Activity } from "./actions";
+import { refusalsOfCases } from "./case-refusals";
 import { matchActions, type Matched } from "./match";
 
 /** A test case of a suite. Its name is the same in every cell. */
@@ -48,10 +49,21 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
   const { cases = [] } = here;
   const failed = cases.filter(({ failure }) => failure !== undefined).slice(0, mostCases);
   if (failed.length === 0) return [{ message: here.failure ?? "", records, endsThere: true }];
-  const timed = [timedCases(cases, records.here), timedCases(there.cases ?? [], records.there)];
+  const timed = [timedCases(cases, records.here), timedCases(there.cases ?? [], records.there)] as const;
+  const endings = timed[0]
+    .filter(({ failure }) => failure !== undefined)
+    .slice(0, mostCases)
+    .map((one) => ({
+      ...{ name: one.name, failure: one.failure ?? "" },
+      ...{ earliest: one.to - mostLateness(here, one), latest: one.to + slack.rounding },
+    }));
+  const refusals = refusalsOfCases(endings, records);
   return failed.map(({ name, failure: message = "" }) => {
     const [own, usual] = timed.map((list) => list.find((one) => one.name === name));
     if (own === undefined) return { case: name, message, records, endsThere: name === cases.at(-1)?.name };
+    // Nothing follows the last case, so whatever came after a refusal was its own doing.
+    const refused = own === timed[0].at(-1) ? undefined : refusals.get(name);
+    if (refused !== undefined) return { case: name, message, records: refused, endsThere: true };
     // A very short case may have run before its estimate. What is found there may also be its predecessor's.
     const isOnTime = during(records.here, own, 0).actions.length > 0;
     const refusal = quotedRefusal(possibleActions(here, records.here, own), message);
@@ -73,19 +85,17 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
   });
 }
 
-/**
- * Returns the actions that may be a case's own. Its estimate can be late by all the time that its tool spent outside
- * the cases, which is seconds on a busy machine.
- */
-function possibleActions(
-  { cases = [], started = "" }: Attempt,
-  record: Activity,
-  one: TimedCase,
-): readonly Action[] {
+/** Returns the actions that may be a case's own. */
+function possibleActions(attempt: Attempt, record: Activity, one: TimedCase): readonly Action[] {
+  return during(record, one, mostLateness(attempt, one)).actions;
+}
+
+/** An estimate can be late by all the time that its tool spent outside the cases, which is seconds on a busy machine. */
+function mostLateness({ cases = [], started = "" }: Attempt, one: TimedCase): number {
   const earliest = cases
     .filter((other) => Date.parse(other.started ?? "") < Date.parse(one.started ?? ""))
     .reduce((time, { seconds }) => time + seconds * 1000, Date.parse(started));
-  return during(record, one, Math.max(slack.timestamps, one.from - earliest || 0)).actions;
+  return Math.max(slack.timestamps, Date.parse(one.started ?? "") - earliest || 0);
 }
 
 /** A refusal is a case's own if it was the last reply, and the failure quotes its status. */

@@ -298,6 +298,57 @@ describe("a suite", () => {
     assert.deepEqual(missed, []);
   });
 
+  describe("of quick cases with one request each", () => {
+    type Step = readonly [status: number, failure?: string | undefined, usualStatus?: number];
+    const attempt = (steps: readonly Step[], offset: number): Attempt => {
+      const script = new Script();
+      const cases = steps
+        .map(([status, failure], i) =>
+          script.testCase("abcd"[i]!, () => script.get(`/${"abcd"[i]}`, status), failure),
+        )
+        .map((one) => ({ ...one, started: new Date(Date.parse(one.started!) + offset).toISOString() }));
+      return { exchange: script.end(), cases };
+    };
+    /** Returns the distinct results for estimates that are off by these many milliseconds, as in `b /b`. */
+    const leads = (steps: readonly Step[], offsets = [-10, -1, 0, 1, 4, 30, 600]): string[] => {
+      const usual = steps.map((step): Step => [step[2] ?? 200]);
+      const all = offsets.flatMap((here) =>
+        offsets.map((there) =>
+          ties(explainFailure(attempt(steps, here), attempt(usual, there)))
+            .map((text) => text.replace(/: stopped: .*GET (\S+).*/, " $1"))
+            .join(),
+        ),
+      );
+      return [...new Set(all)];
+    };
+    const fine: Step = [200];
+    const refused: Step = [400, "HTTP Error 400: Bad Request"];
+
+    it("ties a case to its refusal wherever it is in the suite", () => {
+      assert.deepEqual(leads([refused, fine, fine]), ["a /a"]);
+      assert.deepEqual(leads([fine, refused, fine]), ["b /b"]);
+    });
+
+    it("gives cases that quote the same status their refusals in turn", () => {
+      assert.deepEqual(leads([fine, refused, refused, fine]), ["b /b,c /c"]);
+      assert.deepEqual(leads([fine, refused, fine, refused]), ["b /b,d /d"]);
+    });
+
+    it("passes over a neighbour's refusal that has another status, or that both cells got", () => {
+      assert.deepEqual(leads([[404], refused, [400, undefined, 400]]), ["b /b"]);
+    });
+
+    it("chooses between its own refusal and one that a neighbour tolerated only if the failure names it", () => {
+      assert.deepEqual(leads([[400], [400, "400 for http://m:5050/b"], [400], fine]), ["b /b"]);
+      assert.deepEqual(leads([[400], refused, [400], fine], [600]), [""]);
+    });
+
+    it("does not take a line number or another server's status for a neighbour's refusal", () => {
+      for (const failure of ["line 400, in main", "400 for http://registry/pkg"])
+        assert.deepEqual(leads([[400], [200, failure], fine], [0, 600]), [""]);
+    });
+  });
+
   it("says how many failed cases it did not examine", () => {
     const cases = Array.from({ length: 22 }, (_, i) => ({ name: `${i}`, seconds: 0, failure: "no" }));
     assert.match(
