@@ -1,4 +1,5 @@
 import { tlsVariables } from "../containers/tls-settings";
+import { Allowance } from "./allowance";
 import { readingsOf } from "./escapes";
 import { bySyntax, cutLogins, type Found, inCommand, maySuggestValue, quotedInput } from "./in-text";
 import { Matcher, type Occurrence, type Span } from "./matcher";
@@ -11,7 +12,7 @@ const wholeMark = new RegExp(`^${marks.source}$`);
 /** The values that `tls: true` sets, and each cipher. Mesos prints these in its logs, and they are no secret. */
 const ownSettings = new Set(Object.values(tlsVariables).flatMap((value) => [value, ...value.split(":")]));
 
-/** Values up to this length are always remembered. Longer ones share a budget, so that memory stays bounded. */
+/** A value in a message or a setting is always remembered up to this length. Longer ones share a budget. */
 const longValue = 256;
 const longestValue = 64 * 1024;
 const budget = 4 * 1024 * 1024;
@@ -48,6 +49,7 @@ export class SecretFilter {
   readonly #matcher = new Matcher<Entry>();
   readonly #marks = new Map<string, string>();
   readonly #names = new Set<string>();
+  readonly #allowance = new Allowance();
   #published = "";
   #spent = 0;
   #learned: Learned = { declared: [], hidden: [], released: [] };
@@ -193,6 +195,18 @@ export class SecretFilter {
     for (const value of released) this.noteName(value);
   }
 
+  /** Like `hide`, for a value in a text of any length. Beyond the allowance, it is hidden only in this place. */
+  #hideInPassing(value: string, found: Found): string {
+    if (value.length <= longestValue && this.#allowance.covers(found) && this.#isNew(value)) {
+      // In V8, a substring keeps the whole text alive.
+      const [copy, before] = [structuredClone(value), this.size];
+      this.#add({ value: copy, state: "hidden" });
+      this.#learnParts(copy, false);
+      this.#allowance.spend(found, this.size - before);
+    }
+    return this.#marks.get(value) ?? this.mark(value);
+  }
+
   #learnParts(value: string, isData: boolean): void {
     if (/^[\w./+-]*$/.test(value)) return;
     for (const part of [...foundIn(value).map((one) => valueAt(value, one)), ...partsOf(value, isData)])
@@ -239,15 +253,17 @@ export class SecretFilter {
     return found;
   }
 
-  #hits(text: string, found: readonly Found[], hidesQuotes = this.declared.length > 0): Hit[] {
+  #hits(text: string, found: readonly Found[], isCommand = false): Hit[] {
     const hits: Hit[] = [];
     for (const one of found) {
       const value = valueAt(text, one);
-      if (this.shows(one.name, value)) continue;
-      hits.push({ start: one.start, end: one.end, isDeclared: false, mark: this.hide(value) });
+      // A log passes the filter several times, and a mark needs no further work.
+      if (isMark(value) || this.shows(one.name, value)) continue;
+      const mark = isCommand ? this.hide(value) : this.#hideInPassing(value, one);
+      hits.push({ start: one.start, end: one.end, isDeclared: false, mark });
     }
     for (const one of this.#find(text)) if (one.item.state !== "released") hits.push(this.#hit(one));
-    if (hidesQuotes)
+    if (isCommand || this.declared.length > 0)
       for (const span of quotedInput(text)) hits.push({ ...span, isDeclared: false, mark: plainMark });
     return hits;
   }

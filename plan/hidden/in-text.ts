@@ -7,6 +7,8 @@ export interface Found extends Span {
   readonly inUrl?: true;
   /** The name of the variable or label. */
   readonly name?: string | undefined;
+  /** The name of the query parameter. */
+  readonly parameter?: string;
   /** Set if its place says that it is a password or a token, whatever it looks like. */
   readonly isPassword?: true;
 }
@@ -121,7 +123,8 @@ function queryValues(text: string, offset: number): Found[] {
     // A parameter without a name may be a token, and that may end with the padding of base64.
     const from = /^[^=]*=+$/.test(parameter) ? 0 : parameter.indexOf("=") + 1;
     if (from === 0 && (parameter.length < 16 || !isDistinctive(parameter))) return [];
-    return [{ start: offset + index + from, end: offset + index + parameter.length, inUrl: true }];
+    const [start, end] = [offset + index + from, offset + index + parameter.length];
+    return [{ start, end, inUrl: true, parameter: from === 0 ? "?" : parameter.slice(0, from - 1) }];
   });
 }
 

@@ -266,6 +266,41 @@ describe("hiding in text", () => {
   });
 });
 
+describe("a log with a new value in every line", () => {
+  const lines: Readonly<Record<string, (id: string, n: number) => string>> = {
+    "a query": (id) => `GET /jobs?request=${id} 200`,
+    "a query whose names vary": (id, n) => `GET /jobs?p${n}=${id} 200`,
+    "a long query": (id) => `GET /jobs?cursor=${id.repeat(16)} 200`,
+    "a login": (id) => `GET http://jane:${id}@example.com/jobs 200`,
+    "a variable": (id) => JSON.stringify({ name: "REQUEST", value: id }),
+  };
+  for (const [place, line] of Object.entries(lines))
+    it(`stops adding to the filter if it is in ${place}, and secrets stay hidden`, () => {
+      const filter = new SecretFilter().declare(["hunter22"]);
+      const log = (from: number): string =>
+        Array.from({ length: 6000 }, (_, i) => line(`zq7x${from + i}-81fe02c4`, from + i)).join("\n");
+      assert.ok(!filter.text(log(0)).includes("zq7x"));
+      const { size } = filter;
+      assert.ok(!filter.text(log(6000)).includes("zq7x"));
+      assert.equal(filter.size, size);
+
+      const [token, long, logged] = ["t0k3n-4f1c9a", "k3y-".repeat(300), "zq7x11999-81fe02c4"];
+      filter.text(`GET /jobs?access_token=${token}`);
+      hideInJson([variable("KEY", long), { uris: [`http://example.com/a?request=${logged}`] }], filter);
+      for (const value of ["hunter22", token, long, logged]) assert.equal(filter.text(value), "[secret]");
+    });
+
+  it("leaves room for the values of other parameters, and keeps equal marks for equal values", () => {
+    const filter = keyedFilter(newKey());
+    for (let i = 0; i < 6000; i++) filter.text(`GET /jobs?request=zq7x${i}-81fe02c4`);
+    const [id, signature] = [filter.mark("zq7x-last-81fe"), filter.mark("9c1f77ab03de")];
+    assert.equal(
+      filter.text("GET /jobs?request=zq7x-last-81fe&sig=9c1f77ab03de with 9c1f77ab03de"),
+      `GET /jobs?request=${id}&sig=${signature} with ${signature}`,
+    );
+  });
+});
+
 describe("a declared secret", () => {
   it("hides every part that the same value hides without being declared", () => {
     const wrappers = [
