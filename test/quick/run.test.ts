@@ -9,7 +9,9 @@ describe("mesos-matrix run", () => {
   withImages();
 
   it("runs the quickstart matrix successfully on real Mesos", async () => {
-    const { code, stdout, stderr } = await cli(["run", "examples/quickstart.yaml"]);
+    using scratch = new Scratch();
+    const out = ["--out", `${scratch.path}/runs`];
+    const { code, stdout, stderr } = await cli(["run", "examples/quickstart.yaml", ...out]);
     assert.equal(code, 0, stderr + stdout);
     for (const version of ["1.4.3", "1.8.1", "1.11.0-rc1"]) {
       assert.match(stdout, new RegExp(`^✓ +mesos=${version.replaceAll(".", "\\.")} +passed`, "m"));
