@@ -29,6 +29,10 @@ const longest = [
   "test/integration/library.test.ts",
   "test/integration/stored.test.ts",
   "test/integration/shrink.test.ts",
+  "test/sweeps/trial.test.ts",
+  "test/sweeps/slow-restart.test.ts",
+  "test/sweeps/example.test.ts",
+  "test/sweeps/mistakes.test.ts",
 ];
 
 /** The unit test files that take several seconds, slowest first. They are assigned to cores before the faster files. */
