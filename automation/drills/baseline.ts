@@ -36,17 +36,19 @@ export async function observeBaseline(
     await poll(look, (limit - Date.now()) / 1000, stopped, { isGentle: true, pauseMilliseconds: 500 });
   };
   await until((messages) => messages.length > 0, Math.max(halfTime, Date.now() + drill.recovery * 1000));
-  // A step includes another start of the scheduler.
-  const linger = Math.min(Date.now() - started, drill.recovery * 1000) + lingerSeconds(drill) * 1000;
   const latestRest = Math.max(halfTime, Date.now() + (timeout / 2) * 1000);
   if (drill.work === undefined) {
     say("waiting for the framework's first launch");
     const limit = Date.now() + Math.max(drill.recovery, firstLaunchSeconds) * 1000;
-    await until((messages) => messages.some((one) => launchedIn(one).length > 0), Math.min(limit, halfTime));
+    await until((messages) => messages.some(isLaunch), Math.min(limit, halfTime));
   } else {
     say(`waiting ${drill.work} s for the framework's work`);
     await until(() => false, Date.now() + drill.work * 1000);
   }
+  // A step includes another start of the scheduler, up to its first launch.
+  const first = (await observer.messages()).find(isLaunch);
+  const startUp = first === undefined ? 0 : Date.parse(first.at) - started;
+  const linger = Math.min(startUp, drill.recovery * 1000) + lingerSeconds(drill) * 1000;
   const workEnds = Math.min(Date.now() + drill.recovery * 1000, latestRest);
   await until((messages) => Date.now() >= activityOf(messages).rests, workEnds);
   const atRest = await observer.footprint();
@@ -68,4 +70,8 @@ export async function observeBaseline(
     gap: observer.gap(),
     footprints: drilled && ended && { drilled, ended },
   };
+}
+
+function isLaunch(message: Message): boolean {
+  return launchedIn(message).length > 0;
 }

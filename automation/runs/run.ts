@@ -22,6 +22,7 @@ import type { RunOptions } from "./run-options";
 import { scheduleCells, testSlots, type Work } from "./scheduling/schedule";
 import { forBaselines, readBaselines, withBaseline } from "./baselines/baseline-runs";
 import { baselineCells, planCells, type Baselines } from "./baselines/cells";
+import { coverageNote } from "./baselines/coverage";
 import { hideInRun } from "./hide-secrets";
 
 export type { RunOptions };
@@ -81,8 +82,8 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
     planned.total,
   );
   noteLimits(run, cells.length);
-  new Set(cells.flatMap(({ cell }) => cell.omittedSteps ?? [])).forEach((text) =>
-    run.note(run.filter.sentence(text)),
+  new Set(cells.flatMap(({ cell }) => [...coverageNote(cell), ...(cell.omittedSteps ?? [])])).forEach(
+    (text) => run.note(run.filter.sentence(text)),
   );
   run.emit({ kind: "started", run: run.id, total: cells.length, slots: room.slots });
   const noteUntested = (untested: readonly CellResult[]): void => {

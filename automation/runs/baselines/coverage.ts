@@ -1,9 +1,13 @@
 // Describes the messages of two baselines at which a sweep causes no fault. Pure.
 import type { Step } from "../../../config/drills/drill-spec";
 import { numberedStep, stepText } from "../../../config/drills/message-moment";
+import { count } from "../../../plan/changes/wording";
 import type { BaselineFacts, TakenStep } from "../../observation/claims/baseline-facts";
+import { durationOf } from "../../observation/claims/outcome/claim";
+import { tallyOf } from "../../observation/claims/outcome/compare-work";
 import { matchWork, type Pair } from "../../observation/claims/outcome/work";
 import { aboutSweep } from "../../report/summary";
+import type { RunCell } from "../planned-cells";
 
 export interface Omission {
   readonly text: string;
@@ -75,6 +79,15 @@ export function omissionsOf(baselines: Pair<BaselineFacts>, novel: Pair<Readonly
       "repetitions for the same work, which a drill can name with occurrence",
     ),
   ];
+}
+
+/** Says how much of the test a step's sweep has seen. Only the user can tell whether more work would have followed. */
+export function coverageNote({ expected }: RunCell): string[] {
+  if (expected?.isSwept !== true || "unknown" in expected.outcome) return [];
+  const { drilled } = expected.outcome;
+  const { ran, killed, running } = tallyOf(drilled[0].launches);
+  const tasks = `${count(ran, "task")} launched, ${killed} killed, ${running} still running`;
+  return [`the sweep covers ${Math.round(durationOf(drilled) / 1000)} s of the test: ${tasks}`];
 }
 
 export function changesTasks({ type }: Step): boolean {

@@ -508,6 +508,11 @@ describe("a step's wait for its outcome", () => {
     );
   });
 
+  it("lasts after a restart for as long as the baselines took to launch anything", () => {
+    const slow = finishes(12, "load.1");
+    assert.deepEqual([waits(slow, job, 15), waits(slow, job, 19)], [true, false]);
+  });
+
   it("ends with the recovery time, unless the scheduler has only just come back", () => {
     assert.deepEqual([waits(job, [], 70), waits(job, [], 70, { back: 60 })], [false, true]);
   });

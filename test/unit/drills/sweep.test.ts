@@ -11,6 +11,7 @@ import {
   maxSteps,
   planCells,
 } from "../../../automation/runs/baselines/cells";
+import { coverageNote } from "../../../automation/runs/baselines/coverage";
 import { baselineOf, type Baseline } from "../../../automation/runs/baselines/learn";
 import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { verdictTable } from "../../../automation/report/formats/table";
@@ -110,6 +111,21 @@ describe("a sweep", () => {
         "\n  write work: 40s in the drill, and have the test do its work before it waits for that file" +
         "\n  --strict fails for this, unless the drill has waive: [coverage]",
     ]);
+  });
+
+  it("says how much of the test it covers", () => {
+    assert.deepEqual(coverageNote(cellsAfter(sweep, lesson(usual))[0]!), [
+      "the sweep covers 20 s of the test: 1 task launched, 0 killed, 1 still running",
+    ]);
+  });
+
+  it("takes the length of the work, which must fit into the test, and a waiver of its coverage", () => {
+    const [cell] = withDrill("{ when: every, work: 1m, waive: [coverage] }").cells;
+    assert.equal(cell?.drill?.work, 60);
+    assert.deepEqual(cellsAfter(cell, lesson(subscribe(0)))[0]?.omittedSteps, [
+      "the sweep leaves out launches, because the runs without a fault had none",
+    ]);
+    assert.throws(() => withDrill("{ when: every, work: 2h }"), /the work takes 7200 s/);
   });
 
   it("has no note on idle offers", () => {

@@ -51,6 +51,7 @@ export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
   if (open.length > 0 && !open.some(({ nature }) => nature === "final")) return true;
   const { rests, hasUnheardTask } = activityOf(messages);
   const back = recoveredAt(facts);
+  if (open.length === 0 && step.taken < back + warmUpOf(facts) + quiet) return true;
   if (step.taken > back + longestUnrest) return false;
   // A scheduler that has lost sight of a task may yet time out and replace it.
   if (open.length === 0 && hasUnheardTask && step.taken < horizonOf(facts, "drilled", step, "uptime"))
@@ -186,6 +187,13 @@ function recoveredAt({ fault, messages }: StepFacts): number {
   const again = messages.find(({ type, at }) => type === "SUBSCRIBED" && Date.parse(at) > fault.started);
   if (again === undefined) return fault.name === "scheduler-dies" ? Infinity : fault.ended;
   return Math.max(fault.ended, Date.parse(again.at));
+}
+
+/** A scheduler that waits between subscribing and its first launch may do so after a restart too. */
+function warmUpOf({ expected, fault, recovery }: StepFacts): number {
+  if (fault.name !== "scheduler-dies") return 0;
+  const waits = expected.drilled.map(({ began, launches }) => (launches[0]?.at ?? began) - began);
+  return Math.min(...waits, recovery * 1000);
 }
 
 /** After a lost acknowledgement, Mesos repeats the update, and the scheduler may then act on it a second time. */

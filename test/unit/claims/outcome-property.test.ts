@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
+import * as fc from "fast-check";
+import { outcomeClaim } from "../../../automation/observation/claims/outcome/claim";
+import type { Fault } from "../../../automation/observation/claims/outcome/fault";
+import type { Message } from "../../../automation/observation/exchange/message";
+import { type Guarantee, guarantees } from "../../../config/drills/drill-spec";
+import { observed } from "./footprints";
+import {
+  anyPauses,
+  anyPiece,
+  brokenConnection,
+  crashSecond,
+  type Piece,
+  truthOf,
+  usual,
+  wireOf,
+} from "./histories";
+import { subscribe } from "./wire";
+
+const recovery = 90;
+const anyDowntime = fc.integer({ min: 1, max: recovery });
+const anyHistory = fc.record({
+  pieces: fc.array(anyPiece, { minLength: 1, maxLength: 3 }),
+  guarantee: fc.constantFrom(...guarantees),
+  baselines: fc.tuple(anyPauses, anyPauses),
+  pauses: anyPauses,
+  downtime: anyDowntime,
+});
+type History = typeof anyHistory extends fc.Arbitrary<infer Value> ? Value : never;
+
+function crashIn(messages: readonly Message[]): Fault {
+  const time = crashSecond * 1000;
+  return {
+    name: "scheduler-dies",
+    when: { kind: "call", type: "ACCEPT", occurrence: 1, delivery: "after" },
+    message: messages.findLast(({ at }) => Date.parse(at) < time),
+    lost: messages.filter(({ connection }) => connection === brokenConnection),
+    started: time,
+    ended: time,
+  };
+}
+
+function claimOn({ pieces, guarantee, baselines, pauses, downtime }: History) {
+  const baseline = (own: number[]) =>
+    observed({
+      wire: [
+        ...subscribe(0),
+        ...wireOf(
+          pieces.map(({ kind }) => usual[kind]),
+          own,
+        ),
+      ],
+    });
+  const [a, b] = [baseline(baselines[0]), baseline(baselines[1])];
+  const back = crashSecond + downtime;
+  const wire = [
+    ...subscribe(0),
+    ...subscribe(back),
+    ...wireOf(
+      pieces.map(({ script }) => script),
+      pauses,
+      back,
+    ),
+  ];
+  const { messages, drilled, ended } = observed({ wire, drilled: back + 15 }, crashIn);
+  const expected = { drilled: [a.drilled, b.drilled], ended: [a.ended, b.ended] } as const;
+  return outcomeClaim({ expected, fault: crashIn(messages), messages, guarantee, recovery }, drilled, ended);
+}
+
+function isUsual({ kind, script }: Piece): boolean {
+  return isDeepStrictEqual(truthOf(script), truthOf(usual[kind]));
+}
+
+function keeps(guarantee: Guarantee, piece: Piece): boolean {
+  if (piece.kind !== "job" || guarantee === "exactly-once") return isUsual(piece);
+  const { completed } = truthOf(piece.script);
+  return guarantee === "at-least-once" ? completed >= 1 : completed <= 1;
+}
+
+describe("the outcome of a generated history", () => {
+  it("passes only if the work kept its guarantee, and reports no difference only if there is none", () => {
+    const verdicts = { passed: 0, failed: 0 };
+    fc.assert(
+      fc.property(anyHistory, (history) => {
+        const { pieces, guarantee } = history;
+        const { outcome, message } = claimOn(history);
+        const wanted = pieces.every((piece) => keeps(guarantee, piece)) ? "passed" : "failed";
+        verdicts[wanted]++;
+        assert.equal(outcome, wanted, message);
+        const isSame = pieces.every((piece) => isUsual(piece) && !piece.script.includes("vanish"));
+        assert.equal(message.startsWith("nothing differs"), isSame, message);
+        const offered = guarantees.find((one) => message.includes(`guarantee: ${one}`));
+        assert.ok(offered === undefined || pieces.every((piece) => keeps(offered, piece)), message);
+      }),
+      { numRuns: 500 },
+    );
+    assert.ok(Math.min(verdicts.passed, verdicts.failed) > 100, JSON.stringify(verdicts));
+  });
+
+  it("does not depend on the downtime, or on the order of independent messages", () => {
+    fc.assert(
+      fc.property(anyHistory, anyPauses, (history, pauses) => {
+        const { outcome } = claimOn(history);
+        assert.equal(claimOn({ ...history, downtime: 0.1 }).outcome, outcome);
+        assert.equal(claimOn({ ...history, pauses }).outcome, outcome);
+      }),
+    );
+  });
+});
