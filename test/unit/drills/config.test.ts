@@ -116,7 +116,7 @@ describe("drill config in a matrix file", () => {
       "a waiver for an unknown claim",
       withKey(three, "drill: { name: agent-lost, waive: [tasks, «orphans] }"),
       /is not the id of a claim/,
-      /leader, subscription, tasks, updates, strays, whole, outcome, repeats, .* or offers/,
+      /leader, subscription, tasks, updates, strays, whole, outcome, repeats, .* offers or coverage/,
     ],
     [
       "a waiver that is not a list",
