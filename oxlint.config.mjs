@@ -208,9 +208,9 @@ export default defineConfig({
     within("clusters/warm", "reset", allowing(removing)),
     within("clusters/inventory", "ownership", allowing(expiring)),
     within("clusters/inventory", "{holds/hold,holds/earlier-locks,login-files}", allowing(locking)),
-    // These lock something other than a cluster: an image build, a run's folder, and the caretakers' slots.
+    // These lock something other than a cluster: an image build, an upload, a run's folder, and the caretakers' slots.
     within("clusters/pulumi", "plugins", allowing(locking)),
-    within("clusters/images", "one-builder", allowing(locking)),
+    within("clusters/images", "{one-builder,upload/spool}", allowing(locking)),
     within("runs", "run-context", allowing(locking)),
     within("clusters/warm", "{slots,caretaker-main}", allowing(locking)),
     // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.

@@ -77,6 +77,7 @@ export interface DockerImage {
   readonly Architecture: string;
   readonly Variant?: string;
   readonly Created?: string;
+  readonly Size?: number;
   readonly Metadata?: { readonly LastTagTime?: string } | null;
   readonly RootFS: { readonly Layers?: readonly string[] | null };
   readonly Config?: {

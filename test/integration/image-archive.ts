@@ -28,7 +28,13 @@ export async function loadImage(
     const manifest = [{ Config: "config.json", RepoTags: [name], Layers: names }];
     writeFileSync(path.join(folder, "manifest.json"), JSON.stringify(manifest));
     const archive = path.join(folder, "image");
-    await pack(folder, archive, ["--dereference", "manifest.json", "config.json", ...names]);
+    await pack(folder, archive, [
+      "--dereference",
+      "--hard-dereference",
+      "manifest.json",
+      "config.json",
+      ...names,
+    ]);
     await docker(["load", "--input", archive], { engine, timeout: 600 });
   } finally {
     rmSync(folder, { recursive: true });

@@ -58,6 +58,14 @@ export class LabNetwork {
     this.#inSwitch("link", "set", `h${n}`, state);
   }
 
+  /** Limits the traffic to host `n` to a rate such as `4mbit`, until the end of the scope. */
+  throttle(n: number, rate: string): Disposable {
+    const queue = (verb: string, ...args: string[]): void =>
+      void run("tc", "-n", this.#switch, "qdisc", verb, "dev", `h${n}`, "root", ...args);
+    queue("add", "tbf", "rate", rate, "burst", "128kb", "latency", "400ms");
+    return { [Symbol.dispose]: () => queue("del") };
+  }
+
   /** Creates a network namespace that acts as an outside machine on another subnet, and returns its name. */
   outsider(): string {
     const out = this.#outside;

@@ -34,8 +34,9 @@ async function carryOut(
       const peers = cluster === undefined ? [] : recordedHosts(cluster);
       // Pulumi passes on what this command printed the last time.
       const earlierId = /^sha256:\w+$/.exec(process.env.PULUMI_COMMAND_STDOUT ?? "")?.[0];
-      const delivery = { say, signal, registry, peers, earlierId };
-      const delivered = await deliver({ id, reference }, { key: host.key, engine: link.engine }, delivery);
+      const delivery = { say, signal, registry, peers, earlierId, cluster };
+      const to = { key: host.key, engine: link.engine, machine: `${host.login.address}:${host.login.port}` };
+      const delivered = await deliver({ id, reference }, to, delivery);
       if (delivered.id !== id) process.stdout.write(delivered.id);
     } finally {
       await link.close();

@@ -3,29 +3,19 @@ import { PreconditionError } from "../../../engine/precondition";
 import type { SshHostPlan } from "../../../plan/types";
 import { type Engine, onHosts } from "../inventory/all-engines";
 import { buildPrefix } from "./build/docker-build";
-import { findImage, loadedImages, withLoadRetry } from "./engine-images";
-import { dockerSource } from "../../../engine/docker-source";
-import { type WorkOptions, dockerStream } from "../../../engine/docker-stream";
+import { findImage } from "./engine-images";
 import { enginePlatform, samePlatform } from "./platform";
 import type { Registry } from "./registry/login";
 import { findPinned } from "./on-hosts";
-import { measured } from "./transfer-progress";
 import { isConverted } from "./registry/schema-1/converted-name";
 import { pull } from "./registry/pull";
-
-/** A machine whose engine needs an image. */
-export interface ImageHost {
-  /** The host's name, as shown in messages. */
-  readonly key: string;
-  /** The address of the host's Docker engine, in the docker client's format. */
-  readonly engine: string;
-}
+import { type ImageHost, upload, type UploadOptions } from "./upload/upload";
 
 /** The image fields that are needed to deliver an image to a host. */
 type Deliverable = Pick<ResolvedImage, "id" | "reference">;
 
 /** Options for delivering images to other hosts. */
-export interface Delivery extends WorkOptions {
+export interface Delivery extends UploadOptions {
   /** The registry that the host tries to pull from before the image is uploaded. */
   readonly registry: Registry | undefined;
   /** The address of the engine that has the image. Default: this machine's. */
@@ -44,9 +34,6 @@ export interface Delivered {
   readonly how: "present" | "pulled" | "sent";
   readonly id: string;
 }
-
-/** The timeout for sending one image, in seconds. */
-const sendTimeout = 1800;
 
 /**
  * Delivers an image to a host's engine, unless the image is already there. The host pulls the image if it can reach the
@@ -79,7 +66,9 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
     say(`its engine cannot pull from the registry (${failure?.engineMessage ?? "it got a different image"})`);
   }
   say(`sending ${reference}`);
-  const sent = await idOnHost(await withLoadRetry(() => send(image, host, { ...delivery, say })));
+  // Send the image by name if the name still refers to it, because `docker image prune` removes unnamed images.
+  const name = (await findImage(reference, delivery.from))?.id === id ? reference : id;
+  const sent = await idOnHost(await upload({ id, name, engine: delivery.from }, host, delivery));
   if (sent !== undefined) return { how: "sent", id: sent };
   throw new PreconditionError(`host ${host.key} received ${reference}, but its engine does not have it`);
 }
@@ -116,22 +105,4 @@ async function refuseOtherPlatform(
   throw new PreconditionError(
     `host ${key} runs ${platform} containers, but ${reference} is for ${own}\nuse hosts of one architecture`,
   );
-}
-
-/** Uploads the image, and returns the names under which the host's engine loaded it. */
-async function send(image: Deliverable, { engine }: ImageHost, delivery: Delivery): Promise<string[]> {
-  // Send the image by name if the name still refers to it, because `docker image prune` removes unnamed images.
-  const named = (await findImage(image.reference, delivery.from))?.id === image.id;
-  const name = named ? image.reference : image.id;
-  const saved = dockerSource(["save", name], { engine: delivery.from });
-  const stdin = saved.output.pipe(measured(`sending ${image.reference}`, undefined, delivery.say));
-  const { signal } = delivery;
-  try {
-    return loadedImages(await dockerStream(["load"], { engine, timeout: sendTimeout, signal, stdin }));
-  } catch (error) {
-    const failure = await saved.failure();
-    throw failure === undefined ? error : new Error(`docker save ${name}: ${failure.stderr}`);
-  } finally {
-    saved.end();
-  }
 }

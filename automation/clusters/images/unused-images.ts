@@ -6,6 +6,7 @@ import { LABEL } from "../../../plan/labels";
 import { localPlan } from "../inventory/deployed";
 import { programClusterNames, programPlan } from "../inventory/program-record";
 import { stackNames } from "../pulumi/stack-folder";
+import { inBatches } from "../../system/in-batches";
 import { buildPrefix } from "./build/docker-build";
 
 /** An image that only we have named, and that no container or cluster needs. */
@@ -101,12 +102,4 @@ async function addedBytes(images: readonly DockerImage[]): Promise<number[]> {
     }
     return bytes;
   });
-}
-
-/** An engine may have thousands of images, and each query takes a connection or a process. */
-async function inBatches<T, R>(all: readonly T[], query: (some: readonly T[]) => Promise<R[]>): Promise<R[]> {
-  const size = 8;
-  const found: R[] = [];
-  for (let at = 0; at < all.length; at += size) found.push(...(await query(all.slice(at, at + size))));
-  return found;
 }

@@ -99,7 +99,7 @@ describe("containerd image store support", () => {
         "image inspect": print(classic),
         save: "printf 'tar;'",
         "--host unix:///racing version": `echo '{"Os":"linux","Arch":"amd64"}'`,
-        "--host unix:///racing load": loadsSecondTime,
+        "--host unix:///racing load": loadsSecondTime.replace("cat", "gunzip"),
         "--host unix:///racing image inspect": onceLoaded,
       });
       const image = { id: classic.Id, reference: "my/mesos:1" };
