@@ -16,6 +16,7 @@ export = (): Promise<object> => {
     marathons: cluster.marathonUrls,
     mesosDns: cluster.mesosDns,
     loadBalancer: cluster.loadBalancer,
+    connect: cluster.connectCommand,
     hosts: cluster.hosts,
     scheme: cluster.scheme,
     caCertificate: cluster.caCertificate,

@@ -44,6 +44,7 @@ export {
   type UpOptions,
   type UpResult,
 } from "./lasting-cluster";
+export { connectCluster, type ClusterConnection } from "./connection";
 export type { Danger, DangerId } from "../../mesos/dangers";
 export type { Change } from "../../plan/changes/types";
 

@@ -33,6 +33,11 @@ export class Cluster extends ClusterResource {
   declare readonly leader: pulumi.Output<string>;
   /** The URL of the master that was leading when the cluster became ready. */
   declare readonly leaderUrl: pulumi.Output<string>;
+  /**
+   * The command that opens these URLs in a browser, through the hosts' firewall. Export it beside them. Undefined for a
+   * local cluster.
+   */
+  declare readonly connectCommand: pulumi.Output<string | undefined>;
   /** Every container by node: `zookeeper-1`, `master-1`, `agent-1`, ... */
   declare readonly containers: pulumi.Output<Readonly<Record<string, docker.Container>>>;
   /** The cluster's Docker network. Undefined on other machines, where containers use the host's network. */

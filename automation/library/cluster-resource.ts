@@ -10,6 +10,7 @@ import { valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
 import { expectedFailure } from "../../engine/failure";
 import type { ClusterInputs } from "../../plan/cluster-inputs";
+import { connectCommandOf } from "../../plan/connect-command";
 import { storePlan } from "../clusters/change/store-plan";
 import { rememberState } from "../clusters/inventory/deployed";
 import { refusal } from "../clusters/pulumi/program-refusal";
@@ -64,7 +65,7 @@ const releasedOutputs = [
   ...["zookeeper", "leader", "containers", "network"],
   ...["scheme", "caCertificate", "clientCertificate", "login", "containerAddresses"],
 ] as const;
-const allOutputs = [...releasedOutputs, "mesosVersion", "leaderUrl", "hosts"] as const;
+const allOutputs = [...releasedOutputs, "mesosVersion", "leaderUrl", "hosts", "connectCommand"] as const;
 
 /** Defines a cluster that is planned and declared once its settings are resolved and its hosts are reachable. */
 export function fromSettings(
@@ -146,6 +147,7 @@ async function declareChildren(
     mesosVersion: spec.masters.version,
     leaderUrl: nodes.leader.apply((key) => nodes.masterUrls[key]),
     hosts: prepared.machines?.pool,
+    connectCommand: connectCommandOf(args.plan),
   };
   return { outputs, ready, plan: args.plan, update: args.update };
 }

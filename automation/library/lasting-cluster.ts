@@ -76,7 +76,7 @@ export interface UpResult {
   readonly endpoints: Endpoints;
   /**
    * The URL of the master that was leading when the cluster became ready. On other machines, the managed firewall admits
-   * only the cluster's own hosts, so use `mesos-matrix connect` from here.
+   * only the cluster's own hosts, so use the `leaderUrl` of {@link connectCluster}, or run `endpoints.connectCommand`.
    */
   readonly leaderUrl: string;
 }
@@ -193,10 +193,7 @@ export async function upCluster(cluster: ClusterSource, options: UpOptions = {})
  * @throws ClusterError if something could not be removed
  */
 export async function destroyCluster(name: string, options: DestroyOptions = {}): Promise<boolean> {
-  checkArgument("destroyCluster", "name", name, {
-    wanted: "the cluster's name, as upCluster returns it",
-    accepts: (value) => typeof value === "string" && nameRule(value) === undefined,
-  });
+  checkClusterName("destroyCluster", name);
   checkArgument("destroyCluster", "options", options, destroyOptions);
   const { signal, giveUp, warn, working } = scriptCaller(options);
   signal.throwIfAborted();
@@ -212,6 +209,13 @@ export async function destroyCluster(name: string, options: DestroyOptions = {})
   if (left.length === 0) return existed;
   signal.throwIfAborted();
   throw new ClusterError("not-removed", `could not be removed: ${left.join(", ")}`);
+}
+
+export function checkClusterName(call: string, name: string): void {
+  checkArgument(call, "name", name, {
+    wanted: "the cluster's name, as upCluster returns it",
+    accepts: (value) => typeof value === "string" && nameRule(value) === undefined,
+  });
 }
 
 function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): ClusterSpec {

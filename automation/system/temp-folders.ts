@@ -23,8 +23,8 @@ export function avoidFullTmpdir(): void {
 }
 
 /** Creates a temporary folder. The caller must remove it. If the caller crashes, `gc` removes it. */
-export function tempFolder(kind: string): string {
-  const folder = mkdtempSync(path.join(os.tmpdir(), `${prefix}${kind}-`));
+export function tempFolder(kind: string, parent = os.tmpdir()): string {
+  const folder = mkdtempSync(path.join(parent, `${prefix}${kind}-`));
   try {
     writeFileSync(path.join(folder, marker), ownProcess());
   } catch (error) {
@@ -36,8 +36,8 @@ export function tempFolder(kind: string): string {
 }
 
 /** Creates a temporary folder that is removed at the end of its scope, or as soon as this process dies. */
-export function guardedFolder(kind: string): Disposable & { readonly path: string } {
-  const folder = path.resolve(tempFolder(kind));
+export function guardedFolder(kind: string, parent?: string): Disposable & { readonly path: string } {
+  const folder = path.resolve(tempFolder(kind, parent));
   const guard = startGuard(["rm", "-rf", folder]);
   return {
     path: folder,
@@ -62,7 +62,7 @@ export function abandonedTempFolders(): string[] {
 }
 
 export function removeTempFolder(folder: string): void {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 }
 
 function ownerOf(folder: string): string | undefined {

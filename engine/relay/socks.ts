@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 
-// A minimal SOCKS 5 server (RFC 1928). Like `ssh -D`, it supports CONNECT without authentication.
+// A minimal SOCKS 5 server and client (RFC 1928). Like `ssh -D`, it supports CONNECT without authentication.
 const version = 5;
 const noAuthentication = 0;
 const connectCommand = 1;
@@ -23,6 +23,24 @@ export async function readSocksRequest(client: Socket): Promise<{ host: string; 
       : (await read(client, (await read(client, 1)).readUInt8())).toString("latin1");
   if (!/^[\w.-]+$/.test(host)) throw new Error("not a host name");
   return { host, port: (await read(client, 2)).readUInt16BE() };
+}
+
+/** Whether a new connection starts like SOCKS 5. Its first byte stays readable. */
+export async function speaksSocks(client: Socket): Promise<boolean> {
+  const first = await read(client, 1);
+  client.unshift(first);
+  return first[0] === version;
+}
+
+/** Asks a proxy for a connection, and leaves its reply unread. */
+export async function sendSocksRequest(
+  proxy: Socket,
+  { host, port }: { host: string; port: number },
+): Promise<void> {
+  proxy.write(Buffer.from([version, 1, noAuthentication]));
+  await read(proxy, 2);
+  const name = [addressType.name, host.length, ...Buffer.from(host, "latin1")];
+  proxy.write(Buffer.from([version, connectCommand, 0, ...name, port >> 8, port & 0xff]));
 }
 
 export function socksReply(outcome: keyof typeof replyCode): Buffer {

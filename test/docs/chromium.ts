@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
+import { until } from "../integration/until";
 
 /** One tab of a headless Chromium. Set CHROMIUM if the browser is not called `chromium` on your PATH. */
 export interface Browser extends AsyncDisposable {
@@ -17,27 +18,45 @@ export interface Browser extends AsyncDisposable {
   screenshot(top: number, bottom: number, scale?: number): Promise<Buffer>;
 }
 
+interface Target {
+  readonly targetId: string;
+  readonly url?: string;
+}
+
 interface Reply {
   readonly id?: number;
   readonly result?: unknown;
   readonly error?: { readonly message: string };
 }
 
+export const headlessArguments = [
+  ...["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--hide-scrollbars"],
+  ...["--disable-background-networking", "--disable-component-update", "--disable-sync"],
+  // Disable Chromium's sandbox when running as root, because Chromium otherwise refuses to start.
+  ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
+  "--remote-debugging-pipe",
+];
+
 export async function startBrowser(): Promise<Browser> {
   const profile = mkdtempSync(path.join(tmpdir(), "chromium-"));
-  const args = [
-    ...["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--hide-scrollbars"],
-    ...["--disable-background-networking", "--disable-component-update", "--disable-sync"],
-    // Disable Chromium's sandbox when running as root, because Chromium otherwise refuses to start.
-    ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
-    ...[`--user-data-dir=${profile}`, "--remote-debugging-pipe"],
-  ];
+  const args = [...headlessArguments, `--user-data-dir=${profile}`];
   const child = spawn(process.env.CHROMIUM ?? "chromium", args, {
     stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"],
   });
   await once(child, "spawn");
-  const exited = once(child, "exit");
-  const [commands, replies] = [child.stdio[3] as Writable, child.stdio[4] as Readable];
+  const exited = once(child, "exit").then(() =>
+    rmSync(profile, { recursive: true, force: true, maxRetries: 5 }),
+  );
+  return control(child.stdio[3] as Writable, child.stdio[4] as Readable, exited);
+}
+
+/** Controls a running Chromium through its debugging pipe: the tab that shows `url`, or by default a new one. */
+export async function control(
+  commands: Writable,
+  replies: Readable,
+  exited: Promise<unknown>,
+  url?: string,
+): Promise<Browser> {
   const waiting = new Map<number | undefined, (reply: Reply) => void>();
   let rest = "";
   replies.setEncoding("utf8").on("data", (text: string) => {
@@ -54,9 +73,15 @@ export async function startBrowser(): Promise<Browser> {
     if (error !== undefined) throw new Error(`${method}: ${error.message}`);
     return result as Result;
   };
-  const target = await request<object>("Target.createTarget", { url: "about:blank" });
+  const existing = async (): Promise<Target | undefined> =>
+    (await request<{ targetInfos: Target[] }>("Target.getTargets", {})).targetInfos.find(
+      (one) => one.url === url,
+    );
+  const { targetId } = await (url === undefined
+    ? request<Target>("Target.createTarget", { url: "about:blank" })
+    : until(`a tab with ${url}`, existing, 180, 250));
   const { sessionId } = await request<{ sessionId: string }>("Target.attachToTarget", {
-    ...target,
+    targetId,
     flatten: true,
   });
 
@@ -95,7 +120,6 @@ export async function startBrowser(): Promise<Browser> {
     async [Symbol.asyncDispose]() {
       await request("Browser.close", {}).catch(() => undefined);
       await exited;
-      rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
     },
   };
 }

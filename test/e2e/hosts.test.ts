@@ -69,6 +69,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     assert.doesNotMatch(up.stderr, /h[1-4]: sending/);
     const found = await ids();
     assert.equal(found.size, 11);
+    assert.ok(up.stdout.includes(`mesos-matrix connect ${name} --open`), up.stdout);
     const leader = /leading master (master-\d)/.exec(up.stdout)?.[1] ?? "";
     assert.match(
       up.stdout,
@@ -139,6 +140,40 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     connected.child.kill("SIGINT");
     assert.equal((await connected.ended).code, 0);
     await assert.rejects(fetch(`${page[1] ?? ""}/health`));
+  });
+
+  it("leads from the start page of connect to a standby, and on to the leader's advertised address", async () => {
+    const connected = start(["bin/mesos-matrix", "connect", name], { seconds: 300 });
+    let printed = "";
+    connected.child.stdout?.on("data", (chunk: string) => (printed += chunk));
+    try {
+      const startPage = await until("the start page", () => /3\. open (\S+)\n/.exec(printed)?.[1], 120);
+      const text = async (file: string): Promise<string> => (await fetch(startPage + file)).text();
+      const [, standby = ""] = /href="([^"]+)".*standby/.exec(await text("")) ?? [];
+      const [, proxy = ""] = /SOCKS5 ([\d.:]+)/.exec(await text("proxy.pac")) ?? [];
+      const state = await finish([
+        "curl",
+        "-sSL",
+        "--noproxy",
+        "",
+        "--socks5-hostname",
+        proxy,
+        `${standby}state`,
+      ]);
+      assert.match(state.stdout, /"elected_time"/, state.stderr);
+      const listeners = await finish(["ss", "-Hltn", `sport = :${new URL(startPage).port}`]);
+      assert.ok(listeners.stdout.includes(proxy), listeners.stdout);
+    } finally {
+      connected.child.kill("SIGINT");
+      await connected.ended;
+    }
+  });
+
+  it("names connect beside the addresses that env prints", async () => {
+    const { code, stdout, stderr } = await cli(["env", name]);
+    assert.equal(code, 0, stderr);
+    assert.match(stdout, /^(?:export .*\n)+$/);
+    assert.ok(stderr.includes(`mesos-matrix connect ${name} -- CMD`), stderr);
   });
 
   it('succeeds on a second "up" if a Docker engine died during the first attempt @long', async () => {

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import {
   type ClusterSettings,
   clusterSpec,
+  connectCluster,
   destroyCluster,
   previewCluster,
   startCluster,
@@ -93,11 +94,16 @@ needsLab.describe("a script's plain settings with an SSH host @long", function (
     assert.equal(await onHost(), "");
   });
 
-  it("create, preview and destroy a lasting cluster", async () => {
+  it("create, reach, preview and destroy a lasting cluster", async () => {
     const lasting = { ...settings, name: uniqueName("up-ssh") };
     try {
-      const { leaderUrl } = await upCluster(lasting);
+      const { leaderUrl, endpoints } = await upCluster(lasting);
       assert.equal(new URL(leaderUrl).hostname, lab.host(1).address);
+      assert.equal(endpoints.connectCommand, `mesos-matrix connect ${lasting.name} --open`);
+      await using connection = await connectCluster(lasting.name);
+      assert.ok((await fetch(`${connection.leaderUrl}/health`)).ok);
+      await connection.close();
+      await assert.rejects(fetch(`${connection.leaderUrl}/health`));
       assert.deepEqual((await previewCluster(lasting)).changes, []);
     } finally {
       await destroyCluster(lasting.name);

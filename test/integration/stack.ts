@@ -10,6 +10,9 @@ export class TestStack {
   readonly name = uniqueName("it");
   readonly #file = path.join(root, `Pulumi.${this.name}.yaml`);
 
+  /** @param seconds the time limit of each command */
+  constructor(private readonly seconds = 200) {}
+
   /** Writes the stack's cluster config as JSON, which is valid YAML. */
   configure(cluster: Readonly<Record<string, unknown>>): void {
     writeFileSync(this.#file, JSON.stringify({ config: { "mesos-matrix:cluster": cluster } }, null, 2));
@@ -21,7 +24,9 @@ export class TestStack {
   }
 
   pulumi(...args: readonly string[]): Promise<Ended> {
-    return start(["bin/pulumi", ...args, "--stack", this.name, "--non-interactive"], { seconds: 200 }).ended;
+    return start(["bin/pulumi", ...args, "--stack", this.name, "--non-interactive"], {
+      seconds: this.seconds,
+    }).ended;
   }
 
   /** Runs a Pulumi command on the stack and returns its output. Throws if the exit code is not 0. */

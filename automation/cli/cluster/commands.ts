@@ -158,9 +158,13 @@ export function addClusterCommands(root: Command, act: Act): void {
     .argument("<name>", "name of the cluster")
     .usage("[options] <name> [-- CMD...]")
     .argument("[words...]", "a command: the tunnels close when it ends")
-    .action((name: string, words: string[]) =>
-      act(async (i) => (await import("./connect.js")).connectCommand(checkedName(name), words, i)),
-    );
+    .option("--open", "start a browser that reaches the cluster's pages; BROWSER chooses which")
+    .action((name: string, command: string[], { open = false }: { open?: boolean }, connect: Command) => {
+      if (open && command.length > 0) connect.error("error: give either --open or a command, not both");
+      return act(async (i) =>
+        (await import("./connect.js")).connectCommand(checkedName(name), { command, open }, i),
+      );
+    });
   root
     .command("env")
     .description("print the environment variables that a test needs to find the cluster")

@@ -1,41 +1,44 @@
+import { hostname } from "node:os";
 import { aborted } from "../../../engine/aborted";
 import { PreconditionError } from "../../../engine/precondition";
+import type { ClusterPlan } from "../../../plan/types";
 import { localCommand, withAccess } from "../../clusters/access/access";
+import { type Gateway, openGateway } from "../../clusters/access/browser/gateway";
+import { findBrowser, runBrowser } from "../../clusters/access/browser/launch";
+import { planRoutes } from "../../clusters/access/browser/routes";
+import { findTlsSites, findVirtualHosts } from "../../clusters/access/browser/sites";
 import { reachCluster } from "../../clusters/access/connect";
 import { containerRows } from "../../clusters/access/container-endpoints";
-import { urlOf, type Endpoints } from "../../clusters/access/endpoints";
+import { urlOf, webServices, type Endpoints } from "../../clusters/access/endpoints";
 import { runChild, shellCode } from "../../system/child-process";
 import type { Interruption } from "../interruption";
-import { print } from "../messages";
+import { print, say, warn } from "../messages";
 import { rowFormat } from "./ready-text";
-import { manualTest } from "./running";
+import { startPage } from "./start-page";
+import { manualTest } from "../../operations/manual-test";
 import { visiblePlan } from "../../clusters/inventory/deployed";
 
 /**
- * `mesos-matrix connect NAME [-- CMD...]`: opens tunnels to every node of a cluster and a SOCKS proxy into
- * it, until Ctrl-C or until CMD exits. Returns CMD's exit code.
+ * `mesos-matrix connect NAME [--open | -- CMD...]`: opens tunnels to every node of a cluster and a SOCKS proxy into
+ * it, until Ctrl-C or until the browser or CMD exits. Returns CMD's exit code.
  */
 export async function connectCommand(
   name: string,
-  command: readonly string[],
+  { command, open }: { readonly command: readonly string[]; readonly open: boolean },
   interruption: Interruption,
 ): Promise<number> {
+  const browser = open ? findBrowser(name, process.env) : undefined;
   const plan = await visiblePlan(name);
   const lost = new AbortController();
   const signal = AbortSignal.any([interruption.signal, lost.signal]);
   const onLost = (text: string): void =>
     lost.abort(new PreconditionError(`${text}\nrun connect again when it is back`));
   if (command.length === 0) {
-    await reachCluster(plan, { signal, onLost }, async ({ endpoints }) => {
-      print(describe(endpoints));
-      // Start a timer to keep the process alive, because an abort listener alone would let it exit.
-      using _alive = setInterval(() => undefined, 60_000);
-      await aborted(signal);
-    });
+    await reachCluster(plan, { signal, onLost }, ({ endpoints }) => serve(plan, endpoints, browser, signal));
     if (!interruption.signal.aborted) lost.signal.throwIfAborted();
     return 0;
   }
-  const end = await withAccess(plan, { ...manualTest(plan, signal), onLost }, (access) =>
+  const end = await withAccess(plan, { ...manualTest(plan, { say, warn, signal }), onLost }, (access) =>
     runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),
   );
   if (interruption.signal.aborted) return 130;
@@ -43,20 +46,46 @@ export async function connectCommand(
   return shellCode(end);
 }
 
+/** Keeps the way into the cluster open, until `signal` aborts or the user closes the browser. */
+async function serve(
+  plan: ClusterPlan,
+  endpoints: Endpoints,
+  browser: string | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const virtualHosts = await findVirtualHosts(plan, warn);
+  const routes = planRoutes(
+    plan,
+    endpoints,
+    virtualHosts.map(({ host }) => host),
+  );
+  using gateway = await openGateway(routes, (script) => startPage(plan, endpoints, virtualHosts, script));
+  if (browser === undefined) {
+    print(`${describe(endpoints)}\n${browserSteps(plan.cluster, gateway)}\n\nCtrl-C closes this.\n`);
+    await aborted(signal);
+    return;
+  }
+  const trusted = await findTlsSites(plan, endpoints);
+  print(
+    `${describe(endpoints)}\nOpening ${gateway.pageUrl} in ${browser}.\nCtrl-C closes this, and the browser too.\n`,
+  );
+  await runBrowser(browser, plan.cluster, { ...gateway, trusted }, signal);
+}
+
+function browserSteps(cluster: string, { port, pageUrl, proxyScriptUrl }: Gateway): string {
+  return [
+    `To browse the cluster: mesos-matrix connect ${cluster} --open`,
+    "Or set up a browser yourself:",
+    "  1. if it is on another machine, run this there:",
+    `       ssh -NL ${port}:127.0.0.1:${port} ${hostname()}`,
+    `  2. set its automatic proxy configuration to ${proxyScriptUrl}`,
+    `  3. open ${pageUrl}`,
+  ].join("\n");
+}
+
 function describe(endpoints: Endpoints): string {
-  const { cluster, masters, agents, marathon, dns, loadBalancer, zookeeper, socks, leader } = endpoints;
-  const services = [
-    ...(endpoints.leaderAddress ? [endpoints.leaderAddress] : []),
-    ...(marathon?.all ?? []),
-    ...(dns === undefined ? [] : [{ key: "mesos-dns", ...dns.http }]),
-    ...(loadBalancer === undefined
-      ? []
-      : [
-          { key: "lb", ...loadBalancer },
-          { key: "lb's page", ...loadBalancer.page },
-        ]),
-  ];
-  const nodes = [...masters, ...agents, ...services];
+  const { cluster, zookeeper, socks, leader } = endpoints;
+  const nodes = webServices(endpoints);
   const row = rowFormat([...nodes, ...(endpoints.containers ?? [])], 12);
   const rows = [
     `${cluster}: leading master ${leader.key}`,
@@ -68,11 +97,9 @@ function describe(endpoints: Endpoints): string {
       : [
           row("proxy", `socks5h://${socks}`),
           "",
-          "The proxy runs in the cluster: with it the addresses in Mesos' own pages work,",
-          `for example  curl --proxy socks5h://${socks} ${urlOf({ ...leader, published: undefined })}/state`,
+          "The proxy reaches every address in the cluster, for example:",
+          `  curl --proxy socks5h://${socks} ${urlOf({ ...leader, published: undefined })}/state`,
         ]),
-    "",
-    "Ctrl-C closes this.",
   ];
   return `${rows.join("\n")}\n`;
 }

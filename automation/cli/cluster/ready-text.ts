@@ -11,21 +11,9 @@ export function rowFormat(
 }
 
 /** Formats the message shown when a cluster is ready, which lists its endpoints and suggests next steps. */
-export function readyText({
-  cluster,
-  kind,
-  mesos,
-  leader,
-  leaderAddress,
-  masters,
-  agents,
-  marathon,
-  dns,
-  loadBalancer,
-  zookeeper,
-  containers,
-  unrouted,
-}: Endpoints): string {
+export function readyText(endpoints: Endpoints): string {
+  const { cluster, kind, mesos, leader, leaderAddress, masters, agents, marathon } = endpoints;
+  const { dns, loadBalancer, zookeeper, containers } = endpoints;
   const nodes = [...(leaderAddress ? [leaderAddress] : []), ...masters, ...agents, ...(marathon?.all ?? [])];
   const row = rowFormat([...nodes, ...(containers ?? [])], 10);
   const rows = [
@@ -40,10 +28,20 @@ export function readyText({
     ...containerRows(containers).map(([key, text]) => row(key, text)),
     row("zookeeper", zookeeper),
     "",
-    leader.published === undefined
-      ? `to reach it: mesos-matrix connect ${cluster} [-- CMD...]`
-      : `for a test:  eval "$(mesos-matrix env ${cluster})"   # MESOS_MATRIX_MASTER is ${unrouted === true ? leader.published : leader.address}`,
+    ...(endpoints.connectCommand === undefined
+      ? [`for a test:  eval "$(mesos-matrix env ${cluster})"   # MESOS_MATRIX_MASTER is ${leader.address}`]
+      : connectLines(endpoints)),
     `to remove:   mesos-matrix down ${cluster}`,
   ];
   return `${rows.join("\n")}\n`;
+}
+
+/** Explains how to open the addresses that were just printed, if this machine is outside the cluster's network. */
+export function connectLines({ cluster, leader, connectCommand }: Endpoints): string[] {
+  if (connectCommand === undefined) return [];
+  return [
+    `${leader.published === undefined ? "these" : "some of these"} addresses are inside the cluster's network, so connect to it first`,
+    `to browse:   ${connectCommand}`,
+    `for a test:  mesos-matrix connect ${cluster} -- CMD`,
+  ];
 }

@@ -60,14 +60,14 @@ export function withAccess<T>(
  * Returns a test's variables for a shell, which outlives this process. So there are no tunnels, and the files stay
  * until the cluster is removed.
  */
-export async function shellVariables(plan: ClusterPlan, options: AccessOptions): Promise<Variables> {
+export async function shellAccess(plan: ClusterPlan, options: AccessOptions): Promise<ClusterAccess> {
   const endpoints = await requireEndpoints(plan, options);
   if (endpoints.unrouted === true && endpoints.leader.published === undefined) {
     throw new PreconditionError(
       `${plan.cluster} is on a network that this shell cannot reach\nrun your command through a relay: mesos-matrix connect ${plan.cluster} -- CMD`,
     );
   }
-  return (await accessAt(plan, endpoints, await shellCredentials(plan, endpoints), options)).env;
+  return accessAt(plan, endpoints, await shellCredentials(plan, endpoints), options);
 }
 
 /**

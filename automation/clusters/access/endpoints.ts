@@ -1,4 +1,5 @@
 import { zookeeperUrl } from "../../../plan/cluster";
+import { connectCommandOf } from "../../../plan/connect-command";
 import { mesosKind, type MesosKind } from "../../../plan/mesos-kind";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { leaderAmong } from "../../../readiness/judge";
@@ -83,6 +84,8 @@ export interface Endpoints {
    * addresses.
    */
   readonly socks?: string;
+  /** The command that opens the internal addresses in a browser. Absent if this machine reaches the cluster's network. */
+  readonly connectCommand?: string;
 }
 
 /**
@@ -110,6 +113,8 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
   if (leader === undefined) return undefined;
   const [marathons, [proxy]] = [of("marathon"), of("leader-proxy")];
   const leads = leadingMarathon(seen.filter(({ node }) => node.role === "marathon"));
+  const routed = plan.network === undefined || (await isRouted(leader.address, plan.network.gateway));
+  const connectCommand = connectCommandOf(plan, routed);
   const endpoints: Endpoints = {
     cluster: plan.cluster,
     mesos: leader.reports ?? "",
@@ -130,8 +135,9 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
           },
     ...containerEndpoints(seen),
     hostIp: plan.network?.gateway ?? "",
+    ...(connectCommand === undefined ? {} : { connectCommand }),
   };
-  if (plan.network === undefined || (await isRouted(leader.address, plan.network.gateway))) return endpoints;
+  if (routed) return endpoints;
   const unrouted = { ...endpoints, unrouted: true as const };
   // Check whether the published ports work. Docker Desktop forwards them to this machine, but they are
   // unreachable from a CI job's container.
@@ -141,6 +147,20 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
 /** Returns the URL at which this machine reaches a node or a service. */
 export function urlOf({ address, published, tls }: ServiceEndpoint & Pick<NodeEndpoint, "tls">): string {
   return `${tls === true ? "https" : "http"}://${published ?? address}`;
+}
+
+/** Lists the nodes and services that speak HTTP, each with a label. */
+export function webServices(endpoints: Endpoints): NodeEndpoint[] {
+  const { masters, agents, leaderAddress, marathon, dns, loadBalancer } = endpoints;
+  return [
+    ...masters,
+    ...agents,
+    leaderAddress,
+    ...(marathon?.all ?? []),
+    dns && { key: "mesos-dns", ...dns.http },
+    loadBalancer && { key: "lb", ...loadBalancer },
+    loadBalancer && { key: "lb's page", ...loadBalancer.page },
+  ].filter((service) => service !== undefined);
 }
 
 async function isMaster(node: ReadinessNode, { published }: NodeEndpoint): Promise<boolean> {

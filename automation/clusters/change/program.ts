@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ClusterNodesArgs } from "../../../components/cluster-nodes";
 import { PlannedCluster } from "../../../components/mesos-cluster";
 import type { GcpHosts, PoolHost } from "../../../components/hosts/gcp-hosts";
+import { connectCommandOf } from "../../../plan/connect-command";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { gcpConnections } from "../hosts/gcp/connections";
 import { declareMachines, type MachineOptions } from "../hosts/gcp/machines";
@@ -31,6 +32,8 @@ export interface ClusterOutputs {
   readonly mesosDns?: pulumi.Output<string>;
   /** The load balancer's health page, if the cluster has one. */
   readonly loadBalancer?: pulumi.Output<string>;
+  /** The command that opens these addresses, if they are on other machines. */
+  readonly connect?: string;
   /** The machines that the stack created, which another cluster can use through `hostsFrom`. */
   readonly hosts?: pulumi.Output<PoolHost[]>;
 }
@@ -84,6 +87,7 @@ export async function declareCluster(prepared: PreparedCluster, isNew = false): 
   const { spec } = prepared;
   const made = await machinesOf(prepared);
   const cluster = new PlannedCluster(spec.name, { ...(await clusterArgs(prepared, made)), isNew }).nodes;
+  const connect = connectCommandOf(prepared.plan);
   return {
     mesos: spec.masters.version,
     leader: cluster.leader,
@@ -93,6 +97,7 @@ export async function declareCluster(prepared: PreparedCluster, isNew = false): 
     ...(spec.marathon === undefined ? {} : { marathons: cluster.marathonUrls }),
     ...(cluster.mesosDns === undefined ? {} : { mesosDns: cluster.mesosDns }),
     ...(cluster.loadBalancer === undefined ? {} : { loadBalancer: cluster.loadBalancer }),
+    ...(connect === undefined ? {} : { connect }),
     ...(made === undefined ? {} : { hosts: made.pool }),
   };
 }

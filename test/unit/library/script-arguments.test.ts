@@ -32,6 +32,7 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
     [{ ...cluster, name: "a" }, { confirm: ["task-lost"] }],
     "previewCluster: options.confirm: ",
   ],
+  ["connectCluster", [cluster], "connectCluster: name: a value of type Object"],
   ["destroyCluster", [cluster], "destroyCluster: name: a value of type Object"],
   ["clusterSpec", [{ ...cluster, timings: "slow" }], "cluster: cluster.timings: "],
   ["matrixSpec", [{ ...matrix, cluster: {}, test: {} }], "matrix: test.command: "],

@@ -1,18 +1,20 @@
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import type { TestLibmesos } from "../../../plan/test-libmesos";
-import type { ClusterPlan } from "../../../plan/types";
-import type { AccessOptions } from "../../clusters/access/access";
-import type { Endpoints } from "../../clusters/access/endpoints";
-import { LibmesosError, prepareLibmesos, relayOnlyError } from "../../clusters/checks/libmesos";
-import { workFolder } from "../../clusters/inventory/program-record";
-import { say, warn } from "../messages";
+import type { TestLibmesos } from "../../plan/test-libmesos";
+import type { ClusterPlan } from "../../plan/types";
+import type { AccessOptions } from "../clusters/access/access";
+import type { Endpoints } from "../clusters/access/endpoints";
+import { LibmesosError, prepareLibmesos, relayOnlyError } from "../clusters/checks/libmesos";
+import { workFolder } from "../clusters/inventory/program-record";
+import type { Caller } from "./caller";
+
+type Listener = Pick<Caller, "say" | "warn"> & { readonly signal?: AbortSignal };
 
 /** Describes a test that the user runs by hand, on a cluster that another command created. */
-export function manualTest(plan: ClusterPlan, signal?: AbortSignal): AccessOptions {
+export function manualTest(plan: ClusterPlan, caller: Listener): AccessOptions {
   const out = path.join(workFolder(plan.cluster), "out");
   mkdirSync(out, { recursive: true });
-  return { out, signal, libmesos: (endpoints) => libmesosOfRunning(plan, endpoints, signal) };
+  return { out, signal: caller.signal, libmesos: (endpoints) => libmesosOfRunning(plan, endpoints, caller) };
 }
 
 /**
@@ -22,7 +24,7 @@ export function manualTest(plan: ClusterPlan, signal?: AbortSignal): AccessOptio
 async function libmesosOfRunning(
   { libmesos, network }: ClusterPlan,
   endpoints: Endpoints,
-  signal?: AbortSignal,
+  { say, warn, signal }: Listener,
 ): Promise<TestLibmesos | undefined> {
   if (libmesos === undefined) return undefined;
   const cluster = { libmesos, target: { kind: network === undefined ? "ssh" : "local" } } as const;

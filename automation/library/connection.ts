@@ -1,0 +1,49 @@
+import { type ClusterAccess, withAccess } from "../clusters/access/access";
+import { type Endpoints, urlOf } from "../clusters/access/endpoints";
+import { visiblePlan } from "../clusters/inventory/deployed";
+import { setPulumiEnvironment } from "../clusters/pulumi/environment";
+import { manualTest } from "../operations/manual-test";
+import { checkArgument, objectOf } from "./argument-checks";
+import { checkClusterName } from "./lasting-cluster";
+import { keepOpen } from "./lending/open";
+import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
+
+/** A way into a lasting cluster. Its tunnels keep this process running until `close`. */
+export interface ClusterConnection {
+  /** The URL at which this process reaches the master that was leading when it connected. */
+  readonly leaderUrl: string;
+  /** The addresses of the nodes and services. Those under `published` work from this machine. */
+  readonly endpoints: Endpoints;
+  /** The environment that a test command would get (docs/matrix.md). */
+  readonly env: Readonly<Record<string, string>>;
+  /** Closes the tunnels, and leaves the cluster running. Calling it again is harmless. */
+  readonly close: () => Promise<void>;
+  /** Calls `close`, for `await using`. */
+  readonly [Symbol.asyncDispose]: () => Promise<void>;
+}
+
+/**
+ * Connects to a running cluster, like `mesos-matrix connect`. It opens tunnels if the cluster is on other machines.
+ * @example
+ * ```ts
+ * await using connection = await connectCluster("staging");
+ * await fetch(`${connection.leaderUrl}/state`);
+ * ```
+ * @throws ConfigError if an argument is wrong
+ * @throws PreconditionError if the cluster is unknown, out of reach, or has no leader
+ */
+export async function connectCluster(
+  name: string,
+  options: ProgressOptions = {},
+): Promise<ClusterConnection> {
+  checkClusterName("connectCluster", name);
+  checkArgument("connectCluster", "options", options, objectOf<ProgressOptions>(progressKinds));
+  const caller = scriptCaller(options);
+  caller.signal.throwIfAborted();
+  setPulumiEnvironment();
+  const plan = await visiblePlan(name);
+  const test = { ...manualTest(plan, caller), onLost: caller.warn };
+  const { value, close } = await keepOpen<ClusterAccess>((use) => withAccess(plan, test, use));
+  const { endpoints, env } = value;
+  return { leaderUrl: urlOf(endpoints.leader), endpoints, env, close, [Symbol.asyncDispose]: close };
+}
