@@ -9,7 +9,7 @@ const { root } = require("../../launch/layout");
 const { ownTests } = require("./mocha-paths");
 const { usesLab } = require("./test-jobs");
 const { enterSandbox } = require("./test-sandbox");
-const { suitesAt } = require("./test-selection");
+const { suitesWithLongAt } = require("./test-selection");
 const { setUpCalls } = require("./test-suites");
 
 /** @param {string} script @param {string[]} args */
@@ -27,7 +27,7 @@ if (ownTests?.watch) {
   process.exit(2);
 }
 
-const calls = setUpCalls((ownTests?.paths ?? []).flatMap((one) => suitesAt(one)));
+const calls = setUpCalls((ownTests?.paths ?? []).flatMap(suitesWithLongAt));
 for (const args of calls) must("setup.js", ...args);
 must("compile.js");
 enterSandbox(calls.length > 0);

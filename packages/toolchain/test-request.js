@@ -5,7 +5,7 @@ const fs = require("node:fs");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
 const { root } = require("../../launch/layout");
-const { suitesAt, choicesFor, changedFiles, filesAt } = require("./test-selection");
+const { suitesAt, suitesWithLongAt, choicesFor, changedFiles, filesAt } = require("./test-selection");
 const { commands, suiteNamed } = require("./test-suites");
 
 /** @typedef {import("./test-selection").Choice} Choice */
@@ -22,6 +22,7 @@ Scripts:
 
 A PATH is a test file or folder of any suite; its tests tagged @long run only
 with test:release or --grep. For test:changed, it is a path that has changed.
+A suite that is a script always runs whole.
 
 Options:
   --list           list the suites instead of running them
@@ -94,25 +95,25 @@ function forCommand(command, words, filtered, all) {
     throw new Error(
       `${command} has no suite ${unknown.join(" or ")}\nchoose from: ${Object.keys(offered).join(", ")}`,
     );
-  const unfiltered = names.find((name) => filtered && !suiteNamed(name).mocha);
-  if (unfiltered)
-    throw new Error(`--file and --grep do not apply to ${unfiltered}; put its own arguments after --`);
-  return [
+  const choices = [
     ...names.map((name) => ({ name })),
-    ...forPaths(paths, command).filter(({ name }) => !names.includes(name)),
+    ...forPaths(paths, command === "test:release" && !filtered).filter(({ name }) => !names.includes(name)),
   ];
+  const unfiltered = choices.find(({ name }) => filtered && !suiteNamed(name).mocha);
+  if (unfiltered)
+    throw new Error(`--file and --grep do not apply to ${unfiltered.name}; put its own arguments after --`);
+  return choices;
 }
 
-/** @param {string[]} words @param {string} command @returns {Choice[]} */
-function forPaths(words, command) {
+/** @param {string[]} words @param {boolean} long whether to add the suite `long` @returns {Choice[]} */
+function forPaths(words, long) {
   const wrong = words.filter((word) => !exists(word) || suitesAt(fromRoot(word)).length === 0);
   if (wrong.length > 0)
     throw new Error(
       `there are no tests at ${wrong.join(" or ")}\nname a test file or folder, or give a source file to npm run test:changed`,
     );
   const paths = words.map(fromRoot);
-  const inRelease = (/** @type {string} */ name) => (["e2e", "integration"].includes(name) ? "long" : name);
-  const names = paths.flatMap(suitesAt).map((name) => (command === "test:release" ? inRelease(name) : name));
+  const names = paths.flatMap(long ? suitesWithLongAt : suitesAt);
   return [...new Set(names)].map((name) => ({ name, paths }));
 }
 

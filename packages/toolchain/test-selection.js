@@ -20,22 +20,28 @@ const { allSuites, commands } = require("./test-suites");
 /** @param {string} file @param {string} place */
 const isIn = (file, place) => `${file}/`.startsWith(`${place}/`);
 
+const exists = (/** @type {string} */ file) => fs.existsSync(path.join(root, file));
+
 /** Returns the suites that have tests at or below this path. @param {string} file @returns {string[]} */
 function suitesAt(file) {
-  return Object.entries(allSuites)
-    .filter(([, { places = [] }]) => places.some((place) => isIn(file, place) || isIn(place, file)))
-    .map(([name]) => name);
+  const having = (/** @type {(place: string) => boolean} */ fits) =>
+    Object.keys(allSuites).filter((name) => allSuites[name]?.places?.some(fits));
+  const below = having((place) => isIn(place, file));
+  return below.length > 0 ? below : having((place) => isIn(file, place));
+}
+
+/** Like `suitesAt`, but with the suite `long` if it has tests there. @param {string} place @returns {string[]} */
+function suitesWithLongAt(place) {
+  const names = suitesAt(place);
+  const long =
+    names.some((name) => ["e2e", "integration"].includes(name)) && filesAt(place).some(hasLongTests);
+  return long ? [...names, "long"] : names;
 }
 
 /** Returns the suites that a change of this file calls for, besides the checks. @param {string} file */
 function suitesFor(file) {
-  if (file.endsWith(".test.ts")) {
-    if (!fs.existsSync(path.join(root, file))) return [];
-    return [
-      ...suitesAt(file),
-      ...(hasLongTests(file) && /^test\/(e2e|integration)\//.test(file) ? ["long"] : []),
-    ];
-  }
+  if (file.endsWith(".test.ts"))
+    return exists(file) ? [...suitesWithLongAt(file), ...(subjects[file] ?? [])] : [];
   if (file.endsWith("/README.md") && !isIn(file, "docs")) return [];
   const bySubject = Object.entries(subjects).flatMap(([start, names]) =>
     file.startsWith(start) ? names : [],
@@ -47,8 +53,23 @@ function suitesFor(file) {
   ];
 }
 
-/** @param {string[]} files relative to the repository's root @returns {Choice[]} */
-function choicesFor(files) {
+/** Finds the tests that import one of these test helpers, also indirectly. @param {string[]} changed */
+function testsImporting(changed) {
+  const reached = new Set(changed.filter((file) => /^test\/.*(?<!\.test)\.ts$/.test(file)));
+  if (reached.size === 0) return [];
+  const sources = ["test", "packages/simulator/test"].flatMap(filesAt).filter((file) => file.endsWith(".ts"));
+  const modules = sources.map((file) => {
+    const names = fs.readFileSync(path.join(root, file), "utf8").match(/(?<=from ")\.[^"]+/g) ?? [];
+    return { file, imports: names.map((name) => path.join(file, "..", `${name}.ts`)) };
+  });
+  for (const helper of reached)
+    for (const { file, imports } of modules) if (imports.includes(helper)) reached.add(file);
+  return [...reached].filter((file) => file.endsWith(".test.ts"));
+}
+
+/** @param {string[]} changed relative to the repository's root @returns {Choice[]} */
+function choicesFor(changed) {
+  const files = [...new Set([...changed, ...testsImporting(changed)])];
   const needs = files.map((file) => ({ file, names: suitesFor(file) }));
   return Object.entries(allSuites).flatMap(([name, { mocha }]) => {
     if (Object.hasOwn(commands.check ?? {}, name)) return files.length > 0 ? [{ name }] : [];
@@ -81,9 +102,12 @@ function changedFiles(since, cwd = root) {
 
 /** Lists a file, or the files in a folder that git does not ignore. @param {string} place @returns {string[]} */
 function filesAt(place) {
-  if (fs.statSync(path.join(root, place)).isFile()) return [place];
+  if (exists(place) && fs.statSync(path.join(root, place)).isFile()) return [place];
   const args = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", place || "."];
-  return spawnSync("git", args, { cwd: root, encoding: "utf8" }).stdout.split("\0").filter(Boolean);
+  return spawnSync("git", args, { cwd: root, encoding: "utf8" })
+    .stdout.split("\0")
+    .filter(Boolean)
+    .filter(exists);
 }
 
-module.exports = { suitesAt, suitesFor, choicesFor, changedFiles, filesAt };
+module.exports = { suitesAt, suitesWithLongAt, suitesFor, choicesFor, changedFiles, filesAt };

@@ -79,6 +79,11 @@ describe("the suites that a change needs", () => {
     ]);
   });
 
+  it("include the tests of other suites that import a changed helper", () => {
+    const { choices } = readRequest(["test:changed", "test/e2e/sweep-example.ts"]);
+    assert.ok(choices.find(({ name }) => name === "sweeps")?.paths?.includes("test/sweeps/example.test.ts"));
+  });
+
   it("follow from a branch's commits, moves, edits and new files, but not from later commits of its base", () => {
     using scratch = new Scratch();
     const git = (line: string) =>
@@ -106,7 +111,8 @@ describe("a path given to npm test", () => {
       jobs.map(({ name }) => name),
       ["test/e2e/run.test.ts"],
     );
-    assert.deepEqual(chosen("test:release", "test/e2e/run.test.ts"), ["long"]);
+    assert.deepEqual(chosen("test:release", "test/e2e/reuse.test.ts"), ["e2e", "long"]);
+    assert.deepEqual(chosen("test", "test/gcp/boot.test.ts"), ["gcp-boot"]);
     assert.deepEqual(chosen("test", "lint", "test/unit/plan/"), ["lint", "unit"]);
   });
 
