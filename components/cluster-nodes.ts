@@ -106,10 +106,11 @@ export function declareNodes(
   );
   const marathon = marathons[0]?.node.container;
   if (marathon !== undefined) {
+    const images = deliverTaskImage(plan, infrastructure);
     for (const app of plan.apps)
       new MarathonApp(
         names.name(app.key),
-        { plan: app, readiness: plan.readiness, hosts, marathon, ready },
+        { plan: app, readiness: plan.readiness, hosts, marathon, ready, images },
         child(app.key),
       );
   }
@@ -133,6 +134,15 @@ interface Node {
   readonly key: string;
   readonly proxyKey: string | undefined;
   readonly node: MesosNode;
+}
+
+/** Sends the image of `${MESOS_MATRIX_TASK_IMAGE}`, if an app uses it, to every host that has an agent. */
+function deliverTaskImage(plan: ClusterPlan, infrastructure: ClusterInfrastructure): pulumi.Resource[] {
+  const image = plan.images.apps;
+  if (image === undefined) return [];
+  return withRole(plan, "agent").flatMap(
+    ({ host }) => infrastructure.host(host).image(image.id, image.reference) ?? [],
+  );
 }
 
 function withRole(plan: ClusterPlan, role: Role): ContainerPlan[] {

@@ -16,6 +16,8 @@ export interface MarathonAppArgs {
   /** The Marathon resource that the app depends on. If Marathon is deleted too, Pulumi skips deleting the app. */
   readonly marathon: pulumi.Resource;
   readonly ready: pulumi.Resource;
+  /** The uploads of images that the app's tasks may need. */
+  readonly images?: readonly pulumi.Resource[];
 }
 
 /** Manages a Marathon app or group. Deployments wait until the app is healthy, and updates are applied in place. */
@@ -37,7 +39,7 @@ export class MarathonApp extends pulumi.ComponentResource {
       {
         parent: this,
         aliases: aliasesFromParent(opts, COMMAND.app),
-        dependsOn: [args.ready],
+        dependsOn: [args.ready, ...(args.images ?? [])],
         deletedWith: args.marathon,
         deleteBeforeReplace: true,
       },

@@ -3,7 +3,7 @@ import { allVersions, versionPattern } from "../mesos/versions";
 import { mesosEnvNameRule } from "./fields/env-names";
 import { countSchema, durationSchema, envSchema, flagsSchema, ttlSchema } from "./fields/field-schemas";
 import { customIssue, field, withRule, recordWithKeyRule } from "./problems/hints";
-import { mesosImageSchema, ownImageSchema } from "./images/image-schema";
+import { mesosImageSchema } from "./images/image-schema";
 import { commitFaults, commitRule } from "./fields/mesos-commit";
 import { javaSchema, libmesosSchema } from "./fields/libmesos";
 import { mountsSchema } from "./fields/mounts";
@@ -29,7 +29,13 @@ import {
   zookeeperCountRule,
   zookeeperVersionRule,
 } from "./fields/field-rules";
-import { appsSchema, loadBalancerSchema, marathonSchema, mesosDnsSchema } from "./services/service-schemas";
+import {
+  appsSchema,
+  loadBalancerSchema,
+  marathonSchema,
+  mesosDnsSchema,
+  zookeeperImageSchema,
+} from "./services/service-schemas";
 import { containersSchema } from "./containers/container-schema";
 
 const version = field(withRule(z.string(), mesosVersionRule), {
@@ -119,7 +125,7 @@ export const clusterSchema = field(
         z.strictObject({
           count: countSchema(zookeeperCountRule, "1", countLimits).optional(),
           version: zookeeperVersion.optional(),
-          image: ownImageSchema("zookeeper").optional(),
+          image: zookeeperImageSchema.optional(),
         }),
       ]),
       {

@@ -155,7 +155,9 @@ export function buildCluster(
       image:
         zookeeper.image === undefined
           ? undefined
-          : buildOwnImage(zookeeper.image, zookeeper.version ?? defaultZookeeper),
+          : typeof zookeeper.image === "string"
+            ? { kind: "apache" }
+            : buildOwnImage(zookeeper.image, zookeeper.version ?? defaultZookeeper),
     },
     masters,
     agents,

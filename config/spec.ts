@@ -111,8 +111,8 @@ export interface ZookeeperSpec {
   readonly count: number;
   /** A ZooKeeper release such as `3.8` or `3.9.5`. If undefined, any available version is used. */
   readonly version: string | undefined;
-  /** A custom ZooKeeper image. Defaults to the official image, or to an image built from Debian's package. */
-  readonly image?: OwnImage | undefined;
+  /** Defaults to the official image, or to one that is built here if no registry has that. */
+  readonly image?: { readonly kind: "apache" } | OwnImage | undefined;
 }
 
 /** A host folder or file that is mounted into a container. */

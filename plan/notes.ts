@@ -17,14 +17,14 @@ export function clusterNotes(spec: ClusterSpec, review = reviewCluster(spec)): s
   return [...review.warnings.map(warning), ...buildNotes(spec), ...billingNotes(spec)];
 }
 
-/** Lists whose rules and library an unlisted build gets, and the flags and the keys of containers that are left out. */
+/** Lists whose rules and library an unlisted build gets, a simulated Marathon, and the flags and the keys of containers that are left out. */
 export function buildNotes(spec: ClusterSpec, ofContainers = containerNotes): string[] {
   const { masters, libmesos } = spec;
   const library =
     libmesos !== undefined && isUnlisted(masters)
       ? [`tests of ${masters.commit ?? masters.version} get libmesos ${libmesos}, not that build's own`]
       : [];
-  return [...ruleNotes(spec), ...library, ...flagNotes(spec), ...ofContainers(spec)];
+  return [...ruleNotes(spec), ...library, ...marathonNotes(spec), ...flagNotes(spec), ...ofContainers(spec)];
 }
 
 /** Returns a note about cloud costs, if the cluster creates machines. */
@@ -70,6 +70,13 @@ export function notesOfCell(cell: CellSpec, ofContainers = containerNotes): stri
   const upgraded = cell.upgradeBuild && upgradedCell(cell);
   const later = upgraded === undefined ? [] : ruleNotes(upgraded);
   return [...new Set([...buildNotes(cell.cluster, ofContainers), ...later, ...upgradeWarnings(cell)])];
+}
+
+/** A cluster is reported as real if its Mesos is, which must not be taken to include Marathon. */
+function marathonNotes({ marathon, masters }: ClusterSpec): string[] {
+  return marathon?.image.kind === "simulator" && masters.image.kind !== "simulator"
+    ? [`Marathon ${marathon.version} is simulated; the real one needs an image from a registry`]
+    : [];
 }
 
 function ruleNotes({ masters, agents }: ClusterSpec): string[] {

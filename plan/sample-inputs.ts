@@ -8,6 +8,7 @@ import { javaEnvironment } from "../mesos/images/libmesos";
 import type { MesosRole } from "../mesos/flags/flags";
 import { defaultZookeeper } from "../mesos/services/zookeeper";
 import type { PlanInputs, RemoteInputs, ResolvedImage } from "./inputs";
+import { usesTaskImage } from "./containers/apps";
 import { wantsDockerProxy } from "./containers/docker-tasks";
 import { hostsOf } from "./host-choice";
 import { portsOnEmptyHosts } from "./ports";
@@ -70,6 +71,7 @@ function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {
   }
   if (agents.some((group) => wantsDockerProxy(spec, group))) wanted.dockerProxy = "docker-proxy";
   if (hasLeaderAddress(spec)) wanted.leaderAddress = "leader";
+  if (usesTaskImage(spec)) wanted.apps = "task";
   for (const owner of ["marathon", "mesosDns", "loadBalancer"] as const) {
     const service = spec[owner];
     if (service === undefined) continue;

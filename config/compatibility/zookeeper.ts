@@ -1,9 +1,11 @@
 import {
   bundledZookeeperClient,
   serves34Clients,
+  zookeeperLine,
   zookeeperLines,
   zookeeperGuarantee,
 } from "../../mesos/services/zookeeper";
+import { builtZookeepers, zookeeperRelease } from "../../mesos/services/zookeeper-jars";
 import type { ClusterRule } from "./rule";
 
 /**
@@ -43,5 +45,25 @@ export const zookeeperRules: readonly ClusterRule[] = [
               cure: 'write "3.6", or omit the version to use one available on this machine',
             },
           ],
+  },
+  {
+    id: "zookeeper-not-built",
+    title: "image: apache does not have this ZooKeeper release",
+    verdict: "refuse",
+    fact: `image: apache has the checksums of one release per line: ${builtZookeepers().join(", ")}`,
+    source: "mesos-matrix mesos/services/zookeeper-jars.ts",
+    check: ({ zookeeper: { version, image } }) => {
+      if (image?.kind !== "apache" || version === undefined || zookeeperRelease(version) !== undefined)
+        return [];
+      const near = zookeeperRelease(zookeeperLine(version)?.minor ?? "");
+      const choice = near === undefined ? `one of ${builtZookeepers().join(", ")}` : `"${near.version}"`;
+      return [
+        {
+          path: ["zookeeper", "version"],
+          why: `image: apache has no ZooKeeper ${version}`,
+          cure: `write ${choice}, or remove the image to use Docker Hub's`,
+        },
+      ];
+    },
   },
 ];

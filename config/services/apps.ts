@@ -21,6 +21,9 @@ export const APP_TOKENS = [
   "MESOS_MATRIX_CLUSTER",
 ] as const;
 
+/** The placeholder for a Docker image that we build and send to the agents' hosts. Only apps can use it. */
+export const TASK_IMAGE = "MESOS_MATRIX_TASK_IMAGE";
+
 export type AppToken = (typeof APP_TOKENS)[number];
 
 /** A problem in one entry of `apps:`, with its path relative to the entry. */
@@ -108,12 +111,13 @@ function tokenFindings(value: unknown, path: Path): AppFinding[] {
     return Object.entries(value).flatMap(([key, item]) => tokenFindings(item, [...path, key]));
   }
   if (typeof value !== "string") return [];
-  return unknownTokens(value, APP_TOKENS).map((name) => {
+  const known = [...APP_TOKENS, TASK_IMAGE];
+  return unknownTokens(value, known).map((name) => {
     if (name === "MESOS_MATRIX_MASTER") {
       const message = `${show(`\${${name}}`)} is the leading master, which may change before the app runs`;
       return valueAt(path, message, "write ${MESOS_MATRIX_ZK}, or ${MESOS_MATRIX_MASTERS}");
     }
-    const cure = tokenRemedy(name, APP_TOKENS, "tokens");
+    const cure = tokenRemedy(name, known, "tokens");
     return valueAt(path, `${show(`\${${name}}`)} is not a token of an app`, cure);
   });
 }

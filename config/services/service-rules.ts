@@ -6,6 +6,7 @@ import { show } from "../problems/wording";
 const MAX_MARATHONS = 9;
 
 /** The image source names that each service accepts under `image`. */
+export const ZOOKEEPER_IMAGES = ["apache"];
 export const MARATHON_IMAGES = ["simulator", "mesosphere"];
 export const MESOS_DNS_IMAGES = ["go", "mesosphere"];
 export const LOAD_BALANCER_IMAGES = ["haproxy", "marathon-lb"];
@@ -36,6 +37,8 @@ export const marathonCountRule: Rule<number> = (count) => {
         cure: `write ${MAX_MARATHONS} or less`,
       };
 };
+
+export const zookeeperImageRule: Rule<string> = (name) => imageName(name, ZOOKEEPER_IMAGES, "my/zookeeper");
 
 export const marathonImageRule: Rule<string> = (name) => imageName(name, MARATHON_IMAGES, "my/marathon");
 

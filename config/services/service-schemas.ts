@@ -20,6 +20,8 @@ import {
   marathonVersionRule,
   mesosDnsImageRule,
   mesosDnsVersionRule,
+  ZOOKEEPER_IMAGES,
+  zookeeperImageRule,
 } from "./service-rules";
 
 /** The schema for the image of a program other than Mesos: a source name or a custom image. */
@@ -38,6 +40,14 @@ function imageOf(
 
 /** An image as written in the config: a source name or a custom image. */
 export type ImageInput = string | OwnImageInput;
+
+export const zookeeperImageSchema = imageOf(
+  zookeeperImageRule,
+  ZOOKEEPER_IMAGES,
+  "apache, or an image of your own",
+  "apache",
+  "zookeeper",
+);
 
 const marathonVersion = field(withRule(z.string(), marathonVersionRule), {
   wanted: "a Marathon version in quotes, such as 1.8.244",

@@ -1,4 +1,4 @@
-# A Mesos-DNS image for machines that cannot reach an image registry. The binary is built beforehand from its Go module.
+# A Mesos-DNS image for machines that cannot reach an image registry. The binary comes from compile.sh.
 ARG BASE
 FROM ${BASE}
 COPY mesos-dns /mesos-dns

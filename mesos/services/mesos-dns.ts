@@ -81,7 +81,7 @@ export const mesosDnsImages = {
   program: "/usr/bin/mesos-dns",
 } as const;
 
-/** The Mesos-DNS release that mesos-matrix can build from source (see packages/toolchain/mesos-dns). */
+/** The Mesos-DNS release that mesos-matrix can build from source (see images/mesos-dns). */
 export const mesosDnsBuilt = "0.6.0";
 
 /** Lists all known Mesos-DNS releases, oldest first. */

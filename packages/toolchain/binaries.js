@@ -12,7 +12,7 @@ const stamp = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Versio
 
 /** @typedef {"docker" | "command"} Plugin */
 
-/** @type {Record<"pulumi" | "fullPulumi" | "language" | "mesosDns" | "clientV0" | "clientV0Executor" | "clientV1" | Plugin, import("./go-build").GoBinary>} */
+/** @type {Record<"pulumi" | "fullPulumi" | "language" | "clientV0" | "clientV0Executor" | "clientV1" | Plugin, import("./go-build").GoBinary>} */
 const binaries = {
   pulumi: {
     name: "pulumi",
@@ -45,13 +45,6 @@ const binaries = {
     module: path.join(root, "packages/toolchain/resource-command"),
     package: ".",
     flags: ["-ldflags", "-s -w"],
-  },
-  mesosDns: {
-    name: "mesos-dns",
-    module: path.join(root, "packages/toolchain/mesos-dns"),
-    package: "github.com/mesosphere/mesos-dns",
-    flags: ["-ldflags", "-s -w"],
-    system: "linux",
   },
   clientV0: {
     name: "mesos-go-v0",

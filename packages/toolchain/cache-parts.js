@@ -41,7 +41,17 @@ function folderPart(name, folder, isComplete) {
  */
 const publicImages = [
   ...["apache", "apache-compiler", "apache-programs", "docker-proxy", "drill", "leader"],
-  ...["load-balancer", "mesos-dns", "preload", "recorder", "relay", "simulator", "skopeo", "zookeeper"],
+  ...[
+    "load-balancer",
+    "mesos-dns",
+    "preload",
+    "recorder",
+    "relay",
+    "simulator",
+    "skopeo",
+    "task",
+    "zookeeper",
+  ],
 ];
 
 /**

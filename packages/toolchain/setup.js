@@ -15,7 +15,6 @@ const { engineVersion, startEngine } = require("./engine");
 const { pulumiPresent, providePulumi } = require("./pulumi");
 const { statePresent, makeState } = require("../../launch/secrets");
 const { baseImagePresent, provideBaseImage } = require("./base-image");
-const { mesosDnsPresent, provideMesosDns } = require("./mesos-dns-program");
 const { labBasePresent, provideLabBase } = require("./lab-base");
 const { currentSystemPresent, provideCurrentSystem } = require("./lab-current");
 const { docker29Present, provideDocker29 } = require("./lab-docker-29");
@@ -81,12 +80,12 @@ const steps = [
     provide: provideBaseImage,
   },
   {
+    // Scripts that were written for 0.5.0 may still name this step.
     name: "mesos-dns",
-    group: "builds",
-    why: "Mesos-DNS 0.6.0, for machines that reach no image registry",
-    present: mesosDnsPresent,
-    provide: provideMesosDns,
-    testsOnly: true,
+    why: "nothing to do: the first cluster that needs Mesos-DNS builds it",
+    present: () => false,
+    provide: () => undefined,
+    byNameOnly: true,
   },
   {
     name: "lab-base",

@@ -1,4 +1,4 @@
-import { absoluteId, isGroup, type AppToken } from "../../config/services/apps";
+import { absoluteId, isGroup, TASK_IMAGE, type AppToken } from "../../config/services/apps";
 import type { AppSpec, ClusterSpec, JsonObject, JsonValue } from "../../config/spec";
 import type { AppPlan, ClusterPlan, ContainerPlan } from "../types";
 
@@ -6,9 +6,10 @@ import type { AppPlan, ClusterPlan, ContainerPlan } from "../types";
 export function appPlans(
   spec: Pick<ClusterSpec, "apps" | "appsTimeout">,
   tokens: Readonly<Record<AppToken, string>>,
+  taskImage = "",
 ): AppPlan[] {
   const plans = spec.apps.map((app): AppPlan => {
-    const definition = resolved(definitionOf(app), tokens) as JsonObject;
+    const definition = resolved(definitionOf(app), { ...tokens, [TASK_IMAGE]: taskImage }) as JsonObject;
     const id = absoluteId(typeof definition.id === "string" ? definition.id : "/");
     return {
       key: `app${id.replaceAll("/", "-")}`,
@@ -22,6 +23,11 @@ export function appPlans(
     const nested = plans.map(({ id }) => id).filter((id) => id.startsWith(`${plan.id}/`));
     return plan.kind === "group" && nested.length > 0 ? { ...plan, nested } : plan;
   });
+}
+
+/** Whether an app names our image for Docker tasks. */
+export function usesTaskImage({ apps }: Pick<ClusterSpec, "apps">): boolean {
+  return JSON.stringify(apps).includes(`\${${TASK_IMAGE}}`);
 }
 
 /**

@@ -17,10 +17,12 @@ export const zookeeperJvmFlags =
   "-Dzookeeper.cnxTimeout=1000 -Dzookeeper.fastleader.maxNotificationInterval=1000";
 
 /**
- * Whether servers can join and leave a running ensemble. This requires ZooKeeper 3.5 or later and the default image.
+ * Whether servers can join and leave a running ensemble. This requires ZooKeeper 3.5 or later and no image of the user's.
  */
 export function canChangeMembers({ zookeeper: { version = defaultZookeeper, image } }: ClusterSpec): boolean {
-  return image === undefined && zookeeperTraits(version)?.dynamicConfig !== false;
+  return (
+    (image === undefined || image.kind === "apache") && zookeeperTraits(version)?.dynamicConfig !== false
+  );
 }
 
 /** A server's entry in the member list. */

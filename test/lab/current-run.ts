@@ -3,8 +3,6 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, realpathSync } from "node:fs";
-import * as path from "node:path";
 import { packageRoot } from "../../automation/system/paths";
 import { currentFacts, CurrentMachine } from "./current-machine";
 import { run } from "./run";
@@ -67,9 +65,6 @@ async function clone(machine: CurrentMachine): Promise<string> {
   if (run("git", "-C", packageRoot, "status", "--porcelain") !== "")
     report("warning: changes that are not committed are not tested");
   run("git", "-C", packageRoot, "bundle", "create", machine.file("clone.bundle"), "HEAD");
-  // The lab machine has no Go, so copy the locally built Mesos-DNS into the user's cache.
-  const mesosDns = path.dirname(realpathSync(path.join(packageRoot, "dist", "mesos-dns")));
-  cpSync(mesosDns, machine.file(`.cache/mesos-matrix/go/${path.basename(mesosDns)}`), { recursive: true });
   await machine.handOver();
   await machine.must("git clone --quiet clone.bundle mesos-matrix");
   return machine.must("git -C mesos-matrix rev-parse --short HEAD");

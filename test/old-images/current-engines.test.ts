@@ -1,11 +1,12 @@
 // These tests pull schema 1 images from a real registry as a non-root user, on Docker versions that reject
 // that format.
 import assert from "node:assert/strict";
-import { cpSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
+import { mesosDnsImage } from "../../automation/clusters/images/sources/mesos-dns";
 import { packagedZookeeper } from "../../automation/clusters/images/sources/zookeeper";
 import type { RunReport } from "../../automation/library/automation";
 import { docker } from "../../engine/docker";
@@ -139,12 +140,12 @@ for (const release of ["stable", "testing"] as const) {
     // because the simulated Marathon needs the HTTP scheduler API, which Mesos 0.22.1 lacks.
     it("starts the cluster in examples/google-cloud.yaml using substitute images", async () => {
       using scratch = new Scratch();
-      cpSync(realpathSync(path.join(root, "dist", "mesos-dns")), path.join(scratch.path, "mesos-dns"));
+      const dns = await mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, quietOptions);
       const simulator = `FROM ${(await simulatorImage("0.22.1", quietOptions)).reference}`;
       const dockerfiles = {
         "mesosphere/mesos-master:0.22.1-1.0.ubuntu1404": `${simulator}\nENV SIMULATED_MESOS=0.22.1`,
         "mesosphere/mesos-slave:0.22.1-1.0.ubuntu1404": `${simulator}\nENV SIMULATED_MESOS=0.22.1`,
-        "mesosphere/mesos-dns:v0.6.0": "FROM scratch\nCOPY mesos-dns /usr/bin/",
+        "mesosphere/mesos-dns:v0.6.0": `FROM scratch\nCOPY --from=${dns.reference} /mesos-dns /usr/bin/`,
       };
       for (const [name, dockerfile] of Object.entries(dockerfiles)) {
         const tag = `mesos-matrix-test/${uniqueName("shape")}`;

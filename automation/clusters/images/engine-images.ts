@@ -65,6 +65,8 @@ export interface BuildContext {
    * build arguments.
    */
   readonly name: string;
+  /** The release of the image's program, which precedes the hash in the tag. */
+  readonly version?: string;
   /** The files of the build context, as a map from file name to path on this machine. */
   readonly files: Readonly<Record<string, string>>;
   /** The build arguments. The `BASE` argument may be an image id. */
@@ -76,7 +78,7 @@ export interface BuildContext {
   readonly known?: Readonly<Record<string, string>>;
   /** Set to `host` if the build must reach loopback addresses on the host. Defaults to the engine's network. */
   readonly network?: "host" | undefined;
-  /** Adds files to the context's folder just before a build. They are not hashed, so they must follow from `files`. */
+  /** Adds files to the context's folder just before a build. They are not hashed, so they must follow from `files` and `version`. */
   readonly generate?: ((folder: string) => Promise<void>) | undefined;
 }
 
@@ -155,7 +157,8 @@ export async function builtImage(reference: string): Promise<BuiltImage> {
 
 /** Returns the name that an image built from this context would have. */
 export function buildReference(context: BuildContext): string {
-  return `${buildPrefix}${context.name}:${contentHash(context)}`;
+  const version = context.version === undefined ? "" : `${context.version}-`;
+  return `${buildPrefix}${context.name}:${version}${contentHash(context)}`;
 }
 
 function contentHash(context: BuildContext): string {

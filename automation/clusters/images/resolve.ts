@@ -15,6 +15,7 @@ import { architectureOf, processorOf, samePlatform, x86 } from "./platform";
 import { jsonIn } from "../../../plan/hidden/values";
 import { requireEmulation } from "./sources/apache/apache";
 import type { WorkOptions } from "../../../engine/docker-stream";
+import { usesTaskImage } from "../../../plan/containers/apps";
 import { wantsDockerProxy } from "../../../plan/containers/docker-tasks";
 import { withSoftware } from "./sources/agent-software";
 import { carrierImage } from "./sources/carrier";
@@ -27,6 +28,7 @@ import { mesosDnsImage } from "./sources/mesos-dns";
 import { marathonImage } from "./sources/marathon";
 import { mesosImage } from "./sources/mesos";
 import { copiesHash, sourceHash, withoutMachinePaths } from "./sources/source-files";
+import { taskImage } from "./sources/task";
 import { hasFiles, pathOf, prefersTwin, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../../../plan/containers/user-containers";
@@ -199,6 +201,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ...(loadBalancer === undefined
       ? []
       : [beside("loadBalancer", loadBalancer, (options) => loadBalancerImage(loadBalancer, options))]),
+    ...(usesTaskImage(spec) ? [beside("apps", { version: undefined }, taskImage)] : []),
     ...(spec.containers ?? []).map((container) => {
       const { name, image, platform, extendsEntrypoint, copies } = container;
       const more = withoutEmpty({ platform, extendsEntrypoint, copies: copies?.map(({ target }) => target) });
@@ -213,14 +216,16 @@ function requests(spec: ClusterSpec): ImageRequest[] {
 }
 
 /**
- * Refuses Apache's releases, before any image is built, if the hosts or the engine cannot run them.
+ * Refuses Apache's Mesos, before any image is built, if the hosts or the engine cannot run them.
  * @throws PreconditionError
  */
 export async function checkPlatform(
   spec: ClusterSpec,
   { say, signal, platform = x86 }: ResolveOptions,
 ): Promise<void> {
-  const request = requests(spec).find(({ source }) => source?.kind === "apache");
+  const request = requests(spec).find(
+    ({ owner, source }) => owner !== "zookeeper" && source?.kind === "apache",
+  );
   if (request === undefined) return;
   if (!samePlatform(platform, x86)) {
     throw new PreconditionError(

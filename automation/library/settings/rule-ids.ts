@@ -85,4 +85,5 @@ export type RuleId =
   | "tls-verification-stays-on"
   | "zookeeper-beyond-client"
   | "zookeeper-even"
-  | "zookeeper-line-unknown";
+  | "zookeeper-line-unknown"
+  | "zookeeper-not-built";

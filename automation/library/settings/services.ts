@@ -14,10 +14,10 @@ export interface Zookeeper {
    */
   readonly version?: string;
   /**
-   * Your own image.
-   * @default the official image
+   * `apache` builds the last release of the version's line from Apache's jars (docs/images.md).
+   * @default the official image, or one that is built here if no registry has it
    */
-  readonly image?: OwnImage;
+  readonly image?: "apache" | OwnImage;
 }
 
 /** Marathon, which runs the cluster's `apps` (docs/services.md). */

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
+import type { Machine } from "../../../automation/clusters/images/proxy/machine";
 import { plannedRun, plannedRunText } from "../../../automation/runs/dry-run";
-import {
-  pipSettings,
-  type PipMachine,
-} from "../../../automation/clusters/images/sources/apache/pip-settings";
+import { pipSettings } from "../../../automation/clusters/images/sources/apache/pip-settings";
 import { apacheLibrary, apacheVersions } from "../../../mesos/images/apache";
 import { nearestOf, realSources, sourceHas, defaultSource } from "../../../mesos/images/availability";
 import { vendorVersions } from "../../../mesos/images/images";
@@ -123,7 +121,7 @@ describe("version range filtering by image source", () => {
 });
 
 describe("pipSettings", () => {
-  const machine = (files: Readonly<Record<string, string>>, env: PipMachine["env"] = {}): PipMachine => ({
+  const machine = (files: Readonly<Record<string, string>>, env: Machine["env"] = {}): Machine => ({
     env,
     home: "/home/jane",
     read: (file) => (files[file] === undefined ? undefined : Buffer.from(files[file])),

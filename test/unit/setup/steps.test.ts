@@ -91,10 +91,10 @@ describe("setup.js command line", () => {
 
   it("reports the problems from all steps that run in parallel", async () => {
     using machine = new Machine();
-    const { code, stderr } = await machine.setup(debianUser, ["--only", "engine,mesos-dns"]);
+    const { code, stderr } = await machine.setup(debianUser, ["--only", "engine,foreign-clients"]);
     assert.equal(code, 3);
     assert.match(stderr, /no Docker engine answers and none is installed\. .*Run:\n/);
-    assert.match(stderr, /mesos-dns cannot be downloaded and there is no Go to build it with\. Run:\n/);
+    assert.match(stderr, /mesos-go-v0 cannot be downloaded and there is no Go to build it with\. Run:\n/);
   });
 
   it("runs only two Docker queries when nothing is missing", async () => {

@@ -20,7 +20,7 @@ const buildTimeout = 1800;
 /** If a build shows no progress for this many seconds, the current step is reported again. */
 const quietLimit = 30;
 /** Our build scripts start each progress line with this prefix. */
-const progressMark = "--- ";
+export const progressMark = "--- ";
 
 export interface DockerBuild {
   readonly reference: string;

@@ -28,7 +28,7 @@ export interface ProxySettings {
  * Splits a proxy URL into scheme, credentials, host and the rest. `URL` cannot be used, because people leave
  * `@` and `#` in passwords unescaped.
  */
-const proxyAddress = /^(\w+:\/\/)(.*@)?(\[[^\]]*\]|[^:/]*)(.*)$/;
+export const proxyAddress = /^(\w+:\/\/)(.*@)?(\[[^\]]*\]|[^:/]*)(.*)$/;
 const loopbackHost = /^(?:localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|\[::1\])$/i;
 
 /**

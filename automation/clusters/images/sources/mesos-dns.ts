@@ -1,19 +1,30 @@
 import { referencesFor } from "../../../../config/images/references";
-import { existsSync, realpathSync } from "node:fs";
+import { readFileSync } from "node:fs";
+import { chmod, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { MesosDnsSpec } from "../../../../config/spec";
 import { mesosDnsBuilt, mesosDnsImages } from "../../../../mesos/services/mesos-dns";
 import { packageRoot } from "../../../system/paths";
-import { hasSetUp, setUpCommand } from "../../../system/set-up-command";
 import { PreconditionError } from "../../../../engine/precondition";
+import { runDownloadJob } from "../build/download-job";
+import { packageFunctions } from "../build/package-functions";
 import { baseImage, presentBase } from "../debian-base";
 import { buildOnce, buildReference, findImage, type BuildContext } from "../engine-images";
-import { enginePlatform, samePlatform } from "../platform";
+import { architectureOf, enginePlatform } from "../platform";
+import { containerProxy } from "../proxy/container-proxy";
+import { thisMachine } from "../proxy/machine";
 import { unavailable } from "../registry/failures";
 import { found, isFailed, publishedOrBuilt, type Found, type ImageOptions } from "../registry/look-up";
-import { machineOf } from "./install-tree/elf";
+import { goFailure, goSettings } from "./go-settings";
 import { isOwn, ownImage } from "./user-image";
 
+const folder = path.join(packageRoot, "images", "mesos-dns");
+const sources = {
+  "run.sh": path.join(folder, "compile.sh"),
+  "go.mod": path.join(folder, "go.mod"),
+  "go.sum": path.join(folder, "go.sum"),
+  ...packageFunctions,
+};
 const customImageExample = 'image: { custom: { repository: my/mesos-dns, tag: "{version}" } }';
 
 /**
@@ -52,44 +63,48 @@ async function built(release: string, options: ImageOptions): Promise<Found> {
       `only Mesos-DNS ${mesosDnsBuilt} can be built from its Go module, not ${release}\nwrite version: "${mesosDnsBuilt}", or mesosDns: { ${customImageExample} }`,
     );
   }
-  if (!existsSync(program())) {
-    const remedy = hasSetUp()
-      ? `run: ${setUpCommand()} --only mesos-dns`
-      : `write mesosDns: { ${customImageExample} }`;
-    throw new PreconditionError(`Mesos-DNS ${release} is not built yet\n${remedy}`);
-  }
-  // The set-up compiles the program for this machine's processor.
-  const platform = `linux/${(await machineOf(program())) ?? ""}`;
-  const wanted = options.platform ?? (await enginePlatform());
-  if (!samePlatform(platform, wanted)) {
-    throw new PreconditionError(
-      `Mesos-DNS ${release} was built here for ${platform}, not ${wanted}\nwrite mesosDns: { ${customImageExample} }`,
-    );
-  }
-  const image = await buildOnce(context(await baseImage(options)), options);
+  const image = await buildOnce(context(await baseImage(options), options), options);
   return found(image.reference, image, "build");
 }
 
 async function findExistingBuild(options: ImageOptions): Promise<Found | undefined> {
   const base = await presentBase(options);
-  if (base === undefined || !existsSync(program())) return undefined;
-  const reference = buildReference(context(base));
+  if (base === undefined) return undefined;
+  const reference = buildReference(context(base, options));
   const image = await findImage(reference);
   return image === undefined ? undefined : found(reference, image, "build");
 }
 
-/** Returns the path of a link to the Mesos-DNS binary, which is built when this project is installed. */
-function program(): string {
-  return path.join(packageRoot, "dist", "mesos-dns");
-}
-
-function context(base: string): BuildContext {
+function context(base: string, options: ImageOptions): BuildContext {
   return {
     name: "mesos-dns",
-    files: {
-      Dockerfile: path.join(packageRoot, "images", "mesos-dns", "Dockerfile"),
-      "mesos-dns": realpathSync(program()),
-    },
+    files: { Dockerfile: path.join(folder, "Dockerfile"), ...sources },
     args: { BASE: base },
+    generate: async (into) => {
+      const program = path.join(into, "mesos-dns");
+      await writeFile(program, await compile(options));
+      await chmod(program, 0o755);
+    },
   };
+}
+
+/** Compiles on the engine's own platform, so that hosts with another processor need no emulation. */
+async function compile(options: ImageOptions): Promise<Buffer> {
+  const native = await enginePlatform();
+  const proxy = await containerProxy();
+  const settings = goSettings(thisMachine(), proxy);
+  const results = await runDownloadJob(
+    {
+      ...settings,
+      name: `Mesos-DNS ${mesosDnsBuilt}`,
+      image: await baseImage(options, native),
+      env: { ...settings.env, GOARCH: architectureOf(options.platform ?? native) },
+      files: Object.fromEntries(Object.entries(sources).map(([name, file]) => [name, readFileSync(file)])),
+      explain: (output) => goFailure(output, proxy),
+    },
+    options,
+  );
+  const program = results.get("mesos-dns");
+  if (program === undefined) throw new Error("compile.sh succeeded without writing mesos-dns");
+  return program;
 }

@@ -1,13 +1,28 @@
 import { referencesFor } from "../../../../config/images/references";
+import { chmod, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { ZookeeperSpec } from "../../../../config/spec";
 import { defaultZookeeper } from "../../../../mesos/services/zookeeper";
+import {
+  builtZookeepers,
+  zookeeperRelease,
+  type ZookeeperRelease,
+} from "../../../../mesos/services/zookeeper-jars";
+import { PreconditionError } from "../../../../engine/precondition";
 import { packageRoot } from "../../../system/paths";
 import { packageFunctions } from "../build/package-functions";
 import { baseImage, presentBase } from "../debian-base";
 import { buildOnce, buildReference, findImage, type BuildContext } from "../engine-images";
 import { unavailable } from "../registry/failures";
-import { found, isFailed, publishedOrBuilt, type Found, type ImageOptions } from "../registry/look-up";
+import {
+  found,
+  isFailed,
+  publishedOrBuilt,
+  type Fallback,
+  type Found,
+  type ImageOptions,
+} from "../registry/look-up";
+import { downloadJars } from "./maven/jars";
 import { ownImage } from "./user-image";
 
 /** The ZooKeeper version in Debian 12. */
@@ -17,22 +32,25 @@ const packaged = "3.8.0";
  * Recommends the release line, whose image is still rebuilt. The Java in the official image of 3.8.0 itself crashes under
  * cgroup v2 on Linux 6.12 and later (https://github.com/thingsboard/thingsboard/issues/12773).
  */
-export const zookeeperRemedy = `Debian has a package of ${defaultZookeeper}: write zookeeper: {version: "${defaultZookeeper}"}, or leave the version out`;
+export const zookeeperRemedy = `these need no registry: ${builtZookeepers().join(", ")}; write one of them or its line, as in zookeeper: {version: "${defaultZookeeper}"}`;
 
 /**
  * Finds the ZooKeeper image. The order of preference is the user's own image, the official image from the engine or a
- * registry, and an image built from Debian's package.
+ * registry, and an image built from Debian's package or Apache's jars.
  */
 export async function zookeeperImage(
   { version, image }: Pick<ZookeeperSpec, "version" | "image">,
   options: ImageOptions,
 ): Promise<Found> {
-  if (image !== undefined) return ownImage(image, options);
   const wanted = version ?? defaultZookeeper;
+  if (image?.kind === "apache") {
+    const release = zookeeperRelease(wanted);
+    if (release !== undefined) return apacheZookeeper(release, options);
+    throw new PreconditionError(`image: apache has no ZooKeeper ${wanted}\n${zookeeperRemedy}`);
+  }
+  if (image !== undefined) return ownImage(image, options);
   const references = referencesFor(`zookeeper:${wanted}`, options.registry);
-  const buildable = packaged === wanted || packaged.startsWith(`${wanted}.`);
-  const packagedOne = { before: () => findExistingBuild(options), make: () => packagedZookeeper(options) };
-  const answer = await publishedOrBuilt(references, buildable ? packagedOne : undefined, options);
+  const answer = await publishedOrBuilt(references, fallbackFor(wanted, options), options);
   if (!isFailed(answer)) return answer;
   throw await unavailable(answer, options, zookeeperRemedy);
 }
@@ -48,11 +66,57 @@ export async function packagedZookeeper(options: ImageOptions): Promise<Found> {
   return found(image.reference, image, "build");
 }
 
-async function findExistingBuild(options: ImageOptions): Promise<Found | undefined> {
-  if ((await presentBase(options)) === undefined) return undefined;
-  const reference = await packagedZookeeperReference(options);
+/** Prefers Debian's package, because an image of Apache's jars is built on top of it. */
+function fallbackFor(version: string, options: ImageOptions): Fallback | undefined {
+  if (packaged === version || packaged.startsWith(`${version}.`))
+    return { before: () => findPackaged(options), make: () => packagedZookeeper(options) };
+  const release = zookeeperRelease(version);
+  if (release === undefined) return undefined;
+  return {
+    before: async () => {
+      const base = await findPackaged(options);
+      return base && findBuild(apacheContext(release, base.id, options));
+    },
+    make: () => apacheZookeeper(release, options),
+  };
+}
+
+async function findPackaged(options: ImageOptions): Promise<Found | undefined> {
+  return (await presentBase(options)) === undefined ? undefined : findBuild(await context(options));
+}
+
+async function findBuild(inputs: BuildContext): Promise<Found | undefined> {
+  const reference = buildReference(inputs);
   const image = await findImage(reference);
   return image === undefined ? undefined : found(reference, image, "build");
+}
+
+async function apacheZookeeper(release: ZookeeperRelease, options: ImageOptions): Promise<Found> {
+  const base = await packagedZookeeper(options);
+  const image = await buildOnce(apacheContext(release, base.id, options), options);
+  return found(image.reference, image, "build");
+}
+
+function apacheContext(
+  { version, jars }: ZookeeperRelease,
+  base: string,
+  options: ImageOptions,
+): BuildContext {
+  const folder = path.join(packageRoot, "images", "zookeeper", "apache");
+  const names = ["Dockerfile", "entrypoint.sh", "install.sh", "zkCli.sh"];
+  return {
+    name: "zookeeper",
+    version,
+    files: Object.fromEntries(names.map((name) => [name, path.join(folder, name)])),
+    args: { BASE: base },
+    generate: async (into) => {
+      const request = { name: `ZooKeeper ${version}`, jars, java: base };
+      for (const [name, content] of await downloadJars(request, options)) {
+        await writeFile(path.join(into, name), content);
+        await chmod(path.join(into, name), 0o644);
+      }
+    },
+  };
 }
 
 async function context(options: ImageOptions): Promise<BuildContext> {

@@ -33,6 +33,7 @@ const files: Readonly<Record<string, Written>> = {
   "masters-even": { keys: `${real("1.7.1")}\nmasters: { count: 2 }` },
   "zookeeper-even": { keys: `${real("1.7.1")}\nzookeeper: { count: 4 }` },
   "zookeeper-beyond-client": { keys: `${real("1.7.1")}\nzookeeper: "3.9.5"` },
+  "zookeeper-not-built": { keys: `${real("1.7.1")}\nzookeeper: { version: "3.5.1", image: apache }` },
   "zookeeper-line-unknown": { keys: `${real("1.7.1")}\nzookeeper: "3.3.6"` },
   "env-no-flag": { keys: `${real("1.7.1")}\nagents: [{ env: { MESOS_ISOLATOR: cgroups/cpu } }]` },
   "env-bad-value": { keys: `${real("1.7.1")}\nagents: [{ env: { MESOS_RECOVERY_TIMEOUT: soon } }]` },

@@ -190,6 +190,16 @@ const scenes: Readonly<
     cure: /3\.6/,
     silent: [{ spec: clusterSpec({ zookeeper: { count: 1, version: "3.4.14" } }) }],
   },
+  "zookeeper-not-built": {
+    speaks: { spec: clusterSpec({ zookeeper: { count: 1, version: "3.5.1", image: { kind: "apache" } } }) },
+    at: "zookeeper.version",
+    cure: /write "3\.5\.10"/,
+    silent: [
+      { spec: clusterSpec({ zookeeper: { count: 1, version: "3.5.1" } }) },
+      { spec: clusterSpec({ zookeeper: { count: 1, version: "3.5", image: { kind: "apache" } } }) },
+      { spec: clusterSpec({ zookeeper: { count: 1, version: "3.5.10", image: { kind: "apache" } } }) },
+    ],
+  },
   "env-no-flag": {
     speaks: oneGroup({ env: { MESOS_ISOLATOR: "cgroups/cpu" } }),
     at: "agents[0].env.MESOS_ISOLATOR",

@@ -1,6 +1,4 @@
 import { randomUUID } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import * as os from "node:os";
 import * as path from "node:path";
 import { PassThrough } from "node:stream";
 import { apacheLibrary, apacheVersions, type ApacheLibrary } from "../../../../../mesos/images/apache";
@@ -23,6 +21,7 @@ import {
 } from "../../engine-images";
 import { enginePlatform, x86 } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
+import { thisMachine } from "../../proxy/machine";
 import { passwordRedaction, proxySettings, type ProxySettings } from "../../proxy/settings";
 import { found, type Found, type ImageOptions } from "../../registry/look-up";
 import { crossCompile } from "./cross-compile";
@@ -95,9 +94,8 @@ export function libraryOrder(
 ): { readonly input: string; readonly loopback: boolean; readonly redact: (text: string) => string } {
   const others = Object.entries(process.env).filter(([name]) => !/^(?:https?|all|no)_proxy$/i.test(name));
   const { env, files, loopback } = pipSettings({
+    ...thisMachine(),
     env: { ...Object.fromEntries(others), ...proxy.env },
-    home: os.homedir(),
-    read: (file) => (existsSync(file) ? readFileSync(file) : undefined),
   });
   const encoded = Object.entries(files).map(([name, content]) => ({
     name,

@@ -1,12 +1,5 @@
 import * as path from "node:path";
-
-/** The properties of a machine that determine how pip downloads packages. */
-export interface PipMachine {
-  readonly env: Readonly<Record<string, string | undefined>>;
-  readonly home: string;
-  /** Reads a file. Returns undefined if the file is missing or unreadable. */
-  readonly read: (file: string) => Buffer | undefined;
-}
+import { namesLoopback, trustedBundles, type Machine } from "../../proxy/machine";
 
 /** The settings that let pip in a container reach the same package index as this machine's pip. */
 export interface PipSettings {
@@ -37,19 +30,11 @@ const proxies = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"].flatMap((
   name.toUpperCase(),
 ]);
 
-/** The system CA bundles of Debian, Red Hat, Alpine and macOS. */
-const systemBundles = [
-  "/etc/ssl/certs/ca-certificates.crt",
-  "/etc/pki/tls/certs/ca-bundle.crt",
-  "/etc/ssl/cert.pem",
-];
-const bundleVariables = ["REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS"];
-
 /**
  * Reads pip's config files and environment variables in the same way as pip. Also collects the certificates
  * that this machine trusts.
  */
-export function pipSettings(machine: PipMachine): PipSettings {
+export function pipSettings(machine: Machine): PipSettings {
   const { env, read } = machine;
   const values = new Map<string, string>();
   for (const file of configFiles(machine)) {
@@ -60,10 +45,7 @@ export function pipSettings(machine: PipMachine): PipSettings {
     if (value !== undefined && value !== "") values.set(name, value);
   }
   const files: Record<string, Buffer> = {};
-  const bundles = [...systemBundles, ...bundleVariables.map((name) => env[name]), values.get("cert")];
-  const trusted = [...new Set(bundles)].flatMap((file) =>
-    file === undefined || file === "" ? [] : (read(file) ?? []),
-  );
+  const trusted = trustedBundles(machine, values.get("cert"));
   put(
     "cert",
     trusted.length === 0 ? undefined : Buffer.concat(trusted.flatMap((one) => [one, Buffer.from("\n")])),
@@ -79,8 +61,9 @@ export function pipSettings(machine: PipMachine): PipSettings {
   const settings = [...values].map(([name, value]) => [`PIP_${variable(name)}`, value]);
   const passed = proxies.flatMap((name) => (env[name] === undefined ? [] : [[name, env[name]]]));
   const all = Object.fromEntries([...settings, ...passed]) as Record<string, string>;
-  const local = /(?:^|\/\/|@|\s)(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])(?:[:/]|$)/;
-  const loopback = Object.entries(all).some(([name, value]) => !/no_proxy/i.test(name) && local.test(value));
+  const loopback = Object.entries(all).some(
+    ([name, value]) => !/no_proxy/i.test(name) && namesLoopback(value),
+  );
   return { env: all, files, loopback };
 }
 
@@ -89,7 +72,7 @@ function variable(option: string): string {
 }
 
 /** Lists pip's config files. Later files override earlier ones: https://pip.pypa.io/en/stable/topics/configuration/. */
-function configFiles({ env, home }: PipMachine): string[] {
+function configFiles({ env, home }: Machine): string[] {
   const config = env.XDG_CONFIG_HOME ?? path.join(home, ".config");
   const { VIRTUAL_ENV, PIP_CONFIG_FILE } = env;
   return [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { macUser, Machine } from "./machine";
 
-describe("Mesos-DNS build during setup", () => {
+describe("the build of a Go program for containers", () => {
   it("builds a Linux binary, even on a Mac", async () => {
     using machine = new Machine();
     machine.program(
@@ -10,10 +10,10 @@ describe("Mesos-DNS build during setup", () => {
     );
     const code = `
       const { binaries } = require("./packages/toolchain/binaries");
-      require("./packages/toolchain/go-build").buildGoBinary(binaries.mesosDns)
+      require("./packages/toolchain/go-build").buildGoBinary({ ...binaries.clientV1, system: "linux" })
         .then((file) => console.log(require("node:fs").readFileSync(file, "utf8")));`;
     const { stdout } = await machine.script(macUser, code);
     assert.equal(stdout.trim(), "linux");
-    assert.match(machine.calls().at(-1) ?? "", /^go build .* github\.com\/mesosphere\/mesos-dns$/);
+    assert.match(machine.calls().at(-1) ?? "", /^go build .* \.\/v1$/);
   });
 });

@@ -1,0 +1,35 @@
+# The config of the `full` stack: three masters, ZooKeeper, agents with Docker tasks, Marathon, Mesos-DNS and a load
+# balancer. Every image is built on this machine. See docs/services.md.
+config:
+  mesos-matrix:cluster:
+    # To run it elsewhere, change only the target (docs/hosts.md):
+    #   { kind: ssh, hosts: [lab1, lab2, lab3] }
+    #   { kind: gcp, region: europe-west1, ttl: 8h }
+    target: local
+    # Try an upgrade to 1.7.3, which is the last release that Mesos-DNS 0.6.0 can read.
+    mesos: { version: "1.7.1", image: apache }
+    zookeeper: { count: 3, version: "3.5", image: apache }
+    masters: { count: 3 }
+    agents:
+      - count: 3
+        containerizers: docker,mesos
+        resources: "cpus:1;mem:1024;disk:4096;ports:[31000-31099]"
+    # This Marathon is simulated. Remove `image` to pull the real one from Docker Hub.
+    marathon: { version: "1.7.216", image: simulator }
+    mesosDns: { version: "0.6.0", image: go, config: { refreshSeconds: 5, ttl: 5 } }
+    loadBalancer: { image: haproxy }
+    apps:
+      # Mesos-DNS calls this app web.marathon.mesos, and the load balancer serves it under that name.
+      - id: /web
+        instances: 2
+        cpus: 0.1
+        mem: 64
+        container:
+          type: DOCKER
+          docker:
+            image: ${MESOS_MATRIX_TASK_IMAGE} # Debian with BusyBox; any image that the hosts can pull works too
+            network: BRIDGE
+            portMappings: [{ containerPort: 8000, servicePort: 10000 }]
+        cmd: echo "Hello from $MESOS_TASK_ID" | tee /srv/index.html && exec busybox httpd -f -p 8000 -h /srv
+        labels: { HAPROXY_GROUP: external, HAPROXY_0_VHOST: web.marathon.mesos }
+        healthChecks: [{ protocol: HTTP, path: /, intervalSeconds: 5 }]
