@@ -5,6 +5,7 @@ import { type BaselineFacts, stepsIn } from "../observation/claims/baseline-fact
 import { launchedIn } from "../observation/claims/fields";
 import { activityOf } from "../observation/claims/outcome/rest";
 import type { Observer } from "../observation/claims/outcome/observer";
+import { overdueAt } from "../observation/claims/outcome/work";
 import type { Message } from "../observation/exchange/message";
 import { poll } from "./poll";
 
@@ -56,9 +57,11 @@ export async function observeBaseline(
   await until(
     (messages) => {
       const { changed, rests } = activityOf(messages);
-      return Date.now() >= Math.max(rests, changed + linger);
+      // Jobs with long pauses between them would otherwise pass for recurring work, which is not counted.
+      const overdue = overdueAt(messages.filter(isLaunch).map(({ at }) => ({ at: Date.parse(at) })));
+      return Date.now() >= Math.max(rests, changed + linger, overdue);
     },
-    Math.min(workEnds + linger, halfTime),
+    Math.min(workEnds + linger + (drill.work ?? 0) * 1000, halfTime),
   );
   // A test that does not wait for the file "drilled" has shut down by now.
   const drilled = stopped.aborted ? atRest : await observer.footprint();

@@ -17,6 +17,7 @@ export interface Omission {
 
 /** A test that begins to kill its tasks within this many milliseconds of the file "drilled" has waited for that file. */
 const cleanUpDelay = 5000;
+const slowCleanUp = `\n  kills count as a clean-up only if they begin within ${cleanUpDelay / 1000} s of it`;
 
 /** @param novel the names of the messages in each baseline that would be worth a step */
 export function omissionsOf(baselines: Pair<BaselineFacts>, novel: Pair<ReadonlySet<string>>): Omission[] {
@@ -67,7 +68,7 @@ export function omissionsOf(baselines: Pair<BaselineFacts>, novel: Pair<Readonly
       late.map(({ kind }) => (kinds.has(kind) ? `a further ${kind}` : kind)),
       'what came only after the file "drilled"',
       lateWork.length > 0
-        ? `write work: ${Math.ceil(needed / 10_000) * 10 + 10}s in the drill, and have the test do its work before it waits for that file`
+        ? `write work: ${Math.ceil(needed / 10_000) * 10 + 10}s in the drill, and have the test do its work before it waits for that file${cleansUp ? "" : slowCleanUp}`
         : undefined,
     ),
     ...leaves(

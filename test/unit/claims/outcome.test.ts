@@ -39,7 +39,7 @@ const decline = (second: number, id: string, refuse_seconds = 1) =>
   call(second, "DECLINE", { offer_ids: [{ value: id }], filters: { refuse_seconds } });
 
 type Given = Run | Sent[];
-interface Options extends Pick<StepFacts, "guarantee" | "waivedDifferences"> {
+interface Options extends Pick<StepFacts, "guarantee" | "work" | "waivedDifferences"> {
   /** The second baseline, if it differs from the first. */
   readonly other?: Given;
   readonly name?: StepFacts["fault"]["name"];
@@ -259,7 +259,7 @@ describe("the claim about the outcome", () => {
       assert.match(message, text);
       assert.match(message, /^failed/);
       assert.equal(/write (.*) in the drill/.exec(message)?.[1], guarantee && `guarantee: ${guarantee}`);
-      assert.match(judged(baseline, step, allowing), /^passed: the drill allows what differs/);
+      assert.match(judged(baseline, step, allowing), /^passed: allowed by the drill/);
       for (const other of ["at-least-once", "at-most-once"] as const)
         if (other !== guarantee) assert.match(judged(baseline, step, { guarantee: other }), /^failed/);
     });
@@ -291,7 +291,7 @@ describe("the claim about the outcome", () => {
     ]);
     excuses("was erased", { wire: [], resources: [disk(100)] }, [], { name: "agent-lost" });
     const cancelled = [...service, ...kills(1, "web.1")];
-    excuses("was to be killed", cancelled, [launch(1, "web.1")]);
+    excuses("would have been killed", cancelled, [launch(1, "web.1")]);
     const finished = update(15, "web.1", "FINISHED", { timestamp: 8 });
     excuses("not back in time", cancelled, [...service, kill(1, "web.1"), finished], { back: 10 });
     assert.match(
@@ -331,6 +331,25 @@ describe("the claim about the outcome", () => {
       judged(job, [...retried, ...finishes(5, "load.2")]),
       /^failed: "load" finished twice[^]*refused a second ACCEPT.*$/,
     );
+  });
+
+  it("names the setting if a job may have outlasted the baselines", () => {
+    const next = [...service, ...told(33, "web.1", "FINISHED"), ...finishes(34, "load.1")];
+    assert.match(judged(service, { wire: next, drilled: 40 }, { back: 32 }), /^unverified: [^]*work: 50s/);
+    assert.match(
+      judged(service, [launch(1, "web.1")], { guarantee: "at-most-once" }),
+      /^failed: [^]*long job.*work:/,
+    );
+  });
+
+  it("does not take two jobs with a long pause for recurring work", () => {
+    const two = [...finishes(1, "job-1.1"), ...finishes(15, "job-2.2")];
+    assert.match(judged(two, [...two, ...finishes(5, "job-1.3")]), /^failed: "job-1" finished twice/);
+  });
+
+  it("lists work after the drill on which the baselines disagree", () => {
+    const other = [...service, ...finishes(22, "smoke.1")];
+    assert.match(judged(service, other, { other }), /^passed: not compared: "smoke"/);
   });
 
   it("counts a KILL only if Mesos got it", () => {
@@ -511,6 +530,11 @@ describe("a step's wait for its outcome", () => {
   it("lasts after a restart for as long as the baselines took to launch anything", () => {
     const slow = finishes(12, "load.1");
     assert.deepEqual([waits(slow, job, 15), waits(slow, job, 19)], [true, false]);
+    assert.ok(waits(slow, [...job, ...subscribe(3)], 15, { name: "message-lost", delivery: "after" }));
+  });
+
+  it("lasts as long as the baselines if the user has said how long the work takes", () => {
+    assert.deepEqual([waits(job, job, 15, { work: 10 }), waits(job, job, 21, { work: 10 })], [true, false]);
   });
 
   it("ends with the recovery time, unless the scheduler has only just come back", () => {

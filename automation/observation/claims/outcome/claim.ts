@@ -24,7 +24,7 @@ export interface Checkpoints<T> {
 /** The footprints of the two baselines, or why they are not known. */
 export type ExpectedOutcome = Checkpoints<Pair<Footprint>> | { readonly unknown: string };
 
-export interface StepFacts extends Pick<DrillSpec, "recovery" | "waivedDifferences" | "guarantee"> {
+export interface StepFacts extends Pick<DrillSpec, "recovery" | "work" | "waivedDifferences" | "guarantee"> {
   readonly expected: Checkpoints<Pair<Footprint>>;
   readonly fault: Fault;
   /** The calls and events of the test's frameworks. */
@@ -52,10 +52,11 @@ export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
   const { rests, hasUnheardTask } = activityOf(messages);
   const back = recoveredAt(facts);
   if (open.length === 0 && step.taken < back + warmUpOf(facts) + quiet) return true;
+  const isEarly = open.length === 0 && step.taken < horizonOf(facts, "drilled", step, "uptime");
+  if (isEarly && facts.work !== undefined) return true;
   if (step.taken > back + longestUnrest) return false;
   // A scheduler that has lost sight of a task may yet time out and replace it.
-  if (open.length === 0 && hasUnheardTask && step.taken < horizonOf(facts, "drilled", step, "uptime"))
-    return true;
+  if (isEarly && hasUnheardTask) return true;
   return step.taken < Math.max(rests, back + quiet) || awaitsRepetition(fault, messages);
 }
 
@@ -69,15 +70,19 @@ export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footpr
     overall(span).differences.filter((one) => !isAllowed(one, facts));
   const longer = `work: ${Math.ceil(((ended ?? drilled).taken + timerMargin - drilled.began) / 10_000) * 10}s`;
   const wrong = wrongIn("uptime");
-  if (wrong[0] !== undefined)
+  // Timers and tasks keep running while a scheduler is down, so it may come back to work that the baselines never reached.
+  const mayBeDue = wrong.length > 0 && wrongIn("clock").length === 0;
+  if (wrong[0] !== undefined && !(mayBeDue && wrong.every(({ isNewWork }) => isNewWork)))
     return failed(
       [
         ...listed(wrong.map(({ text }) => text)),
         ...accountOf(wrong[0], facts.fault, facts.messages),
         ...guaranteeFor(wrong, facts),
-        // Timers keep running while a scheduler is down.
-        ...(wrongIn("clock").length === 0
-          ? [`if a timer does that without the fault too, ${longer} in the drill will show it`]
+        ...(facts.guarantee === "at-most-once" && wrong.some(({ mayBeLostJob }) => mayBeLostJob)
+          ? ["if that is a long job and not a service, say how long it takes with work: in the drill"]
+          : []),
+        ...(mayBeDue
+          ? [`if that also happens later without the fault, ${longer} in the drill will show it`]
           : []),
       ].join("\n"),
     );
@@ -90,7 +95,7 @@ export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footpr
       `${late.text}, later than the baselines lasted\nto see whether the fault is to blame, write ${longer} in the drill`,
     );
   const remarks = Object.entries({
-    "the drill allows what differs": differences.map(({ text }) => text),
+    "allowed by the drill": differences.map(({ text }) => text),
     excused,
     "not compared": leftOut,
   }).flatMap(([label, texts]) =>
@@ -172,7 +177,12 @@ function combined(first: Comparison, last: Comparison): Comparison {
     .filter((one) => isShortfall(one) && !isSettled(one))
     .map(({ text }) => `${text}, in the part of the test after the drill`);
   const excused = [...new Set([...first.excused, ...last.excused, ...unawaited])];
-  return { ...first, differences: [...kept, ...added], excused };
+  return {
+    ...first,
+    differences: [...kept, ...added],
+    excused,
+    leftOut: [...new Set([...first.leftOut, ...last.leftOut])],
+  };
 }
 
 function isAllowed(
@@ -190,8 +200,8 @@ function recoveredAt({ fault, messages }: StepFacts): number {
 }
 
 /** A scheduler that waits between subscribing and its first launch may do so after a restart too. */
-function warmUpOf({ expected, fault, recovery }: StepFacts): number {
-  if (fault.name !== "scheduler-dies") return 0;
+function warmUpOf({ expected, fault, messages, recovery }: StepFacts): number {
+  if (!messages.some(({ type, at }) => type === "SUBSCRIBED" && Date.parse(at) > fault.started)) return 0;
   const waits = expected.drilled.map(({ began, launches }) => (launches[0]?.at ?? began) - began);
   return Math.min(...waits, recovery * 1000);
 }

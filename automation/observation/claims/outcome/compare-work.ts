@@ -47,7 +47,12 @@ export function compareWork(work: Work, taken: Pair<number>, about: Circumstance
   return {
     differences: found
       .filter((each) => typeof each !== "string")
-      .map((each) => ({ ...each, launches: work.step, text: `${name} ${each.text}` })),
+      .map((each) => ({
+        ...each,
+        isNewWork: usual.length === 0,
+        launches: work.step,
+        text: `${name} ${each.text}`,
+      })),
     excused: [
       ...lost.map(({ id }) => `the cluster lost ${quoted(id)} before its end`),
       ...found.filter((each) => typeof each === "string").map((text) => `${name} ${text}`),
@@ -92,7 +97,7 @@ function tooMuch(baseline: readonly Launch[], all: readonly Launch[], about: Cir
       text: versus(now.finished > usual.finished && now.running === 0 ? "finished" : "ran", now, usual),
     });
   else if (further > 0)
-    found.push(`${versus("ran", now, usual)}, because a task that Mesos had given up failed`);
+    found.push(`${versus("ran", now, usual)}, because a task failed after Mesos had reported it lost`);
   if (kills > givenUp.ran) {
     // Either guarantee lets a scheduler settle a launch that is in doubt by killing the task.
     const isSettling = killed.filter((launch) => isUnconfirmed(launch, about)).length >= kills - givenUp.ran;
@@ -104,7 +109,7 @@ function tooMuch(baseline: readonly Launch[], all: readonly Launch[], about: Cir
       ...(isSettling && { guarantee, isExplained: true }),
     });
   } else if (kills > 0)
-    found.push(`${versus("killed", now, usual)}, because a task that Mesos had given up came back`);
+    found.push(`${versus("killed", now, usual)}, because a task came back after Mesos had reported it lost`);
   return [...found, ...missedKills(baseline, step, about)];
 }
 
@@ -155,13 +160,14 @@ function tooLittle(
     Math.min(old.finished, Math.max(0, now.finished - usual.finished)) + late.killed + late.failed;
   const shortfall = { kind: "omissions", nature: "shortfall" } as const;
   const fewer = `has ${count(now.running, "running task")}, but ${usual.running} without the fault`;
-  // No guarantee allows a service to stay down.
-  if (now.running + outlasted < usual.running) return [{ ...shortfall, text: fewer }];
   // A launch that was only sent twice is no loss.
   const started = new Set(step.filter(hasRun).map(({ id }) => id));
   const taken = step.filter(
     ({ id, fate }) => fate === "lost" || (fate === "dropped" && struck.includes(id) && !started.has(id)),
   ).length;
+  // No guarantee allows a service to stay down.
+  if (now.running + outlasted < usual.running)
+    return [{ ...shortfall, text: fewer, mayBeLostJob: taken > 0 }];
   const settled = Math.max(0, now.killed - usual.killed);
   const missing = (number: number, text: string): Found[] => [
     { ...shortfall, guarantee: "at-most-once", isExplained: taken + settled >= number, text },
@@ -175,7 +181,7 @@ function tooLittle(
     return [{ ...shortfall, text: versus("failed", now, usual) }];
   return [
     ...(absent > 0
-      ? [`${versus("ran", now, usual)}, because the fault took a task that was to be killed`]
+      ? [`${versus("ran", now, usual)}, because a task that would have been killed was lost`]
       : []),
     ...(now.running < usual.running ? [`${fewer}, because the baselines ended before the task did`] : []),
   ];

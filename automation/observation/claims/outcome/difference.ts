@@ -13,6 +13,10 @@ export interface Difference {
   readonly nature: "shortfall" | "surplus" | "final";
   /** Identifies its work or resource, so that the same one can be found in another comparison of the same runs. */
   readonly subjects?: readonly string[];
+  /** Set if it is about work that the baselines lack. */
+  readonly isNewWork?: boolean;
+  /** Set if the fault took a task that outlasts the baselines. If that is a job, at-most-once would allow it. */
+  readonly mayBeLostJob?: boolean;
   /** The step's launches and offers that it is about. */
   readonly launches?: readonly Launch[];
   readonly offers?: readonly string[];

@@ -130,10 +130,16 @@ function wordsOf({ traits }: Launch): Map<string, string> {
 /** Whether the work ended and was launched again, and the run was over too soon to show that this had stopped. */
 function recurs(launches: readonly Launch[], until: number): boolean {
   const last = launches.at(-1)?.at ?? 0;
+  const isRepeated = launches.some(({ ended = Infinity }) => ended <= last);
+  // Two launches are no pattern yet.
+  return launches.length > 2 && isRepeated && until < overdueAt(launches);
+}
+
+/** Returns the time by which another launch would have come if these recurred. */
+export function overdueAt(launches: readonly Pick<Launch, "at">[]): number {
   const longestPause = launches.reduce(
     (most, { at }, i) => Math.max(most, at - (launches[i - 1]?.at ?? at)),
     0,
   );
-  const isRepeated = launches.some(({ ended = Infinity }) => ended <= last);
-  return isRepeated && until - last < longestPause + 2000;
+  return (launches.at(-1)?.at ?? 0) + longestPause + 2000;
 }
