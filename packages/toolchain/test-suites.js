@@ -233,11 +233,7 @@ const release = {
     "test/build-tools",
     [...product, ...only("build-tools")],
   ),
-  images: dockerSuite(
-    "every kind of image builds and runs",
-    "test/images",
-    only("engine,base-image,mesos-dns"),
-  ),
+  images: dockerSuite("every kind of image builds and runs", "test/images", only("engine,base-image")),
   "old-images": dockerSuite("schema 1 images, also on engines that refuse them", "test/old-images", [
     ...forTests,
     ...only("lab-stable,lab-testing"),
@@ -252,7 +248,7 @@ const release = {
   current: scriptSuite(
     "a fresh clone on the newest Docker, without root",
     ["node", "dist/test/lab/current-run.js"],
-    only("engine,pulumi,base-image,mesos-dns,lab-testing"),
+    only("engine,pulumi,base-image,lab-testing"),
   ),
   podman: dockerSuite(
     "Podman's Docker socket, as root and without",
