@@ -2,7 +2,7 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import type { Review } from "../../config/compatibility/review";
 import { stackOf } from "../../config/load";
 import type { ClusterSpec } from "../../config/spec";
-import type { Change, ResourceOperation } from "../../plan/changes/types";
+import type { Change, PlanChanges } from "../../plan/changes/types";
 import type { Deployed } from "../../plan/cluster-change";
 import type { Ownership } from "../../plan/inputs";
 import { logicalName } from "../../plan/logical-names";
@@ -67,7 +67,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   const inProject =
     source === undefined ? { stored: { identity: undefined, proof: { identities: [] } } } : {};
   const change = await planChange(spec, { ...asked, ...inProject, deployed, ownership, reportOnly: true });
-  const { changes, steps, operations } = change.diff;
+  const { changes, steps } = change.diff;
   const compared = { against: deployedLabel, steps, review: change.review };
   if (stack === undefined) {
     const remarks = [`there is no stack ${named ?? spec.name} yet: everything will be created`];
@@ -78,7 +78,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
     stack.workspace.envVars = { ...stack.workspace.envVars, [refreshVariable]: "true" };
   const pulumi = await pulumiPreview(stack, { refresh: !own || change.needsRefresh, signal: asked.signal });
   const { more, disagreements } = await agreementOf(
-    operations,
+    change.diff,
     pulumi,
     deployed?.unknown ?? [],
     change.after.plan,
@@ -112,7 +112,7 @@ async function ownershipInProject(
 
 /** Compares the predicted operations with Pulumi's, given the containers' present states. */
 export async function agreementOf(
-  operations: readonly ResourceOperation[],
+  { changes, operations }: PlanChanges,
   pulumi: readonly PulumiOperation[],
   unknown: readonly string[],
   plan: ClusterPlan,
@@ -121,7 +121,7 @@ export async function agreementOf(
   // Skip machines that have not been created yet, because they have no address.
   const hosts = located(plan).hosts.filter((host) => host.kind === "local" || host.login.address !== "");
   const running = await statesOf(hosts, after);
-  return compare(operations, pulumi, { after, unknown, running });
+  return compare(operations, pulumi, { after, unknown, running, hasPlannedChanges: changes.length > 0 });
 }
 
 /** Returns the Docker state of every existing container, keyed by node. */

@@ -1,6 +1,6 @@
 import { withLocatedFiles } from "../../config/files-beside";
-import { reviewCluster } from "../../config/compatibility/review";
-import type { ClusterSpec } from "../../config/spec";
+import { type Review, reviewCluster } from "../../config/compatibility/review";
+import type { ClusterSpec, RuleNote } from "../../config/spec";
 import { changesBetween, emptyPlan } from "../../plan/changes/changes";
 import type { Change } from "../../plan/changes/types";
 import type { PlanInputs } from "../../plan/inputs";
@@ -61,7 +61,7 @@ export function againstSpec(
   return {
     changes: [...renaming(before?.name ?? after.name, after.name), ...withFileChanges(changes, files)],
     steps,
-    review: reviewCluster(after),
+    review: reviewChange(before, after),
     pulumi: undefined,
     remarks: [
       ...renamed,
@@ -69,6 +69,14 @@ export function againstSpec(
       "this compares two configs only: moved tags, secrets in variables and the deployed cluster are not checked",
     ],
   };
+}
+
+/** This preview sees no host, so it mentions a need for cgroup v1 only if the change introduces it. */
+function reviewChange(before: ClusterSpec | undefined, after: ClusterSpec): Review {
+  const review = reviewCluster(after);
+  const isAboutHost = ({ rule }: RuleNote): boolean => rule === "docker-needs-cgroup-v1";
+  if (before === undefined || !reviewCluster(before).warnings.some(isAboutHost)) return review;
+  return { ...review, warnings: review.warnings.filter((note) => !isAboutHost(note)) };
 }
 
 function renaming(was: string, is: string): Change[] {

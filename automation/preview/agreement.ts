@@ -18,6 +18,8 @@ export interface Circumstances {
   readonly unknown: readonly string[];
   /** Docker's state for each existing container, by key. */
   readonly running: ReadonlyMap<string, string>;
+  /** Whether the two plans differ in a way that the preview already lists. */
+  readonly hasPlannedChanges?: boolean;
 }
 
 /** Compares the operations that mesos-matrix predicted with the operations in Pulumi's preview. */
@@ -41,6 +43,7 @@ export function compare(
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
     if (onlyTransportChanged(found, pulumi)) continue;
+    if (circumstances.hasPlannedChanges === true && servesPlan(found)) continue;
     // An agent that was created anew after an upgrade is cleaned up with another image. The update runs nothing.
     if (found.kind === "tasks" && found.operation === "update" && our === undefined) continue;
     const change = explanation(found, uncertain, circumstances);
@@ -82,6 +85,14 @@ function onlyTransportChanged(found: PulumiOperation, all: readonly PulumiOperat
     twins.includes("command:local:Command create") &&
     twins.some((one) => /^command:remote:Command (?:update|delete)$/.test(one))
   );
+}
+
+/**
+ * Whether an operation outside the plan is a means to a planned change: an upload, a host's script or connection, or a
+ * machine that comes or goes with its nodes. It is listed among Pulumi's operations, but is no change of its own.
+ */
+function servesPlan({ kind, type, operation }: PulumiOperation): boolean {
+  return kind === undefined && (operation !== "update" || /^(?:command|pulumi:providers):/.test(type));
 }
 
 /** Whether an operation is only a consequence of other operations, and so needs no explanation. */
@@ -171,12 +182,17 @@ function unplannedChange({ type, name, operation }: PulumiOperation): Change {
             what: `${operation} of Pulumi's ${type.slice("pulumi:providers:".length)} provider`,
             key: "the engine's address, or a plugin's version",
           }
-        : { what: `${operation} of ${type}`, key: "target" },
+        : { what: `${operation} of ${purposeOf(type, name)}`, key: "target" },
     ],
     touched: [],
     consequences: [],
     dangers: [],
   };
+}
+
+function purposeOf(type: string, name: string): string {
+  if (!type.startsWith("command:")) return type;
+  return name.startsWith("image-") ? "the step that uploads an image" : "a step of the host's set-up";
 }
 
 function fileNames({ uploads }: ContainerPlan): string {

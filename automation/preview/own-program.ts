@@ -38,7 +38,7 @@ export async function previewProgram(
   const steps = found.steps.toSorted((a, b) => (a.urn < b.urn ? -1 : 1));
   const clusters = readNotes(folder.path).planned.map(async (note) => {
     const own = stepsOf(note.plan.cluster, steps).map(({ operation }) => operation);
-    return { ...note, ...(await agreementOf(note.diff.operations, own, [], note.plan)) };
+    return { ...note, ...(await agreementOf(note.diff, own, [], note.plan)) };
   });
   return combine(await Promise.all(clusters), { ...found, steps }, yes);
 }

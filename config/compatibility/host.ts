@@ -52,6 +52,8 @@ export const hostRules: readonly ClusterRule[] = [
     check: (spec, host) =>
       judgedGroups(spec, (group) => {
         if (group.image.kind === "simulator" && !usesDocker(spec, group)) return undefined;
+        // Every update checks a remote host's cgroups, and prepares or refuses the host, unless that refusal is waived.
+        if (spec.target.kind !== "local" && !spec.allow.includes("isolation-cgroup-v2")) return undefined;
         const setting = host.cgroup === undefined ? settingForCgroupV1(spec, group) : undefined;
         if (setting === undefined) return undefined;
         return [

@@ -12,6 +12,7 @@ import { reasonsOf } from "./reasons";
 import { same } from "./same";
 import { stepsOf } from "./steps";
 import type { Change, Consequence, Effect, PlanChanges, Reason, ResourceOperation } from "./types";
+import { hostChanges } from "./hosts";
 import { list } from "./wording";
 import { effectOnZookeeper } from "./effects/zookeeper";
 
@@ -36,6 +37,7 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
   return {
     changes: [
       ...networkChange(before, after, operations),
+      ...hostChanges(before, after),
       ...changes,
       ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
         ? []

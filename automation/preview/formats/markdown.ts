@@ -112,24 +112,29 @@ function word(text: string): string {
   return code(oneLine(joinRemedy(text), longestLine));
 }
 
-/** Matches a word or number that means nothing to Markdown or GitHub, with the punctuation around it. */
-const plainWord = /^\(?(?:[a-z]+(?:['-][a-z]+)*'?\)?[,.:;]?|\d+[,:;]?)$/i;
+/** Matches a word, number, commit, version or arrow. None of them is markup or a mention. */
+const plainWord = /^(?:[a-z\d]+(?:['-][a-z]+)*'?|\d+(?:\.\d+){1,2}|->)$/i;
 
 /**
  * Formats a sentence that may contain user input. Plain words stay text, and everything else, such as a path, a flag or
  * a mention, goes in a code span. Escaping would not do, because GitHub finds mentions and links after rendering.
  */
 function prose(text: string): string {
-  const parts: { text: string; isCode: boolean }[] = [];
-  for (const token of oneLine(joinRemedy(text), longestLine).match(/`[^`]+`[,.:;]?(?!\S)|\S+/g) ?? []) {
-    const [last, isCode] = [parts.at(-1), !plainWord.test(token)];
-    if (isCode && last?.isCode === true) last.text += ` ${token}`;
-    else parts.push({ text: token, isCode });
+  const tokens = oneLine(joinRemedy(text), longestLine).match(/\(?`[^`]+`\)?[,.:;]?(?!\S)|\S+/g) ?? [];
+  const parts: { before: string; core: string; after: string; isCode: boolean }[] = [];
+  for (const token of tokens) {
+    // The sentence's punctuation stays outside, but the brackets of `cpus(role)` belong to the name.
+    const [, before = "", core = token, after = ""] =
+      /^(\(?)(.+\([^()]*\)|.+?)(\)?[,.:;]?)$/.exec(token) ?? [];
+    const last = parts.at(-1);
+    const startsList = last === undefined && /^\d+[.)]$/.test(token);
+    const isCode = startsList || !plainWord.test(core);
+    const bare = core.replace(/^`([^`]+)`$/, "$1");
+    if (isCode && last?.isCode === true && last.after + before === "")
+      Object.assign(last, { core: `${last.core} ${bare}`, after });
+    else parts.push({ before, core: bare, after, isCode });
   }
-  return parts.map((part) => (part.isCode ? codeWithPunctuation(part.text) : part.text)).join(" ");
-}
-
-function codeWithPunctuation(text: string): string {
-  const [, inner = text, punctuation = ""] = /^(.+?)([,.:;]?)$/.exec(text) ?? [];
-  return code(inner.replace(/^`([^`]+)`$/, "$1")) + punctuation;
+  return parts
+    .map(({ before, core, after, isCode }) => before + (isCode ? code(core) : core) + after)
+    .join(" ");
 }

@@ -66,6 +66,26 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
     );
   });
 
+  it("counts no upload, script or new machine as a change beside the planned ones", () => {
+    const found = (
+      [
+        ["command:local:Command", "image-0a1b@192.0.2.1", "create"],
+        ["command:local:Command", "h1@192.0.2.1-firewall", "update"],
+        ["gcp:compute/instance:Instance", "h3", "create"],
+        ["gcp:compute/firewall:Firewall", "ssh", "update"],
+      ] as const
+    ).map(([type, name, operation]) => ({ kind: undefined, type, name, operation, properties: [] }));
+    const circumstances = { after: [], unknown: [], running: new Map() };
+    const { more } = compare([], found, { ...circumstances, hasPlannedChanges: true });
+    assert.deepEqual(
+      more.map(({ subject }) => subject),
+      ["ssh"],
+    );
+    const alone = compare([], found, circumstances).more;
+    assert.equal(alone.length, 4);
+    assert.doesNotMatch(JSON.stringify(alone), /command:local/);
+  });
+
   it("reports a predicted change that Pulumi would not make", () => {
     const circumstances = { after: [], unknown: [], running: new Map() };
     const { disagreements } = compare(

@@ -79,6 +79,19 @@ describe("Markdown preview", () => {
     );
   });
 
+  it("keeps commits, versions and a sentence's punctuation out of code spans", () => {
+    const remarks = ["agent-1, agent-2 (see `up`) offer cpus(web) on cgroup v1 (1.8.1 -> 1.11.0)"];
+    const text = markdownPreview({
+      ...report([change("masters", "a -> b")], { remarks }),
+      against: "HEAD (54e8b41)",
+    });
+    assert.match(text, /against HEAD \(54e8b41\): 1 change/);
+    assert.ok(
+      text.includes("- `agent-1`, `agent-2` (see `up`) offer `cpus(web)` on cgroup v1 (1.8.1 -> 1.11.0)\n"),
+      text,
+    );
+  });
+
   it("stays within the comment size limit even if there are hundreds of changes", () => {
     const many = Array.from({ length: 500 }, (_, i) =>
       change(`agents[${i}]`, `rack:a -> rack:${"b".repeat(200)}`),

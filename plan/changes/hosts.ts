@@ -1,0 +1,39 @@
+import type { ClusterPlan, HostSetupPlan } from "../types";
+import type { Change, Consequence } from "./types";
+import { list } from "./wording";
+
+/** Describes changes to the set-up of the hosts that stay. New ports and peers are left out, as they follow from the nodes. */
+export function hostChanges(before: ClusterPlan, after: ClusterPlan): Change[] {
+  const earlier = new Map(before.setups.map((setup) => [setup.host, setup]));
+  const hostsWhere = (differs: (was: HostSetupPlan, is: HostSetupPlan) => boolean): HostSetupPlan[] =>
+    after.setups.filter((is) => differs(earlier.get(is.host) ?? is, is));
+  const isOnGoogle = after.hosts.some((host) => host.kind === "ssh" && host.machine !== undefined);
+  const found: { readonly what: string; readonly key: string; readonly effect: Consequence }[] = [];
+
+  const [guarded] = hostsWhere((was, is) => (was.firewall === undefined) !== (is.firewall === undefined));
+  if (guarded !== undefined) {
+    const [what, text] = guarded.firewall
+      ? ["unmanaged -> managed", "firewall rules close the cluster's ports to other machines"]
+      : ["managed -> unmanaged", "the firewall rules that close the cluster's ports are removed"];
+    found.push({ what, key: "target.firewall", effect: { about: "endpoints", text } });
+  }
+  const [prepared] = isOnGoogle ? [] : hostsWhere((was, is) => was.prepare !== is.prepare);
+  if (prepared !== undefined) {
+    const [what, text] = prepared.prepare
+      ? ["false -> true", "missing software is installed on the hosts"]
+      : ["true -> false", "sshd gets its former limits back; installed software stays"];
+    found.push({ what, key: "target.prepare", effect: { about: "data", text } });
+  }
+  const rebooted = hostsWhere((was, is) => !was.needs.cgroupV1 && is.needs.cgroupV1 && is.prepare);
+  if (rebooted.length > 0) {
+    const what = `cgroup v1 on ${list(rebooted.map(({ host }) => host))}`;
+    const text = "a host that has cgroup v2 reboots, which ends its tasks";
+    found.push({ what, key: "agents", effect: { about: "tasks", text } });
+  }
+
+  if (found.length === 0) return [];
+  const reasons = found.map(({ what, key }) => ({ what, key }));
+  return [
+    { subject: "hosts", reasons, touched: [], consequences: found.map(({ effect }) => effect), dangers: [] },
+  ];
+}

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { againstSpec } from "../../../automation/preview/against-spec";
+import type { ClusterSpec } from "../../../config/spec";
+import { hostNeeds } from "../../../plan/hosts/needs";
+import { agentGroup, clusterSpec, sshTarget } from "../fixtures";
+
+describe("hosts in a preview", () => {
+  const agents = [agentGroup({ image: { kind: "apache" }, flags: { isolation: "cgroups/mem" } })];
+  const warns = (before: ClusterSpec | undefined, after: ClusterSpec): boolean =>
+    againstSpec(before, after).review.warnings.some(({ rule }) => rule === "docker-needs-cgroup-v1");
+
+  it("doubts a remote host's cgroups only if the update does not check them", () => {
+    const checked = clusterSpec({ agents, target: sshTarget() });
+    for (const spec of [checked, { ...checked, allow: ["isolation-cgroup-v2"] }])
+      assert.equal(warns(undefined, spec), !hostNeeds(spec).cgroupV1);
+    assert.equal(warns(undefined, checked), false);
+  });
+
+  it("doubts this machine's cgroups only if the change introduces the need", () => {
+    const spec = clusterSpec({ agents });
+    assert.deepEqual([warns(clusterSpec(), spec), warns(spec, spec)], [true, false]);
+  });
+
+  it("counts a new set-up of the hosts as one change", () => {
+    const withSetup = (on: boolean): ClusterSpec =>
+      clusterSpec({ target: { ...sshTarget(), firewall: on, prepare: on } });
+    const { changes } = againstSpec(withSetup(true), withSetup(false));
+    assert.deepEqual(
+      changes.map(({ reasons }) => reasons.map(({ key }) => key)),
+      [["target.firewall", "target.prepare"]],
+    );
+  });
+});
