@@ -10,6 +10,7 @@ import { MarathonApp } from "./marathon-app";
 import { MesosNode, type NodeRole } from "./nodes/mesos-node";
 import { Readiness } from "./readiness";
 import { beginUpdate, type UpdateSteps } from "./update-start";
+import { startOrder } from "./nodes/start-order";
 import { ZookeeperEnsemble } from "./nodes/zookeeper-ensemble";
 
 export const clusterType = "mesos:cluster:MesosCluster";
@@ -76,7 +77,7 @@ export function declareNodes(
         role,
         names.name(own.key),
         { plan: own, proxy, infrastructure },
-        child(own.key),
+        { ...child(own.key), ...startOrder(role, plan, infrastructure) },
       );
       return { key: own.key, proxyKey: proxy?.key, node };
     });

@@ -8,6 +8,7 @@ import { logSettings } from "../plan/log-rotation";
 import type { ContainerPlan, Role, UploadPlan } from "../plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
+import type { ImageDelivery } from "./hosts/image-delivery";
 import { ignoredSettings } from "./ignored-settings";
 import { userArguments } from "./user-container";
 
@@ -69,7 +70,7 @@ export function planContainer(
     made: infrastructure.volume(volume, turn),
     ...mount,
   }));
-  const delivery = host.image(plan.image, imageName(plan));
+  const delivery = imageDelivery(planned, infrastructure);
   // The cleanup after an agent runs in the image that its container was created with.
   const original = host.image(asCreated(planned).image, imageName(asCreated(planned)));
   const after = [
@@ -141,6 +142,15 @@ export function planContainer(
   );
   host.took(container);
   return container;
+}
+
+/** Returns the resource that uploads a container's image. Undefined on the local engine. */
+export function imageDelivery(
+  planned: ContainerPlan,
+  infrastructure: ClusterInfrastructure,
+): ImageDelivery | undefined {
+  const plan = asCreated(asRecreated(planned));
+  return infrastructure.host(plan.host).image(plan.image, imageName(plan));
 }
 
 /**

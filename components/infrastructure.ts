@@ -1,7 +1,7 @@
 import { LABEL } from "../plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { schemeOf } from "../plan/scheme";
+import { clientScheme } from "../plan/scheme";
 import { retirementPlan, taskRemoval as taskRemovalPlan } from "../plan/removals";
 import type { ClusterPlan, ContainerPlan, HostPlan } from "../plan/types";
 import { ChildNames } from "./child-names";
@@ -139,7 +139,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
 
   /** Returns the scheme of a node's URL. */
   scheme(node: string): "http" | "https" {
-    return schemeOf(this.#plan.readiness.nodes.find(({ key }) => key === node));
+    return clientScheme(this.#plan.readiness.nodes, node);
   }
 
   /** Returns the resource that stops any containers on this host that are no longer in the plan. */

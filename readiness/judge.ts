@@ -1,5 +1,6 @@
 import { isMarathonFailover } from "../mesos/services/marathon-exit-codes";
 import { atLeast, isVersion } from "../mesos/versions";
+import { count } from "../plan/changes/wording";
 import type { ReadinessNode } from "../plan/types";
 import { versionMismatch } from "./reported-version";
 import { unmetMarathonConditions } from "./marathon";
@@ -129,7 +130,7 @@ function down({ node, container }: NodeObservation): Missing {
   const state =
     container === undefined
       ? "it does not exist"
-      : `it is ${container.status}, last exit code ${container.exitCode}, ${container.restarts} restarts`;
+      : `it is ${container.status}, last exit code ${container.exitCode}, ${count(container.restarts, "restart")}`;
   const goal = `container ${node.container} runs`;
   return { node, goal, condition: `${goal} (${state})` };
 }

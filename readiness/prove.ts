@@ -1,4 +1,5 @@
 import { marathonExit } from "../mesos/services/marathon-exit-codes";
+import { count } from "../plan/changes/wording";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { judge, type Judgement } from "./judge";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
@@ -161,7 +162,7 @@ async function inspectCulprit(
  */
 export function describeCulprit(blame: Culprit): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
-  const fate = blame.restarts > 0 ? `${state}, ${blame.restarts} restarts` : state;
+  const fate = blame.restarts > 0 ? `${state}, ${count(blame.restarts, "restart")}` : state;
   const distinct = blame.lastLines.filter(
     (line, i, all) => blame.restarts === 0 || !all.includes(line, i + 1),
   );

@@ -179,7 +179,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
   it('succeeds on a second "up" if a Docker engine died during the first attempt @long', async () => {
     const file = cluster(`${three}\n  agents: [{ count: 10, resources: "cpus:1;mem:128" }]`);
     const up = start(["bin/mesos-matrix", "up", "--yes", file], { seconds: 600 });
-    await up.sees(/1\/\d+ containers/);
+    await up.sees(/\d\/\d+ containers/);
     await lab.host(2).killEngine();
     try {
       const { code, stderr } = await up.ended;

@@ -1,7 +1,9 @@
-import { withHosts } from "../../../engine/hosts";
+import { linkOf, withHosts } from "../../../engine/hosts";
+import { count } from "../../../plan/changes/wording";
 import { mesosKind } from "../../../plan/mesos-kind";
-import { schemeOf } from "../../../plan/scheme";
+import { clientScheme } from "../../../plan/scheme";
 import { judge } from "../../../readiness/judge";
+import { lastExit } from "../../../readiness/last-exit";
 import { observe } from "../../../readiness/observe";
 import { proveReady } from "../../../readiness/prove";
 import { failureLines, proveByTasks } from "../../../readiness/ready-task/prove";
@@ -12,6 +14,7 @@ import { visiblePlan } from "../../clusters/inventory/deployed";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { readyText } from "./ready-text";
+import { exitLines, versionsText } from "./status-text";
 import { localHost } from "../../../plan/host-choice";
 import { hasFinished, unmetUserConditions } from "../../../readiness/judge-user";
 
@@ -31,20 +34,27 @@ export async function statusCommand(
 ): Promise<number> {
   const { readiness, containers } = await visiblePlan(name);
   const mesos = mesosKind(containers);
-  const { seen, failures } = await withHosts(readiness.hosts, async (links) => {
+  const { seen, exits, failures } = await withHosts(readiness.hosts, async (links) => {
     const now = await observe(readiness, links);
-    if (options.task !== true || judge(now).missing.length > 0) return { seen: now, failures: [] };
+    const ends = await Promise.all(
+      now.map(async ({ node, container }) =>
+        (container?.restarts ?? 0) > 0 ? lastExit(node, linkOf(links, node.host).engine) : undefined,
+      ),
+    );
+    if (options.task !== true || judge(now).missing.length > 0)
+      return { seen: now, exits: ends, failures: [] };
     const how = { timeoutSeconds: readiness.timeoutSeconds, onProgress: say, signal };
-    return { seen: now, failures: await proveByTasks(now, links, how) };
+    return { seen: now, exits: ends, failures: await proveByTasks(now, links, how) };
   });
   const { missing: ofMesos, leader } = judge(seen);
   const ofUser = unmetUserConditions(seen);
   const { containers: users = [] } = containerEndpoints(seen);
-  const nodes = seen.map(({ node, container, healthy, version }) => ({
+  const nodes = seen.map(({ node, container, healthy, version }, i) => ({
     node: node.key,
     container: node.container,
     status: container?.status ?? "missing",
     restarts: container?.restarts ?? 0,
+    lastExit: exits[i],
     healthy,
     version: version ?? null,
     leads: node.key === leader?.key,
@@ -63,18 +73,18 @@ export async function statusCommand(
       seen[i]?.container?.status === "running" ? seen[i].container.health?.status : "",
       ports
         ?.flatMap((one) => (one.published === undefined ? [] : `${one.published} (its port ${one.port})`))
-        .join(", ") ?? (published === null ? "" : `${schemeOf(seen[i]?.node)}://127.0.0.1:${published}`),
+        .join(", ") ??
+        (published === null ? "" : `${clientScheme(readiness.nodes, node)}://127.0.0.1:${published}`),
       leads ? "leads" : "",
-      restarts > 0 ? `${restarts} restarts` : "",
+      restarts > 0 ? count(restarts, "restart") : "",
     ]
       .filter(Boolean)
       .join("  "),
   );
+  const explained = seen.flatMap(({ node }, i) => [rows[i], ...exitLines(node, exits[i])]);
   const end =
     conditions.length === 0
-      ? [
-          `${name} is ready${options.task === true ? " for tasks" : ""}: ${mesos} Mesos ${nodes.find(({ leads }) => leads)?.version ?? ""}`,
-        ]
+      ? [`${name} is ready${options.task === true ? " for tasks" : ""}: ${mesos} Mesos ${versionsText(seen)}`]
       : [
           ...(conditions.length > ofUser.length ? ["missing:"] : []),
           ...ofMesos.map(({ condition }) => `  - ${condition}`),
@@ -86,7 +96,7 @@ export async function statusCommand(
   answer(
     options,
     { cluster: name, mesos, nodes, missing: conditions, ...tasks },
-    `${[...rows, ...end].join("\n")}\n`,
+    `${[...explained, ...end].join("\n")}\n`,
   );
   return conditions.length === 0 ? 0 : 4;
 }
