@@ -13,7 +13,7 @@ config:
     agents:
       - count: 3
         containerizers: docker,mesos
-        resources: "cpus:1;mem:1024;disk:4096;ports:[31000-31099]"
+        resources: "cpus:0.5;mem:1024;disk:4096;ports:[31000-31099]"
     # This Marathon is simulated. Remove `image` to pull the real one from Docker Hub.
     marathon: { version: "1.7.216", image: simulator }
     mesosDns: { version: "0.6.0", image: go, config: { refreshSeconds: 5, ttl: 5 } }

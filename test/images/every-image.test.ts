@@ -21,7 +21,8 @@ import { relayImage } from "../../automation/clusters/images/sources/relay";
 import { leaderProxyImage } from "../../automation/clusters/images/sources/leader-proxy";
 import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
 import { userBuild } from "../../automation/clusters/images/sources/user-build";
-import { packagedZookeeper } from "../../automation/clusters/images/sources/zookeeper";
+import { taskImage } from "../../automation/clusters/images/sources/task";
+import { packagedZookeeper, zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { docker } from "../../engine/docker";
 import { dockerStream } from "../../engine/docker-stream";
 import { releaseLink } from "../../plan/containers/keeper";
@@ -125,6 +126,19 @@ describe("the local image builder", function () {
   it("builds a Mesos-DNS image in which Mesos-DNS starts", async () => {
     const image = await mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, options);
     assert.match(await shell(image, "/mesos-dns -help || true"), /-config string/);
+  });
+
+  it("builds a ZooKeeper image from Apache's jars", async () => {
+    const image = await zookeeperImage({ version: "3.5", image: { kind: "apache" } }, options);
+    assert.match(
+      await shell(image, "java -cp '/opt/zookeeper/*' org.apache.zookeeper.Version"),
+      /^3\.5\.10-/,
+    );
+  });
+
+  it("builds an image for Docker apps in which a web server starts", async () => {
+    const script = serving("busybox httpd -f -p 8000 -h /etc", 8000, get("/debian_version"));
+    assert.match(await shell(await taskImage(options), script), /200 OK/);
   });
 
   it("builds an image in which the proxy of leader.mesos starts", async () => {

@@ -6,6 +6,8 @@ import { APP_TOKENS } from "../../../config/services/apps";
 import { parseCluster } from "../../../config/cluster-file";
 import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../config/load";
 import { reviewCluster } from "../../../config/compatibility/review";
+import { planCluster } from "../../../plan/cluster";
+import { unresolvedInputs } from "../../../plan/sample-inputs";
 import { KEY } from "./problems";
 import { parse } from "yaml";
 import { packageRoot } from "../../../automation/system/paths";
@@ -87,6 +89,24 @@ describe("the example configuration", () => {
     const added = parseCluster(more, "cluster.yaml", { defaultName: "example" });
     assert.deepEqual(added.mesosDns?.config, { ttl: 5, resolvers: ["10.0.0.2"] });
     assert.equal(added.loadBalancer?.command?.[1], "${MESOS_MATRIX_MARATHON}");
+  });
+
+  it("in Pulumi.full.yaml suits every target that it names, and says that Marathon is simulated", () => {
+    const text = readFileSync(join(packageRoot, "Pulumi.full.yaml"), "utf8");
+    const targets = ["local", ...(text.match(/\{ kind: .*/g) ?? [])];
+    assert.equal(targets.length, 3);
+    for (const target of targets) {
+      const { config } = parse(text.replace("target: local", `target: ${target}`)) as {
+        config: Record<string, object>;
+      };
+      const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster: config[KEY] };
+      const spec = parseCluster(JSON.stringify(file), "cluster.yaml", { defaultName: "full" });
+      const review = reviewCluster(spec, { cgroup: "v2" });
+      assert.deepEqual(review.refused, []);
+      assert.match(clusterNotes(spec, review).join("\n"), /^Marathon \S+ is simulated/m);
+      const { apps, images } = planCluster(spec, unresolvedInputs(spec));
+      assert.ok(JSON.stringify(apps).includes(`"image":"${images.apps?.reference ?? "none"}"`));
+    }
   });
 
   it("in Pulumi.dev.yaml defines a small local cluster that runs real Mesos", () => {

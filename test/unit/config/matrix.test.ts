@@ -9,6 +9,18 @@ const cellsOf = (keys: string, rest: string): string[] =>
   matrix(matrixFile(keys, `${rest}\n${TEST}`)).cells.map(({ displayName }) => displayName);
 
 describe("matrix config", () => {
+  it("keeps ZooKeeper's image: apache on an axis of its versions", () => {
+    const text = `apiVersion: mesos-matrix/v1
+kind: Matrix
+cluster: { mesos: { version: "1.11.0", image: apache }, zookeeper: { image: apache } }
+axes: { zookeeper: ["3.4", "3.9"] }
+test: { command: ["true"] }`;
+    assert.deepEqual(
+      matrix(text).cells.map(({ cluster }) => cluster.zookeeper),
+      ["3.4", "3.9"].map((version) => ({ count: 1, version, image: { kind: "apache" } })),
+    );
+  });
+
   it("warns if the test command uses shell syntax or is a single argument containing a space", () => {
     const notes = (command: string): readonly string[] =>
       matrix(matrixFile(SIMULATED, `axes: { mesos: ["1.11.0"] }\ntest: { command: ${command} }`)).notes ?? [];

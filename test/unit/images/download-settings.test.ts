@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import type { Machine } from "../../../automation/clusters/images/proxy/machine";
+import { proxySettings } from "../../../automation/clusters/images/proxy/settings";
+import { goFailure, goSettings } from "../../../automation/clusters/images/sources/go-settings";
+import { mavenSettings } from "../../../automation/clusters/images/sources/maven/settings";
+
+const direct = proxySettings({});
+
+function machine(files: Readonly<Record<string, Buffer>>, env: Machine["env"] = {}): Machine {
+  return { env, home: "/home", read: (file) => files[file] };
+}
+
+describe("Maven's settings in a container", () => {
+  it("have the proxy of the environment, with its login as text", () => {
+    const proxy = proxySettings({ https_proxy: "http://jane:a%3Cb@c@proxy.example:3128", no_proxy: ".corp" });
+    assert.match(
+      String(mavenSettings(machine({}), proxy).files["proxies.xml"]),
+      /<host>proxy\.example<\/host><port>3128<\/port><username>jane<\/username><password>a&#60;b@c<\/password><nonProxyHosts>corp\|\*\.corp\|/,
+    );
+  });
+
+  it("get only the variables that they name, and hide passwords, in UTF-8 and UTF-16", () => {
+    const text =
+      "\uFEFF<password>${env.LOGIN}</password>${env.HOME}<!-- <host>localhost</host> ${env.OLD} -->";
+    for (const encoding of ["utf8", "utf16le"] as const) {
+      const files = { "/home/.m2/settings.xml": Buffer.from(text, encoding) };
+      const variables = { LOGIN: "long-password", HOME: "/home", OLD: "1" };
+      const { env, loopback, redact } = mavenSettings(machine(files, variables), direct);
+      assert.deepEqual([env, loopback], [{ LOGIN: "long-password" }, false]);
+      assert.doesNotMatch(redact("sent long-password"), /long-password/);
+    }
+  });
+});
+
+describe("Go in a container", () => {
+  it("uses the module proxy of the environment, or else the saved one", () => {
+    const files = { "/home/.config/go/env": Buffer.from("GOPROXY=http://localhost:3000,direct\r\n") };
+    const { env, loopback } = goSettings(machine(files), direct);
+    assert.deepEqual([env, loopback], [{ GOPROXY: "http://localhost:3000" }, true]);
+    const own = { GOPROXY: "https://go.example" };
+    assert.deepEqual(goSettings(machine(files, own), direct).env, own);
+  });
+
+  it("names a module with another checksum", () => {
+    const output = "verifying github.com/miekg/dns@v1.0.15: checksum mismatch\n\nSECURITY ERROR";
+    assert.match(goFailure(output, direct), /^\S+dns@v1\.0\.15 is not the published module.*\ncheck whether/);
+  });
+});
