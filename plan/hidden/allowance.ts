@@ -2,6 +2,8 @@ import { type Found, secretName } from "./in-text";
 
 /** Counted in values of ordinary length. */
 const most = { perName: 500, perPool: 5000 };
+/** The last part of a pool is kept for the first few values of each name. */
+const reserve = { perName: 10, perPool: 2000 };
 const ordinaryLength = 128;
 
 /**
@@ -15,7 +17,8 @@ export class Allowance {
 
   covers(found: Found): boolean {
     const { total, byName } = this.#poolOf(found);
-    return total < most.perPool && (byName.get(nameOf(found)) ?? 0) < most.perName;
+    const { perName } = total < most.perPool - reserve.perPool ? most : reserve;
+    return total < most.perPool && (byName.get(nameOf(found)) ?? 0) < perName;
   }
 
   /** @param count how many values were remembered, including the parts of this one */

@@ -142,6 +142,11 @@ export class SecretFilter {
     return replaced(text, this.#hits(text, bySyntax(text)));
   }
 
+  /** Like `text`, for a part of a message or a setting. Its values are remembered however many the logs have had. */
+  field(text: string): string {
+    return replaced(text, this.#hits(text, bySyntax(text), "field"));
+  }
+
   /**
    * Like `text`, for a quotation that we may have shortened: the beginning of a value before an ellipsis is hidden too.
    * @param names the names of test cases, in which only declared secrets are hidden
@@ -178,7 +183,7 @@ export class SecretFilter {
   /** Like `text`, but also hides what looks like a secret in a command. */
   command(text: string): string {
     if (!maySuggestValue.test(text) && !text.includes('"value"')) return this.known(text);
-    return replaced(text, this.#hits(text, foundIn(text), true));
+    return replaced(text, this.#hits(text, foundIn(text), "command"));
   }
 
   /** Returns what is new since the last call, if anything. */
@@ -253,17 +258,17 @@ export class SecretFilter {
     return found;
   }
 
-  #hits(text: string, found: readonly Found[], isCommand = false): Hit[] {
+  #hits(text: string, found: readonly Found[], source: "log" | "field" | "command" = "log"): Hit[] {
     const hits: Hit[] = [];
     for (const one of found) {
       const value = valueAt(text, one);
       // A log passes the filter several times, and a mark needs no further work.
       if (isMark(value) || this.shows(one.name, value)) continue;
-      const mark = isCommand ? this.hide(value) : this.#hideInPassing(value, one);
+      const mark = source === "log" ? this.#hideInPassing(value, one) : this.hide(value);
       hits.push({ start: one.start, end: one.end, isDeclared: false, mark });
     }
     for (const one of this.#find(text)) if (one.item.state !== "released") hits.push(this.#hit(one));
-    if (isCommand || this.declared.length > 0)
+    if (source === "command" || this.declared.length > 0)
       for (const span of quotedInput(text)) hits.push({ ...span, isDeclared: false, mark: plainMark });
     return hits;
   }

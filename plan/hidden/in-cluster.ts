@@ -40,10 +40,10 @@ export function learnVariables(env: Readonly<Record<string, EnvValue>>, filter: 
 /** Hides the values in one of a node's arguments, such as `--executor_environment_variables={...}`. */
 export function hideInArgument(argument: string, filter: SecretFilter): string {
   const [, name, value = ""] = /^--(\w+)=([^]*)$/.exec(argument) ?? [];
-  return name === undefined ? filter.text(argument) : `--${name}=${hideInFlag(name, value, filter)}`;
+  return name === undefined ? filter.field(argument) : `--${name}=${hideInFlag(name, value, filter)}`;
 }
 
 /** A flag's value is shown, unless it is JSON with values to hide. */
 export function hideInFlag(name: string, value: string, filter: SecretFilter): string {
-  return jsonIn(value) === undefined ? filter.text(value) : hideInJson(value, filter, name);
+  return jsonIn(value) === undefined ? filter.field(value) : hideInJson(value, filter, name);
 }

@@ -163,7 +163,7 @@ function inTexts(value: unknown, filter: SecretFilter): unknown {
   if (!isFields(value)) return value;
   const clean: Record<string, unknown> = {};
   for (const key of Object.keys(value))
-    clean[/^[a-z][a-zA-Z_]*$/.test(key) ? key : filter.text(key)] = inTexts(value[key], filter);
+    clean[/^[a-z][a-zA-Z_]*$/.test(key) ? key : filter.field(key)] = inTexts(value[key], filter);
   return clean;
 }
 

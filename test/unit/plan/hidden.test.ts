@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { keyedFilter, newKey } from "../../../engine/redact";
 import { SecretFilter } from "../../../plan/hidden/filter";
+import { hideInFlag } from "../../../plan/hidden/in-cluster";
 import { hideInJson, mayHideInJson } from "../../../plan/hidden/in-json";
 import { Matcher } from "../../../plan/hidden/matcher";
 
@@ -292,12 +293,15 @@ describe("a log with a new value in every line", () => {
 
   it("leaves room for the values of other parameters, and keeps equal marks for equal values", () => {
     const filter = keyedFilter(newKey());
-    for (let i = 0; i < 6000; i++) filter.text(`GET /jobs?request=zq7x${i}-81fe02c4`);
+    for (let i = 0; i < 6000; i++)
+      filter.text(`GET /jobs?request=zq7x${i}-81fe02c4&p${i % 20}=zq7y${i}-81fe02c4`);
     const [id, signature] = [filter.mark("zq7x-last-81fe"), filter.mark("9c1f77ab03de")];
     assert.equal(
       filter.text("GET /jobs?request=zq7x-last-81fe&sig=9c1f77ab03de with 9c1f77ab03de"),
       `GET /jobs?request=${id}&sig=${signature} with ${signature}`,
     );
+    hideInFlag("hook", "http://example.com/a?request=5e77-in-a-flag", filter);
+    assert.ok(filter.finds("5e77-in-a-flag"));
   });
 });
 

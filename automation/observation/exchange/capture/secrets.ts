@@ -76,7 +76,7 @@ export class LineFilter {
     let clean = this.#texts.get(text);
     if (clean === undefined) {
       if (this.#texts.size >= 1000) this.#texts.clear();
-      this.#texts.set(text, (clean = this.#filter.text(text)));
+      this.#texts.set(text, (clean = this.#filter.field(text)));
     }
     return clean;
   }
