@@ -10,9 +10,10 @@ import {
   unlinkSync,
 } from "node:fs";
 
-const blockSize = 1024 * 1024;
+/** Node keeps a string of a megabyte outside the heap. With such blocks, garbage piled up to twice the file's size. */
+const blockSize = 64 * 1024;
 /** A longer line is passed on in pieces. The longest message in a record is shorter. */
-const longestLine = 128 * blockSize;
+const longestLine = 128 * 1024 * 1024;
 
 /** A test may have left a link or a pipe in place of a file. */
 const safely = constants.O_NOFOLLOW | constants.O_NONBLOCK;
