@@ -6,8 +6,8 @@ import { keepFailedRuns } from "./kept-runs";
 
 const every = { when: "every", recovery: "45s" };
 const secured = { tls: true, authentication: true };
-/** A cell waits for Mesos most of the time. */
-const several = ["--concurrency", "3"];
+/** Other files run beside this one. With twelve cells at once on two cores, a task took 26 seconds to start. */
+const several = ["--concurrency", "2"];
 
 describe("the example scheduler", function () {
   this.timeout(7_200_000);

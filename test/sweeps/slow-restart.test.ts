@@ -17,7 +17,7 @@ describe(`a sweep of a scheduler whose restart takes ${seconds} seconds`, functi
       await using runs = new RunFolder(false, out());
       const drills = ["scheduler-dies", ...(crashOnly.includes(scheduler.file) ? ["message-lost"] : [])];
       // These cells spend most of their time waiting for the restart.
-      const report = await runs.run(trialFile(scheduler, drills, seconds), "--concurrency", "5");
+      const report = await runs.run(trialFile(scheduler, drills, seconds), "--concurrency", "4");
       assertWholeSweepPassed(report, drills);
       for (const cell of report.cells.filter(({ coordinates }) => coordinates.when === "before ACCEPT")) {
         const [first = 0, second = 0] = messagesOf(report, cell)

@@ -28,7 +28,7 @@ describe("a sweep of a scheduler that was written blind", function () {
     it(`passes every step of ${scheduler.file}`, async () => {
       await using runs = new RunFolder(false, out());
       const drills = ["scheduler-dies", "message-lost"];
-      assertWholeSweepPassed(await runs.run(trialFile(scheduler, drills), "--concurrency", "4"), drills);
+      assertWholeSweepPassed(await runs.run(trialFile(scheduler, drills), "--concurrency", "3"), drills);
     });
 
   for (const scheduler of trialSchedulers.filter(({ correct, file }) => !correct && file !== missed)) {
