@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { askGreeter, greeter } from "../e2e/containers-example";
+import { appRequests, fullStack, greeting } from "../e2e/full-stack";
 import { root, Scratch, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";
 import { changes } from "../integration/stack";
@@ -125,6 +126,30 @@ describe("pulumi up with target: gcp", function () {
     await pulumi(0, "destroy", ...now);
     assert.deepEqual(await rig.inventory(), []);
   });
+});
+
+describe("Pulumi.full.yaml with target: gcp", () => {
+  const rig = new Rig();
+  const user = rig.user();
+
+  it("serves its Docker app through connect, and leaves nothing after destroy", async () => {
+    const name = uniqueName("full");
+    const file = path.join(root, `Pulumi.${name}.yaml`);
+    const pulumi = (...args: string[]): Promise<string> =>
+      exits(0, user.start(["bin/pulumi", ...args, "--stack", name, "--non-interactive"]).ended);
+    writeFileSync(file, fullStack(target));
+    try {
+      await pulumi("stack", "init");
+      const printed = await pulumi("up", "--yes");
+      assert.ok(printed.includes(`mesos-matrix connect ${name} --open`), printed);
+      assert.equal(rig.instances.length, 3);
+      for (const request of Object.values(appRequests))
+        assert.match(await exits(0, user.cli("connect", name, "--", ...request)), greeting);
+    } finally {
+      await pulumi("destroy", "--yes", "--skip-preview").finally(() => rmSync(file));
+    }
+    assert.deepEqual(await rig.inventory(), []);
+  }).timeout(1_800_000);
 });
 
 describe("a program's cluster on Google Cloud, from a machine that has only the state", function () {

@@ -6,9 +6,12 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import * as path from "node:path";
+import { resolveImages } from "../../automation/clusters/images/resolve";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { packageRoot } from "../../automation/system/paths";
+import { loadStackConfig } from "../../config/load";
+import { fullStackFile, projectKey } from "../e2e/full-stack";
 import { quietOptions } from "../e2e/harness";
 
 const prepare = "mount -t tmpfs tmpfs /run/netns && ip link set lo up";
@@ -18,6 +21,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (!args.some((file) => file.endsWith("boot.test.js"))) {
     for (const release of ["1.8.1", "1.11.0"]) await apacheImage(release, quietOptions);
     await zookeeperImage({ version: undefined }, quietOptions);
+    await resolveImages(loadStackConfig({ file: fullStackFile, projectKey, name: "full" }), quietOptions);
   }
   mkdirSync("/run/netns", { recursive: true });
   // Use /var/tmp, because /tmp may be an overlay file system, which cannot hold another overlay.
