@@ -33,11 +33,8 @@ export class Cluster extends ClusterResource {
   declare readonly leader: pulumi.Output<string>;
   /** The URL of the master that was leading when the cluster became ready. */
   declare readonly leaderUrl: pulumi.Output<string>;
-  /**
-   * The command that opens these URLs in a browser, through the hosts' firewall. Export it beside them. Undefined for a
-   * local cluster.
-   */
-  declare readonly connectCommand: pulumi.Output<string | undefined>;
+  /** The command that opens the cluster in a browser. Export it beside the URLs, which a host's firewall blocks. */
+  declare readonly connectCommand: pulumi.Output<string>;
   /** Every container by node: `zookeeper-1`, `master-1`, `agent-1`, ... */
   declare readonly containers: pulumi.Output<Readonly<Record<string, docker.Container>>>;
   /** The cluster's Docker network. Undefined on other machines, where containers use the host's network. */

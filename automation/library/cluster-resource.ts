@@ -147,7 +147,7 @@ async function declareChildren(
     mesosVersion: spec.masters.version,
     leaderUrl: nodes.leader.apply((key) => nodes.masterUrls[key]),
     hosts: prepared.machines?.pool,
-    connectCommand: connectCommandOf(args.plan),
+    connectCommand: connectCommandOf(spec.name),
   };
   return { outputs, ready, plan: args.plan, update: args.update };
 }

@@ -110,6 +110,7 @@ describe("component construction through the package's public exports", () => {
         await graphFor(() => (cluster = new Cluster("ci", settings))),
         await graphFor(() => new MesosCluster("ci", settings)),
       );
+      assert.equal(await promiseOf(cluster.connectCommand), "mesos-matrix connect own --open");
       assert.deepEqual(await promiseOf(pulumi.all([cluster.mesosVersion, cluster.leaderUrl])), [
         "1.11.0",
         "http://127.0.0.1:32768",

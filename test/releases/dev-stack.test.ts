@@ -27,7 +27,8 @@ describe("the dev stack as the index.ts of 459712c7 created it", () => {
       await pulumi(old, ...up);
       const before = await outputs();
       await pulumi(root, ...up, "--expect-no-changes");
-      assert.equal(await outputs(), before);
+      const connect = `mesos-matrix connect ${name} --open`;
+      assert.deepEqual(JSON.parse(await outputs()), { ...(JSON.parse(before) as object), connect });
 
       const diff = await pulumi(root, "preview", "--diff", config("1.11.0"));
       assert.match(diff, /"1\.8\.1" => "1\.11\.0"/);

@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { aborted } from "../../../engine/aborted";
 import { PreconditionError } from "../../../engine/precondition";
+import { usesTls } from "../../../plan/scheme";
 import type { ClusterPlan } from "../../../plan/types";
 import { localCommand, withAccess } from "../../clusters/access/access";
 import { type Gateway, openGateway } from "../../clusters/access/browser/gateway";
@@ -61,7 +62,7 @@ async function serve(
   );
   using gateway = await openGateway(routes, (script) => startPage(plan, endpoints, virtualHosts, script));
   if (browser === undefined) {
-    print(`${describe(endpoints)}\n${browserSteps(plan.cluster, gateway)}\n\nCtrl-C closes this.\n`);
+    print(`${describe(endpoints)}\n${browserSteps(plan, gateway)}\n\nCtrl-C closes this.\n`);
     await aborted(signal);
     return;
   }
@@ -72,7 +73,8 @@ async function serve(
   await runBrowser(browser, plan.cluster, { ...gateway, trusted }, signal);
 }
 
-function browserSteps(cluster: string, { port, pageUrl, proxyScriptUrl }: Gateway): string {
+function browserSteps(plan: ClusterPlan, { port, pageUrl, proxyScriptUrl }: Gateway): string {
+  const { cluster } = plan;
   return [
     `To browse the cluster: mesos-matrix connect ${cluster} --open`,
     "Or set up a browser yourself:",
@@ -80,6 +82,9 @@ function browserSteps(cluster: string, { port, pageUrl, proxyScriptUrl }: Gatewa
     `       ssh -NL ${port}:127.0.0.1:${port} ${hostname()}`,
     `  2. set its automatic proxy configuration to ${proxyScriptUrl}`,
     `  3. open ${pageUrl}`,
+    ...(usesTls(plan)
+      ? [`  4. let it trust the MESOS_MATRIX_CA_FILE from: mesos-matrix env ${cluster}`]
+      : []),
   ].join("\n");
 }
 

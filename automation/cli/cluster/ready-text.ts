@@ -13,7 +13,7 @@ export function rowFormat(
 /** Formats the message shown when a cluster is ready, which lists its endpoints and suggests next steps. */
 export function readyText(endpoints: Endpoints): string {
   const { cluster, kind, mesos, leader, leaderAddress, masters, agents, marathon } = endpoints;
-  const { dns, loadBalancer, zookeeper, containers } = endpoints;
+  const { dns, loadBalancer, zookeeper, containers, unrouted } = endpoints;
   const nodes = [...(leaderAddress ? [leaderAddress] : []), ...masters, ...agents, ...(marathon?.all ?? [])];
   const row = rowFormat([...nodes, ...(containers ?? [])], 10);
   const rows = [
@@ -28,9 +28,12 @@ export function readyText(endpoints: Endpoints): string {
     ...containerRows(containers).map(([key, text]) => row(key, text)),
     row("zookeeper", zookeeper),
     "",
-    ...(endpoints.connectCommand === undefined
-      ? [`for a test:  eval "$(mesos-matrix env ${cluster})"   # MESOS_MATRIX_MASTER is ${leader.address}`]
-      : connectLines(endpoints)),
+    ...connectLines(endpoints),
+    ...(leader.published === undefined
+      ? []
+      : [
+          `for a test:  eval "$(mesos-matrix env ${cluster})"   # MESOS_MATRIX_MASTER is ${unrouted === true ? leader.published : leader.address}`,
+        ]),
     `to remove:   mesos-matrix down ${cluster}`,
   ];
   return `${rows.join("\n")}\n`;
@@ -39,9 +42,12 @@ export function readyText(endpoints: Endpoints): string {
 /** Explains how to open the addresses that were just printed, if this machine is outside the cluster's network. */
 export function connectLines({ cluster, leader, connectCommand }: Endpoints): string[] {
   if (connectCommand === undefined) return [];
-  return [
-    `${leader.published === undefined ? "these" : "some of these"} addresses are inside the cluster's network, so connect to it first`,
-    `to browse:   ${connectCommand}`,
-    `for a test:  mesos-matrix connect ${cluster} -- CMD`,
-  ];
+  const [browse, run] = [`to browse:   ${connectCommand}`, `mesos-matrix connect ${cluster} -- CMD`];
+  return leader.published === undefined
+    ? [
+        "these addresses are inside the cluster's network, so connect to it first",
+        browse,
+        `for a test:  ${run}`,
+      ]
+    : [`ZooKeeper needs a tunnel from here: ${run}`, browse];
 }

@@ -1,5 +1,7 @@
 import { linkOf, withHosts } from "../../../engine/hosts";
+import { isRouted } from "../../../engine/routed";
 import { count } from "../../../plan/changes/wording";
+import { connectCommandOf } from "../../../plan/connect-command";
 import { mesosKind } from "../../../plan/mesos-kind";
 import { clientScheme } from "../../../plan/scheme";
 import { judge } from "../../../readiness/judge";
@@ -32,7 +34,7 @@ export async function statusCommand(
   options: StatusCommandOptions,
   { signal }: Interruption,
 ): Promise<number> {
-  const { readiness, containers } = await visiblePlan(name);
+  const { readiness, containers, network } = await visiblePlan(name);
   const mesos = mesosKind(containers);
   const { seen, exits, failures } = await withHosts(readiness.hosts, async (links) => {
     const now = await observe(readiness, links);
@@ -82,6 +84,9 @@ export async function statusCommand(
       .join("  "),
   );
   const explained = seen.flatMap(({ node }, i) => [rows[i], ...exitLines(node, exits[i])]);
+  const needsTunnels =
+    leader !== undefined && (network === undefined || !(await isRouted(leader.address, network.gateway)));
+  const wayIn = needsTunnels ? [`to browse: ${connectCommandOf(name)}`] : [];
   const end =
     conditions.length === 0
       ? [`${name} is ready${options.task === true ? " for tasks" : ""}: ${mesos} Mesos ${versionsText(seen)}`]
@@ -96,7 +101,7 @@ export async function statusCommand(
   answer(
     options,
     { cluster: name, mesos, nodes, missing: conditions, ...tasks },
-    `${[...explained, ...end].join("\n")}\n`,
+    `${[...explained, ...wayIn, ...end].join("\n")}\n`,
   );
   return conditions.length === 0 ? 0 : 4;
 }

@@ -113,8 +113,6 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
   if (leader === undefined) return undefined;
   const [marathons, [proxy]] = [of("marathon"), of("leader-proxy")];
   const leads = leadingMarathon(seen.filter(({ node }) => node.role === "marathon"));
-  const routed = plan.network === undefined || (await isRouted(leader.address, plan.network.gateway));
-  const connectCommand = connectCommandOf(plan, routed);
   const endpoints: Endpoints = {
     cluster: plan.cluster,
     mesos: leader.reports ?? "",
@@ -135,10 +133,11 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
           },
     ...containerEndpoints(seen),
     hostIp: plan.network?.gateway ?? "",
-    ...(connectCommand === undefined ? {} : { connectCommand }),
   };
-  if (routed) return endpoints;
-  const unrouted = { ...endpoints, unrouted: true as const };
+  const connectCommand = connectCommandOf(plan.cluster);
+  if (plan.network === undefined) return { ...endpoints, connectCommand };
+  if (await isRouted(leader.address, plan.network.gateway)) return endpoints;
+  const unrouted = { ...endpoints, connectCommand, unrouted: true as const };
   // Check whether the published ports work. Docker Desktop forwards them to this machine, but they are
   // unreachable from a CI job's container.
   return (await isMaster(leader, endpoints.leader)) ? unrouted : republished(unrouted, () => undefined);

@@ -32,8 +32,8 @@ export interface ClusterOutputs {
   readonly mesosDns?: pulumi.Output<string>;
   /** The load balancer's health page, if the cluster has one. */
   readonly loadBalancer?: pulumi.Output<string>;
-  /** The command that opens these addresses, if they are on other machines. */
-  readonly connect?: string;
+  /** The command that opens these addresses in a browser. */
+  readonly connect: string;
   /** The machines that the stack created, which another cluster can use through `hostsFrom`. */
   readonly hosts?: pulumi.Output<PoolHost[]>;
 }
@@ -87,7 +87,6 @@ export async function declareCluster(prepared: PreparedCluster, isNew = false): 
   const { spec } = prepared;
   const made = await machinesOf(prepared);
   const cluster = new PlannedCluster(spec.name, { ...(await clusterArgs(prepared, made)), isNew }).nodes;
-  const connect = connectCommandOf(prepared.plan);
   return {
     mesos: spec.masters.version,
     leader: cluster.leader,
@@ -97,7 +96,7 @@ export async function declareCluster(prepared: PreparedCluster, isNew = false): 
     ...(spec.marathon === undefined ? {} : { marathons: cluster.marathonUrls }),
     ...(cluster.mesosDns === undefined ? {} : { mesosDns: cluster.mesosDns }),
     ...(cluster.loadBalancer === undefined ? {} : { loadBalancer: cluster.loadBalancer }),
-    ...(connect === undefined ? {} : { connect }),
+    connect: connectCommandOf(spec.name),
     ...(made === undefined ? {} : { hosts: made.pool }),
   };
 }

@@ -11,8 +11,11 @@ import { chromiumProfile, firefoxProfile, type Visit } from "./profiles";
 const usualBrowsers = [
   ...["google-chrome", "google-chrome-stable", "chromium", "chromium-browser", "microsoft-edge"],
   ...["brave-browser", "firefox", "firefox-esr"],
-  "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
-  "/Applications/Firefox.app/Contents/MacOS/firefox",
+  ...["Google Chrome", "Chromium", "Microsoft Edge", "Brave Browser", "Firefox"].flatMap((app) =>
+    ["/", process.env.HOME ?? "/"].map((parent) =>
+      path.join(parent, "Applications", `${app}.app/Contents/MacOS`, app.replace("Firefox", "firefox")),
+    ),
+  ),
 ];
 
 /**
