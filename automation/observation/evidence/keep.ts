@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
 import { filterOf, type Secrets } from "../../../engine/redact";
+import { count } from "../../../plan/changes/wording";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import { clip, readableLine } from "../../report/text";
 import { outcomeWord } from "../../report/claims";
@@ -134,7 +135,7 @@ function exitCodes({ nodes }: Evidence): string {
       const state =
         fate === undefined
           ? "does not exist"
-          : `${fate.status}, exit code ${fate.exitCode}, ${fate.restarts} restarts${fate.outOfMemory ? ", out of memory" : ""}${fate.error === "" ? "" : `, ${fate.error}`}`;
+          : `${fate.status}, exit code ${fate.exitCode}, ${count(fate.restarts, "restart")}${fate.outOfMemory ? ", out of memory" : ""}${fate.error === "" ? "" : `, ${fate.error}`}`;
       return `${plan.name}: ${state}\n`;
     })
     .join("");

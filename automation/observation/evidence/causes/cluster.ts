@@ -1,3 +1,4 @@
+import { count } from "../../../../plan/changes/wording";
 import { majorityOf } from "../../../../mesos/majority";
 import { isVersion } from "../../../../mesos/versions";
 import { admitsAgent } from "../../../../mesos/changes/wire";
@@ -100,5 +101,5 @@ function isKnown(version: string | undefined): version is string {
 
 function described(fate: NodeEvidence["fate"]): string {
   if (fate === undefined) return "its container is gone";
-  return fate.status === "running" ? `${fate.restarts} restarts` : `exit code ${fate.exitCode}`;
+  return fate.status === "running" ? count(fate.restarts, "restart") : `exit code ${fate.exitCode}`;
 }
