@@ -157,6 +157,24 @@ for (const [source, target, tag] of [
       await assertUsable(image, [big]);
     });
 
+    // BuildKit compresses the layers, and wraps the manifest in an index.
+    it("sends only the new layer of an image that the engine has built @long", async () => {
+      const script = `mkdir -p /context && cd /context
+        [ -e base ] || head -c ${layerBytes} /dev/urandom >base
+        echo "$0" >top
+        printf 'FROM scratch\\nCOPY base /\\nCOPY top /\\nCMD ["none"]' >Dockerfile
+        docker build --tag "$0" .`;
+      const built = async (reference: string): Promise<Image> => {
+        await lab.host(1).must("sh", "-ec", script, reference);
+        return { reference, id: (await findImage(reference, from))!.id };
+      };
+      await send(await built("mesos-matrix/built:1"));
+      const second = await built("mesos-matrix/built:2");
+      const bytes = await bytesOf(() => send(second));
+      assert.ok(bytes < 0.1 * layerBytes, `${bytes} bytes\n${lines.join("\n")}`);
+      await assertUsable(second, ["base", "top"]);
+    });
+
     if (source === "containerd") return;
     it("sends a second Mesos version in at most a third of the bytes of the saved image @long", async () => {
       const [first, second] = [await mesosImage("1.8.1"), await mesosImage("1.11.0")];
