@@ -7,7 +7,8 @@ cd /job
 # The shell reads a pipe byte by byte, but a file in blocks.
 cat >input
 while read -r name content; do base64 -d <<<"$content" >"$name"; done <input
-bash run.sh >&2
+# The caller times out sooner. This limit removes the container if the caller was killed.
+timeout 1900 bash run.sh >&2
 cd out
 for name in *; do
   printf '%s ' "$name"

@@ -59,12 +59,12 @@ describe("ZooKeeper from Apache's jars", function () {
 
   it("runs 3.4 as 3.4.14, carries a task, and keeps its data in an upgrade to 3.5 @long", async () => {
     await using cluster = new AgentCluster();
-    await up(cluster, "3.4");
-    assert.equal(await reported(cluster, 1), "3.4.14 standalone");
+    await up(cluster, "3.4", 3);
+    assert.match(await reported(cluster, 1), /^3\.4\.14 (?:leader|follower)$/);
     await runsTask(cluster);
     await writeNode(await server(cluster, 1), "/kept", "before");
 
-    await up(cluster, "3.5", 1, { confirm: ["quorum-loss"] });
+    await up(cluster, "3.5", 3, { confirm: ["quorum-loss"] });
     assert.match(await reported(cluster, 1), /^3\.5\.10 /);
     assert.equal(await readNode(await server(cluster, 1), "/kept"), "before");
   });

@@ -216,7 +216,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
 }
 
 /**
- * Refuses Apache's Mesos, before any image is built, if the hosts or the engine cannot run them.
+ * Refuses Apache's Mesos, before any image is built, if the hosts or the engine cannot run it.
  * @throws PreconditionError
  */
 export async function checkPlatform(

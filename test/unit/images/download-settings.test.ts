@@ -36,9 +36,18 @@ describe("Go in a container", () => {
   it("uses the module proxy of the environment, or else the saved one", () => {
     const files = { "/home/.config/go/env": Buffer.from("GOPROXY=http://localhost:3000,direct\r\n") };
     const { env, loopback } = goSettings(machine(files), direct);
-    assert.deepEqual([env, loopback], [{ GOPROXY: "http://localhost:3000" }, true]);
+    assert.deepEqual([env.GOPROXY, loopback], ["http://localhost:3000,direct", true]);
     const own = { GOPROXY: "https://go.example" };
-    assert.deepEqual(goSettings(machine(files, own), direct).env, own);
+    assert.deepEqual(goSettings(machine(files, own), direct).env.GOPROXY, own.GOPROXY);
+  });
+
+  it("gets the module proxy's login, and no other", () => {
+    const login = "machine go.example\n  login jane password one\n";
+    const files = { "/home/.netrc": Buffer.from(`${login}machine git.example login jane password two\n`) };
+    assert.equal(
+      goSettings(machine(files, { GOPROXY: "https://go.example/all,direct" }), direct).files.netrc,
+      login,
+    );
   });
 
   it("names a module with another checksum", () => {

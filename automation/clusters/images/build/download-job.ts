@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { Readable } from "node:stream";
 import * as tls from "node:tls";
 import { stripVTControlCharacters } from "node:util";
-import { docker, DockerError, DockerTimeoutError } from "../../../../engine/docker";
+import { docker, DockerError, DockerTimeoutError, NoEngineError } from "../../../../engine/docker";
 import { dockerStream, type WorkOptions } from "../../../../engine/docker-stream";
 import { PreconditionError } from "../../../../engine/precondition";
 import { packageRoot } from "../../../system/paths";
@@ -69,7 +69,7 @@ export async function runDownloadJob(
   } catch (error) {
     // The container outlives a client that was interrupted.
     await docker(["rm", "--force", container], { detached: true }).catch(() => undefined);
-    if (!(error instanceof DockerError)) throw error;
+    if (!(error instanceof DockerError) || error instanceof NoEngineError) throw error;
     const output = redact(stripVTControlCharacters(log.join("\n"))).trim();
     throw new PreconditionError(
       `${name} cannot be built: ${commonCause(error, output) ?? job.explain(output)}`,

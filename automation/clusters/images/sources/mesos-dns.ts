@@ -99,7 +99,10 @@ async function compile(options: ImageOptions): Promise<Buffer> {
       name: `Mesos-DNS ${mesosDnsBuilt}`,
       image: await baseImage(options, native),
       env: { ...settings.env, GOARCH: architectureOf(options.platform ?? native) },
-      files: Object.fromEntries(Object.entries(sources).map(([name, file]) => [name, readFileSync(file)])),
+      files: {
+        ...settings.files,
+        ...Object.fromEntries(Object.entries(sources).map(([name, file]) => [name, readFileSync(file)])),
+      },
       explain: (output) => goFailure(output, proxy),
     },
     options,

@@ -32,7 +32,7 @@ const packaged = "3.8.0";
  * Recommends the release line, whose image is still rebuilt. The Java in the official image of 3.8.0 itself crashes under
  * cgroup v2 on Linux 6.12 and later (https://github.com/thingsboard/thingsboard/issues/12773).
  */
-export const zookeeperRemedy = `these need no registry: ${builtZookeepers().join(", ")}; write one of them or its line, as in zookeeper: {version: "${defaultZookeeper}"}`;
+export const zookeeperRemedy = `without a registry, use ${builtZookeepers().join(", ")}, or a line, as in zookeeper: {version: "${defaultZookeeper}"}`;
 
 /**
  * Finds the ZooKeeper image. The order of preference is the user's own image, the official image from the engine or a
@@ -73,20 +73,15 @@ function fallbackFor(version: string, options: ImageOptions): Fallback | undefin
   const release = zookeeperRelease(version);
   if (release === undefined) return undefined;
   return {
-    before: async () => {
-      const base = await findPackaged(options);
-      return base && findBuild(apacheContext(release, base.id, options));
-    },
+    // An earlier build must not hide the official image, because it may have been made for `image: apache`.
+    before: () => Promise.resolve(undefined),
     make: () => apacheZookeeper(release, options),
   };
 }
 
 async function findPackaged(options: ImageOptions): Promise<Found | undefined> {
-  return (await presentBase(options)) === undefined ? undefined : findBuild(await context(options));
-}
-
-async function findBuild(inputs: BuildContext): Promise<Found | undefined> {
-  const reference = buildReference(inputs);
+  if ((await presentBase(options)) === undefined) return undefined;
+  const reference = await packagedZookeeperReference(options);
   const image = await findImage(reference);
   return image === undefined ? undefined : found(reference, image, "build");
 }
