@@ -36,7 +36,10 @@ export async function lastExit(
     .sort(byTime)
     .map((one) => one.slice(stamp(one).length + 1).trim())
     .filter(Boolean);
-  const found = lines.findLast((one) => fatal.test(one)) ?? lines.at(-1);
+  const found =
+    lines.findLast((one) => fatal.test(one)) ??
+    lines.findLast((one) => one.startsWith("*** SIG")) ??
+    lines.at(-1);
   const [line] = found === undefined ? [] : await hideSecretsOf(node, [found], engine);
   return { at: iso(ended).replace(/\.\d+/, ""), line };
 }

@@ -2,6 +2,7 @@ import { withLocatedFiles } from "../../config/files-beside";
 import { type Review, reviewCluster } from "../../config/compatibility/review";
 import type { ClusterSpec, RuleNote } from "../../config/spec";
 import { changesBetween, emptyPlan } from "../../plan/changes/changes";
+import { same } from "../../plan/changes/same";
 import type { Change } from "../../plan/changes/types";
 import type { PlanInputs } from "../../plan/inputs";
 import type { ClusterPlan, UploadPlan } from "../../plan/types";
@@ -59,7 +60,11 @@ export function againstSpec(
         ];
   const { changes, steps } = changesBetween(old, withLivingContainers(plan, old));
   return {
-    changes: [...renaming(before?.name ?? after.name, after.name), ...withFileChanges(changes, files)],
+    changes: [
+      ...renaming(before?.name ?? after.name, after.name),
+      ...sshRuleChange(before, after),
+      ...withFileChanges(changes, files),
+    ],
     steps,
     review: reviewChange(before, after),
     pulumi: undefined,
@@ -77,6 +82,14 @@ function reviewChange(before: ClusterSpec | undefined, after: ClusterSpec): Revi
   const isAboutHost = ({ rule }: RuleNote): boolean => rule === "docker-needs-cgroup-v1";
   if (before === undefined || !reviewCluster(before).warnings.some(isAboutHost)) return review;
   return { ...review, warnings: review.warnings.filter((note) => !isAboutHost(note)) };
+}
+
+/** Google's firewall is in no cluster's plan. A preview of the stack learns of this change from Pulumi. */
+function sshRuleChange(before: ClusterSpec | undefined, { target }: ClusterSpec): Change[] {
+  if (before?.target.kind !== "gcp" || target.kind !== "gcp" || same(before.target.sshFrom, target.sshFrom))
+    return [];
+  const reasons = [{ what: "other addresses may log in", key: "target.sshFrom" }];
+  return [{ subject: "Google's firewall", reasons, touched: [], consequences: [], dangers: [] }];
 }
 
 function renaming(was: string, is: string): Change[] {

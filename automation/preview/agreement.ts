@@ -43,7 +43,7 @@ export function compare(
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
     if (onlyTransportChanged(found, pulumi)) continue;
-    if (circumstances.hasPlannedChanges === true && servesPlan(found)) continue;
+    if (circumstances.hasPlannedChanges === true && servesPlan(found, pulumi)) continue;
     // An agent that was created anew after an upgrade is cleaned up with another image. The update runs nothing.
     if (found.kind === "tasks" && found.operation === "update" && our === undefined) continue;
     const change = explanation(found, uncertain, circumstances);
@@ -91,8 +91,13 @@ function onlyTransportChanged(found: PulumiOperation, all: readonly PulumiOperat
  * Whether an operation outside the plan is a means to a planned change: an upload, a host's script or connection, or a
  * machine that comes or goes with its nodes. It is listed among Pulumi's operations, but is no change of its own.
  */
-function servesPlan({ kind, type, operation }: PulumiOperation): boolean {
-  return kind === undefined && (operation !== "update" || /^(?:command|pulumi:providers):/.test(type));
+function servesPlan({ kind, type, operation }: PulumiOperation, all: readonly PulumiOperation[]): boolean {
+  if (kind !== undefined) return false;
+  if (type.startsWith("command:") || operation === "create" || operation === "delete") return true;
+  // A machine that is replaced gets another address, and so another connection.
+  const isMachine = (token: string): boolean => token === "gcp:compute/instance:Instance";
+  const renewsMachines = all.some((one) => isMachine(one.type) && one.operation === "replace");
+  return renewsMachines && (isMachine(type) || type === "pulumi:providers:docker");
 }
 
 /** Whether an operation is only a consequence of other operations, and so needs no explanation. */

@@ -6,11 +6,14 @@ import { readableLine } from "../../report/text";
 
 const longestLine = 200;
 
-/** These restarts are part of how the programs work. */
-const usualExits: Partial<Readonly<Record<Role, string>>> = {
-  master: "a master exits by design if it loses the lead, or finds no quorum",
-  marathon: "Marathon exits by design if it loses the leading master or ZooKeeper",
-  "mesos-dns": "Mesos-DNS exits by design if no master leads for a while",
+/** These exits are part of how the programs work. Any other message may be a crash, and is only quoted. */
+const usualExits: Partial<Readonly<Record<Role, readonly [message: RegExp, text: string]>>> = {
+  master: [/Lost leadership/, "a master exits by design if it loses the lead"],
+  marathon: [
+    /disconnected|abdicat|leadership/i,
+    "Marathon exits by design if it loses the leading master or ZooKeeper",
+  ],
+  "mesos-dns": [/master detection timed out/, "Mesos-DNS exits by design if no master leads for a while"],
 };
 
 /** Names the version of Mesos. If the nodes differ, names each: `1.11.0 (3 masters) and 1.8.1 (2 agents)`. */
@@ -35,6 +38,6 @@ export function exitLines({ role }: ReadinessNode, exit: LastExit | undefined): 
   return [
     `  last exited at ${exit.at}, after logging:`,
     `    ${readableLine(exit.line, longestLine)}`,
-    ...(usual === undefined ? [] : [`  ${usual}`]),
+    ...(usual?.[0].test(exit.line) === true ? [`  ${usual[1]}`] : []),
   ];
 }

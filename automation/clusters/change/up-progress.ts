@@ -39,7 +39,7 @@ export function progressOf(total: number, onProgress: OnCreation): (event: Engin
     // Pulumi reports a command's stdout (an image id or JSON) in the same events as its progress messages.
     // Show only the progress.
     if (urn.includes(deliveryType)) {
-      if (!text.startsWith("sha256:")) onProgress("images", text);
+      if (!/^(?:sha256:|sent )/.test(text)) onProgress("images", text);
     } else if (["readiness", "app"].includes(kindAt(urn) ?? "") && !text.startsWith("{")) {
       onProgress("ready", text);
     }

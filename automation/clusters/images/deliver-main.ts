@@ -37,6 +37,8 @@ async function carryOut(
       const delivery = { say, signal, registry, peers, earlierId, cluster };
       const to = { key: host.key, engine: link.engine, machine: `${host.login.address}:${host.login.port}` };
       const delivered = await deliver({ id, reference }, to, delivery);
+      // Pulumi's table keeps a command's last line, which would otherwise be an unfinished total.
+      if (delivered.how === "sent") say(`sent ${reference}`);
       if (delivered.id !== id) process.stdout.write(delivered.id);
     } finally {
       await link.close();

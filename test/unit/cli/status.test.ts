@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { versionsText } from "../../../automation/cli/cluster/status-text";
+import { exitLines, versionsText } from "../../../automation/cli/cluster/status-text";
 import { planCluster } from "../../../plan/cluster";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
 import { clientScheme } from "../../../plan/scheme";
@@ -20,6 +20,13 @@ describe("status", () => {
       versionsText(nodes.map((node) => ({ node, version: keys.includes(node.key) ? "1.8.1" : "1.11.0" })));
     assert.equal(withOld("zookeeper-1"), "1.11.0");
     assert.equal(withOld("agent-2", "agent-3"), "1.11.0 (1 master, 1 agent) and 1.8.1 (2 agents)");
+  });
+
+  it("does not call a crash an exit by design", () => {
+    const master = nodes.find(({ role }) => role === "master")!;
+    const textAfter = (line: string): string => exitLines(master, { at: "", line }).join();
+    assert.match(textAfter("EXIT with status 1: Lost leadership... committing suicide!"), /by design/);
+    assert.doesNotMatch(textAfter("F0101 Check failed"), /by design/);
   });
 
   it("gives leader.mesos the masters' scheme", () => {

@@ -82,6 +82,20 @@ describe("containerd image store support", () => {
     assert.deepEqual(await deliver(image, host, options), { how: "present", id: "sha256:d0" });
   });
 
+  it("removes an image that the host has loaded but could not unpack", async () => {
+    client({
+      "image inspect": print(classic),
+      save: "echo archive",
+      "--host ssh://full version": `echo '{"Os":"linux","Arch":"amd64"}'`,
+      "--host ssh://full load":
+        "cat >loaded; echo 'Loaded image: my/mesos:1'; echo 'Error unpacking image my/mesos:1: no space left'",
+      "--host ssh://full image rm my/mesos:1": "echo removed >loaded",
+    });
+    const image = { id: classic.Id, reference: "my/mesos:1" };
+    await assert.rejects(deliver(image, { key: "h1", engine: "ssh://full" }, options), /no space left/);
+    assert.equal(readFileSync(`${scratch.path}/loaded`, "utf8"), "removed\n");
+  });
+
   describe("if another load creates the same image at the same moment", () => {
     const conflict = `echo 'AlreadyExists: image "docker.io/my/mesos:1": already exists' >&2; exit 1`;
     const loadsSecondTime = `cat >>received; [ -e loaded ] || { touch loaded; ${conflict}; }; echo 'Loaded image: my/mesos:1'`;

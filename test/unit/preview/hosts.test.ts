@@ -3,6 +3,7 @@ import { againstSpec } from "../../../automation/preview/against-spec";
 import type { ClusterSpec } from "../../../config/spec";
 import { hostNeeds } from "../../../plan/hosts/needs";
 import { agentGroup, clusterSpec, sshTarget } from "../fixtures";
+import { gcpTarget } from "../gcp-fixtures";
 
 describe("hosts in a preview", () => {
   const agents = [agentGroup({ image: { kind: "apache" }, flags: { isolation: "cgroups/mem" } })];
@@ -19,6 +20,12 @@ describe("hosts in a preview", () => {
   it("doubts this machine's cgroups only if the change introduces the need", () => {
     const spec = clusterSpec({ agents });
     assert.deepEqual([warns(clusterSpec(), spec), warns(spec, spec)], [true, false]);
+  });
+
+  it("counts other addresses in Google's firewall as one change", () => {
+    const from = (range: string): ClusterSpec =>
+      clusterSpec({ target: { ...gcpTarget(), sshFrom: [range] } });
+    assert.equal(againstSpec(from("192.0.2.0/24"), from("198.51.100.0/24")).changes.length, 1);
   });
 
   it("counts a new set-up of the hosts as one change", () => {

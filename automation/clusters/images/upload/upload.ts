@@ -7,9 +7,11 @@ import { dockerSource } from "../../../../engine/docker-source";
 import { dockerStream, type WorkOptions } from "../../../../engine/docker-stream";
 import { errorMessage } from "../../../../engine/error-message";
 import { inBatches } from "../../../system/in-batches";
+import { stateDir } from "../../../system/paths";
 import { ownProcess } from "../../../system/process-name";
 import { findImage, loadedImages, withLoadRetry } from "../engine-images";
 import { withBuildLock } from "../one-builder";
+import { megabytes } from "../transfer-progress";
 import { missingBlobs } from "./layout";
 import { lastPiece, type Piece, pieceOf, type SourceImage, spoolImage } from "./pieces";
 import { UploadProgress } from "./progress";
@@ -42,8 +44,8 @@ interface Upload {
 
 /** The timeout for saving one image, and for sending it, in seconds. */
 const timeout = 1800;
-/** How much the spool leaves free on its disk, which also has Pulumi's state. Several images are saved at once. */
-const spareBytes = 4e9;
+/** The spool's disk also has Pulumi's state, and must hold this many images, because several are saved at once. */
+const spareImages = 10;
 
 /**
  * Sends a host the layers that it lacks, or the whole image if that fails.
@@ -68,7 +70,8 @@ export async function upload(image: SourceImage, host: ImageHost, options: Uploa
 async function sendMissing(job: Upload): Promise<string[]> {
   const { image, host, spool, progress, signal } = job;
   const { bavail, bsize } = statfsSync(spool.folder);
-  if (bavail * bsize < 2 * job.bytes + spareBytes) throw new Error("this machine is short of disk space");
+  const room = spareImages * job.bytes;
+  if (bavail * bsize < room) throw new Error(`${stateDir()} has less than ${megabytes(room)} MB free`);
   const deadline = (): AbortSignal =>
     AbortSignal.any([AbortSignal.timeout(timeout * 1000), ...(signal ? [signal] : [])]);
   const layout = await spoolImage(image, spool, deadline());
@@ -92,8 +95,9 @@ async function sendMissing(job: Upload): Promise<string[]> {
     findImage(image.id, image.engine),
     findImage(names[0] ?? image.id, host.engine),
   ]);
-  if (loaded?.content !== own?.content) throw new Error("its engine cannot reuse the layers that it has");
-  return names;
+  if (loaded?.content === own?.content) return names;
+  await discard(names, host);
+  throw new Error("its engine cannot reuse the layers that it has");
 }
 
 async function sendWhole(job: Upload): Promise<string[]> {
@@ -129,8 +133,15 @@ async function load(archive: AsyncIterable<Buffer>, encoder: Transform, job: Upl
   const output = await dockerStream(["load"], { engine: job.host.engine, timeout, signal, stdin });
   // With containerd's store, `docker load` succeeds even if unpacking a layer fails.
   const failure = /^Error unpacking image .*/m.exec(output);
-  if (failure !== null) throw new DockerError(`docker load: ${failure[0]}`);
-  return loadedImages(output);
+  if (failure === null) return loadedImages(output);
+  await discard(loadedImages(output), job.host);
+  throw new DockerError(`docker load: ${failure[0]}`);
+}
+
+/** Removes an image that was loaded but is incomplete, so that the next update does not take it for present. */
+async function discard(names: readonly string[], { engine }: ImageHost): Promise<void> {
+  // The caller has the more useful error.
+  await docker(["image", "rm", ...names], { engine, detached: true }).catch(() => undefined);
 }
 
 /** Lists the layers of each image on the host. */
