@@ -102,8 +102,11 @@ export class FakeDocker {
       DOCKER_HOST: nowhere,
     };
     return new Promise((resolve) => {
-      execFile(process.execPath, [main, ...words], { env, cwd: this.folder, timeout: 20_000 }, (error, stdout, stderr) =>
-        resolve({ code: error === null ? 0 : error.code, stdout, stderr }),
+      execFile(
+        process.execPath,
+        [main, ...words],
+        { env, cwd: this.folder, timeout: 20_000 },
+        (error, stdout, stderr) => resolve({ code: error === null ? 0 : error.code, stdout, stderr }),
       );
     });
   }

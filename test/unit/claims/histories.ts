@@ -63,12 +63,10 @@ export interface Piece {
 export const anyPiece: fc.Arbitrary<Piece> = fc
   .constantFrom<Kind>("job", "job", "service", "cancelled")
   .chain((kind) =>
-    fc
-      .tuple(fc.constantFrom(...scripts[kind]), fc.constantFrom(0, 0, 1, 1, 2))
-      .map(([script, again]) => ({
-        kind,
-        script: script + ` ${usual[kind]}`.repeat(kind === "cancelled" ? 0 : again),
-      })),
+    fc.tuple(fc.constantFrom(...scripts[kind]), fc.constantFrom(0, 0, 1, 1, 2)).map(([script, again]) => ({
+      kind,
+      script: script + ` ${usual[kind]}`.repeat(kind === "cancelled" ? 0 : again),
+    })),
   );
 
 export function truthOf(script: string): Truth {
