@@ -109,6 +109,8 @@ export class Bridge {
       for (const { app, why } of newRefusals(routes.refused, this.#routes.refused))
         log(`${app} is not served: ${why}`);
       this.#routes = routes;
+      // Errors before the first sync only mean that Marathon was still starting.
+      if (this.#syncedAt === undefined) this.#lastError = undefined;
       this.#syncedAt = startedAt;
       if (this.#failing) log(`${this.marathon.current} answers again`);
       this.#failing = false;
