@@ -29,7 +29,8 @@ config:
           docker:
             image: ${MESOS_MATRIX_TASK_IMAGE} # Debian with BusyBox; any image that the hosts can pull works too
             network: BRIDGE
-            portMappings: [{ containerPort: 8000, servicePort: 10000 }]
+            # On ssh hosts, our firewall covers this service port, but not the usual 10000.
+            portMappings: [{ containerPort: 8000, servicePort: 60001 }]
         cmd: echo "Hello from $MESOS_TASK_ID" | tee /srv/index.html && exec busybox httpd -f -p 8000 -h /srv
         labels: { HAPROXY_GROUP: external, HAPROXY_0_VHOST: web.marathon.mesos }
         healthChecks: [{ protocol: HTTP, path: /, intervalSeconds: 5 }]

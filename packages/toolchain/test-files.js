@@ -6,6 +6,7 @@
 const longest = [
   "test/quick/drills.test.ts",
   "test/quick/pulumi-up.test.ts",
+  "test/e2e/message-drills.test.ts",
   "test/e2e/reuse.test.ts",
   "test/e2e/containers.test.ts",
   "test/e2e/package.test.ts",

@@ -102,7 +102,7 @@ needsLab.describe("Pulumi.full.yaml on three SSH hosts @long", function () {
       await browser.shows(content);
     }
     // The app's service port has no tunnel of its own.
-    await browser.go(`http://${new URL(loadBalancer).hostname}:10000/`);
+    await browser.go(`http://${new URL(loadBalancer).hostname}:60001/`);
     await browser.shows(greeting);
   });
 
