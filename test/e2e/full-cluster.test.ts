@@ -77,8 +77,9 @@ needsLab.describe("Pulumi.full.yaml on three SSH hosts @long", function () {
     const urls = [...Object.values({ ...masters, ...agents, ...marathons }), mesosDns, loadBalancer];
     const startPage = await browser.shows(/simulated Marathon/);
     for (const url of urls) assert.ok(startPage.includes(url), url);
+    const servicePort = `http://${new URL(loadBalancer).hostname}:60001/`;
     await Promise.all(
-      urls.map((url) =>
+      [...urls, servicePort].map((url) =>
         assert.rejects(fetch(url, { signal: AbortSignal.timeout(3000) }), { name: "TimeoutError" }),
       ),
     );
@@ -92,7 +93,7 @@ needsLab.describe("Pulumi.full.yaml on three SSH hosts @long", function () {
     for (const [row, content] of [
       ["leader", /elected [^.]+\.\n[^]*Running tasks \(2\)/],
       ["marathon-1", /Its API is at \/v2/],
-      ["health and routes", /up to date/],
+      ["health and routes", /up to date[^]*last error\s+none/],
       [appName, greeting],
       ["mesos-dns", /"Domain": *"mesos"/],
       ["agent-1", /"containerizers":"docker,mesos"/],
@@ -102,7 +103,7 @@ needsLab.describe("Pulumi.full.yaml on three SSH hosts @long", function () {
       await browser.shows(content);
     }
     // The app's service port has no tunnel of its own.
-    await browser.go(`http://${new URL(loadBalancer).hostname}:60001/`);
+    await browser.go(servicePort);
     await browser.shows(greeting);
   });
 
