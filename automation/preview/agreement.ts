@@ -88,8 +88,8 @@ function onlyTransportChanged(found: PulumiOperation, all: readonly PulumiOperat
 }
 
 /**
- * Whether an operation outside the plan is a means to a planned change: an upload, a host's script or connection, or a
- * machine that comes or goes with its nodes. It is listed among Pulumi's operations, but is no change of its own.
+ * Whether an operation outside the plan only supports a planned change: an upload, a host's script or connection, or a
+ * machine that is added or removed with its nodes. The preview lists it, but does not count it as a separate change.
  */
 function servesPlan({ kind, type, operation }: PulumiOperation, all: readonly PulumiOperation[]): boolean {
   if (kind !== undefined) return false;

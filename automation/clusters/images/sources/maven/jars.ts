@@ -73,8 +73,8 @@ function pathOf({ groupId, artifactId, version }: Jar): string {
 }
 
 /**
- * Lists the jars as dependencies of a build extension, which Maven resolves by itself. Its dependency plugin would first
- * download many times as much. The extension is a small library that does nothing.
+ * Lists the jars as dependencies of a build extension, so that Maven fetches them without its dependency plugin, which
+ * is a much larger download. The extension is a small library that does nothing.
  */
 function pomOf(jars: readonly Jar[]): string {
   const alone = `<exclusions><exclusion>${xmlFields({ groupId: "*", artifactId: "*" })}</exclusion></exclusions>`;
