@@ -7,7 +7,7 @@ import type { WorkOptions } from "../../engine/docker-stream";
 import { impliedEnvironment } from "../../engine/container-environment";
 import { HostError } from "../../engine/ssh/link";
 import { LibmesosError, prepareLibmesos } from "../clusters/checks/libmesos";
-import { keyLogs } from "../clusters/checks/preloads";
+import { keyLogs, type Preloads } from "../clusters/checks/preloads";
 import type { Recorder } from "../observation/exchange/recording";
 import { type Answer, registryOf } from "../clusters/images/registry/look-up";
 import { drillToolsImage } from "../clusters/images/sources/drill-tools";
@@ -34,6 +34,8 @@ export interface Preparation {
   readonly testImage: string | undefined;
   /** Each cell's libmesos, keyed by cell index. */
   readonly libmesos: ReadonlyMap<number, TestLibmesos | undefined>;
+  /** The libraries with which each cell's nodes log their TLS keys, keyed by cell index. Empty without a recorder. */
+  readonly keyLogs: ReadonlyMap<number, Preloads>;
   /** Undefined if `test.record` is false. */
   readonly recorder?: Recorder | undefined;
   /** Prepares a cell that `onlyFirst` left out. Returns undefined if that was interrupted. */
@@ -71,11 +73,12 @@ export async function prepareCells(
   };
   const images = new Map<number, Prepared>();
   const libmesos = new Map<number, TestLibmesos | undefined>();
+  const found = { images, libmesos, keyLogs: new Map<number, Preloads>() };
   const wanted = cells.filter(({ cell }) => cell.refused.length === 0);
   const secrets = wanted.flatMap(({ cell }) => contentsOf(cell.cluster)).filter(({ secret }) => secret);
   readContents([...secretVariables(test.env, "test"), ...secrets]);
   if (wanted.length === 0)
-    return { images, testImage: undefined, libmesos, prepare: () => Promise.resolve(undefined), close };
+    return { ...found, testImage: undefined, prepare: () => Promise.resolve(undefined), close };
   const clusters = wanted.map(({ cell }) => cell.cluster);
   const platform = await platformOf(clusters, options);
   const resolving = { ...options, platform, known: new Map<string, Promise<Answer>>() };
@@ -95,7 +98,8 @@ export async function prepareCells(
       libmesos.set(index, await libmesosOf(cell.cluster));
       if (!withImages) return;
       const kept = await resolveImages(cell.cluster, resolving);
-      if (recorder !== undefined) await keyLogs(cell.cluster, kept, undefined, options);
+      if (recorder !== undefined)
+        found.keyLogs.set(index, await keyLogs(cell.cluster, kept, undefined, options));
       // Fetch the upgrade's images now, so that they do not count toward the cell's time.
       if (test.upgrade !== undefined)
         await resolveImages(upgradedCluster(cell.cluster, test.upgrade), { ...resolving, kept });
@@ -129,7 +133,7 @@ export async function prepareCells(
     });
     return images.get(cell.index);
   };
-  const prepared = { images, testImage, libmesos, recorder: await recorder, prepare: prepareLater, close };
+  const prepared = { ...found, testImage, recorder: await recorder, prepare: prepareLater, close };
   for (const end of ends) if (end.status === "rejected") throw end.reason;
   return prepared;
 }

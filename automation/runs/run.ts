@@ -8,7 +8,6 @@ import { isPrecondition } from "../../engine/precondition";
 import { LABEL } from "../../plan/labels";
 import { listenToEngine } from "../observation/evidence/engine-events";
 import type { CellResult, RunReport } from "../report/run-report";
-import { endSparedProcesses } from "../system/leftover-processes";
 import { attemptCell } from "./attempt/attempt";
 import { watchLoad } from "./scheduling/load";
 import { removePools } from "./machines";
@@ -24,6 +23,7 @@ import { forBaselines, readBaselines, withBaseline } from "./baselines/baseline-
 import { baselineCells, planCells, type Baselines } from "./baselines/cells";
 import { coverageNote } from "./baselines/coverage";
 import { hideInRun } from "./hide-secrets";
+import { endFinishedDaemons } from "./finished-daemons";
 
 export type { RunOptions };
 
@@ -103,8 +103,7 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
     attempt: (cell, number, turn) => attemptCell(run, cell, number, turn),
     onResult: (result, { cell }) => {
       const { judged, untested } = record.add(withBaseline(result, cell, run));
-      if (result.started !== null)
-        endSparedProcesses(record.finishedClusters().filter((name) => !shared.isTaken(name)));
+      if (result.started !== null) endFinishedDaemons(run);
       run.emit({ kind: "finished", result: judged });
       noteUntested(untested);
     },

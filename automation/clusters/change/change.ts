@@ -48,6 +48,8 @@ export interface ChangeOptions extends WorkOptions {
   readonly fixedPorts?: boolean | undefined;
   /** Whether the cluster's exchange is to be recorded, for which nodes with TLS log their keys. Default: false. */
   readonly isRecorded?: boolean;
+  /** The libraries with which nodes log their TLS keys, if the cluster's exchange is to be recorded. */
+  readonly keyLogs?: PlanInputs["keyLogs"];
   /** Called with the findings of the compatibility rules, before any slow step begins. */
   readonly onReview?: (review: Review) => void;
   /** Plan the change even if the compatibility rules refuse it, for callers that only display it. Default: false. */
@@ -100,6 +102,7 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
     fixedPorts,
     before: before?.plan,
     isRecorded: options.isRecorded === true,
+    keyLogs: options.keyLogs,
   });
   if (spec.target.kind === "ssh" && !hasUniqueName(prepared))
     await requireFreeName(spec.name, proof, prepared.plan.hosts);

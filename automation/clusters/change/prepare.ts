@@ -32,6 +32,8 @@ interface PrepareOptions extends WorkOptions {
   readonly refresh: boolean;
   /** Whether a cluster with TLS is to be recorded. One that was created so stays so. */
   readonly isRecorded: boolean;
+  /** Set if the cluster is to be recorded. A cluster that already logs its TLS keys keeps its own libraries. */
+  readonly keyLogs: PlanInputs["keyLogs"];
 }
 
 /** Finds, pulls or builds the images of a cluster. Only `planChange` calls this. */
@@ -61,7 +63,7 @@ export async function prepareCluster(
   const needsKeys = work.isRecorded || before?.containers.some(logsKeys) === true;
   const inputs = {
     ...{ images, docker, ownership, cgroupV2Hosts, ...place },
-    keyLogs: needsKeys ? await keyLogs(spec, images, before, work) : undefined,
+    keyLogs: needsKeys ? await keyLogs(spec, images, before, work) : work.keyLogs,
     libmesos: await libmesosForContainers(spec, work),
     unavailableRights: await unavailableRights(spec, { images, docker }, work),
   };

@@ -74,10 +74,13 @@ export function planCells(
   const cells = selected
     .filter(({ cell }) => !isLaterStep(cell) || isInShard(crc32(cell.displayName), shard))
     .map((one, index) => ({ ...one, index }));
+  const origins = new Map<CellSpec, string>(
+    [...derived].flatMap(([name, steps]) => steps.map((step) => [step, name] as const)),
+  );
+  const byOrigin = groupBy(cells, ({ cell }) => origins.get(cell) ?? "");
   // Only the selected steps are divided. Otherwise `--only` could pick those of a single shard.
   const own = chosen.flatMap(({ cell: { displayName }, index: source }) =>
-    cells
-      .filter(({ cell }) => derived.get(displayName)?.includes(cell))
+    (byOrigin.get(displayName) ?? [])
       .filter(
         ({ cell }, step) =>
           cell.displayName === displayName || isLaterStep(cell) || isInShard(source + step, shard),
