@@ -173,6 +173,11 @@ export default defineConfig({
       },
     },
     {
+      // Every feature touches these paths, which should go on reading from top to bottom.
+      files: ["automation/runs/{cell,attempt}/**/*.ts"],
+      rules: { complexity: ["error", 15] },
+    },
+    {
       files: ["**/*.js"],
       env: { node: true, commonjs: true, mocha: true },
       rules: { "no-undef": "error", "no-redeclare": "error" },

@@ -40,7 +40,10 @@ export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions 
   const work: runner.RunOptions = {
     ...options,
     idleTimeout: inSeconds(options.idleTimeout),
-    onEvent: (event) => options.onEvent?.(asReleased(event)),
+    onEvent: (event) => {
+      const released = asReleased(event);
+      if (released !== undefined) options.onEvent?.(released);
+    },
   };
   try {
     return await (reporter === "silent"

@@ -298,7 +298,7 @@ export function keptClusterLines(name: string): string[] {
 }
 
 /** Whether the cell's verdict needs an explanation. */
-export function needsReason(cell: CellResult): boolean {
+export function needsReason(cell: Pick<CellResult, "verdict" | Doubt>): boolean {
   return standingOf(cell) !== "passed";
 }
 

@@ -1,4 +1,4 @@
-import type { LineBatch, Phase } from "../worker/protocol";
+import type { Judged, LineBatch, Phase } from "../worker/protocol";
 import type { CellResult } from "../report/run-report";
 
 /**
@@ -46,11 +46,16 @@ export type ReleasedEvent =
     }
   | { readonly kind: "finished"; readonly result: CellResult };
 
+/** The part of a cell's result that its line on the terminal shows. */
+export type ShownVerdict = Judged & Pick<CellResult, "displayName" | "seconds" | "reused">;
+
 /** The events that a run reports to its observers. */
 export type RunEvent =
   | Exclude<ReleasedEvent, { readonly kind: "images" }>
   /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
   | { readonly kind: "images"; readonly text: string }
+  /** A cell's last attempt has its verdict. `finished` follows, and differs if the removal fails or is interrupted. */
+  | { readonly kind: "judged"; readonly result: ShownVerdict }
   /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
   | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean };
 

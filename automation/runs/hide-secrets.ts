@@ -13,7 +13,7 @@ import { type CellResult, type DrillResult, runReportSchema } from "../report/ru
 import { warningFields, warningsOf, warningsWith } from "../report/warnings";
 import { rewriteFile } from "../system/rewrite-file";
 import type { AttemptFacts, TroubledContainer } from "../observation/evidence/facts";
-import type { CellOutcome, Progress, VerdictPolicy } from "../worker/protocol";
+import type { Judgement, Progress, VerdictPolicy } from "../worker/protocol";
 import { matchingPaths } from "./junit/glob";
 import { judgeAttempt } from "./cell/judge";
 import { redactedJunit } from "./junit/junit-redact";
@@ -111,11 +111,7 @@ export function hideInResult<T extends Partial<CellResult>>(result: T, filter: S
  * Judges an attempt by its facts as they were, and words the reason from a filtered copy, which is returned too. A finished
  * sentence no longer shows which words it quotes, so a secret that is an ordinary word has to be hidden before that.
  */
-export function judgeAndWord(
-  facts: AttemptFacts,
-  policy: VerdictPolicy,
-  filter: SecretFilter,
-): Pick<CellOutcome, "facts" | "judged"> {
+export function judgeAndWord(facts: AttemptFacts, policy: VerdictPolicy, filter: SecretFilter): Judgement {
   const shown = hideInFacts(facts, filter);
   return {
     facts: shown,

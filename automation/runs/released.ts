@@ -54,7 +54,9 @@ export function asReleasedMatrix(matrix: MatrixSpec): ReleasedMatrix {
   return matrix as ReleasedMatrix;
 }
 
-export function asReleased(event: RunEvent): ReleasedEvent {
+/** Programs get one final result for each cell, and no early verdict. */
+export function asReleased(event: RunEvent): ReleasedEvent | undefined {
+  if (event.kind === "judged") return undefined;
   if (event.kind !== "baseline") return event;
   const { text, cell, isOver = false } = event;
   return { kind: "images", text, ...(cell === undefined ? {} : { rehearsal: { cell, isOver } }) };

@@ -101,6 +101,7 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
       return judgeImages(found);
     },
     attempt: (cell, number, turn) => attemptCell(run, cell, number, turn),
+    onVerdict: (result) => run.emit({ kind: "judged", result }),
     onResult: (result, { cell }) => {
       const { judged, untested } = record.add(withBaseline(result, cell, run));
       if (result.started !== null) endFinishedDaemons(run);

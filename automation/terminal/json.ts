@@ -13,8 +13,8 @@ export function jsonView(write: (text: string) => void, now: () => string, verbo
   };
 }
 
-function fields(event: ReleasedEvent, verbose: boolean): object | undefined {
-  if (event.kind === "prepared") return undefined;
+function fields(event: ReleasedEvent | undefined, verbose: boolean): object | undefined {
+  if (event === undefined || event.kind === "prepared") return undefined;
   if (event.kind === "finished") {
     const { displayName, name, verdict, exitCode, seconds, reason, untested, unverified } = event.result;
     return {

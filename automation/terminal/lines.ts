@@ -1,19 +1,28 @@
 import type { Phase } from "../worker/protocol";
-import type { RunEvent } from "../runs/events";
+import type { RunEvent, ShownVerdict } from "../runs/events";
 import { printable } from "../../config/problems/wording";
-import type { CellResult } from "../report/run-report";
 import { marks, reuseMark, standingOf } from "../report/summary";
 
 /** Formats a finished cell, such as `✓ mesos=1.7.1  41 s`. */
-export function finishedLine(result: CellResult, colours = false): string {
+export function finishedLine(result: ShownVerdict, colours = false): string {
   const { displayName, seconds } = result;
   const standing = standingOf(result);
   const word = standing === "passed" ? "" : `  ${standing}`;
   return `${markOf(result, colours)} ${printable(`${displayName}${word}`)}  ${seconds.toFixed(0)} s${reuseMark(result)}`;
 }
 
+/** The verdicts that a view has shown, by display name. */
+export class ShownVerdicts extends Map<string, ShownVerdict> {
+  /** Returns whether the verdict needs a line: the cell has had none, or another one. */
+  update(result: ShownVerdict): boolean {
+    const before = this.get(result.displayName);
+    this.set(result.displayName, result);
+    return before === undefined || standingOf(before) !== standingOf(result);
+  }
+}
+
 /** Returns the symbol for a verdict: green for a pass, red if the verdict fails the run, and otherwise yellow. */
-export function markOf(result: CellResult, colours: boolean): string {
+export function markOf(result: ShownVerdict, colours: boolean): string {
   const standing = standingOf(result);
   return colours
     ? coloured(marks[standing], standing === "passed" ? 32 : result.exitCode === 0 ? 33 : 31)

@@ -1,11 +1,10 @@
 import { joinRemedy, printable, printableLines } from "../../config/problems/wording";
-import type { CellResult } from "../report/run-report";
 import { withoutPreamble } from "../report/explanation";
 import { needsReason, reuseMark, standingOf } from "../report/summary";
 import { duration, oneLine, readableLine } from "../report/text";
-import type { RunEvent, View } from "../runs/events";
+import type { RunEvent, ShownVerdict, View } from "../runs/events";
 import { Footer, type Terminal } from "./foot";
-import { finishedLine, markOf, retryLine, shownPhase, type ShownPhase } from "./lines";
+import { finishedLine, markOf, retryLine, shownPhase, type ShownPhase, ShownVerdicts } from "./lines";
 import { clock, secondsSince } from "./status-line";
 import { formatTimeLeft, secondsLeft } from "./time-left";
 
@@ -44,7 +43,7 @@ const longestName = 40;
 export function liveView(terminal: Terminal, colours = false, options: LiveOptions = {}): View {
   const { table, summaryFollows = false } = options;
   const rows = table !== undefined && table.cells.length <= terminal.rows - 3 ? table.cells : undefined;
-  const finished = new Map<string, CellResult>();
+  const verdicts = new ShownVerdicts();
   const running = new Map<string, Running>();
   const retries = new Map<string, string>();
   const times: number[] = [];
@@ -70,7 +69,7 @@ export function liveView(terminal: Terminal, colours = false, options: LiveOptio
   };
   /** Passes come first, so that a full screen drops them before any failure. */
   const pastLines = (): string[] => [
-    ...(rows === undefined ? [...finished.values()] : [])
+    ...(rows === undefined ? [...verdicts.values()] : [])
       .toSorted((a, b) => Number(needsReason(a)) - Number(needsReason(b)))
       .map((result) => finishedLine(result, colours)),
     ...retries.values(),
@@ -85,7 +84,7 @@ export function liveView(terminal: Terminal, colours = false, options: LiveOptio
       Math.max(0, ...(rows ?? [...running.keys()]).map((name) => name.length)),
     );
     const cells =
-      rows?.map((name) => tableRow(name.padEnd(width), running.get(name), finished.get(name), colours)) ??
+      rows?.map((name) => tableRow(name.padEnd(width), running.get(name), verdicts.get(name), colours)) ??
       [...running].map(([name, cell]) => runningLine(name.padEnd(width), cell));
     const hidden = cells.length - room;
     const shown = hidden > 0 ? [...cells.slice(0, room - 1), `… and ${hidden + 1} more`] : cells;
@@ -93,6 +92,11 @@ export function liveView(terminal: Terminal, colours = false, options: LiveOptio
     return [...past, ...shown, ...preparing, footer(), ...hint];
   };
   const draw = (above: string): void => foot.draw(above, window());
+  const showVerdict = (result: ShownVerdict): void => {
+    retries.delete(result.displayName);
+    const scrolls = verdicts.update(result) && rows === undefined && !summaryFollows;
+    draw(scrolls ? `${finishedLine(result, colours)}\n` : "");
+  };
   const ticker = setInterval(() => draw(""), pause);
   return {
     show(event: RunEvent) {
@@ -115,20 +119,22 @@ export function liveView(terminal: Terminal, colours = false, options: LiveOptio
           counts = { ...counts, total: event.total, slots: event.slots };
           return;
         case "retry":
+          verdicts.delete(event.cell);
           retries.set(event.cell, printable(retryLine(event)));
           draw(summaryFollows ? "" : `${printable(retryLine(event))}\n`);
           return;
         case "phase":
           running.set(event.cell, after(running.get(event.cell), event));
           return;
+        case "judged":
+          showVerdict(event.result);
+          return;
         case "finished":
           counts = { ...counts, done: counts.done + 1 };
-          retries.delete(event.result.displayName);
           running.delete(event.result.displayName);
           if (event.result.started !== null && event.result.verdict !== "skipped")
             times.push(event.result.seconds);
-          finished.set(event.result.displayName, event.result);
-          draw(rows === undefined && !summaryFollows ? `${finishedLine(event.result, colours)}\n` : "");
+          showVerdict(event.result);
           return;
       }
     },
@@ -156,7 +162,7 @@ function after(before: Running | undefined, event: RunEvent & { kind: "phase" })
 function tableRow(
   name: string,
   cell: Running | undefined,
-  result: CellResult | undefined,
+  result: ShownVerdict | undefined,
   colours: boolean,
 ): string {
   if (result === undefined)

@@ -1,7 +1,7 @@
 import { readableLine } from "../report/text";
 import { joinRemedy, printable, printableLines } from "../../config/problems/wording";
 import type { RunEvent, View } from "../runs/events";
-import { finishedLine, retryLine, shownPhase, type ShownPhase } from "./lines";
+import { finishedLine, retryLine, shownPhase, type ShownPhase, ShownVerdicts } from "./lines";
 
 /**
  * The display label of each phase. The `ready` phase is not labelled "ready", because the cluster only becomes
@@ -31,6 +31,7 @@ export function plainView(write: (text: string) => void, verbose = false): View 
     string,
     { readonly phase: ShownPhase; readonly text: string; readonly since: number }
   >();
+  const verdicts = new ShownVerdicts();
   const ticker = setInterval(() => {
     for (const [cell, { text, since }] of running) {
       const seconds = Math.round((performance.now() - since) / 1000);
@@ -55,6 +56,7 @@ export function plainView(write: (text: string) => void, verbose = false): View 
           return;
         case "retry":
           running.delete(event.cell);
+          verdicts.delete(event.cell);
           write(`${printable(retryLine(event))}\n`);
           return;
         case "phase": {
@@ -69,9 +71,10 @@ export function plainView(write: (text: string) => void, verbose = false): View 
           if (verbose) write(details(event, phase));
           return;
         }
+        case "judged":
         case "finished":
-          running.delete(event.result.displayName);
-          write(`${finishedLine(event.result)}\n`);
+          if (event.kind === "finished") running.delete(event.result.displayName);
+          if (verdicts.update(event.result)) write(`${finishedLine(event.result)}\n`);
           return;
       }
     },

@@ -146,9 +146,16 @@ export interface VerdictPolicy extends Pick<
 export type Judged = Pick<CellResult, "verdict" | "reason" | "exitCode" | "untested" | "unverified">;
 
 /** How an attempt at a cell ended. */
-export interface CellOutcome extends Cleanup {
+export type CellOutcome = JudgedAttempt & Cleanup;
+
+/** A verdict, and the facts that led to it. */
+export interface Judgement {
   readonly facts: AttemptFacts;
   readonly judged: Judged;
+}
+
+/** All that is known of an attempt before its cluster is kept or removed. */
+export interface JudgedAttempt extends Judgement {
   /** The builds of Mesos that the masters and agents reported. */
   readonly builds: readonly Build[];
   /** The evidence that was collected to diagnose a failure. Undefined if the cell passed. */
@@ -208,10 +215,16 @@ export interface Sharing {
   readonly learned: Learned;
 }
 
-/** A cell has its verdict and its evidence, and only the removal of its cluster remains. */
-export interface TurnEnd {
+/** A cell has its verdict, which can be shown while its evidence is saved and its cluster is removed. */
+export interface Announcement {
   readonly kind: "judged";
   readonly judged: Judged;
+}
+
+/** A cell has its verdict and its evidence, and only the removal of its cluster remains. */
+export interface TurnEnd {
+  readonly kind: "turn-end";
+  readonly attempt: JudgedAttempt;
 }
 
 /** The test has had a framework. A worker reports this, and the runner passes it on to the others. */
@@ -219,7 +232,15 @@ export interface FrameworkSeen {
   readonly kind: "framework-seen";
 }
 
-export type FromWorker = Progress | Sharing | FrameworkSeen | TurnEnd | Answer | Failure | Availability;
+export type FromWorker =
+  | Progress
+  | Sharing
+  | FrameworkSeen
+  | Announcement
+  | TurnEnd
+  | Answer
+  | Failure
+  | Availability;
 
 export interface Assignment {
   readonly kind: "job";

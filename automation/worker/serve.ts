@@ -12,6 +12,7 @@ import {
   type FromWorker,
   type Job,
   type Judged,
+  type JudgedAttempt,
   type Phase,
   type Progress,
   runnerDiedReason,
@@ -35,8 +36,10 @@ export interface JobContext {
   readonly turn: AbortSignal;
   /** Aborts once the test has had a framework, in any cell of the run. Aborting it informs the other cells. */
   readonly frameworkSeen: AbortController;
-  /** Lets the next cell have its turn. */
-  readonly endTurn: (judged: Judged) => void;
+  /** Has the runner show a verdict. */
+  readonly announce: (judged: Judged) => void;
+  /** Lets the next cell have its turn. The runner keeps the attempt, in case this worker dies during the removal. */
+  readonly endTurn: (attempt: JudgedAttempt) => void;
 }
 
 type Answer = Answers[keyof Answers];
@@ -65,7 +68,8 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
   };
   const warn: JobContext["warn"] = (phase, text) => send({ kind: "progress", phase, text, warning: true });
   const share: JobContext["share"] = (learned) => send({ kind: "learned", learned });
-  const endTurn: JobContext["endTurn"] = (judged) => send({ kind: "judged", judged });
+  const announce: JobContext["announce"] = (judged) => send({ kind: "judged", judged });
+  const endTurn: JobContext["endTurn"] = (attempt) => send({ kind: "turn-end", attempt });
 
   /** Returns whether the worker can take another job. */
   const serve = async ({ job, parent, log }: Assignment, signal: AbortSignal): Promise<boolean> => {
@@ -86,6 +90,7 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
       share,
       turn: turn.signal,
       frameworkSeen,
+      announce,
       endTurn,
     });
     send({ kind: "answer", value });

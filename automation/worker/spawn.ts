@@ -15,6 +15,7 @@ import {
   type FromWorker,
   type Job,
   type Judged,
+  type JudgedAttempt,
   type Progress,
   type ToWorker,
 } from "./protocol";
@@ -47,6 +48,7 @@ export interface CellLink {
   /** Aborts when the cell's turn has come. */
   readonly turn: AbortSignal;
   readonly onJudged: (judged: Judged) => void;
+  readonly onTurnEnd: (attempt: JudgedAttempt) => void;
 }
 
 /** Starts a worker for one job. Its output, and Pulumi's, goes to standard error. */
@@ -140,6 +142,7 @@ export class WorkerProcess {
       else if (message.kind === "learned") link?.onLearned(message.learned);
       else if (message.kind === "framework-seen") link?.frameworkSeen.abort();
       else if (message.kind === "judged") link?.onJudged(message.judged);
+      else if (message.kind === "turn-end") link?.onTurnEnd(message.attempt);
       else if (message.kind === "answer" || message.kind === "failure") {
         end =
           message.kind === "answer"

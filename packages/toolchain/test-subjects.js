@@ -57,7 +57,7 @@ const subjects = {
   "automation/report/": ["mesos", "e2e", "api", "pairs"],
   "automation/runs/": [...ci, "pairs"],
   "automation/runs/baselines/": ["sweeps", "framework-drills"],
-  "automation/runs/cell/drill": drills,
+  "automation/runs/cell/companions/drill": drills,
   "automation/runs/junit/": ["build-tools"],
   "automation/system/": ci,
   "automation/terminal/": ["mesos", "e2e"],

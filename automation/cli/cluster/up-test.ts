@@ -4,7 +4,7 @@ import type { TestLibmesos } from "../../../plan/test-libmesos";
 import { runChild, shellCode } from "../../system/child-process";
 import { localCommand, withAccess } from "../../clusters/access/access";
 import { guardedFolder } from "../../system/temp-folders";
-import { containerWarnings } from "../../runs/cell/user-containers";
+import { containerWarnings } from "../../runs/test/user-containers";
 import { startTest } from "../../runs/test/test-start";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { noFramework } from "../../report/summary";

@@ -13,7 +13,7 @@ import { engineFacts } from "../../clusters/checks/engine-review";
 import { secretsToHide } from "../../clusters/security/keys";
 import { prepareLibmesos } from "../../clusters/checks/libmesos";
 import { listenToEngine } from "../../observation/evidence/engine-events";
-import { containerWarnings } from "../../runs/cell/user-containers";
+import { containerWarnings } from "../../runs/test/user-containers";
 import { startTest } from "../../runs/test/test-start";
 import { type Guard, startGuard } from "../../system/guard";
 import { guardedFolder } from "../../system/temp-folders";

@@ -1,13 +1,15 @@
 import { noteLine } from "../../../config/compatibility/review";
 import type { RuleNote } from "../../../config/spec";
 import { mergeByTime } from "../../observation/evidence/story";
-import type { CellResult } from "../../report/run-report";
+import type { TestOutcome } from "../../observation/evidence/facts";
+import type { CellEvent, CellResult } from "../../report/run-report";
+import { noFramework } from "../../report/summary";
 import { type Warning, warningFields, warningsWith } from "../../report/warnings";
 import type { CellOutcome } from "../../worker/protocol";
-import type { QueuedMatrixCell } from "../scheduling/queued-cells";
-import type { CellTimeline } from "../results/timeline";
+import type { CellBasics } from "../results/cell-basics";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
 import { withCleanup } from "../cell/judge";
+import type { Attempt } from "./context";
 import { keptFiles } from "./kept-files";
 
 /** An attempt's outcome, and what was prepared for it before it ended. */
@@ -19,58 +21,76 @@ export interface Ended {
 }
 
 /** Returns an attempt's entry in the report. */
-export function resultOf(
-  attempt: QueuedMatrixCell & { readonly folder: string; readonly timeline: CellTimeline },
-  { outcome, checkout, images, setup }: Ended,
-): CellResult {
-  const { cell, about, folder, timeline } = attempt;
+export function resultOf({ cell, about, folder, timeline }: Attempt, ended: Ended): CellResult {
+  const { outcome, checkout } = ended;
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
-  const { evidence, builds } = outcome;
-  const { test, upgrade, drill } = outcome.facts;
-  const { project, ...basics } = about;
+  const { test, drill } = outcome.facts;
+  const evidence = verdict === "interrupted" ? undefined : outcome.evidence;
   const times = timeline.end();
   const files = keptFiles(folder, verdict);
   // Keep the schema's field order, so that reading and rewriting a report does not change it.
+  return {
+    ...whatWasTested(about, ended),
+    verdict,
+    reason,
+    exitCode,
+    cause: evidence?.cause ?? null,
+    kept: outcome.kept,
+    ...clusterFields(checkout),
+    attempts: [],
+    ...times,
+    events: mergeByTime(times.events, eventsOf(outcome)),
+    testTail: files.testTail,
+    ...junitFields(test),
+    ...(drill?.result && { drill: drill.result }),
+    logs: files.logs,
+    evidence: files.evidence,
+    ...warningFields(warningsOf(cell, outcome)),
+    ...(test?.contact && { contact: test.contact }),
+    ...(test && test.reach.gap === undefined && { reached: test.reach.seen }),
+    ...marks,
+    ...(evidence?.failedTasks && { failedTasks: evidence.failedTasks }),
+  };
+}
+
+function whatWasTested(
+  { project, ...basics }: CellBasics,
+  { images, setup, outcome: { builds } }: Ended,
+): CellBasics & Pick<CellResult, "images" | "builds" | "setup"> {
   return {
     ...basics,
     images,
     ...(builds.length === 0 ? {} : { builds }),
     ...(project === undefined ? {} : { project }),
     ...(setup === undefined ? {} : { setup }),
-    verdict,
-    reason,
-    exitCode,
-    cause: verdict === "interrupted" ? null : (evidence?.cause ?? null),
-    kept: outcome.kept,
-    ...(checkout && { cluster: checkout.change.after.spec.name }),
-    ...(checkout === undefined || checkout.isShared === true
-      ? {}
-      : { reused: checkout.leader !== undefined }),
-    attempts: [],
-    ...times,
-    events: mergeByTime(times.events, [
-      ...(evidence?.story ?? []),
-      ...(upgrade?.steps ?? []),
-      ...(drill?.steps ?? []),
-    ]),
-    testTail: files.testTail,
-    tests: test?.tests ?? null,
-    ...(test === undefined || test.unread.length === 0 ? {} : { unreadJunit: test.unread }),
-    ...(drill?.result === undefined ? {} : { drill: drill.result }),
-    logs: files.logs,
-    evidence: files.evidence,
-    ...warningFields([
-      ...cell.warnings.map(ruleWarning),
-      ...(test?.warnings ?? []),
-      ...warningsWith("omitted-steps", cell.omittedSteps),
-      ...outcome.warnings,
-      ...warningsWith("incomplete-evidence", evidence?.warnings),
-    ]),
-    ...(test?.contact === undefined ? {} : { contact: test.contact }),
-    ...(test === undefined || test.reach.gap !== undefined ? {} : { reached: test.reach.seen }),
-    ...marks,
-    ...(verdict !== "interrupted" && evidence?.failedTasks && { failedTasks: evidence.failedTasks }),
   };
+}
+
+/** Names a warm or shared cluster, and says whether a warm one was reused. */
+export function clusterFields(checkout: Checkout | undefined): Pick<CellResult, "cluster" | "reused"> {
+  if (checkout === undefined) return {};
+  const cluster = checkout.change.after.spec.name;
+  return checkout.isShared === true ? { cluster } : { cluster, reused: checkout.leader !== undefined };
+}
+
+function eventsOf({ evidence, facts: { upgrade, drill } }: CellOutcome): CellEvent[] {
+  return [evidence?.story, upgrade?.steps, drill?.steps].flatMap((events) => events ?? []);
+}
+
+function junitFields(test: TestOutcome | undefined): Pick<CellResult, "tests" | "unreadJunit"> {
+  const { tests = null, unread = [] } = test ?? {};
+  return unread.length === 0 ? { tests } : { tests, unreadJunit: unread };
+}
+
+function warningsOf(cell: Attempt["cell"], { facts: { test }, warnings, evidence }: CellOutcome): Warning[] {
+  return [
+    ...cell.warnings.map(ruleWarning),
+    ...(test?.warnings ?? []),
+    ...warningsWith("no-framework", test?.contact === "none" ? noFramework : []),
+    ...warningsWith("omitted-steps", cell.omittedSteps),
+    ...warnings,
+    ...warningsWith("incomplete-evidence", evidence?.warnings),
+  ];
 }
 
 function ruleWarning(note: RuleNote): Warning {

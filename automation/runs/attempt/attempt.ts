@@ -4,64 +4,30 @@ import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { aborted } from "../../../engine/aborted";
 import { errorMessage } from "../../../engine/error-message";
-import { failureMessage } from "../../../engine/failure";
-import type { TestSpec } from "../../../config/spec";
-import { upgradedCluster } from "../../../config/test-upgrade";
-import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
-import type { Ownership } from "../../../plan/inputs";
-import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { LABEL } from "../../../plan/labels";
-import { planChange } from "../../clusters/change/change";
 import { removeCluster } from "../../clusters/removal/remove";
-import { listenToEngine, type Listening } from "../../observation/evidence/engine-events";
-import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
-import { keepEvidence } from "../../observation/evidence/keep";
-import { targetPlatform } from "../../clusters/hosts/platform";
-import { resolveImages } from "../../clusters/images/resolve";
-import { readRecord } from "../../clusters/inventory/cluster-record";
-import { readDeployed } from "../../clusters/inventory/deployed";
-import { after as later } from "../../clusters/inventory/expiry";
-import { newOwnership } from "../../clusters/inventory/ownership";
+import { listenToEngine } from "../../observation/evidence/engine-events";
 import type { CellResult } from "../../report/run-report";
-import { type Warning, warningsWith } from "../../report/warnings";
-import { endLeftoverProcesses, endSparedProcesses } from "../../system/leftover-processes";
+import type { Warning } from "../../report/warnings";
 import { cellSecrets, generatedSecrets } from "../../system/secrets";
-import type {
-  CellJob,
-  CellOutcome,
-  ClusterUpgrade,
-  Judged,
-  Phase,
-  Progress,
-  VerdictPolicy,
-} from "../../worker/protocol";
+import type { CellOutcome, Judged, JudgedAttempt, Progress } from "../../worker/protocol";
 import { withSignalForwarding } from "../../worker/spawn";
+import { outcomeOf } from "../cell/judge";
+import { endFinishedDaemons } from "../finished-daemons";
+import { hideInResult } from "../hide-secrets";
 import type { PreparedRun } from "../prepare-run";
-import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import { CellTimeline, steadyClock } from "../results/timeline";
+import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { Turn } from "../scheduling/schedule";
-import { hideInResult, hideInFolder } from "../hide-secrets";
-import type { ClusterPlanner } from "../../clusters/warm/reuse";
-import type { Checkout } from "../../clusters/warm/warm-clusters";
 import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
-import { resultOf, type Ended } from "./attempt-result";
+import { clusterFields, type Ended, resultOf } from "./attempt-result";
+import { planCluster, type PlannedCluster } from "./cluster";
+import { type Attempt, report } from "./context";
+import { finishForWorker } from "./dead-worker";
 import { cellImages } from "./images";
+import { jobOf, policyOf } from "./job";
 import { cellSetup } from "./setup";
-import { outcomeOf } from "../cell/judge";
-
-interface Attempt extends QueuedMatrixCell {
-  readonly run: PreparedRun;
-  /** Counted from 1. */
-  readonly number: number;
-  readonly turn: Turn;
-  /** The folder for the cell's evidence. */
-  readonly folder: string;
-  readonly timeline: CellTimeline;
-  /** Aborts if the run is interrupted, or no longer needs this cell. */
-  readonly signal: AbortSignal;
-  readonly onProgress: (progress: Progress) => void;
-}
 
 /** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(
@@ -85,117 +51,62 @@ export async function attemptCell(
   return hideInResult(resultOf(attempt, ended), run.filter);
 }
 
-/** Plans the cell's cluster, or checks out a warm or shared one, and has a worker run the cell. */
+/** Plans the cell's cluster, and has a worker run the cell. */
 async function startCell(attempt: Attempt): Promise<Ended> {
-  const { run, cell, about, signal } = attempt;
-  const images = run.images.images.get(attempt.source);
-  if (typeof images !== "object") throw new Error(`${about.displayName} is to start without images`);
-  const ownership = ownershipOf(attempt);
-  let checkout: Checkout | undefined;
-  let engine: Listening | undefined;
-  let found: CellResult["images"] = [];
-  let setup: CellResult["setup"];
-  let outcome: CellOutcome;
+  const { run, cell, about } = attempt;
+  let cluster: PlannedCluster;
   try {
     run.filter.declare(cellSecrets(cell.cluster, run.test)).publish([about.name, about.displayName]);
-    // Plan the cluster just before the cell starts, so that its subnet and ports are not reserved for the whole run.
-    const say = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
-    const isRecorded = run.images.recorder !== undefined;
-    const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
-      planChange({ ...cell.cluster, name }, { deployed, ownership, images, isRecorded, say, signal });
-    checkout = await checkOut(attempt, planAs);
-    // A cell's name is unique to its run, so any existing cluster of that name is from an earlier attempt.
-    const deployed = readRecord(about.name) === undefined ? undefined : await readDeployed(about.name);
-    const change = checkout?.change ?? (await planAs(about.name, ownership, deployed));
-    const { spec } = change.after;
-    run.filter.declare(generatedSecrets(spec));
-    // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
-    // because a warm cluster is labelled with a different run id.
-    if (run.warm !== undefined)
-      engine = listenToEngine(`${LABEL.cluster}=${spec.name}`, run.record.out, () => about.name);
-    found = cellImages(change.after);
-    setup = cellSetup(change.after, run.test);
-    outcome = await runInWorker(attempt, await jobOf(attempt, change, checkout));
+    cluster = await planCluster(attempt);
   } catch (error) {
-    const message = `the cell could not be started (${errorMessage(error)})`;
-    outcome = outcomeOf(
-      { up: { kind: "precondition", message }, interrupted: signal.aborted },
-      policyOf(run),
-    );
-  } finally {
-    engine?.stop();
+    return { outcome: notStarted(attempt, error), checkout: undefined, images: [] };
   }
+  const { change, checkout } = cluster;
+  // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
+  // because a warm cluster is labelled with a different run id.
+  const label = `${LABEL.cluster}=${change.after.spec.name}`;
+  const engine = run.warm && listenToEngine(label, run.record.out, () => about.name);
+  const outcome = await runInWorker(attempt, cluster).catch((error: unknown) => notStarted(attempt, error));
+  engine?.stop();
   checkout?.end(outcome);
-  return { outcome, checkout, images: found, setup };
+  return { outcome, checkout, images: cellImages(change.after), setup: cellSetup(change.after, run.test) };
 }
 
-/** Returns undefined if the cell gets a cluster of its own. */
-function checkOut(attempt: Attempt, planAs: ClusterPlanner): Promise<Checkout | undefined> {
-  const { run, cell, about, source, signal } = attempt;
-  const progress = { signal, onProgress: (phase: Phase, text: string) => report(attempt, phase, text) };
-  if (run.warm !== undefined) return run.warm.checkOut(cell, planAs, progress);
-  return run.shared.checkOut({ name: about.name, family: run.families.get(source) }, planAs, progress);
-}
-
-async function jobOf(
-  attempt: Attempt,
-  change: ClusterChange,
-  checkout: Checkout | undefined,
-): Promise<CellJob> {
-  const { run, cell, about, source, signal } = attempt;
-  const { test, images, options } = run;
-  // A failed cluster is not kept if a retry follows, because the retry needs the same resources.
-  const isLast = attempt.number > options.retries;
-  return {
-    ...{ kind: "cell", change, test, out: attempt.folder, key: run.key, policy: policyOf(run) },
-    ...{ testImage: images.testImage, libmesos: images.libmesos.get(source), recorder: images.recorder },
-    ...{ drill: cell.drill, isBaseline: cell.isBaseline, expected: cell.expected },
-    ...(test.upgrade && { upgrade: await upgradeOf(change.after, test.upgrade, signal) }),
-    names: [about.name, cell.displayName],
-    keep: { passed: options.keep === "always", failed: options.keep !== "never" && isLast },
-    warm: checkout && { leader: checkout.leader },
-    isAhead: attempt.turn.isAhead,
-  };
-}
-
-/** Always returns an outcome. If the worker dies, the cell gets an error and its resources are removed here. */
-async function runInWorker(attempt: Attempt, job: CellJob): Promise<CellOutcome> {
-  const { run, turn, timeline, signal } = attempt;
-  const { filter } = run;
-  const { spec, plan } = job.change.after;
+/** Sends the job to a worker, and passes the worker's news on to the run. */
+async function runInWorker(attempt: Attempt, cluster: PlannedCluster): Promise<CellOutcome> {
+  const { run, turn, timeline, signal, displayName } = attempt;
+  const { spec } = cluster.change.after;
+  run.filter.declare(generatedSecrets(spec));
+  const job = await jobOf(attempt, cluster);
   const log = path.join(job.out, "cell.log");
   mkdirSync(job.out, { recursive: true });
   const onProgress = (news: Progress): void => {
     timeline.progress(news.phase, news.text);
     attempt.onProgress(news);
   };
+  let judged: JudgedAttempt | undefined;
   const worker = run.workers.start(job, log, onProgress, {
-    onLearned: (learned) => filter.adopt(learned),
+    onLearned: (learned) => run.filter.adopt(learned),
     frameworkSeen: run.frameworkSeen,
     turn: turn.given,
-    onJudged: (judged) => {
+    onJudged: (verdict) => {
+      const about = { displayName, seconds: timeline.end().seconds, ...clusterFields(cluster.checkout) };
+      turn.announce(hideInResult({ ...verdict, ...about }, run.filter));
+    },
+    onTurnEnd: (ended) => {
+      judged = ended;
       // The next test may start at once, and must not meet a daemon of this one.
-      const finished = run.record.finishedClusters().filter((name) => !run.shared.isTaken(name));
-      if (run.warm === undefined) endSparedProcesses([...finished, spec.name]);
-      turn.end(judged);
+      if (run.warm === undefined) endFinishedDaemons(run, spec.name);
+      turn.end(ended.judged);
     },
   });
   const end = await withSignalForwarding(worker, { signal, giveUp: run.options.giveUp });
-  if ("answer" in end) return end.answer;
-  // The worker did not get to filter its files.
-  const warnings = warningsWith("unfiltered-file", hideInFolder(job.out, filter, job.test.junit));
-  if (end.killed) endLeftoverProcesses(spec.name);
-  if (end.killed) return { ...outcomeOf({ up: { kind: "ready" }, interrupted: true }, job.policy), warnings };
-  const message = `the cell's process ended unexpectedly (${end.died})\nsee ${log}`;
-  const up = { kind: "error" as const, message };
-  const engineStop = await findEngineStop(plan);
-  const outcome = outcomeOf({ up, engineStop, interrupted: false }, job.policy);
-  const evidence = await keepEvidence({ plan, out: job.out, engineStop }, up, undefined, filter);
-  timeline.progress("destroy", engineStop === undefined ? message : "");
-  const left = await removeCluster(spec.name).catch((error: unknown) => [
-    engineStop === undefined ? failureMessage(error) : leftOnStoppedEngine(spec.name),
-  ]);
-  return { ...outcome, evidence, left, warnings };
+  return "answer" in end ? end.answer : finishForWorker(attempt, job, { ...end, log, judged });
+}
+
+function notStarted({ run, signal }: Attempt, error: unknown): CellOutcome {
+  const message = `the cell could not be started (${errorMessage(error)})`;
+  return outcomeOf({ up: { kind: "precondition", message }, interrupted: signal.aborted }, policyOf(run));
 }
 
 /**
@@ -222,40 +133,4 @@ async function startInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
   const second = await startCell({ ...attempt, turn: { ...turn, isAhead: false } });
   const warnings: Warning[] = [{ id: "replaced-cluster", text: why }, ...second.outcome.warnings];
   return { ...second, outcome: { ...second.outcome, warnings } };
-}
-
-function report({ timeline, onProgress }: Attempt, phase: Phase, text: string): void {
-  timeline.progress(phase, text);
-  onProgress({ kind: "progress", phase, text });
-}
-
-function policyOf({ test, options }: PreparedRun): VerdictPolicy {
-  return { ...test, strict: options.strict };
-}
-
-function ownershipOf({ run, cell, turn }: Attempt): Ownership {
-  const testSeconds = run.test.timeout;
-  const ownership = newOwnership(cell.cluster, {
-    kind: "process",
-    run: run.id,
-    cell: cell.displayName,
-    testSeconds,
-  });
-  if (!turn.isAhead || ownership.expires === undefined) return ownership;
-  // The expiry is a label, which cannot be changed once the wait is over. The cells before this one may need all of
-  // their attempts.
-  const longestWait = (run.options.retries + 1) * (cell.cluster.readyTimeout + testSeconds);
-  return { ...ownership, expires: later(new Date(ownership.expires), longestWait) };
-}
-
-/** Plans the cell's upgrade. The required images were already fetched with the cell's own. */
-async function upgradeOf(
-  { spec: cluster, plan }: PreparedCluster,
-  upgrade: NonNullable<TestSpec["upgrade"]>,
-  signal: AbortSignal,
-): Promise<ClusterUpgrade> {
-  const spec = upgradedCluster(cluster, upgrade);
-  const platform = await targetPlatform(spec, signal);
-  const images = await resolveImages(spec, { say: () => undefined, signal, platform, kept: plan.images });
-  return { spec, to: upgrade.to, after: upgrade.after, images };
 }

@@ -2,13 +2,12 @@ import * as path from "node:path";
 import { keyedFilter } from "../../../engine/redact";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import { learnPlan, learnVariables, learnVariablesOf } from "../../../plan/hidden/in-cluster";
-import type { ClusterPlan } from "../../../plan/types";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
-import type { Recording } from "../../observation/exchange/recording";
 import { located } from "../../clusters/inventory/host-addresses";
 import type { CellJob } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { hideInLog } from "../hide-secrets";
+import type { Cell } from "./cell";
 
 /** Filtering `test.log` again may take one part in this many of a test's time. */
 const filterShare = 20;
@@ -42,6 +41,10 @@ export class CellFilter implements Disposable {
         const clean = this.filter.error(text);
         this.#tell();
         context.progress(phase, clean, details);
+      },
+      announce: (judged) => {
+        this.#tell();
+        context.announce(judged);
       },
       warn: (phase, text) => {
         const clean = this.filter.error(text);
@@ -78,13 +81,8 @@ export class CellFilter implements Disposable {
  * Learns all that a test has sent so far: from the record, or from the nodes' state if that is incomplete.
  * @returns a warning if a node did not answer
  */
-export async function learnWhatWasSent(
-  plan: ClusterPlan,
-  recording: Recording | undefined,
-  filter: SecretFilter,
-  signal: AbortSignal,
-): Promise<string[]> {
+export async function learnWhatWasSent({ plan, recording, secrets, signal }: Cell): Promise<string[]> {
   await recording?.catchUp();
   if (signal.aborted || recording?.gaps.every(({ minor }) => minor === true) === true) return [];
-  return learnFromNodes(located(plan), filter, signal);
+  return learnFromNodes(located(plan), secrets, signal);
 }

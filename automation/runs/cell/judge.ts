@@ -14,6 +14,7 @@ import type {
 } from "../../observation/evidence/facts";
 import type { CellOutcome, Cleanup, Judged, VerdictPolicy } from "../../worker/protocol";
 import { failsUntested, isPass, judgeContact, judgeMissing } from "../results/verdicts";
+import type { Failure } from "./cell";
 import { testFailure } from "./test-failure";
 import { otherMasterLines, ranOwnMaster } from "../../observation/evidence/causes/other-master";
 
@@ -62,11 +63,7 @@ function withMoment(judged: Judged, drill: DrillOutcome | undefined): Judged {
 }
 
 function judgeWork({ up, test, upgrade, drill, containers }: AttemptFacts, policy: VerdictPolicy): Judged {
-  if (up.kind === "not-ready") return { verdict: "not-ready", reason: up.message, exitCode: 4 };
-  if (up.kind !== "ready") {
-    const machine = up.kind === "precondition" || up.kind === "locked";
-    return { verdict: "error", reason: up.message, exitCode: machine ? 3 : 1 };
-  }
+  if (up.kind !== "ready") return judgeFailure(up);
   if (upgrade?.failure !== undefined) {
     const reason = `the upgrade to ${upgrade.to} stopped: ${upgrade.failure}`;
     return { verdict: "not-ready", reason, exitCode: 4 };
@@ -81,6 +78,11 @@ function judgeWork({ up, test, upgrade, drill, containers }: AttemptFacts, polic
     return failed(`the test ended before the upgrade to ${upgrade.to} finished`, remedy, lastStep(upgrade));
   }
   return judgeSuccess(test, { drill, containers }, policy, upgradeNote(upgrade));
+}
+
+function judgeFailure({ kind, message: reason }: Failure): Judged {
+  if (kind === "not-ready") return { verdict: "not-ready", reason, exitCode: 4 };
+  return { verdict: "error", reason, exitCode: kind === "precondition" || kind === "locked" ? 3 : 1 };
 }
 
 /** A reason not to take a test's exit code of 0 at its word. */
@@ -104,7 +106,8 @@ function judgeSuccess(
     ...unverifiedClaims(drill, policy),
     ...missingFaults(drill, policy),
     ...otherMesos(test, policy),
-    ...missingEvidence(test, policy, containers),
+    ...missingCases(test, policy),
+    ...missingRequests(test, policy, containers),
     ...missingResults(test, policy),
   ];
   const has = (wanted: Doubt["mark"]): boolean => doubts.some(({ mark }) => mark === wanted);
@@ -186,27 +189,30 @@ function otherMesos({ otherMasters, contact }: TestOutcome, policy: VerdictPolic
   return [{ mark: contact === "none" ? "untested" : "unverified", text, fails }];
 }
 
-/** A cached or skipped test also exits with 0, so a pass needs a test case that ran and a request to the cluster. */
-function missingEvidence(
+/** A build tool that skips every test also exits with 0, so a pass needs a test case that ran. */
+function missingCases({ tests, unread }: TestOutcome, policy: VerdictPolicy): Doubt[] {
+  if (policy.framework === false || (tests?.total ?? 0) !== unrunCases(tests)) return [];
+  const fails = failsUntested(policy);
+  if (unread.length > 0)
+    return [{ mark: "unverified", text: "could not tell whether any test case ran", fails }];
+  if (tests === undefined) return [];
+  const why =
+    tests.total === 0 ? "its JUnit files list none" : `${tests.total} of ${tests.total} were skipped`;
+  return [{ mark: "untested", text: `no test case ran: ${why}`, fails }];
+}
+
+/** A cached test also exits with 0, so a pass needs a request to the cluster. */
+function missingRequests(
   test: TestOutcome,
   policy: VerdictPolicy,
   containers: ContainersAfterTest | undefined,
 ): Doubt[] {
   if (policy.framework === false) return [];
-  const { tests, unread, reach } = test;
+  const { reach } = test;
   const { reached = [], clients = [] } = reach.containers ?? {};
   // A scheduler in a container subscribes whatever the command does, and may do so after the command has begun.
   const contact = clients.length > 0 ? undefined : (test.commandContact ?? test.contact);
-  const fails = failsUntested(policy);
-  const doubts: Doubt[] = [];
-  if (unread.length > 0 && (tests?.total ?? 0) === unrunCases(tests))
-    doubts.push({ mark: "unverified", text: "could not tell whether any test case ran", fails });
-  else if (tests !== undefined && tests.total === unrunCases(tests)) {
-    const why =
-      tests.total === 0 ? "its JUnit files list none" : `${tests.total} of ${tests.total} were skipped`;
-    doubts.push({ mark: "untested", text: `no test case ran: ${why}`, fails });
-  }
-  if (reach.seen || contact === "framework") return doubts;
+  if (reach.seen || contact === "framework") return [];
   const ofContact: Pick<Doubt, "mark" | "text"> =
     reach.gap === undefined
       ? {
@@ -215,7 +221,7 @@ function missingEvidence(
         }
       : { mark: "unverified", text: `could not observe whether the test reached its cluster\n${reach.gap}` };
   // With `record: false`, the user has chosen not to have this observed.
-  return [...doubts, { ...ofContact, fails: fails && policy.record !== false }];
+  return [{ ...ofContact, fails: failsUntested(policy) && policy.record !== false }];
 }
 
 /** A command may only wait for a container that has the real test. */

@@ -1,137 +1,108 @@
+// The worker's side of one attempt at a cell. ../attempt/attempt.ts has planned its cluster, and reports its outcome.
 import { mkdirSync } from "node:fs";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import type { BringUpResult } from "../../clusters/change/up";
 import { findEngineStop } from "../../observation/evidence/engine-stop";
-import { warningsWith } from "../../report/warnings";
-import { cellSecrets } from "../../system/secrets";
+import type { TestEvidence } from "../../observation/evidence/evidence";
 import type { AttemptFacts, KeptEvidence } from "../../observation/evidence/facts";
-import type { CellJob, CellOutcome } from "../../worker/protocol";
+import { TestLines } from "../../observation/evidence/test-lines";
+import { warningsWith } from "../../report/warnings";
+import type { CellJob, CellOutcome, Judgement } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
-import { isPass } from "../results/verdicts";
 import { hideInFolder, judgeAndWord } from "../hide-secrets";
-import { saveBlueprint } from "../../clusters/warm/blueprint";
-import { awaitSignature } from "../../clusters/warm/signature";
+import { isPass } from "../results/verdicts";
+import { runTest } from "../test/test";
+import { hasUserContainers, stopContainersOf } from "../test/user-containers";
+import { asFailure, type Cell, faultsOf, type TestFacts } from "./cell";
 import { CellFilter } from "./cell-filter";
-import { cleanUp, discard, isKept } from "./cleanup";
-import { outcomeOf } from "./judge";
-import { CellRecorder } from "./recorder";
-import { testCluster, type Tested } from "./test-phase";
-import { hasUserContainers, stopContainersOf } from "./user-containers";
-import { waitForTurn } from "./wait-for-turn";
+import { cleanUp, fateOf } from "./cleanup";
+import { getCluster } from "./cluster";
+import { type Companions, companionsOf } from "./companions/companions";
+import { CellRecorder } from "./companions/recorder";
+import { judgeAttempt, outcomeOf } from "./judge";
 
-/**
- * Runs one attempt at a cell: creates the cluster, runs the test, judges it, collects evidence of a failure, and
- * destroys the cluster. A warm or shared cluster may exist already, and is left running.
- */
-export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutcome> {
-  const { spec, plan } = job.change.after;
-  using hiding = new CellFilter(job, outer);
-  const { filter: secrets, context } = hiding;
-  const { signal } = context;
+/** Runs one attempt at a cell. If it throws, the runner saves the evidence and removes the cluster. */
+export async function runCell(job: CellJob, worker: JobContext): Promise<CellOutcome> {
   mkdirSync(job.out, { recursive: true });
-  await using recorder = new CellRecorder(job, secrets, signal);
-  const { up: created, stack, instead } = await clusterFor(job, context, recorder);
-  if (instead !== undefined) return await runCell({ ...job, change: instead }, context);
+  using hiding = new CellFilter(job, worker);
+  await using recorder = new CellRecorder(job, hiding.filter, worker.signal);
+
+  const cell = await getCluster(job, hiding, recorder);
   // Another process is working on this stack, so leave it alone.
-  if (created.kind === "locked") return outcomeOf({ up: created, interrupted: false }, job.policy);
-  secrets.declare(cellSecrets(spec, job.test));
+  if (cell.up.kind === "locked") return outcomeOf({ up: cell.up, interrupted: false }, job.policy);
 
-  const up = job.isAhead === true ? await waitForTurn(job, created, context) : created;
-  if (job.isAhead === true && (up.kind !== "ready" || signal.aborted)) {
-    const untested = { up, interrupted: signal.aborted };
-    const outcome = { ...outcomeOf(untested, job.policy), ...judgeAndWord(untested, job.policy, secrets) };
-    const warnings = warningsWith("unfiltered-file", hideInFolder(job.out, secrets, job.test.junit));
-    const { judged } = outcome;
-    const cleanup = await discard(job, { ...context, judged, engineStop: undefined, up, stack, recorder });
-    return { ...outcome, warnings, ...cleanup };
-  }
+  await using companions = await companionsOf(cell, recorder);
+  const { transcript, ...ofTest } = await testCluster(cell, companions);
+  const { builds, warnings, ...facts } = await companions.end(ofTest);
 
-  const tested: Tested =
-    up.kind === "ready" && !signal.aborted
-      ? await testCluster(job, { ...context, up, secrets, recording: recorder.start() })
-      : { facts: { up }, builds: [], warnings: [] };
-  await using _gate = tested.gate;
-  const [gaps, foundStop] = await Promise.all([
-    recorder.stop(),
-    signal.aborted || up.kind === "precondition" ? undefined : findEngineStop(plan),
-  ]);
-  if (tested.facts.test?.contact === "framework") context.frameworkSeen.abort();
-  const frameworkSeen = context.frameworkSeen.signal.aborted;
-  const found = { ...tested.facts, frameworkSeen, engineStop: foundStop, interrupted: signal.aborted };
+  const judgement = await judge(cell, facts);
+  if (!cell.isUnused) cell.announce(judgement.judged);
 
-  const { facts, judged } = judgeAndWord(found, job.policy, secrets);
+  const evidence = await saveEvidence(cell, judgement, transcript && { ...transcript, outcome: facts.test });
+  const unfiltered = warningsWith("unfiltered-file", hideInFolder(job.out, cell.secrets, job.test.junit));
+  // An engine that stopped explains the companions' warnings already.
+  const ofCompanions = judgement.facts.engineStop === undefined ? warnings : [];
+  const attempt = { ...judgement, builds, evidence, warnings: [...ofCompanions, ...unfiltered] };
 
-  // An engine that was merely too busy to answer must not cost a passed cell its cluster.
-  const engineStop = isPass(judged) ? undefined : foundStop;
-  const stops =
-    hasUserContainers(plan) && engineStop === undefined && !isKept(job, { signal, judged, engineStop });
-  const stopContainers = stops ? () => stopContainersOf(plan) : undefined;
-  const evidence =
-    isPass(judged) || up.kind === "precondition"
-      ? undefined
-      : await collectEvidence(job, tested, facts, secrets, stopContainers);
-  if (evidence === undefined) await stopContainers?.();
-  const unfiltered = hideInFolder(job.out, secrets, job.test.junit);
-  const { replaced } = facts.upgrade ?? {};
-  const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder, replaced });
-  // If the engine stopped, that explains the gaps already.
-  const warnings = [
-    ...(engineStop === undefined ? [...gaps, ...tested.warnings] : []),
-    ...warningsWith("unfiltered-file", unfiltered),
-  ];
-  return {
-    facts,
-    judged,
-    builds: tested.builds,
-    evidence,
-    warnings,
-    ...cleanup,
-  };
+  return { ...attempt, ...(await cleanUp(cell, attempt, companions)) };
 }
 
-/**
- * Creates the cell's cluster, or reuses a warm one. Reuse avoids loading Pulumi's SDK, which takes longer
- * than many tests.
- */
-async function clusterFor(
-  { change, warm }: CellJob,
-  { signal, progress }: JobContext,
-  recorder: CellRecorder,
-): Promise<BringUpResult> {
-  if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, stack: undefined };
-  progress("create", "");
-  const { bringUp } = await import("../../clusters/change/up.js");
-  const created = await bringUp(change, {
-    signal,
-    startsContainers: true,
-    onProgress: (phase, text) => {
-      // The containers exist by now. Starting the capture while they get ready saves the cell that time.
-      if (phase === "ready") recorder.start();
-      progress(phase, text);
-    },
-  });
-  if (warm !== undefined && created.up.kind === "ready") {
-    const { plan } = change.after;
-    await saveBlueprint(plan, (await awaitSignature(plan, undefined)).frameworks);
-  }
-  return created;
+interface Tested extends Pick<TestFacts, "up" | "test"> {
+  /** The test's command, times and output. Absent if it was not reached. */
+  readonly transcript?: Omit<TestEvidence, "outcome">;
 }
 
-async function collectEvidence(
-  { change, out }: CellJob,
-  { evidence }: Tested,
-  { up, engineStop, drill, upgrade }: AttemptFacts,
-  secrets: SecretFilter,
-  stopContainers: (() => Promise<void>) | undefined,
-): Promise<KeptEvidence> {
-  const { keepEvidence } = await import("../../observation/evidence/keep.js");
-  const steps = (drill ?? upgrade)?.steps;
-  return keepEvidence(
-    { plan: change.after.plan, out, engineStop, stopContainers },
-    up,
-    evidence,
-    secrets,
-    steps,
-    drill?.result?.claims,
+/** Starts the companions, and then runs the test's command. Never rejects. */
+async function testCluster(cell: Cell, companions: Companions): Promise<Tested> {
+  const { job, up } = cell;
+  if (!cell.isTestable) return { up };
+  const failure = await companions.start().catch(asFailure);
+  if (failure !== undefined) return { up: failure };
+
+  const started = new Date().toISOString();
+  const output = new TestLines();
+  const ran = await runTest(cell, {
+    onStart: () => companions.onCommand(),
+    onLine: (line) => output.add(line),
+  }).then(
+    (test) => ({ up, test }),
+    (error: unknown) => ({ up: asFailure(error) }),
   );
+  const ended = new Date().toISOString();
+  return { ...ran, transcript: { command: job.test.command, started, ended, lines: output.lines() } };
+}
+
+/** Adds the facts from outside this cell's test, and has judge.ts decide. */
+async function judge(cell: Cell, ofTest: TestFacts): Promise<Judgement> {
+  const { job, plan, signal, frameworkSeen, secrets } = cell;
+  if (ofTest.test?.contact === "framework") frameworkSeen.abort();
+  const facts = (): AttemptFacts => ({
+    ...ofTest,
+    frameworkSeen: frameworkSeen.signal.aborted,
+    interrupted: signal.aborted,
+  });
+  // An engine that is merely too busy to answer must not cost a passed cell its cluster.
+  const suspectsEngine = !signal.aborted && needsEvidence(cell, judgeAttempt(facts(), job.policy));
+  const engineStop = suspectsEngine ? await findEngineStop(plan) : undefined;
+  return judgeAndWord({ ...facts(), engineStop }, job.policy, secrets);
+}
+
+function needsEvidence({ up, isUnused }: Cell, judged: Judgement["judged"]): boolean {
+  return !isPass(judged) && up.kind !== "precondition" && !isUnused;
+}
+
+/** Saves the logs and states that may explain a failure. The user's containers stop here, so that their logs are complete. */
+async function saveEvidence(
+  cell: Cell,
+  judgement: Judgement,
+  test: TestEvidence | undefined,
+): Promise<KeptEvidence | undefined> {
+  const { job, plan, secrets } = cell;
+  const { up, engineStop, drill, upgrade } = judgement.facts;
+  const stops = hasUserContainers(plan) && engineStop === undefined && fateOf(cell, judgement) !== "keep";
+  const stopContainers = stops ? () => stopContainersOf(plan) : undefined;
+  if (!needsEvidence(cell, judgement.judged)) return stopContainers?.().then(() => undefined);
+
+  const { keepEvidence } = await import("../../observation/evidence/keep.js");
+  const source = { plan, out: job.out, engineStop, stopContainers };
+  const ofTest = test && { ...test, drill: drill?.result, faults: faultsOf(cell) };
+  return keepEvidence(source, up, ofTest, secrets, (drill ?? upgrade)?.steps, drill?.result?.claims);
 }

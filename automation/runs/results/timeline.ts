@@ -41,7 +41,7 @@ export class CellTimeline {
     return this.#spans.some((span) => span.phase === phase);
   }
 
-  /** Ends the last phase and returns the timings. `seconds` leaves out the wait for the cell's turn. */
+  /** Returns the timings until now. `seconds` leaves out the wait for the cell's turn. */
   end(): Pick<CellResult, "started" | "seconds" | "phases" | "events"> {
     const now = this.clock();
     this.#close(now);

@@ -44,8 +44,7 @@ export function combineAttempts(results: readonly CellResult[], strict: boolean)
     ? `${last.reason}\npassed on attempt ${results.length}`.trimStart()
     : `attempt ${results.length}: ${last.reason}`;
   return {
-    ...last,
-    ...(passed ? { verdict: "flaky" as const, exitCode: strict ? 5 : 0 } : {}),
+    ...afterRetries(last, earlier, strict),
     reason: [reason, ...tries].join("\n"),
     attempts: earlier.map(({ verdict, reason: why, started, seconds, testTail, contact, tests }) => ({
       verdict,
@@ -57,11 +56,21 @@ export function combineAttempts(results: readonly CellResult[], strict: boolean)
       ...(tests === null ? {} : { tests }),
     })),
     started: results[0]?.started ?? null,
-    seconds: Math.round(results.reduce((sum, { seconds }) => sum + seconds, 0) * 1000) / 1000,
     phases: results.flatMap(({ phases }) => phases),
     events: results.flatMap(({ events }) => events),
     ...warningFields(results.flatMap(warningsOf)),
   };
+}
+
+/** Gives a cell's last attempt the verdict and the time of all its attempts. */
+export function afterRetries<Last extends Judged & Pick<CellResult, "seconds">>(
+  last: Last,
+  earlier: readonly CellResult[],
+  strict: boolean,
+): Last {
+  if (earlier.length === 0) return last;
+  const seconds = Math.round([...earlier, last].reduce((sum, one) => sum + one.seconds, 0) * 1000) / 1000;
+  return { ...last, ...(isPass(last) && { verdict: "flaky", exitCode: strict ? 5 : 0 }), seconds };
 }
 
 /** Whether a cell's verdict says nothing about its version: its test did not run, or it failed for lack of evidence. */

@@ -1,9 +1,10 @@
 import { addAbortListener } from "node:events";
 import type { TestSpec } from "../../../config/spec";
-import { combineAttempts, mayRunAgain, mayPassOnRetry } from "../results/verdicts";
+import { afterRetries, combineAttempts, mayRunAgain, mayPassOnRetry } from "../results/verdicts";
 import { unstarted, type CellBasics } from "../results/cell-basics";
 import type { CellResult } from "../../report/run-report";
 import type { Judged } from "../../worker/protocol";
+import type { ShownVerdict } from "../events";
 import { nextStep, type Job, type Load, type Stage, type Step } from "./next-step";
 import type { Capacity } from "../../clusters/checks/capacity";
 import type { Clock } from "../results/timeline";
@@ -44,6 +45,8 @@ export interface Turn {
   readonly enter: (stage: Stage) => void;
   /** Counts the cells that have yet to start. */
   readonly queued: () => number;
+  /** Call this as soon as the attempt has its verdict. */
+  readonly announce: (verdict: ShownVerdict) => void;
   /** Call this when only the cluster's removal remains, so that the next cell can have its turn. */
   readonly end: (judged: Judged) => void;
 }
@@ -63,6 +66,8 @@ export interface Work<Cell extends QueuedCell> {
   /** Finds a cell's images, and returns its verdict if they are unavailable. A skipped cell's call is not awaited. */
   readonly prepare: (cell: Cell) => Promise<Judged | undefined>;
   readonly attempt: Attempt<Cell>;
+  /** Receives a verdict that no retry follows, before the cluster is removed. */
+  readonly onVerdict?: (verdict: ShownVerdict) => void;
   readonly onResult: (result: CellResult, cell: Cell) => void;
   /** Names a cell that has a result, and that the evidence of a later cell has failed since. */
   readonly failedSince?: () => string | undefined;
@@ -230,6 +235,10 @@ class Scheduler<Cell extends QueuedCell> {
       skipped: entry.skipped.signal,
       enter: (stage) => this.#enter(entry, stage),
       queued: () => this.#queue.length,
+      announce: (verdict) => {
+        if (this.#isRetried(verdict, entry.results.length + 1)) return;
+        this.work.onVerdict?.(afterRetries(verdict, entry.results, this.policy.strict));
+      },
       end: (judged) => {
         if (this.#isRetried(judged, entry.results.length + 1)) return;
         if (mayRunAgain(judged)) this.#failed ??= entry.cell.about.displayName;

@@ -6,7 +6,7 @@ import { errorMessage } from "../../../engine/error-message";
 import { announcedMaster, isMasterProcess } from "../../../mesos/master-signs";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import type { OtherMasters } from "../../observation/evidence/facts";
-import { onTheirHost } from "../cell/user-containers";
+import { onTheirHost } from "./user-containers";
 import { usableName } from "../../../config/containers/names";
 
 export interface MasterWatch extends AsyncDisposable {

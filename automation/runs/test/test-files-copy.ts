@@ -5,7 +5,7 @@ import type { MountSpec } from "../../../config/spec";
 import { docker } from "../../../engine/docker";
 import { dockerStream } from "../../../engine/docker-stream";
 import { failureMessage } from "../../../engine/failure";
-import { signs } from "../cell/meanwhile";
+import { signs } from "../cell/companions/meanwhile";
 
 /** The timeout for copying one folder, in seconds. */
 export const copyTimeout = 600;

@@ -1,18 +1,16 @@
 // Runs a cell's test: gets access to the cluster, starts the command, and collects the facts for judge.ts.
 import * as path from "node:path";
 import { apiVariable } from "../../../engine/docker";
-import type { SecretFilter } from "../../../plan/hidden/filter";
 import { type ClusterAccess, localCommand, withAccess } from "../../clusters/access/access";
 import { observeContact } from "../../observation/recorder/contact";
 import { recordEarlier } from "../../drills/earlier";
-import type { Recording } from "../../observation/exchange/recording";
 import { located } from "../../clusters/inventory/host-addresses";
-import { noFramework } from "../../report/summary";
 import { warningsWith } from "../../report/warnings";
 import { runChild } from "../../system/child-process";
 import { Newest } from "../../system/newest";
-import type { CellJob, LineBatch } from "../../worker/protocol";
+import type { CellJob } from "../../worker/protocol";
 import type { TestOutcome } from "../../observation/evidence/facts";
+import type { Cell } from "../cell/cell";
 import { learnWhatWasSent } from "../cell/cell-filter";
 import { ignoredFailures } from "../cell/judge";
 import { collectTests } from "../junit/junit-collect";
@@ -20,28 +18,16 @@ import { trackProjectJunit } from "../junit/junit-project";
 import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
 import { createTestContainer, removeTestContainer } from "./test-container";
-import type { StartedTest } from "./test-start";
 import { testNodeIn } from "../../../plan/user-dependencies";
-import { onTheirHost } from "../cell/user-containers";
-import { watchOtherMasters } from "./other-masters";
+import { hasUserContainers, onTheirHost } from "./user-containers";
 import type { TestProcess } from "./test-process";
 import { serviceProcess } from "./test-service";
 
-interface TestOptions {
-  /** The key of the master that was the leader at the most recent check. */
-  readonly leader: string | undefined;
-  readonly signal: AbortSignal;
-  /** Set if the user's containers have been started, which was the real beginning of the test. */
-  readonly started: StartedTest | undefined;
+interface TestListener {
   /** Called just before the command starts. */
-  readonly onStart?: (() => void) | undefined;
-  readonly secrets: SecretFilter;
-  /** Undefined if `test.record` is false. */
-  readonly recording: Recording | undefined;
+  readonly onStart: () => void;
   /** Receives every line as it arrives. */
   readonly onLine: (line: string) => void;
-  /** Periodically receives the newest lines. */
-  readonly onLines: (batch: LineBatch) => void;
 }
 
 /** Milliseconds between progress reports from a test. */
@@ -57,10 +43,12 @@ const recorderLag = { oneMaster: 1500, several: 3000 };
  * Runs a cell's test command against its cluster, on this machine or in a container. Its output goes to
  * `test.log` in the cell's folder. Any processes that it started are killed when it exits.
  */
-export async function runTest(job: CellJob, options: TestOptions): Promise<TestOutcome> {
+export async function runTest(cell: Cell, listener: TestListener): Promise<TestOutcome> {
+  const { job, up, signal, recording } = cell;
   const { spec, plan } = job.change.after;
-  const { started, leader, signal } = options;
-  using _earlier = started !== undefined ? undefined : await recordEarlier(plan, { isFresh: true, signal });
+  const leader = up.kind === "ready" ? up.leader : undefined;
+  // With containers, this was done before they started.
+  using _earlier = hasUserContainers(plan) ? undefined : await recordEarlier(plan, { isFresh: true, signal });
   const test = {
     ...{ out: job.out, cell: job.names.at(-1), drill: job.drill?.name },
     ...{ env: job.test.env, image: job.testImage, libmesos: job.libmesos },
@@ -68,9 +56,11 @@ export async function runTest(job: CellJob, options: TestOptions): Promise<TestO
   const noLeader = (): Error => new Error(`${spec.name} lost its leading master before the test began`);
   const run = async (command: TestProcess): Promise<TestOutcome> => {
     const lag = spec.masters.count > 1 ? recorderLag.several : recorderLag.oneMaster;
-    const progress = new PacedLines(pause, options.recording === undefined ? 0 : lag, options.onLines);
+    const progress = new PacedLines(pause, recording === undefined ? 0 : lag, (output) =>
+      cell.progress("test", output.lines.at(-1) ?? "", { output }),
+    );
     try {
-      return await runAndObserve(job, command, progress, options);
+      return await runAndObserve(cell, command, progress, listener);
     } finally {
       progress.flush();
       await command.remove?.();
@@ -111,40 +101,34 @@ async function testProcess(job: CellJob, access: ClusterAccess, signal: AbortSig
 }
 
 async function runAndObserve(
-  { change, test, out }: CellJob,
+  cell: Cell,
   { argv, env, confirm, collectFiles, copyResults }: TestProcess,
   progress: PacedLines,
-  options: TestOptions,
+  listener: TestListener,
 ): Promise<TestOutcome> {
-  const { plan } = change.after;
-  const { started, recording, secrets, signal } = options;
+  const { plan, recording, secrets, signal } = cell;
+  const { test, out } = cell.job;
 
   // Note what exists before the command, so that only its own work counts.
   const copyJunit = copyResults ?? trackProjectJunit(test, { project: process.cwd(), out });
   const contactSoFar = test.framework === false ? undefined : await observeContact(located(plan).readiness);
-  if (started !== undefined) await recording?.beginCommand();
-  await using masters = started && watchOtherMasters(plan);
 
   const newest = new Newest<string>(linesForMessage);
   const onLine = (line: string): void => {
     newest.add(line);
-    options.onLine(line);
+    listener.onLine(line);
     progress.add(line);
   };
   const log = path.join(out, "test.log");
-  options.onStart?.();
+  listener.onStart();
   const exit = await runChild({ argv, env, timeout: test.timeout, signal, log, secrets, onLine });
   const end = (await confirm?.(exit)) ?? exit;
 
-  const [commandContact, withContainers] = signal.aborted
-    ? []
-    : await Promise.all([contactSoFar?.(), started?.contact?.()]);
-  const contact = withContainers ?? commandContact;
-  const otherMasters = await masters?.end(contact !== "framework" && !signal.aborted);
+  const contact = signal.aborted ? undefined : await contactSoFar?.();
   const reach = (await recording?.reach()) ?? { seen: false, gap: "test.record is false" };
 
   // The filter must know every value that the test sent before any of the test's text is read.
-  const unasked = await learnWhatWasSent(plan, recording, secrets, signal);
+  const unasked = await learnWhatWasSent(cell);
   const lastLines = newest.items().map((line) => secrets.text(line));
   const fileWarnings = await collectFiles?.();
   const uncopied = await copyJunit();
@@ -162,16 +146,13 @@ async function runAndObserve(
     tests,
     unread: [...uncopied, ...unread],
     contact,
-    ...(withContainers === undefined ? {} : { commandContact }),
     reach,
-    ...(otherMasters && { otherMasters }),
     warnings: [
       warningsWith("incomplete-log", end.incomplete && `test.log is incomplete: ${end.incomplete}`),
       warningsWith("unanswered-node", unasked),
       warningsWith("test-files", fileWarnings),
       warningsWith("no-junit", warnings),
       warningsWith("ignored-failures", ignoredFailures({ code: end.code, tests })),
-      warningsWith("no-framework", contact === "none" ? noFramework : []),
     ].flat(),
   };
 }

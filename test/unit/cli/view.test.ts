@@ -51,6 +51,18 @@ describe("plainView", () => {
     assert.equal(text, "1 cell\nmesos=1.7.1: create\nmesos=1.7.1: test\n✓ mesos=1.7.1  41 s\n");
   });
 
+  it("prints a verdict when it is known, and again only if the removal changes it", () => {
+    const lines = (verdict: "passed" | "error"): string => {
+      let text = "";
+      const view = plainView((line) => (text += line));
+      view.show({ kind: "judged", result: { ...result, seconds: 38 } });
+      view.show({ kind: "finished", result: { ...result, verdict } });
+      return text;
+    };
+    assert.equal(lines("passed"), "✓ mesos=1.7.1  38 s\n");
+    assert.match(lines("error"), /^✓ mesos=1\.7\.1 {2}38 s\n. mesos=1\.7\.1 {2}error {2}41 s\n$/);
+  });
+
   it("prints a suggested fix on its own line below the message", () => {
     const message = "the image is too old\n  pull a newer one";
     let text = "";
@@ -288,6 +300,20 @@ describe("liveView", () => {
       view.close();
     }
     assert.deepEqual(screen.lines, ["removing", "✓ mesos=1.7.1  41 s", "building an image"]);
+  });
+
+  it("shows a verdict once, while the cluster is still being removed", () => {
+    const screen = new Screen(80, 24);
+    const view = liveView(screen);
+    try {
+      view.show({ kind: "started", run: "0a1b2c3d", total: 1, slots: 1 });
+      view.show({ kind: "judged", result });
+      assert.equal(screen.lines[0], "✓ mesos=1.7.1  41 s");
+      view.show({ kind: "finished", result });
+    } finally {
+      view.close();
+    }
+    assert.deepEqual(screen.lines, ["✓ mesos=1.7.1  41 s"]);
   });
 
   it("keeps failures in view, and leaves no verdict behind, if a summary follows", () => {

@@ -116,6 +116,7 @@ describe("a value that is learned after it was written", () => {
         parent: "",
         turn: AbortSignal.abort(),
         frameworkSeen: new AbortController(),
+        announce: () => undefined,
         endTurn: () => undefined,
         signal: new AbortController().signal,
         progress: () => undefined,

@@ -22,9 +22,10 @@ async function run(
   turns: readonly Scripted[],
   policy: Partial<Policy> = {},
   failedSince: (results: readonly CellResult[]) => string | undefined = () => undefined,
-): Promise<{ results: CellResult[]; attempts: string[] }> {
+): Promise<{ results: CellResult[]; attempts: string[]; early: string[] }> {
   const results: CellResult[] = [];
   const attempts: string[] = [];
+  const early: string[] = [];
   await scheduleCells(
     turns,
     {
@@ -36,10 +37,17 @@ async function run(
       ...policy,
     },
     {
-      attempt: (turn, n) => {
+      attempt: (turn, n, { announce }) => {
         const verdict = turn.verdicts[n - 1] ?? "passed";
         attempts.push(`${turn.about.index}.${n}`);
         const reason = verdict === "passed" ? "" : `reason ${n}`;
+        announce({
+          displayName: turn.about.displayName,
+          verdict,
+          reason,
+          exitCode: codes[verdict] ?? 0,
+          seconds: n,
+        });
         return Promise.resolve(
           cellResult({
             ...turn.about,
@@ -51,6 +59,7 @@ async function run(
           }),
         );
       },
+      onVerdict: ({ verdict, seconds }) => early.push(`${verdict} ${seconds}`),
       onResult: (result) => results.push(result),
       failedSince: () => failedSince(results),
       prepare: () => Promise.resolve(undefined),
@@ -58,10 +67,15 @@ async function run(
       clock: () => 0,
     },
   );
-  return { results, attempts };
+  return { results, attempts, early };
 }
 
 describe("scheduleCells", () => {
+  it("announces only the last attempt's verdict, as the result will have it", async () => {
+    const cells = [scripted(0, "failed", "passed"), scripted(1, "failed", "failed"), scripted(2, "passed")];
+    assert.deepEqual((await run(cells, { retries: 1 })).early, ["flaky 3", "failed 3", "passed 1"]);
+  });
+
   it("runs each cell once, in order", async () => {
     const { results, attempts } = await run([scripted(0, "failed"), scripted(1, "passed")]);
     assert.deepEqual(attempts, ["0.1", "1.1"]);

@@ -191,7 +191,8 @@ describe("a pool of workers", function () {
     const script = `const before = context.turn.aborted;
       context.progress("turn", "");
       await require("events").once(context.turn, "abort");
-      context.endTurn({ verdict: "failed" });
+      context.announce({ verdict: "failed" });
+      context.endTurn({ judged: { verdict: "error" } });
       return before;`;
     const job = { kind: "down" as const, name: uniqueName("pool"), forget: [script] };
     const first = await answerOf(
@@ -200,9 +201,10 @@ describe("a pool of workers", function () {
         frameworkSeen: new AbortController(),
         onLearned: () => undefined,
         onJudged: ({ verdict }) => verdicts.push(verdict),
+        onTurnEnd: ({ judged }) => verdicts.push(judged.verdict),
       }),
     );
-    assert.deepEqual([first.value, verdicts], ["false", ["failed"]]);
+    assert.deepEqual([first.value, verdicts], ["false", ["failed", "error"]]);
     assert.deepEqual(await workers.run("return context.turn.aborted"), first);
   });
 
@@ -210,7 +212,7 @@ describe("a pool of workers", function () {
     await using workers = new Workers();
     const link = {
       ...{ turn: new AbortController().signal, frameworkSeen: new AbortController() },
-      ...{ onLearned: () => undefined, onJudged: () => undefined },
+      ...{ onLearned: () => undefined, onJudged: () => undefined, onTurnEnd: () => undefined },
     };
     const start = (script: string, onProgress: () => void) => {
       const job = { kind: "down" as const, name: uniqueName("pool"), forget: [script] };

@@ -1,41 +1,32 @@
-import { aborted } from "../../../engine/aborted";
-import { type DrillSpec, isAtMessage } from "../../../config/drills/drill-spec";
-import { momentYaml } from "../../../config/drills/message-moment";
-import { failureMessage } from "../../../engine/failure";
-import { judgeOutcome } from "../../observation/claims/judge";
-import { findLeader } from "../../../readiness/ask";
-import { observerOf } from "../../observation/claims/outcome/observer";
-import { witnessOf } from "../../observation/claims/witness";
-import { openGate, type OpenGate } from "../../drills/gate/open";
-import { clusterNotReady } from "../../drills/moment";
-import { performDrill } from "../../drills/perform";
-import { observeBaseline } from "../../drills/baseline";
-import { withSite } from "../../drills/running-cluster";
-import { sightingsIn } from "../../drills/sightings";
-import { StepOutcome } from "../../drills/step-outcome";
-import type { Recording } from "../../observation/exchange/recording";
-import { registryOf } from "../../clusters/images/registry/look-up";
-import { located } from "../../clusters/inventory/host-addresses";
-import type { CellJob } from "../../worker/protocol";
-import type { DrillOutcome } from "../../observation/evidence/facts";
+import { aborted } from "../../../../engine/aborted";
+import { type DrillSpec, isAtMessage } from "../../../../config/drills/drill-spec";
+import { momentYaml } from "../../../../config/drills/message-moment";
+import { failureMessage } from "../../../../engine/failure";
+import { judgeOutcome } from "../../../observation/claims/judge";
+import { findLeader } from "../../../../readiness/ask";
+import { observerOf } from "../../../observation/claims/outcome/observer";
+import { witnessOf } from "../../../observation/claims/witness";
+import { openGate, type OpenGate } from "../../../drills/gate/open";
+import { clusterNotReady } from "../../../drills/moment";
+import { performDrill } from "../../../drills/perform";
+import { observeBaseline } from "../../../drills/baseline";
+import { withSite } from "../../../drills/running-cluster";
+import { sightingsIn } from "../../../drills/sightings";
+import { StepOutcome } from "../../../drills/step-outcome";
+import { registryOf } from "../../../clusters/images/registry/look-up";
+import { located } from "../../../clusters/inventory/host-addresses";
+import type { CellJob } from "../../../worker/protocol";
+import type { DrillOutcome } from "../../../observation/evidence/facts";
+import type { Cell } from "../cell";
+import { learnWhatWasSent } from "../cell-filter";
+import type { Companion } from "./companion";
 import { meanwhile, type Meanwhile, type MeanwhileContext } from "./meanwhile";
+import type { TestStatus } from "./status";
 
-/** A cell's drill that has been prepared but not started. */
-export interface CellDrill extends Meanwhile<DrillOutcome> {
-  /** Call this when the test command starts. Only a drill at a message injects its fault before then. */
-  readonly begin: () => void;
+/** A cell's drill. Ending it again returns the same facts. */
+export interface CellDrill extends Companion {
   /** If the fault has begun, waits until it is undone and resolves to true. */
   readonly afterFault: () => Promise<boolean>;
-  /** Disposing of it cuts the connections that still pass through it, so that must wait for the cell's evidence. */
-  readonly gate: AsyncDisposable | undefined;
-}
-
-interface DrillContext {
-  readonly signal: AbortSignal;
-  readonly say: (text: string) => void;
-  readonly recording: Recording | undefined;
-  /** Teaches the cell's filter the values that the test has sent so far. */
-  readonly learn: () => Promise<unknown>;
 }
 
 /** How a drill and the rest of its cell wait for each other. */
@@ -46,16 +37,8 @@ interface Cues {
   readonly onGate: (gate: OpenGate) => void;
 }
 
-/**
- * Starts a drill that runs alongside the test. Resolves once the drill's setup has succeeded or failed, so that
- * neither the user's containers nor the test start too early.
- */
-export async function drillDuringTest(
-  job: CellJob,
-  drill: DrillSpec,
-  context: DrillContext,
-): Promise<CellDrill> {
-  const { name, when } = drill;
+/** Runs a drill alongside the test. Only a drill at a message injects its fault before the test's command starts. */
+export function drillDuringTest(cell: Cell, drill: DrillSpec, { say }: TestStatus): CellDrill {
   const [prepared, begun] = [new AbortController(), new AbortController()];
   let fault: Promise<boolean> | undefined;
   let gate: OpenGate | undefined;
@@ -70,26 +53,41 @@ export async function drillDuringTest(
       );
     },
   };
-  const running = meanwhile({ source: "drill", out: job.out, onStep: context.say }, async (test) => {
-    const outcome = await runDrill(job, drill, { ...context, ...test, ...cues })
-      .catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }))
-      .finally(cues.onPrepared);
-    if (!isAtMessage(when) || job.isBaseline === true) return outcome;
-    const coverage = drill.waivesCoverage
-      ? ("waived" as const)
-      : job.expected?.isPartial && ("partial" as const);
-    return { ...outcome, when: momentYaml(when), ...(coverage && { coverage }) };
-  });
-  await aborted(prepared.signal);
-  return { ...running, gate, begin: () => begun.abort(), afterFault: async () => (await fault) === true };
+  let running: Meanwhile<DrillOutcome> | undefined;
+  return {
+    // The user's containers and the test wait until the drill's setup has succeeded or failed.
+    async start() {
+      running = meanwhile({ source: "drill", out: cell.job.out, onStep: say }, async (test) => {
+        const outcome = await runDrill(cell, drill, { ...test, ...cues, say })
+          .catch((error: unknown): DrillOutcome => ({ name: drill.name, error: failureMessage(error) }))
+          .finally(cues.onPrepared);
+        return { ...outcome, ...aboutMessage(cell.job, drill) };
+      });
+      await aborted(prepared.signal);
+    },
+    afterFault: async () => (await fault) === true,
+    onCommand: () => begun.abort(),
+    end: async () => ({ drill: await running?.end() }),
+    // Closing the gate cuts the connections that still pass through it, which must not show in the evidence.
+    [Symbol.asyncDispose]: async () => gate?.[Symbol.asyncDispose](),
+  };
+}
+
+function aboutMessage(job: CellJob, drill: DrillSpec): Pick<DrillOutcome, "when" | "coverage"> {
+  if (!isAtMessage(drill.when) || job.isBaseline === true) return {};
+  const when = momentYaml(drill.when);
+  if (drill.waivesCoverage) return { when, coverage: "waived" };
+  return job.expected?.isPartial ? { when, coverage: "partial" } : { when };
 }
 
 async function runDrill(
-  { change, out, test, isBaseline, expected }: CellJob,
+  cell: Cell,
   drill: DrillSpec,
-  context: DrillContext & MeanwhileContext & Cues,
+  context: MeanwhileContext & Cues & Pick<TestStatus, "say">,
 ): Promise<DrillOutcome> {
-  const { signal, say, recording, testEnded, step, writeMarkerFile, onFault } = context;
+  const { signal, recording } = cell;
+  const { change, out, test, isBaseline, expected } = cell.job;
+  const { say, testEnded, step, writeMarkerFile, onFault } = context;
   const { name, when } = drill;
   const plan = located(change.after.plan);
   const isCompared = isBaseline === true || expected !== undefined;
@@ -132,7 +130,7 @@ async function runDrill(
         sightings,
         outcome: compared,
         onFault,
-        beforeErase: context.learn,
+        beforeErase: () => learnWhatWasSent(cell),
       },
     });
   }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { CellEvent } from "../../report/run-report";
+import type { CellEvent } from "../../../report/run-report";
 
 /**
  * The names of the files that are created in a test's output folder when an upgrade or a drill has finished.

@@ -1,14 +1,16 @@
 import * as path from "node:path";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import { recordExchange } from "../../observation/recorder/recording";
-import { exchangeFile, type Gap, noKeyLog } from "../../observation/exchange/message";
-import type { Recording } from "../../observation/exchange/recording";
-import { cellSecrets } from "../../system/secrets";
-import type { Warning } from "../../report/warnings";
-import type { CellJob } from "../../worker/protocol";
+import type { SecretFilter } from "../../../../plan/hidden/filter";
+import type { ClusterPlan } from "../../../../plan/types";
+import { recordExchange } from "../../../observation/recorder/recording";
+import { exchangeFile, type Gap, noKeyLog } from "../../../observation/exchange/message";
+import type { Recording } from "../../../observation/exchange/recording";
+import { cellSecrets } from "../../../system/secrets";
+import type { Warning } from "../../../report/warnings";
+import type { CellJob } from "../../../worker/protocol";
+import type { Companion, Findings } from "./companion";
 
 /** Records a cell's exchange into its folder, unless `test.record` is false. */
-export class CellRecorder implements AsyncDisposable {
+export class CellRecorder implements Companion, AsyncDisposable {
   readonly #job: CellJob;
   readonly #signal: AbortSignal;
   readonly #filter: SecretFilter;
@@ -21,10 +23,10 @@ export class CellRecorder implements AsyncDisposable {
   }
 
   /** Starts the capture, or returns the one that has been started. */
-  start(): Recording | undefined {
+  attach(plan: ClusterPlan): Recording | undefined {
     const { recorder, change, test, out } = this.#job;
     if (recorder === undefined || this.#recording !== undefined) return this.#recording;
-    this.#recording = recordExchange(change.after.plan, {
+    this.#recording = recordExchange(plan, {
       recorder,
       secrets: this.#filter.declare(cellSecrets(change.after.spec, test)),
       file: path.join(out, exchangeFile),
@@ -34,11 +36,15 @@ export class CellRecorder implements AsyncDisposable {
     return this.#recording;
   }
 
+  async start(): Promise<void> {
+    await this.#recording?.begin();
+  }
+
   /** Completes the record. Returns a warning if something is missing from it. */
-  async stop(): Promise<Warning[]> {
+  async end(): Promise<Partial<Findings>> {
     await this.#recording?.stop();
-    if (this.#signal.aborted || this.#recording === undefined) return [];
-    return gapWarning(this.#recording.gaps);
+    if (this.#signal.aborted || this.#recording === undefined) return {};
+    return { warnings: gapWarning(this.#recording.gaps) };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,12 +1,14 @@
-import { ownerName } from "../../../plan/changes/owners";
-import type { PlanInputs } from "../../../plan/inputs";
-import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
-import { askEach, askNode } from "../../../readiness/ask";
-import { buildIn } from "../../../readiness/observe";
-import { located } from "../../clusters/inventory/host-addresses";
-import type { Build } from "../../report/run-report";
-import { clip } from "../../report/text";
-import { type Warning, warningsWith } from "../../report/warnings";
+import { ownerName } from "../../../../plan/changes/owners";
+import type { PlanInputs } from "../../../../plan/inputs";
+import type { ClusterPlan, ReadinessNode } from "../../../../plan/types";
+import { askEach, askNode } from "../../../../readiness/ask";
+import { buildIn } from "../../../../readiness/observe";
+import { located } from "../../../clusters/inventory/host-addresses";
+import type { Build } from "../../../report/run-report";
+import { clip } from "../../../report/text";
+import { type Warning, warningsWith } from "../../../report/warnings";
+import type { Cell } from "../cell";
+import type { Companion } from "./companion";
 
 /** An image chooses what it reports, so its length needs a limit. */
 const longestText = 100;
@@ -17,14 +19,30 @@ interface ReportedBuilds {
   readonly warnings: readonly Warning[];
 }
 
+/** Notes which builds of Mesos the test meets: before it starts, and again after an upgrade. */
+export function reportedBuilds({ plan, job }: Cell): Companion {
+  // Ask at once, while the recorder is still starting.
+  const before = askForBuilds(plan);
+  return {
+    async start() {
+      await before;
+    },
+    async end({ upgrade }) {
+      const all = [await before];
+      if (upgrade?.over === true) all.push(await askForBuilds(plan, job.upgrade?.images));
+      return {
+        builds: all.flatMap(({ builds }) => builds),
+        warnings: all.flatMap(({ warnings }) => warnings),
+      };
+    },
+  };
+}
+
 /**
  * Asks one master and one agent of each image which build of Mesos they run. Never rejects.
  * @param upgrade the images that the nodes have changed to, if they have
  */
-export async function reportedBuilds(
-  plan: ClusterPlan,
-  upgrade?: PlanInputs["images"],
-): Promise<ReportedBuilds> {
+async function askForBuilds(plan: ClusterPlan, upgrade?: PlanInputs["images"]): Promise<ReportedBuilds> {
   const { readiness, containers } = located(plan);
   const imageOf = ({ key, role }: ReadinessNode): string =>
     upgrade?.[ownerName({ key, role })]?.id ??

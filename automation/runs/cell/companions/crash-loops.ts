@@ -1,18 +1,15 @@
-import type { ClusterPlan } from "../../../plan/types";
-import { type CrashLoop, CrashLoops, loopRounds, loopText } from "../../observation/evidence/crash-loops";
-import { lastLineOfFailed } from "../../observation/evidence/task-output";
-import type { Recording } from "../../observation/exchange/recording";
-import { located } from "../../clusters/inventory/host-addresses";
+import { type CrashLoop, CrashLoops, loopRounds, loopText } from "../../../observation/evidence/crash-loops";
+import { lastLineOfFailed } from "../../../observation/evidence/task-output";
+import type { Gap, Message } from "../../../observation/exchange/message";
+import { located } from "../../../clusters/inventory/host-addresses";
+import type { Cell } from "../cell";
+import type { Companion } from "./companion";
 
 /** How many times a test's loops are reported. */
 const maxReports = 5;
 
 /** Reports a crash loop while the test runs: when it has become one, and again whenever it is ten times as long. */
-export function watchCrashLoops(
-  recording: Recording | undefined,
-  plan: ClusterPlan,
-  warn: (text: string) => void,
-): Disposable {
+export function crashLoopWatch({ plan, recording, warn }: Cell): Companion {
   const loops = new CrashLoops();
   const stop = new AbortController();
   let reports = 0;
@@ -20,9 +17,9 @@ export function watchCrashLoops(
     const line = await lastLineOfFailed(located(plan), new Set(loop.tasks), stop.signal).catch(
       () => undefined,
     );
-    if (!stop.signal.aborted) warn(loopText(loop, line));
+    if (!stop.signal.aborted) warn("test", loopText(loop, line));
   };
-  const listening = recording?.listen((message) => {
+  const onMessage = (message: Message | Gap): void => {
     const loop = message.kind === "gap" ? undefined : loops.add(message);
     if (
       loop !== undefined &&
@@ -30,11 +27,16 @@ export function watchCrashLoops(
       reports++ < maxReports
     )
       void report(loop);
-  });
+  };
+  let listening: Disposable | undefined;
   return {
-    [Symbol.dispose]: () => {
+    onCommand() {
+      listening = recording?.listen(onMessage);
+    },
+    end() {
       listening?.[Symbol.dispose]();
       stop.abort();
+      return {};
     },
   };
 }

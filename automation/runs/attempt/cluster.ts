@@ -1,0 +1,60 @@
+import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
+import type { Ownership } from "../../../plan/inputs";
+import { planChange } from "../../clusters/change/change";
+import { readRecord } from "../../clusters/inventory/cluster-record";
+import { readDeployed } from "../../clusters/inventory/deployed";
+import { after as later } from "../../clusters/inventory/expiry";
+import { newOwnership } from "../../clusters/inventory/ownership";
+import type { ClusterPlanner } from "../../clusters/warm/reuse";
+import type { Checkout } from "../../clusters/warm/warm-clusters";
+import type { Phase } from "../../worker/protocol";
+import { type Attempt, report } from "./context";
+
+export interface PlannedCluster {
+  readonly change: ClusterChange;
+  /** Set for a warm or shared cluster, which the attempt must give back. */
+  readonly checkout: Checkout | undefined;
+}
+
+/**
+ * Checks out a warm or shared cluster, or plans one for this cell alone. This happens just before the cell starts, so
+ * that its subnet and ports are not reserved for the whole run.
+ */
+export async function planCluster(attempt: Attempt): Promise<PlannedCluster> {
+  const { run, cell, about, signal } = attempt;
+  const images = run.images.images.get(attempt.source);
+  if (typeof images !== "object") throw new Error(`${about.displayName} is to start without images`);
+  const say = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
+  const keyLogs = run.images.keyLogs.get(attempt.source);
+  const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
+    planChange({ ...cell.cluster, name }, { deployed, ownership, images, keyLogs, say, signal });
+
+  const checkout = await checkOut(attempt, planAs);
+  if (checkout !== undefined) return { change: checkout.change, checkout };
+  // A cell's name is unique to its run, so any existing cluster of that name is from an earlier attempt.
+  const deployed = readRecord(about.name) === undefined ? undefined : await readDeployed(about.name);
+  return { change: await planAs(about.name, ownershipOf(attempt), deployed), checkout };
+}
+
+/** Returns undefined if the cell gets a cluster of its own. */
+function checkOut(attempt: Attempt, planAs: ClusterPlanner): Promise<Checkout | undefined> {
+  const { run, cell, about, source, signal } = attempt;
+  const progress = { signal, onProgress: (phase: Phase, text: string) => report(attempt, phase, text) };
+  if (run.warm !== undefined) return run.warm.checkOut(cell, planAs, progress);
+  return run.shared.checkOut({ name: about.name, family: run.families.get(source) }, planAs, progress);
+}
+
+function ownershipOf({ run, cell, turn }: Attempt): Ownership {
+  const testSeconds = run.test.timeout;
+  const ownership = newOwnership(cell.cluster, {
+    kind: "process",
+    run: run.id,
+    cell: cell.displayName,
+    testSeconds,
+  });
+  if (!turn.isAhead || ownership.expires === undefined) return ownership;
+  // The expiry is a label, which cannot be changed once the wait is over. The cells before this one may need all of
+  // their attempts.
+  const longestWait = (run.options.retries + 1) * (cell.cluster.readyTimeout + testSeconds);
+  return { ...ownership, expires: later(new Date(ownership.expires), longestWait) };
+}

@@ -1,0 +1,43 @@
+import type { TestSpec } from "../../../config/spec";
+import { upgradedCluster } from "../../../config/test-upgrade";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import { targetPlatform } from "../../clusters/hosts/platform";
+import { resolveImages } from "../../clusters/images/resolve";
+import type { CellJob, ClusterUpgrade, VerdictPolicy } from "../../worker/protocol";
+import type { PreparedRun } from "../prepare-run";
+import type { PlannedCluster } from "./cluster";
+import type { Attempt } from "./context";
+
+/** Puts all that a worker needs into a plain value. */
+export async function jobOf(attempt: Attempt, { change, checkout }: PlannedCluster): Promise<CellJob> {
+  const { run, cell, about, source, signal } = attempt;
+  const { test, images, options } = run;
+  // A failed cluster is not kept if a retry follows, because the retry needs the same resources.
+  const isLast = attempt.number > options.retries;
+  return {
+    ...{ kind: "cell", change, test, out: attempt.folder, key: run.key, policy: policyOf(run) },
+    ...{ testImage: images.testImage, libmesos: images.libmesos.get(source), recorder: images.recorder },
+    ...{ drill: cell.drill, isBaseline: cell.isBaseline, expected: cell.expected },
+    ...(test.upgrade && { upgrade: await upgradeOf(change.after, test.upgrade, signal) }),
+    names: [about.name, cell.displayName],
+    keep: { passed: options.keep === "always", failed: options.keep !== "never" && isLast },
+    warm: checkout && { leader: checkout.leader },
+    isAhead: attempt.turn.isAhead,
+  };
+}
+
+export function policyOf({ test, options }: PreparedRun): VerdictPolicy {
+  return { ...test, strict: options.strict };
+}
+
+/** Plans the cell's upgrade. The required images were already fetched with the cell's own. */
+async function upgradeOf(
+  { spec: cluster, plan }: PreparedCluster,
+  upgrade: NonNullable<TestSpec["upgrade"]>,
+  signal: AbortSignal,
+): Promise<ClusterUpgrade> {
+  const spec = upgradedCluster(cluster, upgrade);
+  const platform = await targetPlatform(spec, signal);
+  const images = await resolveImages(spec, { say: () => undefined, signal, platform, kept: plan.images });
+  return { spec, to: upgrade.to, after: upgrade.after, images };
+}

@@ -1,0 +1,69 @@
+import { learnPlan } from "../../../plan/hidden/in-cluster";
+import type { BringUpResult } from "../../clusters/change/up";
+import { saveBlueprint } from "../../clusters/warm/blueprint";
+import { awaitSignature } from "../../clusters/warm/signature";
+import { cellSecrets } from "../../system/secrets";
+import type { CellJob } from "../../worker/protocol";
+import type { JobContext } from "../../worker/serve";
+import type { Cell } from "./cell";
+import type { CellFilter } from "./cell-filter";
+import type { CellRecorder } from "./companions/recorder";
+import { waitForTurn } from "./wait-for-turn";
+
+/** Creates or reuses a cell's cluster, and waits for the cell's turn. The result's `up` says whether that worked. */
+export async function getCluster(
+  planned: CellJob,
+  { filter: secrets, context }: CellFilter,
+  recorder: CellRecorder,
+): Promise<Cell> {
+  let job = planned;
+  let created = await createOrReuse(job, context, recorder);
+  while (created.instead !== undefined) {
+    // Another network has taken the planned subnet.
+    job = { ...job, change: created.instead };
+    learnPlan(job.change.after.plan, secrets);
+    created = await createOrReuse(job, context, recorder);
+  }
+  const { spec, plan } = job.change.after;
+  secrets.declare(cellSecrets(spec, job.test));
+
+  const isAhead = job.isAhead === true;
+  const up = isAhead ? await waitForTurn(job, created.up, context) : created.up;
+  const isTestable = up.kind === "ready" && !context.signal.aborted;
+  return {
+    ...context,
+    job,
+    plan,
+    secrets,
+    up,
+    stack: created.stack,
+    isTestable,
+    isUnused: isAhead && !isTestable,
+    recording: isTestable ? recorder.attach(plan) : undefined,
+    since: new Date().toISOString(),
+  };
+}
+
+/** Reuse avoids loading Pulumi's SDK, which takes longer than many tests. */
+async function createOrReuse(
+  { change, warm }: CellJob,
+  { signal, progress }: JobContext,
+  recorder: CellRecorder,
+): Promise<BringUpResult> {
+  if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, stack: undefined };
+  const { plan } = change.after;
+  progress("create", "");
+  const { bringUp } = await import("../../clusters/change/up.js");
+  const created = await bringUp(change, {
+    signal,
+    startsContainers: true,
+    onProgress: (phase, text) => {
+      // The containers exist by now. Starting the capture while they get ready saves the cell that time.
+      if (phase === "ready") recorder.attach(plan);
+      progress(phase, text);
+    },
+  });
+  if (warm !== undefined && created.up.kind === "ready")
+    await saveBlueprint(plan, (await awaitSignature(plan, undefined)).frameworks);
+  return created;
+}

@@ -1,0 +1,64 @@
+import { hasUserContainers } from "../../test/user-containers";
+import type { Cell, Failure, TestFacts } from "../cell";
+import { reportedBuilds } from "./builds";
+import type { Companion, Findings } from "./companion";
+import { userContainers } from "./containers";
+import { crashLoopWatch } from "./crash-loops";
+import { hiddenValues } from "./hidden-values";
+import { TestStatus } from "./status";
+import { upgradeDuringTest } from "./upgrade";
+
+/** Lists what accompanies a cell's test. They start in this order, and end in the opposite one. */
+export async function companionsOf(cell: Cell, recorder: Companion): Promise<Companions> {
+  // The recorder attaches while the cluster starts, so it must end even without a test.
+  if (!cell.isTestable) return new Companions([recorder]);
+  const { job, plan } = cell;
+  const status = new TestStatus(cell);
+  // Most cells have no drill, and its code takes long to load.
+  const drill = job.drill && (await import("./drill.js")).drillDuringTest(cell, job.drill, status);
+  return new Companions([
+    recorder,
+    reportedBuilds(cell),
+    hiddenValues(cell, status),
+    // A drill at a message may strike while the user's containers start.
+    drill,
+    hasUserContainers(plan) ? userContainers(cell, status, drill) : undefined,
+    job.upgrade && upgradeDuringTest(cell, job.upgrade, status),
+    crashLoopWatch(cell),
+  ]);
+}
+
+/** Drives a test's companions together. */
+export class Companions implements AsyncDisposable {
+  readonly #all: Companion[];
+
+  constructor(all: readonly (Companion | undefined)[]) {
+    this.#all = all.filter((one) => one !== undefined);
+  }
+
+  async start(): Promise<Failure | undefined> {
+    for (const companion of this.#all) {
+      const failure = await companion.start?.();
+      if (failure) return failure;
+    }
+    return undefined;
+  }
+
+  onCommand(): void {
+    for (const companion of this.#all) companion.onCommand?.();
+  }
+
+  async end(ofTest: TestFacts): Promise<Findings> {
+    let found: Findings = { ...ofTest, builds: [], warnings: [] };
+    for (const companion of this.#all.toReversed()) {
+      const { warnings = [], ...facts } = await companion.end(found);
+      found = { ...found, ...facts, warnings: [...warnings, ...found.warnings] };
+    }
+    return found;
+  }
+
+  /** A second call does nothing. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#all.splice(0).map(async (companion) => companion[Symbol.asyncDispose]?.()));
+  }
+}

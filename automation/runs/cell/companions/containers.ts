@@ -1,0 +1,60 @@
+import * as path from "node:path";
+import { engineEventsFile, readEngineEvents } from "../../../observation/evidence/engine-events";
+import type { TestOutcome } from "../../../observation/evidence/facts";
+import { warningsWith } from "../../../report/warnings";
+import { type MasterWatch, watchOtherMasters } from "../../test/other-masters";
+import { type StartedTest, startTest } from "../../test/test-start";
+import { observeAfterTest } from "../../test/user-containers";
+import { type Cell, faultsOf } from "../cell";
+import type { Companion } from "./companion";
+import type { CellDrill } from "./drill";
+import type { TestStatus } from "./status";
+
+/** Starts the user's containers, which is the real beginning of their test, and finds out how they fared. */
+export function userContainers(cell: Cell, status: TestStatus, drill: CellDrill | undefined): Companion {
+  const { job, plan, signal, recording } = cell;
+  let started: StartedTest | undefined;
+  let masters: MasterWatch | undefined;
+  return {
+    async start() {
+      started = await startTest(plan, {
+        isFresh: true,
+        observesContact: job.test.framework !== false,
+        signal,
+        say: status.sayUntilStarted,
+        afterFault: drill?.afterFault,
+      });
+      if (started.failure !== undefined) return started.failure;
+      status.containersStarted();
+      await recording?.beginCommand();
+      masters = watchOtherMasters(plan);
+      return undefined;
+    },
+    async end(facts) {
+      using start = started;
+      await using watch = masters;
+      // The drill must first undo its fault, which may have stopped a container or a master.
+      await drill?.end(facts);
+      if (start === undefined || watch === undefined || signal.aborted) return {};
+      const test = facts.test && (await withTheirContact(facts.test, start, watch));
+      const events = readEngineEvents(path.join(job.out, engineEventsFile)).filter(
+        ({ at }) => at >= cell.since,
+      );
+      const { containers, restarts } = await observeAfterTest(plan, faultsOf(cell), events);
+      const warnings = warningsWith("restarted-container", restarts);
+      // The evidence of a test that failed covers the containers.
+      return test?.code === 0 ? { test, containers, warnings } : { test, warnings };
+    },
+  };
+}
+
+/** A scheduler in a container may have subscribed before the command began, or to a master in another container. */
+async function withTheirContact(
+  test: TestOutcome,
+  start: StartedTest,
+  watch: MasterWatch,
+): Promise<TestOutcome> {
+  const contact = await start.contact?.();
+  const otherMasters = await watch.end(contact !== "framework");
+  return { ...test, contact, commandContact: test.contact, otherMasters };
+}
