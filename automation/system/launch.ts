@@ -27,6 +27,15 @@ export interface Scripts<Decision = unknown> {
   };
   readonly "node-version": { readonly packageNodeProblem: () => string | undefined };
   readonly "one-pulumi": object;
+  readonly "pinned-node": {
+    readonly version: string;
+    readonly canFetch: boolean;
+    readonly cachedNode: string;
+    readonly fetchNode: (options: {
+      say: (line: string) => void;
+      signal: AbortSignal | undefined;
+    }) => Promise<void>;
+  };
   readonly secrets: {
     readonly prepareState: (env: NodeJS.ProcessEnv, say: (line: string) => void) => void;
   };

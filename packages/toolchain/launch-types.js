@@ -11,6 +11,7 @@ const scripts = {
   lock: require("../../launch/lock"),
   "node-version": require("../../launch/node-version"),
   "one-pulumi": require("../../launch/one-pulumi"),
+  "pinned-node": require("../../launch/pinned-node"),
   secrets: require("../../launch/secrets"),
 };
 

@@ -28,11 +28,11 @@ describe("the example CI configuration for a matrix", () => {
   });
 
   it("pins the Pulumi CLI to the same version as the Pulumi SDK", () => {
-    const { dependencies } = JSON.parse(read("package.json")) as { dependencies: Record<string, string> };
+    const { version } = JSON.parse(read("node_modules/@pulumi/pulumi/package.json")) as { version: string };
     const pins = [
       gitlab.cells?.variables?.PULUMI_VERSION,
       /pin Pulumi to ([\d.]+)/.exec(read("docs/ci.md"))?.[1],
     ];
-    assert.deepEqual(new Set(pins), new Set([dependencies["@pulumi/pulumi"]]));
+    assert.deepEqual(new Set(pins), new Set([version]));
   });
 });

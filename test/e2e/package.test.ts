@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node
 import * as path from "node:path";
 import { readReport } from "../../automation/runs/results/run-folder";
 import { codeBlocks, read } from "../docs/pages";
+import { load } from "../unit/setup/machine";
 import { githubLines } from "./ci-examples";
 import { labelled, root, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
@@ -47,7 +48,9 @@ describe("the npm package installed in an empty project", function () {
     const tarball = path.join(scratch.path, packed.stdout.trim());
     // Install the package once for all these tests, although each job in the CI examples installs it
     // separately.
-    const install = ["npm", "install", "--no-audit", "--no-fund", tarball, "typescript@5.9.3"];
+    // Pin the SDK, so that a release of Pulumi cannot fail CI. The suite `install` tries both ends of its range.
+    const sdk = `@pulumi/pulumi@${(load("launch/layout.js") as { versions: { pulumi: string } }).versions.pulumi}`;
+    const install = ["npm", "install", "--no-audit", "--no-fund", tarball, sdk, "typescript@5.9.3"];
     const { code, stderr } = await outside(project, install);
     assert.equal(code, 0, stderr);
     const note = path.join(project, "node_modules", "mesos-matrix", "examples", "ci", "gitlab-note.js");
