@@ -13,6 +13,8 @@ const engines = ["podman", "docker-29", "current"];
  * @type {Record<string, string[]>}
  */
 const subjects = {
+  ".ci/": ["install"],
+  ".github/": ["install"],
   "Pulumi.": ["mesos", "released-stacks"],
   "action.yml": ["install"],
   "index.ts": [...ci, "released-stacks"],
@@ -32,6 +34,7 @@ const subjects = {
   "automation/clusters/images/deliver": ["long", "docker-29", "gcp"],
   "automation/clusters/images/emulation": ["arm64"],
   "automation/clusters/images/libmesos/": ["libmesos"],
+  "automation/clusters/images/node-base": ["install", "arm64"],
   "automation/clusters/images/platform": ["arm64"],
   "automation/clusters/images/registry/": ["old-images"],
   "automation/clusters/images/sources/": ["long"],

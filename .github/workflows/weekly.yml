@@ -1,0 +1,29 @@
+name: weekly
+on:
+  schedule: [{ cron: "23 2 * * 1" }]
+  workflow_dispatch:
+permissions: { contents: read }
+jobs:
+  check:
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+          - .ci/official-pulumi
+          - .ci/docker-hub
+          - .ci/on-debian .ci/run
+          - .ci/on-debian npm run test:release
+    runs-on: ubuntu-latest
+    timeout-minutes: 350
+    steps:
+      - uses: actions/checkout@v7
+        # The gate checks out earlier releases.
+        with: { fetch-depth: 0, persist-credentials: false }
+      - run: ${{ matrix.command }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: runs-${{ strategy.job-index }}
+          path: .mesos-matrix/runs
+          include-hidden-files: true
+          if-no-files-found: ignore
