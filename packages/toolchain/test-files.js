@@ -1,5 +1,5 @@
 // @ts-check
-// Scheduling hints: the test files that start first.
+// Scheduling hints: the test files that start first, or run alone.
 "use strict";
 
 /** The slowest files start first, so that none of them holds up the end of the run. */
@@ -52,4 +52,7 @@ const slowUnits = [
   "test/unit/runs/bisect.test.ts",
 ];
 
-module.exports = { longest, slowUnits };
+/** These keep every processor busy on purpose, which would make the tests beside them miss their deadlines. */
+const exclusive = ["test/sweeps/exact.test.ts"];
+
+module.exports = { longest, slowUnits, exclusive };

@@ -7,7 +7,7 @@ const path = require("node:path");
 const { root, nodeBinary } = require("../../launch/layout");
 const { goSettings } = require("./go-build");
 const { countsIn } = require("./test-counts");
-const { slowUnits } = require("./test-files");
+const { slowUnits, exclusive } = require("./test-files");
 
 /** @typedef {Omit<import("./test-queue").Job, "suite">} Job */
 /** @typedef {import("./test-counts").Counts & {output: string}} Result */
@@ -115,7 +115,7 @@ function fileByFile(context, places, settings = {}) {
   const groups = [...alone.map((file) => [file]), ...(together.length > 0 ? [together] : [])];
   return groups.map((group) => ({
     name: (group.length === 1 ? group : places).join(", "),
-    cores: withDocker,
+    cores: group.some((file) => exclusive.includes(file)) ? cores : withDocker,
     compiled: true,
     needsSetUp: true,
     work: () => mocha(context, group, settings),
