@@ -54,7 +54,7 @@ export type RunEvent =
   | Exclude<ReleasedEvent, { readonly kind: "images" }>
   /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
   | { readonly kind: "images"; readonly text: string }
-  /** A cell's last attempt has its verdict. `finished` follows, and differs if the removal fails or is interrupted. */
+  /** A cell's last attempt has its verdict. `finished` follows, and has the last word. */
   | { readonly kind: "judged"; readonly result: ShownVerdict }
   /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
   | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean };

@@ -127,7 +127,7 @@ function chooserOf({ warm, shared, families, options }: PreparedRun): Work<Queue
   };
 }
 
-/** Removes the run's shared clusters and machines, and hides the values that later cells have revealed in earlier files. */
+/** Removes the run's shared clusters and machines, and filters all files again for secrets that only later cells revealed. */
 async function tidyUp(run: PreparedRun): Promise<void> {
   run.record.leave(await run.shared.close());
   await run.images.close();

@@ -26,7 +26,7 @@ export function resultOf({ cell, about, folder, timeline }: Attempt, ended: Ende
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
   const { test, drill } = outcome.facts;
   const evidence = verdict === "interrupted" ? undefined : outcome.evidence;
-  const times = timeline.end();
+  const times = timeline.soFar();
   const files = keptFiles(folder, verdict);
   // Keep the schema's field order, so that reading and rewriting a report does not change it.
   return {

@@ -42,22 +42,24 @@ export async function attemptCell(
   using followed = followAttempt(run, queued, turn);
   const { signal, onProgress } = followed;
   const attempt = { ...queued, run, number, turn, folder, timeline, signal, onProgress };
-  const restoreEarlier = clearForAttempt(folder, number);
-  const first = await startCell(attempt);
-  const ended = turn.isAhead && !timeline.has("test") ? await startInTurn(attempt, first) : first;
-  restoreEarlier();
+  const restoreEarlierAttempts = clearForAttempt(folder, number);
+  const first = await planAndRun(attempt);
+  const ended = turn.isAhead && !timeline.has("test") ? await runAgainInTurn(attempt, first) : first;
+  restoreEarlierAttempts();
   if (queued.cell.isBaseline === true)
     run.baselineFacts.set(queued.about.name, ended.outcome.facts.drill?.baseline);
   return hideInResult(resultOf(attempt, ended), run.filter);
 }
 
 /** Plans the cell's cluster, and has a worker run the cell. */
-async function startCell(attempt: Attempt): Promise<Ended> {
+async function planAndRun(attempt: Attempt): Promise<Ended> {
   const { run, cell, about } = attempt;
+  const images = run.images.images.get(attempt.source);
+  if (typeof images !== "object") throw new Error(`${about.displayName} is to start without images`);
   let cluster: PlannedCluster;
   try {
     run.filter.declare(cellSecrets(cell.cluster, run.test)).publish([about.name, about.displayName]);
-    cluster = await planCluster(attempt);
+    cluster = await planCluster(attempt, images);
   } catch (error) {
     return { outcome: notStarted(attempt, error), checkout: undefined, images: [] };
   }
@@ -84,24 +86,24 @@ async function runInWorker(attempt: Attempt, cluster: PlannedCluster): Promise<C
     timeline.progress(news.phase, news.text);
     attempt.onProgress(news);
   };
-  let judged: JudgedAttempt | undefined;
+  let beforeRemoval: JudgedAttempt | undefined;
   const worker = run.workers.start(job, log, onProgress, {
     onLearned: (learned) => run.filter.adopt(learned),
     frameworkSeen: run.frameworkSeen,
     turn: turn.given,
     onJudged: (verdict) => {
-      const about = { displayName, seconds: timeline.end().seconds, ...clusterFields(cluster.checkout) };
+      const about = { displayName, seconds: timeline.soFar().seconds, ...clusterFields(cluster.checkout) };
       turn.announce(hideInResult({ ...verdict, ...about }, run.filter));
     },
     onTurnEnd: (ended) => {
-      judged = ended;
-      // The next test may start at once, and must not meet a daemon of this one.
+      beforeRemoval = ended;
+      // End this test's daemons, such as Gradle's, now, because the next test may start at once.
       if (run.warm === undefined) endFinishedDaemons(run, spec.name);
       turn.end(ended.judged);
     },
   });
   const end = await withSignalForwarding(worker, { signal, giveUp: run.options.giveUp });
-  return "answer" in end ? end.answer : finishForWorker(attempt, job, { ...end, log, judged });
+  return "answer" in end ? end.answer : finishForWorker(attempt, job, { ...end, log, beforeRemoval });
 }
 
 function notStarted({ run, signal }: Attempt, error: unknown): CellOutcome {
@@ -113,7 +115,7 @@ function notStarted({ run, signal }: Attempt, error: unknown): CellOutcome {
  * Continues with a cell whose cluster started ahead, but was not tested. Whatever went wrong may be due to starting
  * early, so it is not judged: the cell starts again in its turn, unless it is skipped.
  */
-async function startInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
+async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
   const { turn, about, folder } = attempt;
   const { judged, left } = first.outcome;
   const decided = AbortSignal.any([turn.given, turn.skipped]);
@@ -126,11 +128,11 @@ async function startInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
   if (attempt.signal.aborted) return first;
   const why = `the cluster that started ahead of its turn was replaced: ${judged.reason.split("\n")[0] ?? ""}`;
   report(attempt, "create", why);
-  // The engine may be back by now. Whatever still remains is reported with the new cluster, which has the same name.
+  // Retry a failed removal. Whatever still remains is reported with the new cluster, which has the same name.
   if (left.length > 0 && first.checkout === undefined) await removeCluster(about.name).catch(() => undefined);
   // The first cluster's logs and events would pass for evidence about the second.
   rmSync(folder, { recursive: true, force: true });
-  const second = await startCell({ ...attempt, turn: { ...turn, isAhead: false } });
+  const second = await planAndRun({ ...attempt, turn: { ...turn, isAhead: false } });
   const warnings: Warning[] = [{ id: "replaced-cluster", text: why }, ...second.outcome.warnings];
   return { ...second, outcome: { ...second.outcome, warnings } };
 }

@@ -1,5 +1,5 @@
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
-import type { Ownership } from "../../../plan/inputs";
+import type { Ownership, PlanInputs } from "../../../plan/inputs";
 import { planChange } from "../../clusters/change/change";
 import { readRecord } from "../../clusters/inventory/cluster-record";
 import { readDeployed } from "../../clusters/inventory/deployed";
@@ -20,10 +20,8 @@ export interface PlannedCluster {
  * Checks out a warm or shared cluster, or plans one for this cell alone. This happens just before the cell starts, so
  * that its subnet and ports are not reserved for the whole run.
  */
-export async function planCluster(attempt: Attempt): Promise<PlannedCluster> {
+export async function planCluster(attempt: Attempt, images: PlanInputs["images"]): Promise<PlannedCluster> {
   const { run, cell, about, signal } = attempt;
-  const images = run.images.images.get(attempt.source);
-  if (typeof images !== "object") throw new Error(`${about.displayName} is to start without images`);
   const say = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
   const keyLogs = run.images.keyLogs.get(attempt.source);
   const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>

@@ -16,14 +16,14 @@ interface Death {
   readonly killed: boolean;
   readonly log: string;
   /** Set if only the removal remained. */
-  readonly judged: JudgedAttempt | undefined;
+  readonly beforeRemoval: JudgedAttempt | undefined;
 }
 
 /** Finishes the job of a worker that has died. The cell gets an error, unless only the removal remained. */
 export async function finishForWorker(
   { run: { filter }, timeline }: Attempt,
   { change, out, test, policy }: CellJob,
-  { died, killed, log, judged }: Death,
+  { died, killed, log, beforeRemoval }: Death,
 ): Promise<CellOutcome> {
   const { plan } = change.after;
   const warnings = warningsWith("unfiltered-file", hideInFolder(out, filter, test.junit));
@@ -36,7 +36,7 @@ export async function finishForWorker(
     message: `the cell's process ended unexpectedly (${died})\nsee ${log}`,
   };
   const engineStop = await findEngineStop(plan);
-  const attempt = judged ?? {
+  const attempt = beforeRemoval ?? {
     ...outcomeOf({ up, engineStop, interrupted: false }, policy),
     evidence: await keepEvidence({ plan, out, engineStop }, up, undefined, filter),
     warnings,

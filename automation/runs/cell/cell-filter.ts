@@ -46,6 +46,10 @@ export class CellFilter implements Disposable {
         this.#tell();
         context.announce(judged);
       },
+      endTurn: (attempt) => {
+        this.#tell();
+        context.endTurn(attempt);
+      },
       warn: (phase, text) => {
         const clean = this.filter.error(text);
         this.#tell();

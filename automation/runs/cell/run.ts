@@ -25,13 +25,14 @@ export async function runCell(job: CellJob, worker: JobContext): Promise<CellOut
   using hiding = new CellFilter(job, worker);
   await using recorder = new CellRecorder(job, hiding.filter, worker.signal);
 
+  // A cell that has started ahead also waits for its turn here.
   const cell = await getCluster(job, hiding, recorder);
   // Another process is working on this stack, so leave it alone.
   if (cell.up.kind === "locked") return outcomeOf({ up: cell.up, interrupted: false }, job.policy);
 
   await using companions = await companionsOf(cell, recorder);
-  const { transcript, ...ofTest } = await testCluster(cell, companions);
-  const { builds, warnings, ...facts } = await companions.end(ofTest);
+  const { transcript, ...tested } = await testCluster(cell, companions);
+  const { builds, warnings, ...facts } = await companions.end(tested);
 
   const judgement = await judge(cell, facts);
   if (!cell.isUnused) cell.announce(judgement.judged);
@@ -61,6 +62,7 @@ async function testCluster(cell: Cell, companions: Companions): Promise<Tested> 
   const output = new TestLines();
   const ran = await runTest(cell, {
     onStart: () => companions.onCommand(),
+    onEnd: () => companions.afterCommand(),
     onLine: (line) => output.add(line),
   }).then(
     (test) => ({ up, test }),
@@ -73,13 +75,14 @@ async function testCluster(cell: Cell, companions: Companions): Promise<Tested> 
 /** Adds the facts from outside this cell's test, and has judge.ts decide. */
 async function judge(cell: Cell, ofTest: TestFacts): Promise<Judgement> {
   const { job, plan, signal, frameworkSeen, secrets } = cell;
+  // This signal cancels nothing: it informs the run's other cells.
   if (ofTest.test?.contact === "framework") frameworkSeen.abort();
   const facts = (): AttemptFacts => ({
     ...ofTest,
     frameworkSeen: frameworkSeen.signal.aborted,
     interrupted: signal.aborted,
   });
-  // An engine that is merely too busy to answer must not cost a passed cell its cluster.
+  // Check the engine only after a failure. A busy engine can seem to have stopped, which says nothing about a pass.
   const suspectsEngine = !signal.aborted && needsEvidence(cell, judgeAttempt(facts(), job.policy));
   const engineStop = suspectsEngine ? await findEngineStop(plan) : undefined;
   return judgeAndWord({ ...facts(), engineStop }, job.policy, secrets);
@@ -89,7 +92,10 @@ function needsEvidence({ up, isUnused }: Cell, judged: Judgement["judged"]): boo
   return !isPass(judged) && up.kind !== "precondition" && !isUnused;
 }
 
-/** Saves the logs and states that may explain a failure. The user's containers stop here, so that their logs are complete. */
+/**
+ * Saves the logs and states that may explain a failure. Whatever the verdict, it also stops the user's containers,
+ * unless the cluster is kept. That happens after their state is saved, and before their logs are.
+ */
 async function saveEvidence(
   cell: Cell,
   judgement: Judgement,
@@ -103,6 +109,6 @@ async function saveEvidence(
 
   const { keepEvidence } = await import("../../observation/evidence/keep.js");
   const source = { plan, out: job.out, engineStop, stopContainers };
-  const ofTest = test && { ...test, drill: drill?.result, faults: faultsOf(cell) };
-  return keepEvidence(source, up, ofTest, secrets, (drill ?? upgrade)?.steps, drill?.result?.claims);
+  const withFaults = test && { ...test, drill: drill?.result, faults: faultsOf(cell) };
+  return keepEvidence(source, up, withFaults, secrets, (drill ?? upgrade)?.steps, drill?.result?.claims);
 }

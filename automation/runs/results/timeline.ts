@@ -42,7 +42,7 @@ export class CellTimeline {
   }
 
   /** Returns the timings until now. `seconds` leaves out the wait for the cell's turn. */
-  end(): Pick<CellResult, "started" | "seconds" | "phases" | "events"> {
+  soFar(): Pick<CellResult, "started" | "seconds" | "phases" | "events"> {
     const now = this.clock();
     this.#close(now);
     const waited = this.#spans.reduce(

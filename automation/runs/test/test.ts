@@ -26,6 +26,8 @@ import { serviceProcess } from "./test-service";
 interface TestListener {
   /** Called just before the command starts. */
   readonly onStart: () => void;
+  /** Called as soon as it has ended. */
+  readonly onEnd: () => Promise<void>;
   /** Receives every line as it arrives. */
   readonly onLine: (line: string) => void;
 }
@@ -124,7 +126,7 @@ async function runAndObserve(
   const exit = await runChild({ argv, env, timeout: test.timeout, signal, log, secrets, onLine });
   const end = (await confirm?.(exit)) ?? exit;
 
-  const contact = signal.aborted ? undefined : await contactSoFar?.();
+  const [contact] = await Promise.all([signal.aborted ? undefined : contactSoFar?.(), listener.onEnd()]);
   const reach = (await recording?.reach()) ?? { seen: false, gap: "test.record is false" };
 
   // The filter must know every value that the test sent before any of the test's text is read.

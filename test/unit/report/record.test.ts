@@ -32,7 +32,7 @@ describe("CellTimeline", () => {
       record.progress(phase, "");
     }
     clock.now = 40;
-    const { seconds, phases } = record.end();
+    const { seconds, phases } = record.soFar();
     assert.deepEqual(
       [seconds, phases.map((span) => `${span.phase} ${span.seconds}`)],
       [10, ["create 4", "turn 30", "test 6"]],
@@ -54,7 +54,7 @@ describe("CellTimeline", () => {
       record.progress(phase, text);
     }
     clock.now = 10.25;
-    const { started, seconds, phases, events } = record.end();
+    const { started, seconds, phases, events } = record.soFar();
     assert.equal(started, "2026-01-31T12:00:00.000Z");
     assert.equal(seconds, 10.25);
     assert.deepEqual(
@@ -73,7 +73,7 @@ describe("CellTimeline", () => {
   it("keeps only the first 100 and the last 100 events", () => {
     const record = new CellTimeline(manualClock().read);
     for (let i = 0; i < 1000; i++) record.progress("ready", `news ${i}`);
-    const texts = record.end().events.map(({ text }) => text);
+    const texts = record.soFar().events.map(({ text }) => text);
     assert.equal(texts.length, 200);
     assert.deepEqual(
       [texts[0], texts[99], texts[100], texts[199]],

@@ -8,6 +8,8 @@ export interface Companion {
   start?(): Promise<Failure | undefined> | Promise<void>;
   /** Called at the moment when the test's command starts. */
   onCommand?(): void;
+  /** Observes whatever could change while the test's files are read, and other companions end. */
+  afterCommand?(): Promise<void>;
   /**
    * Ends the work, and returns the facts to add or replace. It is called even if `start` was not, and must not reject.
    * @param facts those of the test, and of the companions that have ended

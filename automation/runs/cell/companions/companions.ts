@@ -48,6 +48,10 @@ export class Companions implements AsyncDisposable {
     for (const companion of this.#all) companion.onCommand?.();
   }
 
+  async afterCommand(): Promise<void> {
+    await Promise.all(this.#all.map(async (companion) => companion.afterCommand?.()));
+  }
+
   async end(ofTest: TestFacts): Promise<Findings> {
     let found: Findings = { ...ofTest, builds: [], warnings: [] };
     for (const companion of this.#all.toReversed()) {

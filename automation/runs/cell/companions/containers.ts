@@ -15,6 +15,7 @@ export function userContainers(cell: Cell, status: TestStatus, drill: CellDrill 
   const { job, plan, signal, recording } = cell;
   let started: StartedTest | undefined;
   let masters: MasterWatch | undefined;
+  let seen: Pick<TestOutcome, "contact" | "otherMasters"> | undefined;
   return {
     async start() {
       started = await startTest(plan, {
@@ -30,13 +31,19 @@ export function userContainers(cell: Cell, status: TestStatus, drill: CellDrill 
       masters = watchOtherMasters(plan);
       return undefined;
     },
+    // A scheduler in a container may have subscribed before the command began, or to a master in another container.
+    async afterCommand() {
+      if (signal.aborted || masters === undefined) return;
+      const contact = await started?.contact?.();
+      seen = { contact, otherMasters: await masters.end(contact !== "framework") };
+    },
     async end(facts) {
-      using start = started;
-      await using watch = masters;
-      // The drill must first undo its fault, which may have stopped a container or a master.
+      using _started = started;
+      await using _masters = masters;
+      // The drill must first undo its fault, which may have stopped a container.
       await drill?.end(facts);
-      if (start === undefined || watch === undefined || signal.aborted) return {};
-      const test = facts.test && (await withTheirContact(facts.test, start, watch));
+      const test = facts.test && { ...facts.test, ...seen, commandContact: facts.test.contact };
+      if (masters === undefined || signal.aborted) return { test };
       const events = readEngineEvents(path.join(job.out, engineEventsFile)).filter(
         ({ at }) => at >= cell.since,
       );
@@ -46,15 +53,4 @@ export function userContainers(cell: Cell, status: TestStatus, drill: CellDrill 
       return test?.code === 0 ? { test, containers, warnings } : { test, warnings };
     },
   };
-}
-
-/** A scheduler in a container may have subscribed before the command began, or to a master in another container. */
-async function withTheirContact(
-  test: TestOutcome,
-  start: StartedTest,
-  watch: MasterWatch,
-): Promise<TestOutcome> {
-  const contact = await start.contact?.();
-  const otherMasters = await watch.end(contact !== "framework");
-  return { ...test, contact, commandContact: test.contact, otherMasters };
 }
