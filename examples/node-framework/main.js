@@ -12,7 +12,7 @@ const { Connection } = require("./connection");
 const { Scheduler } = require("./scheduler");
 
 /**
- * Typical framework mistakes that can be switched on to see a drill catch them. docs/frameworks.md lists which
+ * Typical framework mistakes that can be switched on to see a drill catch them. examples/README.md lists which
  * drill catches each mistake.
  */
 const mistakes = [

@@ -77,6 +77,7 @@ const subjects = {
   "docs/ci.md": ["install"],
   "docs/getting-started.md": ["e2e"],
   "docs/scripts.md": ["e2e"],
+  "docs/walkthrough.md": ["long"],
   "engine/": ci,
   "engine/docker": engines,
   "engine/podman": ["podman"],

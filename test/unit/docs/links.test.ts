@@ -71,6 +71,11 @@ describe("the documentation", () => {
     );
   });
 
+  it("sends users to the contributors' pages only for the method of the benchmarks", () => {
+    const links = onAllPages((text) => text.match(/\]\(contributing\/(?!benchmarks)[^)]+/g) ?? [], userPages);
+    assert.deepEqual(links, []);
+  });
+
   it("links to every page for contributors from CONTRIBUTING.md", () => {
     const text = read("CONTRIBUTING.md");
     assert.deepEqual(

@@ -54,7 +54,10 @@ for (const page of pages) {
     );
 
     const workflows = codeBlocks(text, "yaml").filter((block) => /^jobs:$/m.test(block));
-    const configs = codeBlocks(text, "yaml").filter((block) => !workflows.includes(block));
+    const isPulumiProject = (block: string) => /^runtime: nodejs$/m.test(block);
+    const configs = codeBlocks(text, "yaml").filter(
+      (block) => !workflows.includes(block) && !isPulumiProject(block),
+    );
 
     if (workflows.length > 0) {
       it("shows only the workflow in examples/ci/github.yml", () => {
