@@ -15,6 +15,7 @@ import {
 import type { Namesake } from "./clusters/inventory/sighting";
 import type { UpOutcome } from "./clusters/pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
+import { checkedApiVariable } from "../engine/docker";
 import { expectedFailure } from "../engine/failure";
 import { removeCluster, type RemoveOptions } from "./clusters/removal/remove";
 import { outcomeOf } from "./runs/cell/judge";
@@ -117,5 +118,9 @@ function isRoutine(job: Job, answer: Answers[keyof Answers]): boolean {
 serveJobs({
   work,
   isRoutine,
-  preload: () => Promise.all([import("./runs/cell/run.js"), import("./clusters/change/up.js")]),
+  preload: (cluster) =>
+    Promise.all([
+      import("./runs/cell/run.js"),
+      cluster === "new" ? import("./clusters/change/up.js") : checkedApiVariable(),
+    ]),
 });

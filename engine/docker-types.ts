@@ -10,6 +10,8 @@ export interface DockerContainer {
   /** The image's id. */
   readonly Image: string;
   readonly RestartCount: number;
+  /** The commands of `docker exec` that have not ended. */
+  readonly ExecIDs?: readonly string[] | null;
   readonly State: {
     readonly Status: string;
     readonly ExitCode: number;

@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import type { ClusterSpec, MatrixSpec, TestSpec } from "../../config/spec";
 import { runNotes } from "../../plan/notes";
 import { requireOpenssl } from "../clusters/security/authority";
@@ -53,6 +54,7 @@ export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
   const say = (text: string): void => run.emit({ kind: "images", text });
   const how = { say, signal, refresh: options.refreshImages };
   for (const text of matrix.notes ?? []) note(text);
+  if (options.reuse) run.workers.startAhead(firstCells(run));
   await requireOpenssl(clustersOf(run.cells));
   await buildTest(matrix.test, record.out, { ...how, filter });
   if (matrix.test.build !== undefined) await options.onBuilt?.();
@@ -85,7 +87,10 @@ export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
   const program = options.hostsProgram ?? hostsProgram;
   const pools = await makePools(startable, { matrix: matrix.name, run: id, program, say, signal, giveUp });
   const families = sharingFamilies(cells, options);
+  const recorder = images.recorder && "image" in images.recorder ? images.recorder.image.id : undefined;
+  if (warm !== undefined) warm.recorder = recorder;
   const shared = new SharedClusters({
+    recorder,
     run: id,
     matrix: matrix.name,
     testSeconds: test.timeout,
@@ -125,6 +130,16 @@ async function openWarmClusters(
     onNote: note,
     defersResets: cells.some(({ cell }) => cell.drill !== undefined),
   });
+}
+
+/** Estimates how many cells will start at once, before the engine has been queried. */
+function firstCells({ matrix, cells, options }: Run): number {
+  return Math.min(
+    machineCapacity(options.concurrency).slots,
+    testSlots(matrix.test),
+    clustersOf(cells).length,
+    availableParallelism(),
+  );
 }
 
 function clustersOf(cells: readonly ChosenCell[]): ClusterSpec[] {

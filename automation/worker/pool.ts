@@ -1,13 +1,20 @@
 import { closeSync, openSync } from "node:fs";
-import type { Job, Progress } from "./protocol";
+import type { Job, Preload, Progress } from "./protocol";
 import { type CellLink, type Worker, type WorkerEnd, type WorkerOverrides, WorkerProcess } from "./spawn";
+
+const beforeRun: WorkerProcess[] = [];
+
+/** Starts a worker for the next pool, so that it loads its modules while this process loads its own. */
+export function startFirstWorker(): void {
+  beforeRun.push(spareWorker({}, "warm"));
+}
 
 /**
  * The workers of one run. A cell gets an idle worker if there is one, which has already loaded our modules and Pulumi's
  * SDK, and a new one otherwise. Each worker decides for itself whether it is fit for another cell (serve.ts).
  */
 export class WorkerPool {
-  #idle: WorkerProcess[] = [];
+  #idle = beforeRun.splice(0);
   #busy = 0;
 
   constructor(private readonly overrides: WorkerOverrides = {}) {}
@@ -54,9 +61,12 @@ export class WorkerPool {
   addSpare(waiting: number, slots: number): void {
     const idle = this.#idle.length;
     if (idle >= Math.min(waiting, this.#busy) || idle + this.#busy >= 2 * slots) return;
-    const spare = new WorkerProcess({ ...this.overrides, output: "ignore" });
-    spare.preload();
-    this.#idle.push(spare);
+    this.#idle.push(spareWorker(this.overrides, "new"));
+  }
+
+  /** Starts workers for a run's first cells on warm clusters, which would otherwise wait for them. */
+  startAhead(cells: number): void {
+    while (this.#idle.length < cells) this.#idle.push(spareWorker(this.overrides, "warm"));
   }
 
   /** Ends the workers. Call this once every job has ended. */
@@ -77,4 +87,10 @@ export class WorkerPool {
     this.#idle = this.#idle.filter(({ isIdle }) => isIdle);
     return this.#idle.shift();
   }
+}
+
+function spareWorker(overrides: WorkerOverrides, cluster: Preload["cluster"]): WorkerProcess {
+  const spare = new WorkerProcess({ ...overrides, output: "ignore" });
+  spare.preload(cluster);
+  return spare;
 }

@@ -251,12 +251,13 @@ export interface Assignment {
   readonly log?: string;
 }
 
-export type ToWorker =
-  | Assignment
-  | Abort
-  | FrameworkSeen
-  | { readonly kind: "preload" }
-  | { readonly kind: "turn" };
+/** Asks an idle worker to load the modules for a cell. Only a new cluster needs Pulumi's SDK. */
+export interface Preload {
+  readonly kind: "preload";
+  readonly cluster: "new" | "warm";
+}
+
+export type ToWorker = Assignment | Abort | FrameworkSeen | Preload | { readonly kind: "turn" };
 
 /** The lines that a test printed during one interval. */
 export interface LineBatch {

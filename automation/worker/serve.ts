@@ -14,6 +14,7 @@ import {
   type Judged,
   type JudgedAttempt,
   type Phase,
+  type Preload,
   type Progress,
   runnerDiedReason,
   stackOf,
@@ -48,7 +49,7 @@ export interface Service {
   readonly work: (job: Job, context: JobContext) => Promise<Answer>;
   /** Whether nothing unusual happened to a job that has this answer. */
   readonly isRoutine: (job: Job, answer: Answer) => boolean;
-  readonly preload: () => Promise<unknown>;
+  readonly preload: (cluster: Preload["cluster"]) => Promise<unknown>;
 }
 
 /**
@@ -105,7 +106,7 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
   process.on("message", (message: ToWorker) => {
     if (message.kind === "preload") {
       // If this fails, so does the job's own import, which reports the error.
-      preloaded = preload().catch(() => undefined);
+      preloaded = preload(message.cluster).catch(() => undefined);
       return;
     }
     if (message.kind === "turn" || message.kind === "framework-seen") {

@@ -16,6 +16,7 @@ import {
   type Job,
   type Judged,
   type JudgedAttempt,
+  type Preload,
   type Progress,
   type ToWorker,
 } from "./protocol";
@@ -120,8 +121,8 @@ export class WorkerProcess {
   }
 
   /** Asks it to load the modules that a cell needs. */
-  preload(): void {
-    this.#send({ kind: "preload" });
+  preload(cluster: Preload["cluster"]): void {
+    this.#send({ kind: "preload", cluster });
     this.#keepParentAlive(false);
   }
 

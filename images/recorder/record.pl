@@ -1,6 +1,7 @@
 # Streams one master's TCP packets to standard output, until standard input closes or the master loses its address.
 # Usage: perl record.pl ADDRESS PORT [KEY_ADDRESS NODE_PORT...]    with TLS, also the keys that it sends to KEY_ADDRESS
 #        perl record.pl --filter EXPRESSION    streams whatever tcpdump's expression matches instead
+#        perl record.pl --wait    does nothing, and keeps its container running for captures that `docker exec` starts
 #
 # Each frame is a 32-bit length, a letter and its fields. automation/observation/exchange/capture/capture.ts reads them.
 #   P  seconds, microseconds, an IP packet
@@ -14,6 +15,13 @@ use IPC::Open3;
 use Socket;
 use Symbol;
 
+$SIG{TERM} = $SIG{PIPE} = sub { exit 1 };
+if ($ARGV[0] eq '--wait') {
+  # As the container's first process, it inherits each tcpdump that a capture has killed.
+  $SIG{CHLD} = 'IGNORE';
+  sleep while 1;
+}
+
 my $expression = $ARGV[0] eq '--filter' ? $ARGV[1] : undef;
 my ($address, $port, $key_address, @node_ports) = defined $expression ? ('0.0.0.0', 0) : @ARGV;
 # Matches the addresses and ports of a packet from or to the master.
@@ -21,7 +29,6 @@ my ($master_address, $master_port) = map { quotemeta } inet_aton($address), pack
 my $of_master = qr/$master_address....$master_port..|....$master_address..$master_port/s;
 # Nearly every packet is such a TCP segment without IP options, and matching it costs a third of unpacking it.
 my $usual = qr/\A\x45.{8}\x06..$of_master.{16}/s;
-$SIG{TERM} = sub { exit 1 };
 
 socket(my $marks, PF_INET, SOCK_DGRAM, 0) or die "socket: $!\n";
 bind($marks, pack_sockaddr_in(0, INADDR_LOOPBACK)) or die "bind: $!\n";
@@ -50,6 +57,8 @@ my ($has_header, $accepted, $seen, $gone, %outgoing);
 my (%handshakes, %flows);
 # The tcpdump that takes over at a mark, and what its predecessors have already sent and dropped.
 my ($successor, $latest, $resume_at, $dropped_before) = (undef, '', '', 0);
+# The container may outlive this capture.
+END { kill KILL => grep { $_ } $tcpdump, $successor && $successor->[1] }
 
 until ($gone && $answered == $requested) {
   my $watched = '';

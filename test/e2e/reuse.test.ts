@@ -45,7 +45,7 @@ async function settingsOf(cluster: string | undefined) {
   }));
 }
 
-/** Leaves out the containers that record the exchange, because they belong to the running test and end with it. */
+/** Leaves out the containers that record the exchange, because Pulumi does not create them. */
 async function nodeSettingsOf(cluster: string | undefined) {
   return (await settingsOf(cluster)).filter(
     ({ Config }) => Config.Labels?.["mesos-matrix.role"] !== "recorder",
@@ -154,7 +154,7 @@ describe("a warm cluster with three masters and three ZooKeeper servers @long", 
     project.scratch.file("go", "");
     assert.equal((await run)[0].reused, false);
     await project.reaches(cluster, "ready");
-    assert.deepEqual(await settingsOf(cluster), created);
+    assert.deepEqual(await nodeSettingsOf(cluster), created);
   });
 });
 
@@ -200,7 +200,7 @@ describe("a small warm cluster", function () {
     interrupted.child.kill("SIGINT");
     assert.equal((await interrupted.ended).code, 130);
     await project.reaches(cluster, "ready");
-    assert.deepEqual(await settingsOf(cluster), created);
+    assert.deepEqual(await nodeSettingsOf(cluster), created);
     assert.deepEqual(await marksOn(cluster), []);
     assert.doesNotMatch((await project.cli("gc", "--dry-run", cluster)).stdout, /undone/);
   });

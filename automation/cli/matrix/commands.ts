@@ -94,9 +94,11 @@ export function addMatrixCommands(root: Command, act: Act): void {
     .addOption(out)
     .addOption(json)
     .action((file: string, options: RunCommandOptions) =>
-      act(async (i) =>
-        (await import("./run.js")).runCommand(file, { ...options, ...root.opts<ViewOptions>() }, i),
-      ),
+      act(async (i) => {
+        if (options.reuse === true && options.dryRun !== true)
+          (await import("../../worker/pool.js")).startFirstWorker();
+        return (await import("./run.js")).runCommand(file, { ...options, ...root.opts<ViewOptions>() }, i);
+      }),
     );
   root
     .command("bisect")

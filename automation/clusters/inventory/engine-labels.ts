@@ -78,6 +78,7 @@ export async function leftoversOf(cluster: string, engine?: string, proof?: Proo
 /** The names of all Docker objects that have a cluster's label, grouped by kind. The agents are listed separately. */
 interface ClusterObjects extends Readonly<Record<Leftover["kind"], readonly string[]>> {
   readonly agents: AgentObjects;
+  readonly recorders: readonly string[];
   /** False if another stack uses the name on this engine. The task containers, which have no labels, are then its. */
   readonly hasName: boolean;
 }
@@ -96,6 +97,7 @@ function byKind(all: readonly ClusterObject[], proof: Proof | undefined): Cluste
       ids: agents.filter(({ kind }) => kind === "container").map(({ id }) => id),
       volumes: hasName ? agents.flatMap(({ volume }) => volume ?? []) : [],
     },
+    recorders: own.filter(({ labels }) => labels[LABEL.role] === "recorder").map(({ name }) => name),
     hasName,
   };
 }
@@ -133,6 +135,8 @@ export async function isFullyRunning({
 
 interface LeftoverOptions {
   readonly keepNetwork?: boolean;
+  /** The names of containers and volumes to keep. */
+  readonly spared?: readonly string[];
   readonly proof?: Proof | undefined;
   /** The result of `listObjects`, if the caller has it. Objects that are newer are still removed. */
   readonly listed?: readonly ClusterObject[];
@@ -142,14 +146,18 @@ interface LeftoverOptions {
 export async function removeLeftovers(
   cluster: string,
   engine?: string,
-  { keepNetwork = false, proof, listed }: LeftoverOptions = {},
+  { keepNetwork = false, spared = [], proof, listed }: LeftoverOptions = {},
 ): Promise<string[]> {
-  const own = byKind(listed ?? (await listObjects(cluster, engine)), proof);
+  const all = listed ?? (await listObjects(cluster, engine));
+  const own = byKind(
+    all.filter(({ name }) => !spared.includes(name)),
+    proof,
+  );
   const failures = await cleanAfterAgents(cluster, own.agents, engine);
   await removeByKind(cluster, own, engine, keepNetwork);
   // Retry the remaining objects one by one, to get an error message for each.
   for (const { kind, name } of await leftoversOf(cluster, engine, proof)) {
-    if (kind === "network" && keepNetwork) continue;
+    if ((kind === "network" && keepNetwork) || spared.includes(name)) continue;
     await removeOne(kind, name, engine).catch(async (error: unknown) => {
       const errorText = errorMessage(error);
       const why = kind === "network" ? await networkRemovalFailure(name, errorText, engine) : errorText;
@@ -211,7 +219,11 @@ async function removeByKind(
   // Podman's forced removal sends SIGTERM first, and waits ten seconds for a process that ignores it.
   if (version !== undefined && isPodman(version) && own.container.length > 0)
     await docker(["kill", ...own.container], { engine }).catch(() => undefined);
-  await remove("container", own.container, version !== undefined && hasEndpointCountBug(version));
+  const oneByOne = version !== undefined && hasEndpointCountBug(version);
+  // A recorder has no endpoint in the network, so it need not wait its turn.
+  const alongside = oneByOne ? own.recorders : [];
+  const others = own.container.filter((name) => !alongside.includes(name));
+  await Promise.all([remove("container", others, oneByOne), remove("container", alongside)]);
   if (own.hasName) await remove("container", await taskContainers(cluster, engine));
   await Promise.all([remove("network", keepNetwork ? [] : own.network), remove("volume", own.volume)]);
 }

@@ -49,7 +49,7 @@ export function clustersAmong(objects: readonly ClusterObject[]): LabelledCluste
 
 /** Describes the cluster that these objects belong to. */
 export function describeCluster(objects: readonly ClusterObject[]): LabelledCluster {
-  // Do not count recorder containers, because they exist only while a test runs.
+  // Do not count recorder containers, because they are not part of the plan.
   const made = objects.filter(
     ({ kind, labels }) => kind === "container" && labels[LABEL.role] !== "recorder",
   );

@@ -33,6 +33,10 @@ export interface WarmRecord {
   readonly idleUntil: string;
   /** The ISO time after which a `used` cluster is reset. */
   readonly resetAt?: string;
+  /** The id of the recorder's image, if the last test was recorded. */
+  readonly recorder?: string | undefined;
+  /** Equals `lastUsed` if that test left ZooKeeper's container alone. An earlier release would not clear a flag. */
+  readonly zookeeperUntouched?: string | undefined;
   /** A fingerprint of a `ready` cluster, taken right after its reset. */
   readonly signature?: string;
 }

@@ -56,6 +56,10 @@ export async function saveBlueprint(plan: ClusterPlan, frameworks: number): Prom
   replaceFile(fileOf(plan.cluster), JSON.stringify(blueprint));
 }
 
+export function hasBlueprint(cluster: string): boolean {
+  return existsSync(fileOf(cluster));
+}
+
 export function readBlueprint(cluster: string): Blueprint {
   return JSON.parse(readFileSync(fileOf(cluster), "utf8")) as Blueprint;
 }
@@ -66,7 +70,7 @@ export function readBlueprint(cluster: string): Blueprint {
  * @throws PreconditionError
  */
 export function requireNeverWarm(cluster: string): void {
-  if (!existsSync(fileOf(cluster))) return;
+  if (!hasBlueprint(cluster)) return;
   throw new PreconditionError(
     `${cluster} was created by run --reuse or by a sweep, and such a cluster cannot be changed\ncreate a cluster of your own with mesos-matrix up`,
   );

@@ -1,19 +1,31 @@
+import { LABEL } from "../../../plan/labels";
 import type { ClusterPlan } from "../../../plan/types";
 import { proveReady } from "../../../readiness/prove";
 import { keepApps } from "../change/apps";
 import { detachOthers } from "../removal/attached";
 import { forgetDrills } from "../inventory/fault-log";
 import { localPlan } from "../inventory/deployed";
-import { removeLeftovers } from "../inventory/engine-labels";
+import { listObjects, removeLeftovers, type ClusterObject } from "../inventory/engine-labels";
 import { holdCluster } from "../inventory/holds/hold";
-import { changeWarm } from "../inventory/warm-record";
+import { changeWarm, readWarm, type WarmRecord } from "../inventory/warm-record";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { buildFrom, readBlueprint, type Blueprint } from "./blueprint";
+import { emptyZookeeper, soleZookeeper } from "./empty-zookeeper";
 import { awaitSignature, mountedFiles, signatureFrom, type ClusterSignature } from "./signature";
 import { turnToReset } from "./slots";
+import { findStandby, startStandby } from "./standby-recorders";
 import { secretVariables, uploadArchives } from "./uploads";
 
+/** The facts about a cluster's last test that let a reset save work. */
+export interface LastTest {
+  /** The id of the recorder's image, if the test was recorded. */
+  readonly recorder: string | undefined;
+  readonly isZookeeperUntouched: boolean;
+}
+
 export interface ResetOptions {
+  /** By default, this is read from the cluster's warm record. */
+  readonly last?: LastTest | undefined;
   readonly onProgress: (line: string) => void;
   readonly signal?: AbortSignal;
   /** Takes the signature as soon as the cluster is ready, which gives a leftover scheduler less time to show itself. */
@@ -22,18 +34,26 @@ export interface ResetOptions {
 
 /**
  * Resets a warm cluster to a clean state by removing its tasks, containers and volumes, as `down` does, and
- * creating them again. Only the network and the stack are kept. The caller may already hold the cluster.
+ * creating them again. The network and the stack are kept, and so are a ZooKeeper that can be emptied and an idle
+ * recorder. The caller may already hold the cluster.
  * @returns the key of the leading master
  * @throws if any step fails; the cluster then stays in the state `resetting`, and is never used again
  */
 export async function resetCluster(name: string, options: ResetOptions): Promise<string> {
   using _hold = holdCluster(name, "reset", { nested: true });
+  const record = readWarm(name);
+  const { last = lastTestOf(record) } = options;
   changeWarm(name, { state: "resetting" });
   const plan = localPlan(name);
   if (plan === undefined) throw new Error("its plan is missing");
   const mounted = mountedFiles(plan);
   const blueprint = readBlueprint(name);
-  await replaceContainers(plan, blueprint, options);
+  await replaceContainers(plan, blueprint, last, options);
+  const { recorder: image } = last;
+  const networks = standbyNetworks(plan, blueprint, record !== undefined);
+  // Mesos is starting meanwhile.
+  if (image !== undefined)
+    await Promise.all(networks.map((network) => startStandby({ cluster: name, image, network })));
   // The next test starts the user's containers, so that it sees all that a scheduler among them does.
   const proof = await proveReady(plan.readiness, { ...options, starts: "before-apps" });
   if (!("ready" in proof)) throw new Error(proof.message);
@@ -61,6 +81,7 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
 async function replaceContainers(
   plan: ClusterPlan,
   blueprint: Blueprint,
+  last: LastTest,
   options: ResetOptions,
 ): Promise<void> {
   const name = plan.cluster;
@@ -68,13 +89,51 @@ async function replaceContainers(
 
   endLeftoverProcesses(name);
   using _turn = await turnToReset(options.signal);
-  await detachOthers(name, false, options.onProgress);
-  const left = await removeLeftovers(name, undefined, { keepNetwork: true });
-  if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
+  const spared = await removeUsed(plan, last, options);
   // Discard the journal of injected faults that a killed drill may have left behind. The faults ended with the
   // old containers, so they must not be rolled back in the new ones.
   forgetDrills(name);
 
   options.signal?.throwIfAborted();
-  await buildFrom(blueprint, plan, files, secrets);
+  const containers = plan.containers.filter((one) => !spared.includes(one.name));
+  const volumes = blueprint.volumes.filter(({ Name }) => !spared.includes(Name));
+  await buildFrom({ ...blueprint, volumes }, { ...plan, containers }, files, secrets);
+}
+
+/** Removes all that may hold something of the last test, and returns the names of the other containers and volumes. */
+async function removeUsed(
+  plan: ClusterPlan,
+  last: LastTest,
+  { onProgress }: ResetOptions,
+): Promise<string[]> {
+  const { cluster } = plan;
+  const removeExcept = async (spared: string[], listed: readonly ClusterObject[]): Promise<string[]> => {
+    const left = await removeLeftovers(cluster, undefined, { keepNetwork: true, spared, listed });
+    if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
+    return spared;
+  };
+  const objects = await listObjects(cluster);
+  await detachOthers(cluster, false, onProgress, objects);
+  const standby = last.recorder && (await findStandby({ cluster, image: last.recorder, network: "host" }));
+  const recorders = standby === undefined ? [] : [standby];
+  const server = last.isZookeeperUntouched ? soleZookeeper(plan) : undefined;
+  if (server === undefined) return removeExcept(recorders, objects);
+  const ofServer = objects.filter(({ labels }) => labels[LABEL.role] === server.role).map(({ name }) => name);
+  const spared = await removeExcept([...recorders, ...ofServer], objects);
+  return (await emptyZookeeper(plan, server)) ? spared : removeExcept(recorders, await listObjects(cluster));
+}
+
+/** Decides in which network namespaces recorders wait for the next test. */
+function standbyNetworks({ containers }: ClusterPlan, blueprint: Blueprint, isWarm: boolean): string[] {
+  // Podman, which calls every runtime `oci`, cannot remove a master while another container shares its network.
+  if (Object.values(blueprint.containers).some(({ HostConfig }) => HostConfig.Runtime === "oci")) return [];
+  const masters = containers.filter(({ role }) => role === "master").map(({ name }) => `container:${name}`);
+  // A master's recorder is replaced with it, so a sweep would save no CPU time. Several would take too much memory.
+  return isWarm && masters.length === 1 ? ["host", ...masters] : ["host"];
+}
+
+/** A cluster that is reset while it is `ready` was changed when no test was being watched. */
+function lastTestOf(record: WarmRecord | undefined): LastTest {
+  const isZookeeperUntouched = record?.state === "used" && record.zookeeperUntouched === record.lastUsed;
+  return { recorder: record?.recorder, isZookeeperUntouched };
 }

@@ -8,7 +8,7 @@ import { readRecord } from "../inventory/cluster-record";
 import { localPlan } from "../inventory/deployed";
 import { isBusy, readWarm } from "../inventory/warm-record";
 import { isPrecondition } from "../../../engine/precondition";
-import { resetCluster } from "./reset";
+import { resetCluster, type LastTest } from "./reset";
 import { signatureOf } from "./signature";
 import { hasCurrentContents } from "./uploads";
 
@@ -71,6 +71,7 @@ export async function resetIfCurrent(
   cluster: PreparedCluster,
   seconds: number,
   progress: Progress,
+  last?: LastTest,
 ): Promise<string | undefined> {
   const { plan, ownership } = cluster;
   const { signal, onProgress } = progress;
@@ -80,7 +81,7 @@ export async function resetIfCurrent(
   const say = (line: string): void => onProgress("ready", line);
   say("");
   say(`resetting ${plan.cluster}`);
-  const leader = await resetCluster(plan.cluster, { onProgress: say, signal, signsAtOnce: true });
+  const leader = await resetCluster(plan.cluster, { onProgress: say, signal, signsAtOnce: true, last });
   await readyWithApps(cluster, leader, progress);
   return leader;
 }

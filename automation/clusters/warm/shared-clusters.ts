@@ -9,8 +9,10 @@ import type { Progress } from "../change/prove-again";
 import { readRecord } from "../inventory/cluster-record";
 import { holdCluster, type Hold } from "../inventory/holds/hold";
 import { newOwnership } from "../inventory/ownership";
+import type { LastTest } from "./reset";
 import { resetIfCurrent, type ClusterPlanner } from "./reuse";
 import type { Checkout } from "./warm-clusters";
+import { watchZookeeper } from "./zookeeper-watch";
 
 /** The cells that can use each other's clusters have the same object. */
 export interface Family {
@@ -22,6 +24,8 @@ export interface SharedOptions {
   readonly run: string;
   readonly matrix: string;
   readonly testSeconds: number;
+  /** The id of the recorder's image, if the tests are recorded. */
+  readonly recorder?: string | undefined;
   readonly onNote: (text: string) => void;
   /** Removes a cluster that this process may hold, and describes what is left of it. */
   readonly remove: (name: string) => Promise<readonly string[]>;
@@ -33,6 +37,7 @@ interface Shared {
   readonly change: ClusterChange;
   /** Lasts while the cluster is idle too, so that no other command changes it between two cells. */
   readonly hold: Hold;
+  readonly last?: LastTest;
 }
 
 /**
@@ -50,10 +55,11 @@ export class SharedClusters {
   readonly #removals: Promise<unknown>[] = [];
   readonly #unremoved: string[] = [];
 
-  /** @param reset tests replace it */
+  /** Only tests replace `reset` and `watch`. */
   constructor(
     private readonly options: SharedOptions,
     private readonly reset = resetIfCurrent,
+    private readonly watch = watchZookeeper,
   ) {}
 
   /**
@@ -123,10 +129,10 @@ export class SharedClusters {
   }
 
   /** Returns the key of the leading master, or undefined if the cluster cannot be used again. */
-  async #tryReset({ name, family, change }: Shared, progress: Progress): Promise<string | undefined> {
+  async #tryReset({ name, family, change, last }: Shared, progress: Progress): Promise<string | undefined> {
     const { testSeconds, onNote } = this.options;
     try {
-      return await this.reset(change.after, family.cluster.readyTimeout + testSeconds, progress);
+      return await this.reset(change.after, family.cluster.readyTimeout + testSeconds, progress, last);
     } catch (error) {
       const why = `the reset of ${name} failed: ${failureMessage(error)}`;
       if (!progress.signal.aborted && !this.#unshared.has(family))
@@ -139,12 +145,14 @@ export class SharedClusters {
   #checkedOut(shared: Shared, cell: string, leader: string | undefined): Checkout {
     const { name, change, hold } = shared;
     this.#users.set(name, cell);
+    const endWatch = this.watch(change.after.plan, leader !== undefined);
     const end: Checkout["end"] = ({ kept, warm }) => {
+      const last = { recorder: this.options.recorder, isZookeeperUntouched: endWatch() };
       if (!kept) this.#users.set(name, undefined);
       if (warm === true) {
         // A daemon that has to be spared may restart the scheduler, which would find the next cell at the same address.
         if (endLeftoverProcesses(name).hasSpared) this.#remove(shared);
-        else this.#idle.add(shared);
+        else this.#idle.add({ ...shared, last });
         return;
       }
       hold.release();

@@ -26,6 +26,7 @@ import { takeFailure } from "./failures";
 import { evictionOrder, hasRoomForReset, resetWaits } from "./policy";
 import { removeWarm } from "./remove-warm";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
+import { watchZookeeper } from "./zookeeper-watch";
 
 /** Cells with the same `family` share their warm clusters. */
 type WarmCell = CellSpec & { readonly family?: string };
@@ -64,6 +65,8 @@ const resetDelay = 10;
 export class WarmClusters {
   /** The total memory that running cells and idle clusters may use, in bytes. */
   readonly memory: number;
+  /** The id of the recorder's image, if the tests are recorded. The resets then prepare the next recording. */
+  recorder: string | undefined;
   readonly #folder: string;
   /** The memory use of each checked-out cluster, by cluster name. */
   readonly #running = new Map<string, number>();
@@ -218,7 +221,9 @@ export class WarmClusters {
     this.#running.set(name, cellMemory(cell.cluster));
     this.#used.add(name);
     const idleProcessors = measureIdleProcessors();
+    const endWatch = watchZookeeper(change.after.plan, leader !== undefined);
     const end: Checkout["end"] = (outcome) => {
+      const isUntouched = endWatch();
       if (outcome.kept) forgetWarm(name);
       if (outcome.warm === true) {
         endLeftoverProcesses(name);
@@ -228,7 +233,9 @@ export class WarmClusters {
         const delay = hasRoomForReset(idleProcessors(), this.#all(), now) ? 0 : resetDelay;
         const resetAt = this.options.defersResets === true ? idle : after(now, delay);
         const times = { resetAt, idleUntil: expires < idle ? expires : idle };
-        changeWarm(name, { state: "used", lastUsed: now.toISOString(), ...times });
+        const lastUsed = now.toISOString();
+        const forReset = { recorder: this.recorder, zookeeperUntouched: isUntouched ? lastUsed : undefined };
+        changeWarm(name, { state: "used", lastUsed, ...times, ...forReset });
       }
       // Release the cluster whatever the outcome. This is safe even if the cluster was not left ready for a
       // reset, because no later cell will reuse such a cluster.

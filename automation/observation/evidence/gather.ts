@@ -11,6 +11,7 @@ import { describeStatus, failureReason } from "../../../readiness/observe";
 import { exchangeFile, readExchange } from "../exchange/message";
 import type { EngineStop } from "./facts";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import { emptiedAt } from "../../clusters/warm/empty-zookeeper";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {
   moment,
@@ -175,8 +176,9 @@ async function inspectNode(
     answers.set(`${folder}/${key}.json`, body);
     return parsed(body);
   };
+  const since = container.role === "zookeeper" ? emptiedAt(plan.cluster) : undefined;
   const [log, state, metrics] = await Promise.all([
-    described === undefined ? [] : logOf(name, link, warnings),
+    described === undefined ? [] : logOf(name, link, warnings, since),
     ask("state", "/state"),
     // Query /health first, because Mesos can crash if its metrics are requested before /health responds. See
     // readiness/observe.ts.
@@ -232,9 +234,14 @@ async function pastEventsOn(cluster: string, engine: string, warnings: string[])
   }
 }
 
-async function logOf(container: string, { engine }: HostLink, warnings: string[]): Promise<LogLine[]> {
+async function logOf(
+  container: string,
+  { engine }: HostLink,
+  warnings: string[],
+  since?: string,
+): Promise<LogLine[]> {
   try {
-    const lines = (await timedLines(container, maxLines, engine)).map((line) => {
+    const lines = (await timedLines(container, maxLines, engine, since)).map((line) => {
       const stamp = line.split(" ", 1)[0] ?? "";
       return { at: moment(stamp), text: line.slice(stamp.length + 1) };
     });

@@ -1,5 +1,5 @@
-import { createClient, type Client } from "node-zookeeper-client";
-import { within } from "../../../engine/within";
+import type { Client } from "node-zookeeper-client";
+import { inZookeeper } from "../../../engine/zookeeper-session";
 
 /** Limits on the number of znodes to dump and the bytes per znode. Mesos and its frameworks stay well below both. */
 const maxNodes = 2000;
@@ -10,31 +10,8 @@ const maxBytes = 2000;
  * time, which happens when ZooKeeper has no quorum.
  * @param servers `host:port,host:port`
  */
-export async function zookeeperTree(servers: string, seconds: number): Promise<string[]> {
-  const client = createClient(servers, { sessionTimeout: 10_000, spinDelay: 500, retries: 0 });
-  try {
-    const connected = new Promise<void>((resolve) => client.on("connected", resolve));
-    client.connect();
-    const tree = connected.then(() => walk(client));
-    return await within(tree, seconds, () => {
-      throw new Error(`timed out after ${seconds} s`);
-    });
-  } finally {
-    disconnect(client);
-  }
-}
-
-/**
- * Closes the client and also stops its timer and socket. Otherwise, a client that never connected would keep
- * retrying.
- */
-function disconnect(client: Client): void {
-  const { connectionManager: manager } = client;
-  client.close();
-  setTimeout(() => {
-    clearTimeout(manager.connectTimeoutHandler ?? undefined);
-    manager.socket?.destroy();
-  }, 500);
+export function zookeeperTree(servers: string, seconds: number): Promise<string[]> {
+  return inZookeeper(servers, seconds, walk);
 }
 
 async function walk(client: Client): Promise<string[]> {

@@ -15,6 +15,7 @@ import type { Gap, Message } from "../exchange/message";
 import type { Reach, Recorder, Recording } from "../exchange/recording";
 import { deliver } from "../../clusters/images/deliver";
 import { located } from "../../clusters/inventory/host-addresses";
+import { findStandby } from "../../clusters/warm/standby-recorders";
 
 export interface RecordingOptions extends RecordOptions {
   readonly recorder: Recorder;
@@ -195,6 +196,7 @@ class ClusterRecording implements Recording {
         cluster,
         engine: linkOf(links, host).engine,
         image: images.get(host) ?? "",
+        standbyIn: (network) => findStandby({ cluster, image: recorder.image.id, network }),
       });
       const taps = masters.map((node) => {
         const site = { ...siteOn(node.host), node, tlsArgs: tlsArgs(this.#plan, node.key) };

@@ -81,6 +81,7 @@ describe("a run's shared clusters", () => {
         log.push(`reset ${names.indexOf(spec.name)}`);
         return settle().then(reset);
       },
+      () => () => false,
     );
     const planAs: ClusterPlanner = (name, ownership) => {
       log.push(`planned ${names.push(name) - 1}`);

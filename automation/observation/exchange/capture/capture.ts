@@ -7,6 +7,8 @@ export interface CaptureSite {
   readonly cluster: string;
   readonly engine: string | undefined;
   readonly image: string;
+  /** Finds a container of that image that already waits in a network namespace. */
+  readonly standbyIn?: (network: string) => Promise<string | undefined>;
 }
 
 /** What to capture: a network namespace, as Docker's `--network` names it, and the arguments of record.pl. */
@@ -22,6 +24,8 @@ export interface Mark {
   /** How many connections the namespace had accepted before the capture began. */
   readonly accepted: number;
 }
+
+const entrypoint = ["/usr/bin/perl", "/opt/mesos-matrix/record.pl"];
 
 /** One run of images/recorder/record.pl in a network namespace. The packets exist only in pipes. */
 export class Capture {
@@ -40,22 +44,32 @@ export class Capture {
   dropped = 0;
 
   static async start(site: CaptureSite & CaptureTarget, sink: PacketSink): Promise<Capture> {
-    return new Capture(site, sink, await checkedApiVariable(site.engine));
+    const [env, inside] = await Promise.all([
+      checkedApiVariable(site.engine),
+      site.standbyIn?.(site.network),
+    ]);
+    return new Capture(site, sink, env, inside);
   }
 
-  private constructor(site: CaptureSite & CaptureTarget, sink: PacketSink, env: object) {
+  private constructor(
+    site: CaptureSite & CaptureTarget,
+    sink: PacketSink,
+    env: object,
+    inside: string | undefined,
+  ) {
     const { cluster, engine, image, network } = site;
-    const args = [
+    const container = [
       ...["--network", network],
       // An engine that remaps user ids refuses the host's network without this.
       ...(network === "host" ? ["--userns", "host"] : []),
       ...["--cap-add", "NET_RAW", "--cap-add", "SETUID", "--cap-add", "SETGID"],
-      ...[image, ...site.args],
+      image,
     ];
+    const args = [...(inside === undefined ? container : entrypoint), ...site.args];
     this.#sink = sink;
     this.started = this.#nextMark();
     const onFrames = (frames: readonly Buffer[]): void => this.#read(frames);
-    this.#container = new PipedContainer({ cluster, engine, args, env, onFrames });
+    this.#container = new PipedContainer({ cluster, engine, args, inside, env, onFrames });
     this.ended = this.#container.ended.then(({ failed, why }) => {
       this.#over = true;
       sink.end();

@@ -7,6 +7,8 @@ export interface PipedOptions {
   readonly engine: string | undefined;
   /** Further options of `docker run`, the image and its arguments. */
   readonly args: readonly string[];
+  /** A running container to use instead of a new one. `args` is then only the command. */
+  readonly inside?: string | undefined;
   /** The result of `checkedApiVariable`. */
   readonly env: object;
   /** Receives the frames that one chunk of output has completed, without their lengths. */
@@ -27,14 +29,14 @@ export class PipedContainer {
   /** Resolves when the container has ended, with Docker's account of why. */
   readonly ended: Promise<{ readonly failed: boolean; readonly why: string }>;
 
-  constructor({ cluster, engine, args, env, onFrames }: PipedOptions) {
-    const run = [
+  constructor({ cluster, engine, args, inside, env, onFrames }: PipedOptions) {
+    const create = [
       ...["run", "--rm", "--interactive", "--pull", "never", "--cap-drop", "ALL"],
       // Without this, the engine would write the traffic, and the credentials in it, to its log.
       ...["--log-driver", "none"],
       ...["--label", `${LABEL.cluster}=${cluster}`, "--label", `${LABEL.role}=recorder`],
-      ...args,
     ];
+    const run = [...(inside === undefined ? create : ["exec", "--interactive", inside]), ...args];
     this.#program = startProgram("docker", dockerArgs(run, { engine }), {
       stdio: "pipe",
       env: { ...env },

@@ -1,0 +1,100 @@
+// Starting ZooKeeper's JVM is the slowest part of a reset. If only Mesos has written to the server, the reset deletes
+// Mesos' znodes instead. In any doubt, the server is replaced like every other container.
+import { existsSync, readFileSync } from "node:fs";
+import { connect } from "node:net";
+import * as path from "node:path";
+import { text } from "node:stream/consumers";
+import type { Client, Stat } from "node-zookeeper-client";
+import { isRouted } from "../../../engine/routed";
+import { inZookeeper } from "../../../engine/zookeeper-session";
+import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { replaceFile } from "../../system/replace-file";
+import { stackFolder } from "../pulumi/stack-folder";
+
+const timeoutSeconds = 5;
+
+/** A server is replaced after this many requests, because its heap and its logs grow with them. */
+const maxRequests = 2000;
+
+/** ZooKeeper's error code for a znode that does not exist. */
+const noNode = -101;
+
+/** Returns the ZooKeeper server that a reset may keep. An ensemble is always replaced. */
+export function soleZookeeper({ containers }: ClusterPlan): ContainerPlan | undefined {
+  const servers = containers.filter(({ role }) => role === "zookeeper");
+  return servers.length === 1 ? servers[0] : undefined;
+}
+
+/**
+ * Deletes Mesos' znodes, once the cluster's other containers are gone. Never rejects.
+ * @returns false if the server may hold anything else, and must be replaced
+ */
+export async function emptyZookeeper(plan: ClusterPlan, server: ContainerPlan): Promise<boolean> {
+  const {
+    address,
+    listen: [port = 2181],
+  } = server;
+  try {
+    if (!(await isRouted(address, plan.network?.gateway ?? "")) || !(await isIdle(address, port)))
+      return false;
+    return await inZookeeper(`${address}:${port}`, timeoutSeconds, async (client) => {
+      if (!(await hasOnlyMesos(client))) return false;
+      await removeTree(client, "/mesos");
+      replaceFile(timeFile(plan.cluster), new Date().toISOString());
+      return true;
+    });
+  } catch {
+    return false;
+  }
+}
+
+/** The ISO time at which a reset last emptied a cluster's ZooKeeper. Older lines of its log belong to earlier tests. */
+export function emptiedAt(cluster: string): string | undefined {
+  return existsSync(timeFile(cluster)) ? readFileSync(timeFile(cluster), "utf8") : undefined;
+}
+
+/** A client that is still connected would keep its session and its watches. */
+async function isIdle(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port, signal: AbortSignal.timeout(timeoutSeconds * 1000) });
+  socket.write("srvr");
+  const status = await text(socket);
+  // The one connection is this query.
+  return /^Connections: 1$/m.test(status) && Number(/^Received: (\d+)$/m.exec(status)?.[1]) < maxRequests;
+}
+
+async function hasOnlyMesos(client: Client): Promise<boolean> {
+  const [root, system, quota, mesos] = await Promise.all([
+    read(client, "/"),
+    read(client, "/zookeeper"),
+    read(client, "/zookeeper/quota"),
+    read(client, "/mesos"),
+  ]);
+  if (!root || !system || !quota || !mesos) return false;
+  return (
+    [root, system, quota].every(({ stat }) => stat.version === 0 && stat.aversion === 0) &&
+    // `pzxid` is the transaction that last added or removed a child, so it also shows znodes that are gone again.
+    [system, quota].every(({ stat }) => stat.pzxid.equals(stat.czxid)) &&
+    root.stat.pzxid.equals(mesos.stat.czxid) &&
+    root.children.length === 2
+  );
+}
+
+/** The old masters' sessions may expire meanwhile, which deletes their znodes too. */
+async function removeTree(client: Client, znode: string): Promise<void> {
+  const { children = [] } = (await read(client, znode)) ?? {};
+  await Promise.all(children.map((child) => removeTree(client, `${znode}/${child}`)));
+  await new Promise<void>((resolve, reject) => {
+    client.remove(znode, -1, (error) => (error && error.code !== noNode ? reject(error) : resolve()));
+  });
+}
+
+/** Resolves to undefined if the znode is missing or unreadable. */
+function read(client: Client, znode: string): Promise<{ children: string[]; stat: Stat } | undefined> {
+  return new Promise((resolve) => {
+    client.getChildren(znode, (_, children, stat) => resolve(children && stat && { children, stat }));
+  });
+}
+
+function timeFile(cluster: string): string {
+  return path.join(stackFolder(cluster), "zookeeper-emptied");
+}

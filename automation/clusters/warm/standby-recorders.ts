@@ -1,0 +1,60 @@
+// Starting and removing the containers that record a test takes longer than many tests. So a reset leaves containers
+// of the recorder's image waiting, and the next test runs its captures in them. They capture nothing by themselves, and
+// have the cluster's label, so they are removed with it.
+import { engineRequest } from "../../../engine/docker-api";
+import { inspectContainers } from "../../../engine/docker-queries";
+import type { DockerContainer } from "../../../engine/docker-types";
+import { LABEL } from "../../../plan/labels";
+import { hasBlueprint } from "./blueprint";
+
+/** The place of a capture. */
+export interface Standby {
+  readonly cluster: string;
+  /** The id of the recorder's image. */
+  readonly image: string;
+  /** `host`, or `container:` and the name of a master's container. */
+  readonly network: string;
+}
+
+/** Does nothing if the container exists. Never rejects, because a test can start a container of its own. */
+export async function startStandby(standby: Standby): Promise<void> {
+  const { cluster, image, network } = standby;
+  const name = nameOf(standby);
+  const settings = {
+    Image: image,
+    Cmd: ["--wait"],
+    Labels: { [LABEL.cluster]: cluster, [LABEL.role]: "recorder" },
+    HostConfig: {
+      NetworkMode: network,
+      // An engine that remaps user ids refuses the host's network without this.
+      UsernsMode: network === "host" ? "host" : "",
+      CapDrop: ["ALL"],
+      CapAdd: ["NET_RAW", "SETUID", "SETGID"],
+      ReadonlyRootfs: true,
+      LogConfig: { Type: "none" },
+    },
+  };
+  await engineRequest("POST", `/containers/create?name=${name}`, settings)
+    .then(() => engineRequest("POST", `/containers/${name}/start`, undefined))
+    .catch(() => undefined);
+}
+
+/** Returns the name of the container that waits in this place, unless it is missing, busy or out of date. */
+export async function findStandby(standby: Standby): Promise<string | undefined> {
+  if (!hasBlueprint(standby.cluster)) return undefined;
+  const names = [nameOf(standby), ...standby.network.split(":").slice(1)];
+  const found = await inspectContainers(names);
+  const [own, master] = found;
+  if (own?.State.Status !== "running" || found.length < names.length) return undefined;
+  // A master that has restarted has a new network namespace.
+  const isStale = own.Image !== standby.image || (master !== undefined && startOf(master) > startOf(own));
+  return isStale || (own.ExecIDs ?? []).length > 0 ? undefined : names[0];
+}
+
+function startOf({ State }: DockerContainer): number {
+  return Date.parse(State.StartedAt);
+}
+
+function nameOf({ cluster, network }: Standby): string {
+  return `${cluster}.recorder.${network.replace(`container:${cluster}-`, "")}`;
+}

@@ -1,0 +1,38 @@
+import type { Client } from "node-zookeeper-client";
+import { within } from "./within";
+
+/**
+ * Does some work in a ZooKeeper session. Rejects if it does not finish in time, which happens when there is no quorum.
+ * @param servers `host:port,host:port`
+ */
+export async function inZookeeper<T>(
+  servers: string,
+  seconds: number,
+  work: (client: Client) => Promise<T>,
+): Promise<T> {
+  const { createClient } = await import("node-zookeeper-client");
+  const client = createClient(servers, { sessionTimeout: 10_000, spinDelay: 500, retries: 0 });
+  try {
+    const connected = new Promise<void>((resolve) => client.on("connected", resolve));
+    client.connect();
+    const result = connected.then(() => work(client));
+    return await within(result, seconds, () => {
+      throw new Error(`timed out after ${seconds} s`);
+    });
+  } finally {
+    disconnect(client);
+  }
+}
+
+/**
+ * Closes the client and also stops its timer and socket. Otherwise, a client that never connected would keep
+ * retrying.
+ */
+function disconnect(client: Client): void {
+  const { connectionManager: manager } = client;
+  client.close();
+  setTimeout(() => {
+    clearTimeout(manager.connectTimeoutHandler ?? undefined);
+    manager.socket?.destroy();
+  }, 500);
+}
