@@ -29,7 +29,13 @@ export async function deployedUnlessAbandoned(
     await removeAbandoned(name, caller);
     return readDeployed(name);
   }
-  if (!isToStay || deployed?.ownership === undefined) return deployed;
+  if (isToStay && deployed?.ownership !== undefined) checkMayStay(cluster, owner, caller);
+  return deployed;
+}
+
+/** Refuses a temporary cluster that its command may still remove, and warns of one that expires. */
+function checkMayStay(cluster: KnownCluster, owner: string, caller: Caller): void {
+  const { name } = cluster;
   if (!cluster.kept && !cluster.extended && livenessOf(owner) === "elsewhere") {
     throw new PreconditionError(
       `${name} is the temporary cluster of a command on another machine, or from before a reboot\nchoose another name, or first run: mesos-matrix down ${name}`,
@@ -39,7 +45,6 @@ export async function deployedUnlessAbandoned(
     caller.say(
       `${name} was created as a temporary cluster, and still expires\nto keep it longer: mesos-matrix extend ${name} --ttl 48h`,
     );
-  return deployed;
 }
 
 async function removeAbandoned(name: string, caller: Caller): Promise<void> {

@@ -28,6 +28,7 @@ import { startWorker, withSignalForwarding } from "../worker/spawn";
 import { deployedUnlessAbandoned } from "./abandoned";
 import type { Endpoints } from "../clusters/access/endpoints";
 import type { Caller } from "./caller";
+import type { Ownership } from "../../plan/inputs";
 
 export interface UpRequest {
   /** Where the spec came from, so that `upgrade` can read it again. Undefined for a script's settings. */
@@ -78,11 +79,7 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
   const isToStay = !hasTest || request.keep === true;
   const deployed = await deployedUnlessAbandoned(spec.name, isToStay, caller);
   const existing = deployed?.ownership;
-  if (ttl !== undefined && existing !== undefined && existing.expires === undefined) {
-    throw new PreconditionError(
-      `${spec.name} was created without a ttl, and cannot get one later\nleave out --ttl, or first run: mesos-matrix down ${spec.name}`,
-    );
-  }
+  if (ttl !== undefined) requireExtendable(spec.name, existing);
   // Never remove a cluster that existed before this command.
   const keep = existing !== undefined || request.keep === true;
   const isTemporary = !keep && !isToStay;
@@ -100,12 +97,9 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
 }
 
 /** Applies the change, whatever its dangers, and waits until the cluster is ready. */
-export async function applyUp(
-  { spec, request, change, keep }: PlannedUp,
-  caller: Caller,
-): Promise<AppliedUp> {
+export async function applyUp(planned: PlannedUp, caller: Caller): Promise<AppliedUp> {
   const { signal, say, working } = caller;
-  const { ttl, given } = request;
+  const { spec, request, change, keep } = planned;
   const existing = change.before?.ownership;
   await installPlugins([spec.target.kind], { say, signal });
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
@@ -121,14 +115,9 @@ export async function applyUp(
     ? await checkReady(change.after, caller)
     : await (request.isUpgrade === true ? upgrade(change, apply, caller) : apply(change));
   const prepared = (up.kind === "ready" ? up.moved : undefined) ?? change.after;
-  // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
-  if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan)))
-    changeRecord(spec.name, { given });
-  if (up.kind === "ready" && ttl !== undefined && existing !== undefined) {
-    const expires = await extendCluster(spec.name, after(new Date(), ttl));
-    if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
-  }
-  return { up, prepared, isFresh };
+  const applied = { up, prepared, isFresh };
+  await recordRequest(planned, applied, caller);
+  return applied;
 }
 
 /** Finds the endpoints of a cluster that has just become ready. */
@@ -138,6 +127,27 @@ export function readyEndpoints({ plan }: PreparedCluster, leader: string | undef
 
 export function lostLeader(name: string): Error {
   return new PreconditionError(`${name} lost its leading master right after it became ready\nrun up again`);
+}
+
+function requireExtendable(name: string, existing: Ownership | undefined): void {
+  if (existing === undefined || existing.expires !== undefined) return;
+  throw new PreconditionError(
+    `${name} was created without a ttl, and cannot get one later\nleave out --ttl, or first run: mesos-matrix down ${name}`,
+  );
+}
+
+/** Stores the parts of the request that outlast it: the cluster's file, and an existing cluster's new lifetime. */
+async function recordRequest(
+  { spec, request, change }: PlannedUp,
+  { up, prepared }: AppliedUp,
+  { say }: Caller,
+): Promise<void> {
+  // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
+  if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan)))
+    changeRecord(spec.name, { given: request.given });
+  if (up.kind !== "ready" || request.ttl === undefined || change.before?.ownership === undefined) return;
+  const expires = await extendCluster(spec.name, after(new Date(), request.ttl));
+  if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
 }
 
 /** Checks whether an existing cluster is ready. Used if there are no changes to apply. */

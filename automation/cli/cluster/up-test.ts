@@ -1,6 +1,4 @@
 // Runs the command of `mesos-matrix up -- CMD`.
-import type { PreparedCluster } from "../../../plan/prepared-cluster";
-import type { TestLibmesos } from "../../../plan/test-libmesos";
 import { runChild, shellCode } from "../../system/child-process";
 import { localCommand, withAccess } from "../../clusters/access/access";
 import { guardedFolder } from "../../system/temp-folders";
@@ -9,20 +7,16 @@ import { startTest } from "../../runs/test/test-start";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { noFramework } from "../../report/summary";
 import { rest, say, warn, working } from "../messages";
+import { lostLeader, type AppliedUp, type PlannedUp } from "../../operations/up";
 
-interface CommandTest {
-  readonly command: readonly string[];
+export interface ReadyCluster extends PlannedUp, Omit<AppliedUp, "up"> {
   readonly leader: string | undefined;
-  readonly libmesos: TestLibmesos | undefined;
-  /** Whether this command created the cluster. */
-  readonly isFresh: boolean;
-  readonly noLeader: () => Error;
 }
 
 /** Returns the command's exit code, or why the user's containers did not become healthy. */
 export async function runCommandOn(
-  { plan }: PreparedCluster,
-  { command, leader, libmesos, isFresh, noLeader }: CommandTest,
+  { prepared: { plan }, leader, libmesos, isFresh }: ReadyCluster,
+  command: readonly string[],
   signal: AbortSignal,
 ): Promise<{ readonly code: number } | Exclude<UpOutcome, { kind: "ready" }>> {
   // A container that was running before may be the command's framework, and then no new one registers.
@@ -31,6 +25,7 @@ export async function runCommandOn(
   using test = await startTest(plan, { isFresh, observesContact, signal, say: working }).finally(rest);
   if (test.failure !== undefined) return test.failure;
   using out = guardedFolder("up");
+  const noLeader = (): Error => lostLeader(plan.cluster);
   const options = { out: out.path, leader, libmesos, signal, noLeader, onLost: warn };
   const end = await withAccess(plan, options, (access) =>
     runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),

@@ -3,12 +3,14 @@ import { identityOf } from "../../../plan/identity";
 import { dangerRefusal } from "../../clusters/change/danger-text";
 import { leftoversOf } from "../../clusters/inventory/engine-labels";
 import { holdCluster } from "../../clusters/inventory/holds/hold";
-import { applyUp, lostLeader, planUp, readyEndpoints } from "../../operations/up";
+import { applyUp, planUp, readyEndpoints, type PlannedUp } from "../../operations/up";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 import type { Interruption } from "../interruption";
 import { answer, commandCaller, say, warn, working } from "../messages";
 import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { ReadyCluster } from "./up-test";
 
 export interface UpCommandOptions extends ClusterOptions {
   /** The lifetime in seconds, which overrides the file's `ttl`. */
@@ -30,56 +32,81 @@ export async function upCommand(
   interruption: Interruption,
 ): Promise<number> {
   const spec = clusterOf(given.file, options);
-  const { signal } = interruption;
   const caller = commandCaller(interruption);
   const { image, masters, agents } = options;
   const file = given.file === undefined ? undefined : path.resolve(given.file);
-  const request = { ...options, given: { file, image, masters, agents }, hasTest: given.command.length > 0 };
-  const planned = await planUp(spec, request, caller);
-  const { change, keep, isTemporary, libmesos } = planned;
-  const refusal = options.yes === true ? undefined : dangerRefusal(change);
+  const hasTest = given.command.length > 0;
+  const planned = await planUp(
+    spec,
+    { ...options, given: { file, image, masters, agents }, hasTest },
+    caller,
+  );
+
+  const refusal = options.yes === true ? undefined : dangerRefusal(planned.change);
   if (refusal !== undefined) {
     warn(refusal);
     return 2;
   }
-  using _hold = isTemporary ? holdCluster(spec.name, "test", { work: "up" }) : undefined;
+
+  using _hold = planned.isTemporary ? holdCluster(spec.name, "test", { work: "up" }) : undefined;
   interruption.cleaning = () =>
-    keep ? `${spec.name} stays` : `removing ${spec.name}; Ctrl-C again leaves it as it is`;
+    planned.keep ? `${spec.name} stays` : `removing ${spec.name}; Ctrl-C again leaves it as it is`;
   const { up, prepared, isFresh } = await applyUp(planned, caller);
-  if (up.kind !== "ready") {
-    if (interruption.giveUp.aborted)
-      warn(`${spec.name} was not removed\nremove it with: mesos-matrix down ${spec.name}`);
-    if (signal.aborted) {
-      // Tell the user that the interrupted cluster was removed, but only for a local cluster with no leftovers.
-      const here = spec.target.kind === "local";
-      if (here && !keep && (await leftoversOf(spec.name)).length === 0) say(`${spec.name} is removed`);
-      return 130;
-    }
-    warn(up.message);
-    if (up.kind !== "precondition" && up.kind !== "locked") say(inspectionHint(spec.name, keep));
-    return exitCodes[up.kind];
+  if (up.kind !== "ready") return await reportFailure(up, planned, interruption);
+
+  if (hasTest)
+    return await testAndRemove(
+      given.command,
+      { ...planned, prepared, isFresh, leader: up.leader },
+      interruption,
+    );
+  const endpoints = await readyEndpoints(prepared, up.leader);
+  answer(options, endpoints, readyText(endpoints));
+  return 0;
+}
+
+/** Prints why the cluster did not become ready and whether it still exists, and returns the exit code. */
+async function reportFailure(
+  up: Exclude<UpOutcome, { kind: "ready" }>,
+  { spec: { name, target }, keep }: PlannedUp,
+  { signal, giveUp }: Interruption,
+): Promise<number> {
+  if (giveUp.aborted) warn(`${name} was not removed\nremove it with: mesos-matrix down ${name}`);
+  if (signal.aborted) {
+    // Only the local engine is checked for leftovers, so nothing is claimed about other hosts.
+    if (target.kind === "local" && !keep && (await leftoversOf(name)).length === 0) say(`${name} is removed`);
+    return 130;
   }
-  const noLeader = (): Error => lostLeader(spec.name);
-  if (given.command.length === 0) {
-    const endpoints = await readyEndpoints(prepared, up.leader);
-    answer(options, endpoints, readyText(endpoints));
-    return 0;
-  }
+  warn(up.message);
+  if (up.kind !== "precondition" && up.kind !== "locked") say(inspectionHint(name, keep));
+  return exitCodes[up.kind];
+}
+
+/** Runs the user's command, removes the cluster unless it is to stay, and returns the exit code. */
+async function testAndRemove(
+  command: readonly string[],
+  cluster: ReadyCluster,
+  interruption: Interruption,
+): Promise<number> {
   // An unchanged `up` spends most of its time loading modules, and does not need these.
   const { runCommandOn } = await import("./up-test.js");
   const { keptClusterLines } = await import("../../report/summary.js");
   const { remove } = await import("./down.js");
-  const test = { command: given.command, leader: up.leader, libmesos, isFresh, noLeader };
-  const end = await runCommandOn(prepared, test, signal).catch((error: unknown) => ({ error }));
+  const { spec, request, prepared, keep } = cluster;
+  const { signal } = interruption;
+
+  const end = await runCommandOn(cluster, command, signal).catch((error: unknown) => ({ error }));
   if ("message" in end) warn(end.message);
-  else if (options.keep === true) keptClusterLines(spec.name).forEach(say);
+  else if (request.keep === true) keptClusterLines(spec.name).forEach(say);
+
   if (!keep) working(`removing ${spec.name}`);
-  const removed =
-    keep || (await remove(spec.name, interruption, { identity: identityOf(prepared.ownership) }));
+  const removalFailed =
+    !keep && !(await remove(spec.name, interruption, { identity: identityOf(prepared.ownership) }));
+
   if (signal.aborted) return 130;
   if ("error" in end) throw end.error;
-  if ("code" in end) return end.code === 0 && !removed ? 1 : end.code;
-  if (keep || removed) say(inspectionHint(spec.name, keep));
+  if ("code" in end) return end.code === 0 && removalFailed ? 1 : end.code;
+  if (!removalFailed) say(inspectionHint(spec.name, keep));
   return exitCodes[end.kind];
 }
 

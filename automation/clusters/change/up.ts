@@ -106,7 +106,7 @@ async function applyChange(
     const engine = await selectedEngine();
     // Record a new cluster before its stack exists. If this process is killed, the record tells `gc` whose stack it is.
     if (before === undefined) recordCluster(after, engine);
-    if (before !== undefined) await openBridgesForRefresh(spec.name, recordedHosts(spec.name), plan.hosts);
+    else await openBridgesForRefresh(spec.name, recordedHosts(spec.name), plan.hosts);
     const opened = await open(after, options);
     stack = opened.stack;
     if (before !== undefined && (before.doubts.length > 0 || before.attempted !== undefined))
@@ -133,11 +133,20 @@ async function applyChange(
     return { up: await readyWithApps(after, leader, options), stack };
   } catch (error) {
     if (before === undefined && lostSubnet(errors)) return replanned(change, stack, options);
-    const refusal = isPrecondition(error) ? undefined : refusalOfUpdate(spec.target, errors);
-    if (refusal !== undefined) return { up: { kind: "precondition", message: refusal }, stack };
-    const away = await unreachableHostsOutcome(spec, located(plan), error);
-    return { up: away ?? failure(error, spec.name, errors, reportFile(spec.name)), stack };
+    return { up: await outcomeOfError(error, errors, after), stack };
   }
+}
+
+/** Finds the most specific reason for a failed update. `errors` are those that Pulumi has reported. */
+async function outcomeOfError(
+  error: unknown,
+  errors: readonly string[],
+  { spec, plan }: PreparedCluster,
+): Promise<UpOutcome> {
+  const refusal = isPrecondition(error) ? undefined : refusalOfUpdate(spec.target, errors);
+  if (refusal !== undefined) return { kind: "precondition", message: refusal };
+  const away = await unreachableHostsOutcome(spec, located(plan), error);
+  return away ?? failure(error, spec.name, errors, reportFile(spec.name));
 }
 
 async function replanned(
