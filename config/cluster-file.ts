@@ -20,6 +20,7 @@ import type { ClusterSpec } from "./spec";
 import { isMapping, valueAt, viewAt } from "./problems/document-part";
 import { show } from "./problems/wording";
 import { wrongKind } from "./problems/wrong-kind";
+import { refusalsDespiteFaults } from "./partial-review";
 
 /** The inputs for parsing a cluster file that do not come from the file itself. */
 export interface ClusterFileOptions extends WithCompose {
@@ -68,7 +69,8 @@ export function parseCluster(
     ...conflictingNameFaults(source.value),
     ...ineffectiveOverrides(view.value, overrides),
   ];
-  if (all.length > 0 || input === undefined) throw new ConfigError(source.problems(all));
+  if (all.length > 0 || input === undefined)
+    throw new ConfigError(source.problems([...all, ...refusalsDespiteFaults(view)]));
   const name = overrides.name ?? frame.output?.name ?? input.name ?? nearestName(defaultName);
   const spec = written.complete(buildCluster(input, name));
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];

@@ -44,6 +44,7 @@ import { withComposeFile } from "./compose/expand";
 import type { WithCompose } from "./compose/request";
 import { composeOnDisk } from "./compose/run";
 import { serviceFaults, serviceSettings, withTestService } from "./test-service";
+import { refusalsOfEveryCell } from "./partial-review";
 
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
@@ -113,7 +114,11 @@ export function parseMatrix(
     faults.push(...specs.flatMap((spec) => serviceFaults(service, spec)).slice(0, 1));
   if (faults.length === 0) faults.push(...equivalentValues(axes, specs));
   if (typeof upgradeTo === "string") faults.push(...upgradeFaults(specs, source));
-  if (faults.length > 0 || frame.output === undefined) throw new ConfigError(source.problems(faults));
+  if (faults.length > 0 || frame.output === undefined) {
+    const knowsCells = hasAxes && axisFaults.length + cellFaults.length === 0;
+    if (knowsCells) faults.push(...refusalsOfEveryCell(views.map(({ view }) => view)));
+    throw new ConfigError(source.problems(faults));
+  }
   const settings = testSpec(frame.output.test);
   const { command, build = [] } = settings;
   return {

@@ -10,6 +10,7 @@ import { imageUses, unversionedImageFaults } from "./shared-images";
 import type { ClusterSpec } from "./spec";
 import { mayBeEncrypted, withoutEncrypted } from "./stack/encrypted-values";
 import { readSource } from "./yaml/source";
+import { refusalsDespiteFaults } from "./partial-review";
 
 /** The cluster settings that a Pulumi program passes in, with every Pulumi input resolved. */
 export interface Settings {
@@ -41,7 +42,7 @@ export function parseSettings({ value, secrets, shown, defaultName }: Settings):
   const view = cluster();
   const { input, faults, missing } = checkCluster(view, clusterSchema);
   if (input === undefined || source.faults.length > 0)
-    throw refuse([...source.faults, ...faults, ...missing]);
+    throw refuse([...source.faults, ...faults, ...missing, ...refusalsDespiteFaults(view)]);
   const clear = new Map(secrets.map((path) => [formatPath(path), String(valueAt(value, path))]));
   const spec = view.complete(
     buildCluster(input, input.name ?? defaultName, (path) => clear.get(formatPath(path))),

@@ -20,6 +20,7 @@ import { readSource } from "../yaml/source";
 import type { ClusterSpec } from "../spec";
 import { noCluster, stackKeys } from "./stack-keys";
 import { isMapping, valueAt, viewAt, type View } from "../problems/document-part";
+import { refusalsDespiteFaults } from "../partial-review";
 
 /** The inputs for parsing a stack's config file that do not come from the file itself. */
 export interface StackOptions extends WithCompose {
@@ -56,7 +57,11 @@ export function parseStackConfig(text: string, file: string, options: StackOptio
   const view = expand();
   const { input, faults: wrong, missing } = checkCluster(view, clusterSchema);
   faults.push(...source.faults, ...wrong, ...(sealed.every(mayBeEncrypted) ? missing : []));
-  if (faults.length > 0 || input === undefined) throw new ConfigError(source.problems(faults, 1));
+  if (faults.length > 0 || input === undefined) {
+    // The view lacks the values that must not be encrypted, and the rules would judge their defaults.
+    if (sealed.every(mayBeEncrypted)) faults.push(...refusalsDespiteFaults(view));
+    throw new ConfigError(source.problems(faults, 1));
+  }
 
   const clear = (path: Path): unknown =>
     decrypted === undefined ? STILL_ENCRYPTED : valueAt(decrypted, path);
