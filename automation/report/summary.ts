@@ -1,6 +1,6 @@
 import { count } from "../../plan/changes/wording";
 import { failedClaims, waivers } from "./claims";
-import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
+import type { CellResult, RunReport, TestCase, Verdict, Setup } from "./run-report";
 import { oneLine } from "./text";
 import { warningTexts } from "./warnings";
 
@@ -99,13 +99,30 @@ function simulatorNote(cells: readonly CellResult[]): string[] {
   return length === 0 ? [] : [`${length} of ${counted(cells.length)} ran the simulator, not a real Mesos`];
 }
 
+/** Describes the parts of a cell that are ours, and not Mesos' own. */
+export const partTexts: Readonly<Record<Setup["ownParts"][number], string>> = {
+  simulator: "a simulator in place of Mesos",
+  executors: "the tool's executors, fetcher and launcher in place of Mesos' own",
+  "java-binding": "the tool's Java binding, with the driver of a release",
+  "cgroup-view": "the tool's library that presents cgroup v2 to the agents as v1",
+  marathon: "a simulator in place of Marathon",
+};
+
 function background(cells: readonly CellResult[]): string[] {
   const reused = cells.filter((cell) => cell.reused === true).length;
   const ran = ({ phases, verdict }: CellResult): boolean =>
     phases.some(({ phase }) => phase === (["interrupted", "skipped"].includes(verdict) ? "test" : "ready"));
   const real = cells.some((cell) => cell.simulated) ? 0 : cells.filter(ran).length;
+  // A cause may come from one of our parts, so its reader must know of them. The simulator has a note of its own.
+  const ours = Object.entries(partTexts).flatMap(([part, text]) => {
+    const { length } = cells.filter((cell) => ran(cell) && cell.setup?.ownParts.some((one) => one === part));
+    return length === 0 || part === "simulator"
+      ? []
+      : `${length} of ${counted(cells.length)} ran with ${text}`;
+  });
   return [
     ...(real > 0 ? [`${real} of ${counted(cells.length)} ran a real Mesos`] : []),
+    ...ours,
     ...(reused > 0 ? [`${reused} of ${counted(cells.length)} reused a warm cluster`] : []),
     ...sameCommits(cells),
   ];

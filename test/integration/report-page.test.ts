@@ -38,7 +38,7 @@ describe("report.html with 10,000 messages a cell, in Chromium @long", function 
     await started.disposeAsync();
   });
 
-  for (const width of [1280, 800]) {
+  for (const width of [1280, 800, 360]) {
     it(`links to the lead and opens it by keyboard, at ${width} pixels`, async () => {
       await browser.open(file, width);
       await focus(".difference a");
@@ -49,6 +49,14 @@ describe("report.html with 10,000 messages a cell, in Chromium @long", function 
       assert.equal(await browser.evaluate("document.documentElement.scrollWidth"), width);
     });
   }
+
+  it("shows the lead in full at a phone's width", async () => {
+    await browser.open(file, 360);
+    const isCut = await browser.evaluate<boolean[]>(
+      `[...document.querySelectorAll(".first .label")].map((one) => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight)`,
+    );
+    assert.deepEqual(new Set(isCut), new Set([false]));
+  });
 
   it("unpacks a fold when it is opened, and shows a task's name as text", async () => {
     await browser.open(file, 1280);

@@ -3,7 +3,7 @@ import { groupBy } from "../../system/group-by";
 import { claimCounts, waivers } from "../claims";
 import { findingLabel, tiedFindings } from "../explanation";
 import { ownParts, type Build, type CellResult, type RunReport, type Setup } from "../run-report";
-import { headline, needsReason, sameCommits, standingOf, testsLine } from "../summary";
+import { headline, needsReason, sameCommits, standingOf, testsLine, partTexts } from "../summary";
 import { oneLine } from "../text";
 import { hanging } from "./mail-text";
 
@@ -13,14 +13,6 @@ const longestText = 300;
 const mostChanges = 12;
 /** In a matrix with more cells than this, cells with the same result share an entry. */
 const fewCells = 6;
-
-const partTexts: Readonly<Record<Setup["ownParts"][number], string>> = {
-  simulator: "a simulator in place of Mesos",
-  executors: "the tool's executors, fetcher and launcher in place of Mesos' own",
-  "java-binding": "the tool's Java binding, with the driver of a release",
-  "cgroup-view": "the tool's library that presents cgroup v2 to the agents as v1",
-  marathon: "a simulator in place of Marathon",
-};
 
 /**
  * Renders a reply to a vote's thread: plain text for a mail, which says what was tested and with what result. It does

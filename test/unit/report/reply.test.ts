@@ -5,6 +5,8 @@ import { replyReport } from "../../../automation/report/formats/reply";
 import type { CellResult, Setup } from "../../../automation/report/run-report";
 import { cellResult, runReport } from "./fixtures";
 import { hostileReports, hostileText } from "./hostile";
+import { htmlReport } from "../../../automation/report/formats/html";
+import { markdownReport } from "../../../automation/report/formats/markdown";
 
 const setup: Setup = {
   project: "my-framework",
@@ -33,6 +35,17 @@ function cell(mesos: string, digit: string, change: Partial<CellResult> = {}): C
 const release = cell("1.11.0", "a", { setup: { ...setup, ownParts: ["executors"] } });
 const against = { name: release.name, displayName: release.displayName };
 const flowing = (cells: readonly CellResult[]): string => replyReport(runReport(cells)).replace(/\s+/g, " ");
+
+describe("a run with our executors", () => {
+  it("discloses them in the page and in Markdown too", () => {
+    const phases = [{ phase: "ready", started: "2027-01-01T00:00:00.000Z", seconds: 1 }] as const;
+    const cells = [release, cell("1.8.1", "b")].map((one) => ({ ...one, phases }));
+    for (const format of [htmlReport, markdownReport]) {
+      assert.match(format(runReport(cells)), /1 of 2 cells ran with the tool\S+ executors/);
+      assert.doesNotMatch(format(runReport(cells.slice(1))), /executors/);
+    }
+  });
+});
 
 describe("the reply to a vote", () => {
   it("does not repeat a verdict as its own reason", () => {
