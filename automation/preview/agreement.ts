@@ -2,6 +2,9 @@ import type { Change, ResourceOperation } from "../../plan/changes/types";
 import type { ContainerPlan } from "../../plan/types";
 import type { PulumiOperation } from "./pulumi";
 import { idOf } from "../clusters/inventory/resource-ids";
+import { COMMAND } from "../../plan/logical-names";
+
+const machineType = "gcp:compute/instance:Instance";
 
 /** The result of comparing mesos-matrix's preview with Pulumi's preview. */
 export interface Agreement {
@@ -43,7 +46,7 @@ export function compare(
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
     if (onlyTransportChanged(found, pulumi)) continue;
-    if (circumstances.hasPlannedChanges === true && servesPlan(found, pulumi)) continue;
+    if (circumstances.hasPlannedChanges === true && servesPlan(found, pulumi, ours, circumstances)) continue;
     // An agent that was created anew after an upgrade is cleaned up with another image. The update runs nothing.
     if (found.kind === "tasks" && found.operation === "update" && our === undefined) continue;
     const change = explanation(found, uncertain, circumstances);
@@ -91,13 +94,27 @@ function onlyTransportChanged(found: PulumiOperation, all: readonly PulumiOperat
  * Whether an operation outside the plan only supports a planned change: an upload, a host's script or connection, or a
  * machine that is added or removed with its nodes. The preview lists it, but does not count it as a separate change.
  */
-function servesPlan({ kind, type, operation }: PulumiOperation, all: readonly PulumiOperation[]): boolean {
+function servesPlan(
+  { kind, type, name, operation }: PulumiOperation,
+  all: readonly PulumiOperation[],
+  planned: ReadonlyMap<string, ResourceOperation>,
+  { after }: Circumstances,
+): boolean {
   if (kind !== undefined) return false;
-  if (type.startsWith("command:") || operation === "create" || operation === "delete") return true;
+  const isNewCluster = planned.get(`readiness ${COMMAND.readiness}`)?.operation === "create";
+  if (type.startsWith("command:") || (isNewCluster && operation === "create")) return true;
+  const machines = (how: PulumiOperation["operation"]): string[] =>
+    all.filter((one) => one.type === machineType && one.operation === how).map((one) => one.name);
   // A machine that is replaced gets another address, and so another connection.
-  const isMachine = (token: string): boolean => token === "gcp:compute/instance:Instance";
-  const renewsMachines = all.some((one) => isMachine(one.type) && one.operation === "replace");
-  return renewsMachines && (isMachine(type) || type === "pulumi:providers:docker");
+  if (operation !== "create" && operation !== "delete")
+    return machines("replace").length > 0 && (type === machineType || type === "pulumi:providers:docker");
+  if (type.startsWith("pulumi:providers:")) return true;
+  // A machine's own resources, such as its host key, are named after it.
+  const machine = machines(operation).find((one) => `${name}-`.startsWith(`${one}-`));
+  if (machine === undefined) return false;
+  return operation === "create"
+    ? after.some(({ key, host }) => host === machine && planned.has(`container ${key}`))
+    : [...planned.values()].some((one) => one.kind === "container" && one.operation === "delete");
 }
 
 /** Whether an operation is only a consequence of other operations, and so needs no explanation. */

@@ -3,6 +3,7 @@ import { compare } from "../../../automation/preview/agreement";
 import type { PulumiOperation } from "../../../automation/preview/pulumi";
 import { planCluster } from "../../../plan/cluster";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
+import type { ContainerPlan } from "../../../plan/types";
 
 /**
  * Returns the comparison for a case in which no change was predicted, but Pulumi's preview updates the given
@@ -76,7 +77,9 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
       ] as const
     ).map(([type, name, operation]) => ({ kind: undefined, type, name, operation, properties: [] }));
     const circumstances = { after: [], unknown: [], running: new Map() };
-    const { more } = compare([], found, { ...circumstances, hasPlannedChanges: true });
+    const after = [{ key: "agent-3", host: "h3" } as ContainerPlan];
+    const added = { kind: "container", key: "agent-3", operation: "create" } as const;
+    const { more } = compare([added], found, { ...circumstances, after, hasPlannedChanges: true });
     assert.deepEqual(
       more.map(({ subject }) => subject),
       ["ssh"],
@@ -84,6 +87,28 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
     const alone = compare([], found, circumstances).more;
     assert.equal(alone.length, 4);
     assert.doesNotMatch(JSON.stringify(alone), /command:local/);
+  });
+
+  it("counts a resource that comes or goes for no planned node", () => {
+    const found = (
+      [
+        ["gcp:compute/instance:Instance", "h3", "create"],
+        ["gcp:compute/instance:Instance", "h2", "delete"],
+        ["tls:index/privateKey:PrivateKey", "h2-host-key", "delete"],
+        ["gcp:compute/firewall:Firewall", "web", "create"],
+      ] as const
+    ).map(([type, name, operation]) => ({ kind: undefined, type, name, operation, properties: [] }));
+    const circumstances = { after: [], unknown: [], running: new Map(), hasPlannedChanges: true };
+    const beside = (...planned: Parameters<typeof compare>[0]): string =>
+      compare(planned, found, circumstances)
+        .more.map(({ subject }) => subject)
+        .join();
+    assert.equal(
+      beside({ kind: "container", key: "agent-1", operation: "replace" }),
+      "h3,h2,h2-host-key,web",
+    );
+    assert.equal(beside({ kind: "container", key: "agent-2", operation: "delete" }), "h3,web");
+    assert.equal(beside({ kind: "readiness", key: "ready", operation: "create" }), "h2,h2-host-key");
   });
 
   it("reports a predicted change that Pulumi would not make", () => {
