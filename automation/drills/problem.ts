@@ -48,8 +48,8 @@ export function drillDoubt(result: DrillResult | undefined): string | undefined 
     ([message, claims]) =>
       `the ${claims.length === 1 ? "claim" : "claims"} ${claims.map(({ id }) => id).join(", ")} ${message}`,
   );
-  // A second line is the remedy that gets the evidence, and waiving could hide a bug.
-  if (lines.some((line) => line.includes("\n"))) return lines.join("\n");
+  // Waiving could hide a bug, so it is not suggested if there is a way to get the evidence.
+  if (unverified.some(({ remedy }) => remedy !== undefined)) return lines.join("\n");
   return [...lines, `to accept that, waive ${unverified.length === 1 ? "the claim" : "those claims"}`].join(
     "\n",
   );

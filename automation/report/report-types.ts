@@ -454,6 +454,8 @@ export type Claim = {
   readonly waived?: true | undefined;
   /** Set if the claim applies, but could not be checked. Its outcome is then `skipped`. */
   readonly unverified?: true | undefined;
+  /** How to get an unverified claim checked, if known. The message includes it. */
+  readonly remedy?: string | undefined;
 };
 
 /** The history of the leader, a framework or a task during a drill. */

@@ -168,6 +168,9 @@ const claim = z.strictObject({
     .literal(true)
     .optional()
     .describe("present if it applies, but could not be checked; its outcome is then skipped"),
+  remedy: sentence
+    .optional()
+    .describe("how to get an unverified claim checked, if known; the message includes it"),
 });
 
 const lane = z.strictObject({

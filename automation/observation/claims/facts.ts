@@ -44,7 +44,7 @@ export interface Facts {
 }
 
 /** The result of one recovery check (a claim), either overall or for a single framework or task. */
-export type Finding = Pick<Claim, "outcome" | "message" | "blame" | "unverified">;
+export type Finding = Pick<Claim, "outcome" | "message" | "blame" | "unverified" | "remedy">;
 
 export const passed = (message: string): Finding => ({ outcome: "passed", message });
 export const failed = (message: string): Finding => ({ outcome: "failed", message });
@@ -53,9 +53,10 @@ export const clusterFailed = (message: string): Finding => ({ outcome: "failed",
 /** The claim does not apply, so nothing can be wrong. */
 export const skipped = (message: string): Finding => ({ outcome: "skipped", message });
 /** The claim applies, but the evidence for it is missing. */
-export const notChecked = (why: string): Finding => ({
-  ...skipped(`could not be checked: ${why}`),
+export const notChecked = (why: string, remedy?: string): Finding => ({
+  ...skipped(`could not be checked: ${why}${remedy === undefined ? "" : `\n${remedy}`}`),
   unverified: true,
+  ...(remedy !== undefined && { remedy }),
 });
 
 /**

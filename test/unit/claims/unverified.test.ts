@@ -12,6 +12,8 @@ import { standingOf } from "../../../automation/report/summary";
 import { factsOf, plain, strict } from "../runs/attempt-facts";
 import { cellResult, runReport } from "../report/fixtures";
 import { framework, scene, task } from "./scene";
+import { drillDoubt } from "../../../automation/drills/problem";
+import { notChecked } from "../../../automation/observation/claims/facts";
 
 const name = "agent-restarts";
 const busy = { frameworks: [framework()], tasks: [task("a.1")] };
@@ -42,6 +44,13 @@ describe("a claim that could not be checked", () => {
       judgeAttempt({ ...factsOf(), drill: drillWith({ version: "1.1.3" }) }, plain).reason,
       "the claims subscription, tasks, updates, strays could not be checked: masters before Mesos 1.2 report too little\nto accept that, waive those claims",
     );
+  });
+
+  it("comes with the advice to waive it, unless it has a remedy", () => {
+    const { result } = drillWith({ missing: "docker failed:\nno space left" });
+    assert.match(drillDoubt(result) ?? "", /no space left\nto accept that, waive/);
+    const claims = [{ ...result.claims[0]!, ...notChecked("it came late", "wait longer") }];
+    assert.match(drillDoubt({ ...result, claims }) ?? "", /it came late\nwait longer$/);
   });
 
   it("is not green in any format", () => {

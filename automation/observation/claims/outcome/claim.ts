@@ -92,7 +92,8 @@ export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footpr
   const late = differences.find((one) => !isAllowed(one, facts));
   if (late !== undefined)
     return notChecked(
-      `${late.text}, later than the baselines lasted\nto see whether the fault is to blame, write ${longer} in the drill`,
+      `${late.text}, later than the baselines lasted`,
+      `to see whether the fault is to blame, write ${longer} in the drill`,
     );
   const remarks = Object.entries({
     "allowed by the drill": differences.map(({ text }) => text),
