@@ -1,6 +1,5 @@
 import type * as docker from "@pulumi/docker";
-import { bytes, entriesOf, milliseconds } from "../config/containers/compose-syntax";
-import type { ContainerSettings } from "../config/containers/container-settings";
+import { bytes, entriesOf, milliseconds, hostEntries } from "../config/containers/compose-syntax";
 import { withoutEmpty } from "../config/containers/without-empty";
 import type { ContainerPlan } from "../plan/types";
 
@@ -51,7 +50,7 @@ export function settingsArguments({
     ...{ cpus: s.cpus?.toString(), cpuSet: s.cpuset },
     ...{ cpuShares: s.cpu_shares, cpuQuota: s.cpu_quota, cpuPeriod: s.cpu_period },
     tmpfs: Object.fromEntries(list(s.tmpfs).map((one) => splitAt(one, /:/))),
-    hosts: [...Object.entries(extraHosts).map(([host, ip]) => ({ host, ip })), ...hostsOf(s)],
+    hosts: [...Object.entries(extraHosts).map(([host, ip]) => ({ host, ip })), ...hostEntries(s.extra_hosts)],
     sysctls: Object.fromEntries(entriesOf(s.sysctls).map(([name, value]) => [name, value ?? ""])),
     ulimits: Object.entries(s.ulimits ?? {}).map(([name, limit]) => ({
       name,
@@ -63,11 +62,6 @@ export function settingsArguments({
       return { hostPath, containerPath, permissions };
     }),
   });
-}
-
-function hostsOf({ extra_hosts: written = [] }: ContainerSettings): docker.types.input.ContainerHost[] {
-  const pairs = Array.isArray(written) ? written.map((one) => splitAt(one, /[=:]/)) : Object.entries(written);
-  return pairs.map(([host, ip]) => ({ host, ip: ip.replace(/^\[(.*)\]$/, "$1") }));
 }
 
 function splitAt(text: string, separator: RegExp): [string, string] {

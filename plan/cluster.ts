@@ -1,6 +1,5 @@
 import { hasLeaderAddress } from "../config/leader-address";
 import { LABEL } from "./labels";
-import { createHash } from "node:crypto";
 import type { AgentGroupSpec, ClusterSpec } from "../config/spec";
 import { networkName } from "./network-name";
 import { Addresses } from "./subnet";
@@ -39,6 +38,7 @@ import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from ".
 import { membersProgram } from "./containers/zookeeper-members";
 import { avoidingVarRun } from "./var-run";
 import { planUserContainers } from "./containers/user-containers";
+import { shortDigest } from "../config/short-digest";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */
 export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
@@ -279,7 +279,7 @@ function identity(group: AgentGroupSpec, flags: UserFlags["values"], place: Plac
     ...(flags.domain === undefined ? [] : [flags.domain]),
     ...(tasks === undefined ? [] : [tasks]),
   ]);
-  return createHash("sha256").update(text).digest("hex").slice(0, 8);
+  return shortDigest(text);
 }
 
 function ownershipLabels(cluster: string, ownership: Ownership): Labels {

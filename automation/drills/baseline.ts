@@ -69,7 +69,7 @@ export async function observeBaseline(
   await finish();
   const ended = await observer.footprint(told);
   return {
-    ...stepsIn(await observer.messages(), told),
+    ...stepsIn(observer.seen, told),
     gap: observer.gap(),
     footprints: drilled && ended && { drilled, ended },
   };

@@ -140,8 +140,7 @@ export async function performDrill(
       name,
       when: drill.when,
       message: gate?.gate.message,
-      // The gate cannot tell which connections have gone silent. An answer in the record shows that a call arrived.
-      lost: lostAt(gate, name === "leader-dies" || name === "connection-cut"),
+      lost: lossesAt(gate, name).possible,
       started: released,
       ended: Date.now(),
     };
@@ -166,15 +165,21 @@ export async function performDrill(
 
 function withMoment(result: DrillResult, { name, when }: DrillSpec, open: OpenGate | undefined): DrillResult {
   if (!isAtMessage(when) || open?.gate.message === undefined) return result;
-  // The gate dies with its master, and so does all that it holds.
-  const lost = lostAt(open, name === "leader-dies");
-  return { ...result, moment: faultMoment(when, open.gate.message, lost) };
+  return { ...result, moment: faultMoment(when, open.gate.message, lossesAt(open, name).certain) };
 }
 
-function lostAt(open: OpenGate | undefined, losesAll: boolean): Message[] {
-  return (
-    open?.gate.withheld.flatMap(({ message, link }) => (losesAll || link.isCut === true ? message : [])) ?? []
+/** Returns the held messages that the fault lost. The report shows the certain losses, and a claim allows for all. */
+function lossesAt(
+  open: OpenGate | undefined,
+  name: DrillSpec["name"],
+): Record<"certain" | "possible", Message[]> {
+  const held = open?.gate.withheld ?? [];
+  // The gate dies with its master, and so does all that it holds.
+  const certain = held.flatMap(({ message, link }) =>
+    name === "leader-dies" || link.isCut === true ? message : [],
   );
+  // The gate cannot tell which connections have gone silent. An answer in the record shows that a call arrived.
+  return { certain, possible: name === "connection-cut" ? held.map(({ message }) => message) : certain };
 }
 
 /** Waits for the drill's trigger. Returns the cluster's state at that time, or the reason why it never occurred. */

@@ -29,7 +29,8 @@ export class StepOutcome {
 
   async isPending(): Promise<boolean> {
     if (this.#drill.waive?.includes("outcome") === true) return false;
-    const [step, facts] = await Promise.all([this.#observer.footprint(undefined, this.fault), this.#facts()]);
+    const step = await this.#observer.footprint(undefined, this.fault);
+    const facts = this.#facts();
     return typeof facts !== "string" && (step === undefined || isOutcomePending(facts, step));
   }
 
@@ -39,16 +40,16 @@ export class StepOutcome {
     await finish();
     if (drilled === undefined) return notChecked("no leading master answered GET_STATE");
     const ended = await this.#observer.footprint(drilled.taken, this.fault);
-    const facts = await this.#facts();
+    const facts = this.#facts();
     return typeof facts === "string" ? notChecked(facts) : outcomeClaim(facts, drilled, ended);
   }
 
-  /** Returns the facts, or why some are missing. */
-  async #facts(): Promise<StepFacts | string> {
+  /** Returns the facts as of the latest footprint, or why some are missing. */
+  #facts(): StepFacts | string {
     const [expected, { fault }] = [this.#expected, this];
     if ("unknown" in expected) return expected.unknown;
     if (fault === undefined) return "the fault was not at a message";
-    const messages = await this.#observer.messages();
+    const messages = this.#observer.seen;
     return this.#observer.gap() ?? { ...this.#drill, expected, fault, messages };
   }
 }

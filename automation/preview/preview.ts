@@ -58,6 +58,7 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;
   const stack = request.stack ?? (dirname(resolve(file)) === process.cwd() ? stackOf(file) : undefined);
   let subject = file;
+  let base = baseOf(request, "Cluster");
   try {
     if (stack !== undefined && hasOwnProgram(file)) {
       subject = `stack ${stack}`;
@@ -65,32 +66,39 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
     }
     const text = readConfigText(file);
     const written = await parsed(text, request);
+    base = baseOf(request, written.kind);
     const report =
-      written.kind === "Cluster" && (request.against ?? deployed) === deployed
+      written.kind === "Cluster" && base === deployed
         ? await previewDeployed(withFiles(written.cluster, diskFiles(file), file), request)
-        : await previewEarlier(written, request);
+        : await previewEarlier(written, base, request);
     const annotations = report.cluster === undefined ? [] : annotate(text, file, remarksOf(report.cluster));
     return withFileAnnotations({ ...report, annotations });
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const shown = withoutHiddenValues(error);
     return {
-      ...emptyReport(subject, request.against ?? deployed),
+      ...emptyReport(subject, base),
       problems: shown.problems.map(formatProblem),
       annotations: subject === file ? annotateProblems(shown) : [],
     };
   }
 }
 
+/** A matrix is never deployed, so by default it is compared with the last commit. */
+function baseOf({ against }: PreviewRequest, kind: AnyFile["kind"]): string {
+  return against ?? (kind === "Cluster" ? deployed : "HEAD");
+}
+
 /** The job that previews a pull request lacks the env files that git ignores. Each side checks later that it may. */
-async function parsed(text: string, { file, against, signal }: PreviewRequest): Promise<AnyFile> {
+async function parsed(text: string, request: PreviewRequest): Promise<AnyFile> {
+  const { file, signal } = request;
   try {
     return parseWithoutFiles(text, file);
   } catch (error) {
     if (!(error instanceof MissingFileError)) throw error;
     const side = { tree: diskTree(signal), file: resolve(file), cwd: process.cwd(), top: process.cwd() };
     const written = await parsedAmong(side, text, file, () => Promise.resolve(true));
-    if (written.kind === "Cluster" && (against ?? deployed) === deployed) throw error;
+    if (written.kind === "Cluster" && baseOf(request, written.kind) === deployed) throw error;
     return written;
   }
 }
@@ -125,7 +133,7 @@ async function previewOwnProgram(
   subject: string,
   request: PreviewRequest,
 ): Promise<PreviewReport> {
-  if ((request.against ?? deployed) !== deployed) {
+  if (baseOf(request, "Cluster") !== deployed) {
     const message = "its program declares the clusters, so it can only be compared with what is deployed";
     const cure = `leave out --against; in the GitHub Action, set stack: ${stack}`;
     throw new ConfigError([{ place: { file: subject, line: 0, column: 0 }, path: "", message, cure }]);
@@ -137,9 +145,13 @@ async function previewOwnProgram(
   return { ...emptyReport(subject, deployedLabel), ...(await previewProgram(stack, request)) };
 }
 
-async function previewEarlier(config: AnyFile, request: PreviewRequest): Promise<PreviewReport> {
-  const { file, against = "HEAD", yes, signal } = request;
-  const versions = await readVersions(file, config, against, signal);
+async function previewEarlier(
+  config: AnyFile,
+  base: string,
+  request: PreviewRequest,
+): Promise<PreviewReport> {
+  const { file, yes, signal } = request;
+  const versions = await readVersions(file, config, base, signal);
   const { before, after, doubts, movedFrom, notCompared } = versions;
   const report = {
     ...emptyReport(file, versions.against),

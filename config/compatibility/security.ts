@@ -246,7 +246,8 @@ function realNodes(spec: ClusterSpec): Node[] {
   return nodesOf(spec).filter(({ label }) => !simulated.includes(label));
 }
 
-function hasOnlyTls({ tls, masters }: ClusterSpec): boolean {
+/** Whether the masters refuse connections without TLS. */
+export function hasOnlyTls({ tls, masters }: ClusterSpec): boolean {
   return tls === true || (masters.image.kind !== "simulator" && tlsMode(masters.env) === "only");
 }
 

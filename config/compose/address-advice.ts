@@ -1,5 +1,5 @@
 // Turns a container's stale addresses into warnings, and into the keys that correct them.
-import { entriesOf } from "../containers/compose-syntax";
+import { hostEntries } from "../containers/compose-syntax";
 import { withoutEmpty } from "../containers/without-empty";
 import { stringsOf } from "../problems/scalars";
 import type { ContainerSpec } from "../spec";
@@ -11,8 +11,7 @@ import {
   type StaleAddress,
 } from "./addresses";
 import { isIp, isMachine, serviceAt } from "./service-facts";
-
-type Mapping = Readonly<Record<string, unknown>>;
+import type { Mapping } from "../problems/document-part";
 
 /** Whether the Compose files spell out a text. Anything else may come from the shell or an env file. */
 type IsWritten = (text: string) => boolean;
@@ -126,11 +125,7 @@ function staleVariables(container: ContainerSpec, context: AddressContext, isWri
 
 /** An entry in /etc/hosts hides the name that the network gives a node or a container. */
 function staleHosts({ settings }: ContainerSpec, { all }: AddressContext, isWritten: IsWritten): Setting {
-  const entries = entriesOf(settings?.extra_hosts).map((entry) =>
-    stringsOf(entry)
-      .join("=")
-      .split(/[=:](.*)/, 2),
-  );
+  const entries = hostEntries(settings?.extra_hosts).map(({ host, ip }) => [host, ip]);
   const isStale = ([name = "", ip = ""]: string[]): boolean =>
     serviceAt(ip, all) !== undefined || serviceAt(name, all)?.role !== undefined;
   const isResolved = (name: string): boolean =>

@@ -1,10 +1,8 @@
 // Converts Compose's first file format, which has the services at the top level, and which Compose 2 no longer reads.
 // Source: docker/docs, compose-file/compose-versioning.md, "Version 1 to 2.x".
 import { resolve } from "node:path";
-import { isMapping, valueAt } from "../problems/document-part";
+import { isMapping, valueAt, type Mapping } from "../problems/document-part";
 import { mapScalars, stringsOf } from "../problems/scalars";
-
-type Mapping = Readonly<Record<string, unknown>>;
 
 const currentKey = /^(?:services|version|name|include|networks|volumes|secrets|configs|models)$/;
 

@@ -4,8 +4,7 @@ import { flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { flagStatus } from "../../mesos/flags/flag-history";
 import { withoutEmpty } from "../containers/without-empty";
 import type { ServiceWithRole } from "./roles";
-
-type Mapping = Readonly<Record<string, unknown>>;
+import type { Mapping } from "../problems/document-part";
 
 export interface NodeSettings {
   /** The cluster's `zookeeper`, `masters` and `agents`, as far as the file has them. */

@@ -4,10 +4,8 @@ import { containerSchema } from "../containers/container-schema";
 import { dependenciesOf, portsOf } from "../containers/containers";
 import { withoutEmpty } from "../containers/without-empty";
 import { hasDockerSocket } from "../mounted-paths";
-import { isMapping, valueAt } from "../problems/document-part";
+import { isMapping, valueAt, type Mapping } from "../problems/document-part";
 import { stringsOf } from "../problems/scalars";
-
-type Mapping = Readonly<Record<string, unknown>>;
 
 /** Merges variables by name, volumes by target, and other mappings by key. Null unsets a key or an entry. */
 export function overridden(service: Mapping, own: unknown): unknown {

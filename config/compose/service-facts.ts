@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { valueAt } from "../problems/document-part";
 import { stringsOf } from "../problems/scalars";
-import { splitCommand } from "../containers/compose-syntax";
+import { splitCommand, hostEntries } from "../containers/compose-syntax";
 import { unescaped } from "../containers/variables";
 import { mappingAt } from "./file-text";
 
@@ -34,15 +34,15 @@ export function serviceFacts(model: unknown, read: (path: string) => string = ()
   const links = Object.values(services)
     .flatMap((one) => stringsOf(valueAt(one, ["links"])))
     .map((link) => link.split(":"));
-  const hosts = Object.values(services)
-    .flatMap((one) => stringsOf(valueAt(one, ["extra_hosts"])))
-    .map((entry) => entry.split(/[=:]/));
+  const hosts = Object.values(services).flatMap((one) =>
+    hostEntries(stringsOf(valueAt(one, ["extra_hosts"]))),
+  );
   return Object.keys(services).map((service) => {
     const keys = mappingAt(services, service);
     const onNetworks = (key: string): string[] =>
       Object.values(mappingAt(keys, "networks")).flatMap((one) => stringsOf(valueAt(one, [key])));
     const linked = links.flatMap(([target, alias]) => (target === service ? alias : undefined));
-    const byIp = hosts.map(([name, ip = ""]) => onNetworks("ipv4_address").includes(ip) && name);
+    const byIp = hosts.map(({ host, ip }) => onNetworks("ipv4_address").includes(ip) && host);
     const names = stringsOf([
       service,
       keys.container_name,

@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { withKnownKeys } from "../containers/ignored-keys";
 import { isServiceHost, usableName } from "../containers/names";
 import { unescaped, variablesIn } from "../containers/variables";
-import { isMapping, valueAt } from "../problems/document-part";
+import { isMapping, valueAt, type Mapping } from "../problems/document-part";
 import type { Finding, Path } from "../problems/fault";
 import { mapScalars } from "../problems/scalars";
 import { show } from "../problems/wording";
@@ -11,8 +11,6 @@ import type { ContainerMount, ContainerSpec } from "../spec";
 import { assignmentsIn, mappingAt, mountSourcesIn } from "./file-text";
 import type { ComposeProject } from "./request";
 import type { Selection } from "./selection";
-
-type Mapping = Readonly<Record<string, unknown>>;
 
 export interface Service {
   /** Its name in the Compose file. */

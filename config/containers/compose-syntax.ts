@@ -93,3 +93,13 @@ export function entriesOf<T>(
     return at < 0 ? [line, null] : [line.slice(0, at), line.slice(at + 1)];
   });
 }
+
+/** Reads `extra_hosts`: a mapping, or a list of `name=address` or `name:address`. An IPv6 address may be in brackets. */
+export function hostEntries(
+  written: Readonly<Record<string, string>> | readonly string[] = [],
+): { host: string; ip: string }[] {
+  return entriesOf(written).map(([name, value]) => {
+    const [host = "", ip = ""] = value === null ? name.split(/:(.*)/) : [name, value];
+    return { host, ip: ip.replace(/^\[(.*)\]$/, "$1") };
+  });
+}

@@ -1,9 +1,9 @@
-import { createHash } from "node:crypto";
 import { join, posix } from "node:path";
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 import type { ContainerMount, ContainerSpec, MountSpec } from "../spec";
 import { withoutEmpty } from "./without-empty";
+import { shortDigest } from "../short-digest";
 
 /**
  * Decides how each mount from a Compose file gets into its container.
@@ -27,7 +27,7 @@ export function withPlacedMounts(
 
 /** The name of a volume that the user has not named. */
 export function volumeNameAt(container: string, target: string): string {
-  return `${container}-${createHash("sha256").update(target).digest("hex").slice(0, 8)}`;
+  return `${container}-${shortDigest(target)}`;
 }
 
 /** @param volumes the volume that stands in for each missing folder */

@@ -1,9 +1,7 @@
 import type { Path } from "../problems/fault";
-import { isMapping } from "../problems/document-part";
+import { isMapping, type Mapping } from "../problems/document-part";
 import type { JsonObject } from "../spec";
 import { withTypedValues } from "./app-values";
-
-type Mapping = Readonly<Record<string, unknown>>;
 
 /** An app or group, with its path inside the entry that contains it. */
 export interface WrittenApp {

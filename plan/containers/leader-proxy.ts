@@ -1,6 +1,6 @@
 import { leaderAddressUse, leaderName } from "../../config/leader-address";
 import type { ClusterSpec } from "../../config/spec";
-import { requiresClientCertificates, tlsMode } from "../../mesos/flags/ssl";
+import { requiresClientCertificates } from "../../mesos/flags/ssl";
 import { nodeKey } from "../addresses-and-ports";
 import { imageOf } from "../inputs";
 import { ownServerName, ownUserAgent } from "../own-requests";
@@ -9,19 +9,22 @@ import { common, type Planned, published, type ServiceContext } from "./containe
 import { leaderStatusPath } from "./leader-status";
 import { withCertificate } from "./security";
 import { certificateFile, keyFile } from "./tls-settings";
+import { hasOnlyTls } from "../../config/compatibility/security";
 
 const settingsFile = "/etc/mesos-matrix/leader-proxy.json";
 
 /** Plans the proxy that passes each connection to the leading master. Its key is its name on the network. */
 export function planLeaderProxy(spec: ClusterSpec, around: ServiceContext): Planned {
   const place = around.places.leaderProxy();
-  const { env, image } = spec.masters;
-  const hasTls = spec.tls === true || (image.kind !== "simulator" && tlsMode(env) === "only");
-  const needsCertificate = spec.tls === true && requiresClientCertificates(env);
+  const needsCertificate = spec.tls === true && requiresClientCertificates(spec.masters.env);
   // The proxy reads these settings in `images/leader/proxy/settings.ts`.
   const settings = {
     ...{ address: place.address, port: place.ports[0], zookeeper: around.zookeeper.split("/")[2] },
-    tls: hasTls ? (needsCertificate ? { certificate: certificateFile, key: keyFile } : {}) : undefined,
+    tls: hasOnlyTls(spec)
+      ? needsCertificate
+        ? { certificate: certificateFile, key: keyFile }
+        : {}
+      : undefined,
     ...{ userAgent: ownUserAgent, serverName: ownServerName, statusPath: leaderStatusPath },
   };
   const container: ContainerPlan = {
@@ -59,11 +62,15 @@ export function leaderProxyOf({ containers }: Pick<ClusterPlan, "containers">): 
 }
 
 /**
+ * Decides whether the cluster gets the proxy, and writes that into the spec for all later steps.
+ *
  * An earlier release ignored the name in a container or an app. Such a cluster stays without the proxy until the user
  * asks for it, because masters with TLS would be replaced for the sake of their certificates.
  */
-export function keepingWithoutLeader(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
-  if (deployed === undefined || leaderProxyOf(deployed) || leaderAddressUse(spec) !== "implied") return spec;
+export function withLeaderDecided(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
+  const use = leaderAddressUse(spec);
+  if (use !== "implied" || deployed === undefined || leaderProxyOf(deployed))
+    return { ...spec, leaderAddress: use !== undefined };
   const hadName = JSON.stringify([deployed.containers, deployed.apps]).includes(leaderName);
-  return hadName ? { ...spec, leaderAddress: false } : spec;
+  return { ...spec, leaderAddress: !hadName };
 }

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import type { ClusterSpec, JsonObject, MesosDnsSpec } from "../../config/spec";
 import { requiresClientCertificates } from "../../mesos/flags/ssl";
 import { mesosDnsImages, mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
@@ -8,6 +7,7 @@ import { common, type Planned, published, type ServiceContext } from "./containe
 import { authorityUpload, withCertificate } from "./security";
 import { authorityFile, certificateFile, keyFile } from "./tls-settings";
 import { credentialOf, generatedUpload } from "../generated";
+import { shortDigest } from "../../config/short-digest";
 
 /** The config file's path. Mesos-DNS images look for the file in their working directory. */
 const configFile = "/config.json";
@@ -45,7 +45,8 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
       mounts: [],
       uploads: [
         spec.authentication === true
-          ? generatedUpload(configFile, `config of Mesos-DNS ${digest(config)}`, {
+          ? // Plans are compared by the names of their secrets, so the name has to change with the template.
+            generatedUpload(configFile, `config of Mesos-DNS ${shortDigest(config)}`, {
               kind: "text",
               template: config,
             })
@@ -98,11 +99,6 @@ function mesosDnsConfig(
   };
   const ours = Object.entries(wanted).filter(([key]) => knows(key));
   return { ...Object.fromEntries(ours), ...dns.config };
-}
-
-/** Plans are compared by the names of their secrets, so the name has to change with the template. */
-function digest(template: string): string {
-  return createHash("sha256").update(template).digest("hex").slice(0, 8);
 }
 
 /** Returns the Mesos-DNS entrypoint. It is empty for a custom image, which defines its own entrypoint. */

@@ -1,5 +1,4 @@
 import { hasLeaderAddress } from "../../config/leader-address";
-import { createHash } from "node:crypto";
 import { hasPrivateValue } from "../../config/compose/private-values";
 import {
   addressVariables,
@@ -21,6 +20,7 @@ import { avoidingVarRun } from "../var-run";
 import { common, readinessNode, type Labels } from "./container";
 import { withTls } from "./security";
 import { authorityFile } from "./tls-settings";
+import { shortDigest } from "../../config/short-digest";
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -210,7 +210,7 @@ function environmentOf(
     uploads.push(
       text === undefined
         ? { path, secret: secretVariableName(name, variable) }
-        : generatedUpload(path, `variable ${digest(text)}`, { kind: "text", template: text }),
+        : generatedUpload(path, `variable ${shortDigest(text)}`, { kind: "text", template: text }),
     );
   }
   return { env: plain, ...(uploads.length === 0 ? {} : { secretEnv }), uploads };
@@ -233,10 +233,6 @@ function filesOf(
 /** A volume without a name gets one, because only a volume that we create has our labels. */
 function volumeKey(container: string, { name, target }: ContainerSpec["volumes"][number]): string {
   return `volume-${name ?? volumeNameAt(container, target)}`;
-}
-
-function digest(text: string): string {
-  return createHash("sha256").update(text).digest("hex").slice(0, 8);
 }
 
 function userNode(

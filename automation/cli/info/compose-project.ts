@@ -16,8 +16,7 @@ import type { ClusterSpec } from "../../../config/spec";
 import { yamlLines } from "../../../config/yaml/flow-text";
 import { newestRelease } from "../../../mesos/versions";
 import { Project } from "./build-tools/project";
-
-type Mapping = Readonly<Record<string, unknown>>;
+import type { Mapping } from "../../../config/problems/document-part";
 
 /** A Compose file that starts a Mesos of its own. */
 export interface FoundCompose {

@@ -9,7 +9,7 @@ import { dangersOf } from "../../../plan/changes/dangers";
 import { same } from "../../../plan/changes/same";
 import { type HeldBack, holdingBack, stagesOf } from "../../../plan/changes/stages";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
-import { keepingWithoutLeader } from "../../../plan/containers/leader-proxy";
+import { withLeaderDecided } from "../../../plan/containers/leader-proxy";
 import { keepingWithoutNames } from "../../../plan/containers/node-names";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
@@ -73,7 +73,7 @@ export function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise
 
 async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
   const { deployed: before, refresh = false, fixedPorts, say, signal } = options;
-  const spec = keepingWithoutLeader(keepingWithoutNames(wanted, before?.plan), before?.plan);
+  const spec = withLeaderDecided(keepingWithoutNames(wanted, before?.plan), before?.plan);
   const { identity = options.ownership, proof: known = { identities: [] } } = options.stored ?? before ?? {};
   const ownership = withIdentity(options.ownership, identity);
   const proof = proofWith(known, ownership);

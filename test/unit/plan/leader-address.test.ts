@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../config/spec";
 import { leaderAmong } from "../../../images/leader/proxy/election";
 import { planCluster } from "../../../plan/cluster";
-import { keepingWithoutLeader, leaderProxyOf } from "../../../plan/containers/leader-proxy";
+import { withLeaderDecided, leaderProxyOf } from "../../../plan/containers/leader-proxy";
 import type { ClusterPlan } from "../../../plan/types";
 import { cluster, clusterFile, matrix, matrixFile } from "../config/problems";
 import { image, planInputs } from "../fixtures";
@@ -62,7 +62,7 @@ describe("the address of the leading master", () => {
   it("is not added to a cluster that had the name before it meant anything", () => {
     const spec = specOf(uses("leader.mesos:5050"));
     const earlier = planOf(specOf(`leaderAddress: false\n${uses("leader.mesos:5050")}`));
-    const after = (deployed: ClusterPlan): unknown => hasLeaderAddress(keepingWithoutLeader(spec, deployed));
+    const after = (deployed: ClusterPlan): unknown => hasLeaderAddress(withLeaderDecided(spec, deployed));
     assert.deepEqual(
       [after(earlier), after(planOf(spec)), after(planOf(specOf(uses("x"))))],
       [false, true, true],

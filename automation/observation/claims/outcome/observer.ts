@@ -11,6 +11,8 @@ import { type Footprint, footprintOf } from "./footprint";
 export interface Observer extends Disposable {
   /** The calls and events of the test's frameworks so far, and the answers to KILL. No secrets are hidden in them. */
   readonly messages: () => Promise<readonly Message[]>;
+  /** The same without waiting for the recorder, which is enough right after a footprint. */
+  readonly seen: readonly Message[];
   /** Why the record is incomplete, if it is. */
   readonly gap: () => string | undefined;
   /**
@@ -29,11 +31,13 @@ export function observerOf(recording: Recording, plan: ReadinessPlan, signal: Ab
   const messages = (): Promise<Message[]> => recording.catchUp().then(() => all);
   return {
     messages,
+    seen: all,
     gap: () => recording.gaps.find(({ minor }) => minor !== true)?.text,
     footprint: async (drilled, fault) => {
       const taken = Date.now();
       const { value: state } = await withHosts(plan.hosts, (links) => leaderState(plan, links, signal));
-      return state && footprintOf(await messages(), state, taken, drilled, fault);
+      await recording.catchUp();
+      return state && footprintOf(all, state, taken, drilled, fault);
     },
     [Symbol.dispose]: () => listening[Symbol.dispose](),
   };
