@@ -13,9 +13,11 @@ export const features = {
   authentication: ["off", "on"],
   tasks: ["command", "docker"],
   container: ["none", "database", "scheduler"],
+  /** With `compose`, the containers are in a Compose file, beside a Mesos that our nodes replace. */
+  containersIn: ["config", "compose"],
   /** The declared secret. A weak one is also a part of the task's id. */
   secret: ["random", "weak"],
-  testRunsIn: ["host", "image"],
+  testRunsIn: ["host", "image", "service"],
   disturbance: ["none", "leader-dies", "agent-restarts", "sweep", "upgrade"],
   /** How the test ends, after it has used all other features. A flaky test fails once, and gets `--retry 1`. */
   ending: ["passes", "fails", "flaky", "interrupted"],
@@ -36,7 +38,7 @@ export const refused: readonly Values[] = [{ disturbance: ["leader-dies"], maste
 /** The pairs that cannot be written, because only a matrix has the key or the option. */
 const unavailable: readonly Values[] = [
   { command: single, secret: ["weak"] },
-  { command: single, testRunsIn: ["image"] },
+  { command: single, testRunsIn: ["image", "service"] },
   { command: single, disturbance: ["sweep", "upgrade"] },
   { command: single, ending: ["flaky"] },
   { command: single, strict: ["on"] },
@@ -44,9 +46,14 @@ const unavailable: readonly Values[] = [
   { command: ["lend"], keep: ["always"] },
 ];
 
+/** The test must pass in a sweep's baselines, but a service's MESOS_MATRIX_CELL does not tell it that it is in one. */
+const untestable: readonly Values[] = [
+  { testRunsIn: ["service"], disturbance: ["sweep"], ending: ["fails", "flaky", "interrupted"] },
+];
+
 const model: Model = {
   features,
-  allows: (choice) => ![...refused, ...unavailable].some((pair) => contains(choice, pair)),
+  allows: (choice) => ![...refused, ...unavailable, ...untestable].some((pair) => contains(choice, pair)),
 };
 
 export const isMatrix = ({ command }: Configuration): boolean => !single.some((one) => one === command);

@@ -40,6 +40,7 @@ export function matrixText(chosen: Configuration): string {
     test: {
       ...{ timeout: "8m", junit: "junit.xml", env: declared },
       ...(chosen.testRunsIn === "image" && { image: localBase }),
+      ...(chosen.testRunsIn === "service" && { service: "sut" }),
       ...(drill !== undefined && { drill: { name: drill, when: isSweep ? "every" : "task" } }),
       ...(upgrade !== undefined && { upgrade: { to: upgrade, after: "10s" } }),
     },
@@ -57,14 +58,27 @@ export function runOptions(chosen: Configuration): string[] {
   ];
 }
 
-function clusterOf({
-  mesos,
-  masters,
-  tls,
-  authentication,
-  tasks,
-  container,
-}: Configuration): Record<string, unknown> {
+/** A Compose file as Mesos projects have them. Its framework knows the master by the name of that service. */
+export function composeText(chosen: Configuration): string {
+  const zk = "zk://zk:2181/mesos";
+  const services = {
+    zk: { image: "zookeeper:3.4" },
+    "mesos-master": {
+      image: "mesosphere/mesos-master:1.7.1",
+      environment: { MESOS_ZK: zk, MESOS_QUORUM: "1" },
+    },
+    "mesos-agent": {
+      image: "mesosphere/mesos-slave:1.7.1",
+      privileged: true,
+      environment: { MESOS_MASTER: zk },
+    },
+    ...servicesOf(chosen, { environment: { MASTER: "mesos-master:5050" }, depends_on: ["mesos-master"] }),
+  };
+  return JSON.stringify({ services });
+}
+
+function clusterOf(chosen: Configuration): Record<string, unknown> {
+  const { mesos, masters, tls, authentication, tasks, container, containersIn } = chosen;
   const agent = {
     resources: "cpus:1;mem:512",
     // On a busy machine, an executor needs more than Mesos' two seconds to find its restarted agent.
@@ -72,19 +86,28 @@ function clusterOf({
     ...(mesos === "mixed" && { version: "1.4.3" }),
     ...(tasks === "docker" && { containerizers: "docker,mesos" }),
   };
-  const service = {
-    image: localBase,
-    command: ["/node", "/app/service.js"],
-    volumes: ["./node:/node", "./app:/app"],
-    environment: declared,
-    ports: ["8080"],
-    healthcheck: { test: ["CMD", "bash", "-c", ": </dev/tcp/127.0.0.1/8080"] },
-  };
+  const containers =
+    containersIn === "config"
+      ? servicesOf(chosen, { environment: declared })
+      : { file: "compose.yaml", ...(container !== "none" && { [container]: { environment: declared } }) };
   return {
     ...{ tls: tls === "on", authentication: authentication === "on" },
     ...{ timings: "default", readyTimeout: "4m" },
     masters: { count: Number(masters), flags: patient },
     agents: [agent],
-    ...(container !== "none" && { containers: { [container]: service } }),
+    ...(Object.keys(containers).length > 0 && { containers }),
   };
+}
+
+function servicesOf({ container, testRunsIn }: Configuration, common: object): object {
+  const service = {
+    image: localBase,
+    command: ["/node", "/app/service.js"],
+    volumes: ["./node:/node", "./app:/app"],
+    ...common,
+    ports: ["8080"],
+    healthcheck: { test: ["CMD", "bash", "-c", ": </dev/tcp/127.0.0.1/8080"] },
+  };
+  const sut = { image: localBase, working_dir: "/project", volumes: [".:/project:rw"], ...common };
+  return { ...(container !== "none" && { [container]: service }), ...(testRunsIn === "service" && { sut }) };
 }

@@ -79,6 +79,11 @@ function checkCell(chosen: Configuration, cell: CellResult, read: (name: string)
     ],
     "quotes the test's failure": [cell.reason.includes("failing on purpose"), chosen.ending !== "passes"],
     contact: [cell.contact, "framework"],
+    service: [cell.setup?.service, chosen.testRunsIn === "service" ? "sut" : undefined],
+    "other containers": [
+      (cell.setup?.containers ?? []).filter((name) => name !== "sut"),
+      chosen.container === "none" ? [] : [chosen.container],
+    ],
     drill: [cell.drill?.name, drillOf(chosen)],
     "failed claims": [cell.drill?.claims.filter(({ outcome }) => outcome === "failed") ?? [], []],
     "masters' builds": [versions("masters"), [mastersVersion(chosen)]],

@@ -10,7 +10,7 @@ import { type Ended, root, uniqueName } from "../e2e/harness";
 import { until } from "../integration/until";
 import { Project } from "../warm/project";
 import { type Configuration, isMatrix } from "./features";
-import { clusterText, drillOf, matrixText, upgradeOf } from "./files";
+import { clusterText, composeText, drillOf, matrixText, upgradeOf } from "./files";
 
 /** project/test.js writes these at the start of each attempt. A secret that the cluster lacks is empty. */
 export type Notes = Readonly<Record<"cluster" | "token" | "password" | "key", string>>;
@@ -37,6 +37,7 @@ export class Trial implements AsyncDisposable {
       "config.yaml",
       isMatrix(chosen) ? matrixText(chosen) : clusterText(chosen, uniqueName("pairs")),
     );
+    if (chosen.containersIn === "compose") scratch.file("compose.yaml", composeText(chosen));
     const settings = {
       ...{ isMatrix: isMatrix(chosen), container: chosen.container, ending: chosen.ending },
       ...{ drill: drillOf(chosen), upgrade: upgradeOf(chosen) },

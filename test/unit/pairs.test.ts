@@ -74,7 +74,9 @@ describe("the configurations of the suite pairs", () => {
   });
 
   it("all pass the check of their file", () => {
-    for (const one of chosen) assert.deepEqual(refusalsOf(one), [], titleOf(one));
+    // Unit tests do not run Compose, so the same containers are checked in the config.
+    for (const one of chosen)
+      assert.deepEqual(refusalsOf({ ...one, containersIn: "config" }), [], titleOf(one));
   });
 
   it("leave out a pair as refused only while the check refuses it", () => {

@@ -16,7 +16,8 @@ function startFramework({ token, image }) {
     }
   }
   const info = { name: "pairs", user: "root", principal, checkpoint: true, failover_timeout: 3600 };
-  const connection = new TaskConnection(process.env.MESOS_MATRIX_MASTERS.split(","), info);
+  const masters = process.env.MASTER ?? process.env.MESOS_MATRIX_MASTERS;
+  const connection = new TaskConnection(masters.split(","), info);
   const scheduler = new Scheduler(connection, { tasks: 1, command: 'echo "$TOKEN"; exec sleep 86400' });
   let failure;
   connection.on("ERROR", ({ message }) => (failure = message));
