@@ -11,6 +11,7 @@ import { until } from "../integration/until";
 import { Project } from "../warm/project";
 import { type Configuration, isMatrix } from "./features";
 import { clusterText, composeText, drillOf, matrixText, upgradeOf } from "./files";
+import { withCompose } from "../e2e/compose-project";
 
 /** project/test.js writes these at the start of each attempt. A secret that the cluster lacks is empty. */
 export type Notes = Readonly<Record<"cluster" | "token" | "password" | "key", string>>;
@@ -37,7 +38,10 @@ export class Trial implements AsyncDisposable {
       "config.yaml",
       isMatrix(chosen) ? matrixText(chosen) : clusterText(chosen, uniqueName("pairs")),
     );
-    if (chosen.containersIn === "compose") scratch.file("compose.yaml", composeText(chosen));
+    if (chosen.containersIn === "compose") {
+      scratch.file("compose.yaml", composeText(chosen));
+      Object.assign(env, withCompose());
+    }
     const settings = {
       ...{ isMatrix: isMatrix(chosen), container: chosen.container, ending: chosen.ending },
       ...{ drill: drillOf(chosen), upgrade: upgradeOf(chosen) },
