@@ -122,6 +122,7 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 
 @media (max-width: 60rem) { .exchange { --clock: 3.6rem; font-size: .8rem; } .step time { font-size: .7rem; padding-right: .3rem; } .paired .end span small { display: none; } }
 @media (max-width: 40rem) { .paired { --clock: .9rem; margin-inline: -.7rem; font-size: .75rem; } .paired time { visibility: hidden; }
+  .paired .end { flex-wrap: wrap; gap: 0; margin: 0; } .paired .end > span { order: -1; width: 100%; }
   .lane { flex-wrap: wrap; align-content: end; gap: 0 .5rem; padding: .15rem .3rem .5rem; } .label b { display: inline-block; max-width: 100%; margin: 0; }
   .label { white-space: normal; display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; } :is(.first, .marked) .label { display: block; } }
 @media (max-width: 48rem) { body { padding: 1rem; } .verdict { font-size: 1.6rem; }
