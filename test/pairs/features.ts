@@ -35,7 +35,7 @@ const single = ["up", "lend"] as const;
 /** The pairs that `check` refuses. A unit test fails once it accepts one, so that the suite then covers it. */
 export const refused: readonly Values[] = [{ disturbance: ["leader-dies"], masters: ["1"] }];
 
-/** The pairs that cannot be written, because only a matrix has the key or the option. */
+/** The pairs that cannot be written, mostly because only a matrix has the key or the option. */
 const unavailable: readonly Values[] = [
   { command: single, secret: ["weak"] },
   { command: single, testRunsIn: ["image", "service"] },
@@ -44,6 +44,8 @@ const unavailable: readonly Values[] = [
   { command: single, strict: ["on"] },
   { command: single, keep: ["on-failure"] },
   { command: ["lend"], keep: ["always"] },
+  // A Compose file must have a service that our nodes do not replace.
+  { containersIn: ["compose"], container: ["none"], testRunsIn: ["host", "image"] },
 ];
 
 /** The test must pass in a sweep's baselines, but a service's MESOS_MATRIX_CELL does not tell it that it is in one. */
