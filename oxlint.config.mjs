@@ -174,7 +174,10 @@ export default defineConfig({
     },
     {
       // Every feature touches these paths, which should go on reading from top to bottom.
-      files: ["automation/runs/{cell,attempt}/**/*.ts"],
+      files: [
+        "automation/runs/{cell,attempt}/**/*.ts",
+        "automation/{cli/cluster,operations,clusters/change}/{up,up-test,abandoned}.ts",
+      ],
       rules: { complexity: ["error", 15] },
     },
     {

@@ -73,19 +73,18 @@ function remove(name: string, options: RemoveOptions, { progress }: JobContext):
 async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   const { signal, progress, warn } = context;
   const { bringUp } = await import("./clusters/change/up.js");
-  const outcome = await bringUp(job.change, {
-    signal,
-    onProgress: progress,
-    startsContainers: job.startsContainers,
-  });
-  if (outcome.instead !== undefined) {
-    const second = await up({ ...job, change: outcome.instead }, context);
-    return second.kind === "ready" ? { ...second, moved: outcome.instead.after } : second;
+  const options = { signal, onProgress: progress, startsContainers: job.startsContainers };
+  let { change } = job;
+  let outcome = await bringUp(change, options);
+  while (outcome.instead !== undefined) {
+    change = outcome.instead;
+    outcome = await bringUp(change, options);
   }
-  const { kind } = outcome.up;
-  const keep = kind === "ready" || kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;
+  if (outcome.up.kind === "ready")
+    return change === job.change ? outcome.up : { ...outcome.up, moved: change.after };
+  const keep = outcome.up.kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;
   if (!keep) progress("destroy", `removing ${stackOf(job)}`);
-  const identity = identityOf(job.change.after.ownership);
+  const identity = identityOf(change.after.ownership);
   const left = keep ? [] : await remove(stackOf(job), { stack: outcome.stack, identity }, context);
   for (const thing of left) warn("destroy", `could not be removed: ${thing}`);
   return outcome.up;

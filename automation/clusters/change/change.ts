@@ -46,8 +46,6 @@ export interface ChangeOptions extends WorkOptions {
    * created with.
    */
   readonly fixedPorts?: boolean | undefined;
-  /** Whether the cluster's exchange is to be recorded, for which nodes with TLS log their keys. Default: false. */
-  readonly isRecorded?: boolean;
   /** The libraries with which nodes log their TLS keys, if the cluster's exchange is to be recorded. */
   readonly keyLogs?: PlanInputs["keyLogs"];
   /** Called with the findings of the compatibility rules, before any slow step begins. */
@@ -101,7 +99,6 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
     refresh,
     fixedPorts,
     before: before?.plan,
-    isRecorded: options.isRecorded === true,
     keyLogs: options.keyLogs,
   });
   if (spec.target.kind === "ssh" && !hasUniqueName(prepared))

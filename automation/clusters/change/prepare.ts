@@ -30,8 +30,6 @@ interface PrepareOptions extends WorkOptions {
   readonly fixedPorts: boolean | undefined;
   /** Whether to recreate containers that would otherwise be kept. */
   readonly refresh: boolean;
-  /** Whether a cluster with TLS is to be recorded. One that was created so stays so. */
-  readonly isRecorded: boolean;
   /** Set if the cluster is to be recorded. A cluster that already logs its TLS keys keeps its own libraries. */
   readonly keyLogs: PlanInputs["keyLogs"];
 }
@@ -60,10 +58,10 @@ export async function prepareCluster(
   const place = await placeOf(spec, work);
   const cgroupV2Hosts = await hostsWithCgroupV2(place);
   const docker = await dockerInputs(spec, { images, cgroupV2Hosts, ...place }, before, work);
-  const needsKeys = work.isRecorded || before?.containers.some(logsKeys) === true;
+  const hasKeyLogs = before?.containers.some(logsKeys) === true;
   const inputs = {
     ...{ images, docker, ownership, cgroupV2Hosts, ...place },
-    keyLogs: needsKeys ? await keyLogs(spec, images, before, work) : work.keyLogs,
+    keyLogs: hasKeyLogs ? await keyLogs(spec, images, before, work) : work.keyLogs,
     libmesos: await libmesosForContainers(spec, work),
     unavailableRights: await unavailableRights(spec, { images, docker }, work),
   };
