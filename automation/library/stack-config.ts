@@ -28,8 +28,13 @@ export interface StackCluster {
 const read = new WeakMap<object, StackCluster>();
 
 /**
- * Reads the cluster that Pulumi has passed to this program, wherever its config came from.
+ * Reads `mesos-matrix:cluster` from the stack's config, as the arguments of a `Cluster`. Unlike Pulumi's `requireObject`, it
+ * keeps encrypted values secret, and reads a version such as 1.10 as it was typed. Pass the result on without copying it.
  * @throws RunError with every problem and its line
+ * @example
+ * ```ts
+ * const cluster = new Cluster("mesos", readStackSettings());
+ * ```
  */
 export function readStackSettings(): ClusterArgs & { readonly name: string } {
   silenceDebugLog();

@@ -154,7 +154,7 @@ const release = {
   pairs: {
     about: "seeded combinations that cover every pair of features",
     mocha: true,
-    setUp: product,
+    setUp: [...product, ...only("compose")],
     jobs(context) {
       // Two processes share the combinations, so they need the same seed.
       const { SEED: wanted = "1", PAIRS } = process.env;
