@@ -1,19 +1,31 @@
 // @ts-check
 // Prints the path of a Node for the CLI. The npm package's bin/mesos-matrix runs this if the project's Node is too old.
 "use strict";
+const fs = require("node:fs/promises");
 const { packageNodeProblem } = require("./node-version");
 const { canFetch, cachedNode, fetchNode } = require("./pinned-node");
 const { run } = require("./run");
 
+/** Dates the last failed download. A Node that can do without ours tries again only after a day. */
+const failureFile = `${cachedNode}.failed`;
+const failedRecently = () =>
+  fs.stat(failureFile).then(
+    ({ mtimeMs }) => Date.now() - mtimeMs < 24 * 3600_000,
+    () => false,
+  );
+
 /** @param {AbortSignal} signal @returns {Promise<string | undefined>} undefined if this machine cannot have our Node */
 async function fetchedNode(signal) {
-  if (!canFetch) return undefined;
+  if (!canFetch || (packageNodeProblem() === undefined && (await failedRecently()))) return undefined;
   try {
     await fetchNode({ say: (line) => console.error(`mesos-matrix: ${line}`), signal });
   } catch (error) {
     if (signal.aborted) return undefined;
     console.error(`mesos-matrix: ${/** @type {Error} */ (error).message}`);
-    if (packageNodeProblem() === undefined) console.error(`continuing on Node ${process.versions.node}`);
+    if (packageNodeProblem() === undefined) {
+      console.error(`continuing on Node ${process.versions.node}`);
+      await fs.writeFile(failureFile, "").catch(() => undefined);
+    }
     return undefined;
   }
   if ((await run([cachedNode, "--version"])).code === 0) return cachedNode;

@@ -120,6 +120,7 @@ describe("the npm package on a Node that is too old", function () {
     const { code, stderr } = await start(20);
     assert.match(stderr, /npm cannot fetch [^]*\ncontinuing on Node 20\./);
     assert.equal(code, 0);
+    assert.equal((await start(20)).stderr, "", "the next start does not wait for npm");
   });
 
   it("names a cache that cannot be written", async () => {

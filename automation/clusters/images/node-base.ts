@@ -67,14 +67,33 @@ async function contextOf(image: NodeImage, options: ImageOptions): Promise<Build
     known: { node: nodeIdentity(cpu) },
     args: { BASE: await baseImage(options) },
   };
-  if (existsSync(node) || (await findImage(buildReference(context))) !== undefined) return context;
+  if (existsSync(node) || (await isBuilt(context))) return context;
+  // If npm failed in an earlier run, do not wait for it again.
+  for (const reference of referencesFor(officialNode, options.registry)) {
+    const base = await findImage(reference);
+    if (base?.platform === platform && (await isBuilt(onBase(image, base.id)))) return onBase(image, base.id);
+  }
   try {
     await withBuildLock("an image with Node", options, () => launchScript("pinned-node").fetchNode(options));
     return context;
   } catch (error) {
     options.signal?.throwIfAborted();
-    return onNodeImage(image, platform, options, (error as Error).message);
+    const { message } = error as Error;
+    options.say(`${message.split("\n")[0] ?? ""}; trying ${officialNode}`);
+    return onNodeImage(image, platform, options, message);
   }
+}
+
+async function isBuilt(context: BuildContext): Promise<boolean> {
+  return (await findImage(buildReference(context))) !== undefined;
+}
+
+function onBase({ name, folder, files }: NodeImage, base: string): BuildContext {
+  return {
+    name,
+    files: { ...files, Dockerfile: path.join(folder, "Dockerfile.on-node") },
+    args: { BASE: base },
+  };
 }
 
 /** Returns the path of a clone's Node, or else of the one in our cache, which may not have been fetched yet. */
@@ -86,17 +105,16 @@ function pinnedBinary(cpu: string): string | undefined {
 }
 
 async function onNodeImage(
-  { name, what, folder, files }: NodeImage,
+  image: NodeImage,
   platform: string,
   options: ImageOptions,
   npmFailure?: string,
 ): Promise<BuildContext> {
   const references = referencesFor(officialNode, options.registry);
   const answer = await lookUp(references, { ...options, platform, refresh: false });
-  const Dockerfile = path.join(folder, "Dockerfile.on-node");
-  if (!isFailed(answer)) return { name, files: { ...files, Dockerfile }, args: { BASE: answer.id } };
+  if (!isFailed(answer)) return onBase(image, answer.id);
   const remedy = "pull it on a machine that reaches a registry, and load it here";
   const { message } = await unavailable(answer, { ...options, platform }, remedy);
   const reasons = npmFailure === undefined ? message : `${npmFailure}\n${message}`;
-  throw new PreconditionError(`${what} needs Node for ${platform}: ${reasons}`);
+  throw new PreconditionError(`${image.what} needs Node for ${platform}: ${reasons}`);
 }
