@@ -12,6 +12,8 @@ import { leftoversOf } from "../clusters/inventory/engine-labels";
 import { PreconditionError } from "../../engine/precondition";
 import { type AllEnginesResult, onEngines } from "../clusters/inventory/all-engines";
 import { printable } from "../../config/problems/wording";
+import { emptiedAt } from "../clusters/warm/empty-zookeeper";
+import { isStandby } from "../clusters/warm/standby-recorders";
 import type { Caller } from "./caller";
 
 export interface LogRequest {
@@ -63,9 +65,12 @@ interface Log {
  */
 export async function readLogs(
   name: string,
-  options: LogRequest,
+  request: LogRequest,
   { signal, warn }: Caller,
 ): Promise<ClusterLogs> {
+  // A ZooKeeper that a reset has emptied still has the log of earlier tests.
+  const starts = [request.since ?? [], emptiedAt(name) ?? []].flat();
+  const options = { ...request, since: starts.sort((a, b) => Date.parse(b) - Date.parse(a))[0] };
   const { node } = options;
   const cluster = await findCluster(name);
   // Reading harms nothing, so a user who has no cluster of this name gets the one that `ls` shows.
@@ -188,7 +193,7 @@ async function follow(
 
 async function containersOf(name: string): Promise<string[]> {
   const { found, unreachable } = await onEngines(name, ({ engine }) => leftoversOf(name, engine));
-  const containers = found.flat().filter(({ kind }) => kind === "container");
+  const containers = found.flat().filter((one) => one.kind === "container" && !isStandby(name, one.name));
   if (containers.length === 0 && unreachable.length > 0) {
     throw new PreconditionError(unreachable.map(({ why }) => why).join("\n"));
   }

@@ -70,7 +70,7 @@ describe("the containers that outlast a reset @long", function () {
   });
   after(() => project[Symbol.asyncDispose]());
 
-  it("include an emptied ZooKeeper, whose earlier log is not evidence", async () => {
+  it("include an emptied ZooKeeper, whose earlier log is not shown", async () => {
     const isKept = async (): Promise<boolean> =>
       (await during(() => writeNode(server, "/mesos/messy/node", "left behind"))).keptZookeeper;
     // Another test's container may vanish before it is inspected, which is reason enough for a replacement.
@@ -79,6 +79,9 @@ describe("the containers that outlast a reset @long", function () {
     assert.doesNotMatch(tree, /messy/);
     assert.equal(tree.match(/json\.info_/g)?.length, 1, tree);
     assert.match(await docker(["logs", zookeeper], { both: true }), /binding to port/);
+    const logs = await project.cli("logs", cluster);
+    assert.equal(logs.code, 0, logs.stderr);
+    assert.doesNotMatch(logs.stdout, /binding to port/);
     const { read } = await during(() => Promise.resolve(), 1);
     assert.doesNotMatch(read("zookeeper-1.log"), /binding to port/);
   });

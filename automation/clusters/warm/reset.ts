@@ -3,7 +3,7 @@ import type { ClusterPlan } from "../../../plan/types";
 import { proveReady } from "../../../readiness/prove";
 import { keepApps } from "../change/apps";
 import { detachOthers } from "../removal/attached";
-import { forgetDrills } from "../inventory/fault-log";
+import { forgetDrills, intendedFaults } from "../inventory/fault-log";
 import { localPlan } from "../inventory/deployed";
 import { listObjects, removeLeftovers, type ClusterObject } from "../inventory/engine-labels";
 import { holdCluster } from "../inventory/holds/hold";
@@ -117,7 +117,9 @@ async function removeUsed(
   const standby = last.recorder && (await findStandby({ cluster, image: last.recorder, network: "host" }));
   const recorders = standby === undefined ? [] : [standby];
   const server = last.isZookeeperUntouched ? soleZookeeper(plan) : undefined;
-  if (server === undefined) return removeExcept(recorders, objects);
+  // A drill may also have run between the test and this reset.
+  const hadFault = intendedFaults(cluster).some(({ nodes }) => nodes.includes(server?.key ?? ""));
+  if (server === undefined || hadFault) return removeExcept(recorders, objects);
   const ofServer = objects.filter(({ labels }) => labels[LABEL.role] === server.role).map(({ name }) => name);
   const spared = await removeExcept([...recorders, ...ofServer], objects);
   return (await emptyZookeeper(plan, server)) ? spared : removeExcept(recorders, await listObjects(cluster));

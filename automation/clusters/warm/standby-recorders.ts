@@ -51,6 +51,10 @@ export async function findStandby(standby: Standby): Promise<string | undefined>
   return isStale || (own.ExecIDs ?? []).length > 0 ? undefined : names[0];
 }
 
+export function isStandby(cluster: string, container: string): boolean {
+  return container.startsWith(`${cluster}.recorder.`);
+}
+
 function startOf({ State }: DockerContainer): number {
   return Date.parse(State.StartedAt);
 }
