@@ -13,8 +13,8 @@ import { stackFolder } from "../pulumi/stack-folder";
 
 const timeoutSeconds = 5;
 
-/** A server is replaced after this many requests, because its heap and its logs grow with them. */
-const maxRequests = 2000;
+/** A server is replaced after this many requests, because each adds up to 8 KB to its memory. */
+const maxRequests = 1500;
 
 /** ZooKeeper's error code for a znode that does not exist. */
 const noNode = -101;

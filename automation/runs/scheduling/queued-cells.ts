@@ -17,7 +17,10 @@ export interface QueuedMatrixCell extends QueuedCell, PlannedCell {
 /** Puts the cells in the order in which they should start, and decides those that cannot. */
 export function queueCells(run: PreparedRun, { cells }: PlannedCells): readonly QueuedMatrixCell[] {
   const { timings, first, signal } = run.options;
-  const queued = cells.map((planned) => queuedCell(run, planned));
+  const queued = withoutNeedlessStarts(
+    run,
+    cells.map((planned) => queuedCell(run, planned)),
+  );
   // Do not assign machines after an interruption. No cell will start, so missing machines are not an error.
   return longestFirst(signal.aborted ? queued : queued.map((one) => assignToPool(run, one)), timings, first);
 }
@@ -44,6 +47,16 @@ function queuedCell(run: PreparedRun, planned: PlannedCell): QueuedMatrixCell {
         ? judgeRefused(cell.refused, strict)
         : (judgeImages(found) ?? cell.obstacle?.judged),
   };
+}
+
+/** If all warm clusters are ready, starting a cell ahead would only cost another worker and a second check. */
+function withoutNeedlessStarts(
+  { warm, options }: PreparedRun,
+  cells: QueuedMatrixCell[],
+): QueuedMatrixCell[] {
+  const waits = options.lookAhead === "auto" ? warm?.waits() : undefined;
+  if (!cells.every((one) => one.decided !== undefined || waits?.get(one.displayName) === 0)) return cells;
+  return cells.map((one) => (one.overlap === "ahead" ? { ...one, overlap: "removal" } : one));
 }
 
 /** Assigns a cell to the machines that were created for the run. */
