@@ -29,13 +29,14 @@ async function usage(project: Project): Promise<Record<string, number>> {
   const tables = await Promise.all(ids.map((id) => docker(["top", id, "-o", "pid,rss"])));
   const memory = [...tables.join("\n").matchAll(/^ *\d+ +(\d+)/gm)].map(([, rss]) => Number(rss));
   assert.ok(memory.length >= ids.length, tables.join("\n"));
-  const disk = (await inspectContainers(ids)).map(async ({ Id, Mounts }) => {
+  const disk = (await inspectContainers(ids)).map(async ({ Id, Mounts, HostConfig }) => {
     const volumes = Mounts.filter(({ Source }) => Source?.includes("/volumes/")).map(
       (one) => one.Destination,
     );
     const du = volumes.length === 0 ? "" : await docker(["exec", Id, "du", "-sk", ...volumes]);
     const layer = Number(await docker(["inspect", "--size", "--format", "{{.SizeRw}}", Id]));
-    const log = await docker(["logs", Id], { both: true });
+    // An idle recorder keeps no log.
+    const log = HostConfig.LogConfig?.Type === "none" ? "" : await docker(["logs", Id], { both: true });
     return sum([...du.matchAll(/^\d+/gm)].map(Number)) + (layer + log.length) / 1024;
   });
   const resident = (pid: number): number =>
