@@ -68,6 +68,18 @@ describe("mesos-matrix under adverse conditions", function () {
     });
   });
 
+  it("removes a volume that no stack knows, with --without-state", async () => {
+    const name = uniqueName("stray");
+    const label = `mesos-matrix.cluster=${name}`;
+    await docker(["volume", "create", "--label", label, name]);
+    try {
+      const { code, stderr } = await cli(["down", name, "--without-state"]);
+      assert.deepEqual([code, await labelled(label)], [0, []], stderr);
+    } finally {
+      await docker(["volume", "rm", "--force", name]);
+    }
+  });
+
   it('lists the resources that an interrupted "up" could not remove, even with --quiet @long', async () => {
     const name = uniqueName("held");
     const guest = `${name}-guest`;
