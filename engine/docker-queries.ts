@@ -13,7 +13,7 @@ import type {
   Labels,
 } from "./docker-types";
 import { httpGet } from "./http-get";
-import { dockerState, PodmanClientError, withShortNames } from "./podman";
+import { dockerState, PodmanClientError, withShortNames, runsOnPodman } from "./podman";
 
 export type QueryOptions = Pick<DockerOptions, "engine" | "signal" | "timeout">;
 
@@ -117,8 +117,7 @@ async function awaitsRestart(
   options: QueryOptions,
 ): Promise<boolean> {
   if (dockerState(State.Status) !== "exited" || State.ExitCode === 0) return false;
-  // Podman calls every runtime `oci`.
-  if (HostConfig?.Runtime !== "oci" || HostConfig.RestartPolicy?.Name !== "on-failure") return false;
+  if (HostConfig?.RestartPolicy?.Name !== "on-failure" || !runsOnPodman(HostConfig)) return false;
   const own = (await query(
     options,
     (get) => get(`/v4.0.0/libpod/containers/${Id}/json`),

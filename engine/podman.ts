@@ -13,6 +13,11 @@ export function isPodman({ Components }: Pick<DockerVersion, "Components">): boo
   return (Components ?? []).some(({ Name }) => Name === "Podman Engine");
 }
 
+/** Recognises Podman by a container's `HostConfig`, without another query: it calls every runtime `oci`. */
+export function runsOnPodman({ Runtime }: { readonly Runtime?: string }): boolean {
+  return Runtime === "oci";
+}
+
 /** Returns undefined for any other engine. */
 export function podmanFacts(
   version: DockerVersion,

@@ -13,7 +13,7 @@ export function finishedLine(result: ShownVerdict, colours = false): string {
 
 /** The verdicts that a view has shown, by display name. */
 export class ShownVerdicts extends Map<string, ShownVerdict> {
-  /** Returns whether the verdict needs a line: the cell has had none, or another one. */
+  /** Returns whether the verdict needs a line: it is the cell's first, or differs from the one shown. */
   update(result: ShownVerdict): boolean {
     const before = this.get(result.displayName);
     this.set(result.displayName, result);

@@ -4,7 +4,7 @@ import { localCommand, withAccess } from "../../clusters/access/access";
 import { guardedFolder } from "../../system/temp-folders";
 import { containerWarnings } from "../../runs/test/user-containers";
 import { startTest } from "../../runs/test/test-start";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpFailure } from "../../clusters/pulumi/up-outcome";
 import { noFramework } from "../../report/summary";
 import { rest, say, warn, working } from "../messages";
 import { lostLeader, type AppliedUp, type PlannedUp } from "../../operations/up";
@@ -18,7 +18,7 @@ export async function runCommandOn(
   { prepared: { plan }, leader, libmesos, isFresh }: ReadyCluster,
   command: readonly string[],
   signal: AbortSignal,
-): Promise<{ readonly code: number } | Exclude<UpOutcome, { kind: "ready" }>> {
+): Promise<{ readonly code: number } | UpFailure> {
   // A container that was running before may be the command's framework, and then no new one registers.
   const observesContact = isFresh || plan.containers.every(({ role }) => role !== "user");
   const since = new Date().toISOString();

@@ -9,7 +9,7 @@ import type { Interruption } from "../interruption";
 import { answer, commandCaller, say, warn, working } from "../messages";
 import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpFailure } from "../../clusters/pulumi/up-outcome";
 import type { ReadyCluster } from "./up-test";
 
 export interface UpCommandOptions extends ClusterOptions {
@@ -67,7 +67,7 @@ export async function upCommand(
 
 /** Prints why the cluster did not become ready and whether it still exists, and returns the exit code. */
 async function reportFailure(
-  up: Exclude<UpOutcome, { kind: "ready" }>,
+  up: UpFailure,
   { spec: { name, target }, keep }: PlannedUp,
   { signal, giveUp }: Interruption,
 ): Promise<number> {

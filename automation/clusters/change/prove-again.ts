@@ -1,7 +1,7 @@
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { type NotReady, proveReady, proveUserContainers } from "../../../readiness/prove";
 import { located } from "../inventory/host-addresses";
-import type { UpOutcome } from "../pulumi/up-outcome";
+import type { UpFailure, UpOutcome } from "../pulumi/up-outcome";
 import { waitForNames } from "./app-names";
 import { keepApps } from "./apps";
 import { withHosts } from "../../../engine/hosts";
@@ -51,7 +51,7 @@ export async function startUserContainers(
   { cluster, readiness }: ClusterPlan,
   signal: AbortSignal,
   onProgress: (text: string) => void,
-): Promise<Exclude<UpOutcome, { kind: "ready" }> | undefined> {
+): Promise<UpFailure | undefined> {
   if (readiness.nodes.every(({ user }) => user === undefined)) return undefined;
   const options = { signal, onProgress, starts: "new" } as const;
   const failure = await withHosts(
@@ -63,6 +63,6 @@ export async function startUserContainers(
 }
 
 /** Converts a readiness failure to the outcome of `up`. */
-export function notReady({ kind, message }: NotReady, name: string): Exclude<UpOutcome, { kind: "ready" }> {
+export function notReady({ kind, message }: NotReady, name: string): UpFailure {
   return { kind, message: kind === "not-ready" ? `${name} is ${message}` : message };
 }

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { errorMessage } from "../../../engine/error-message";
 import { referencesFor } from "../../../config/images/references";
 import { PreconditionError } from "../../../engine/precondition";
 import { launchScript } from "../../system/launch";
@@ -78,7 +79,7 @@ async function contextOf(image: NodeImage, options: ImageOptions): Promise<Build
     return context;
   } catch (error) {
     options.signal?.throwIfAborted();
-    const { message } = error as Error;
+    const message = errorMessage(error);
     options.say(`${message.split("\n")[0] ?? ""}; trying ${officialNode}`);
     return onNodeImage(image, platform, options, message);
   }

@@ -15,6 +15,8 @@ export type UpOutcome =
       readonly message: string;
     };
 
+export type UpFailure = Exclude<UpOutcome, { kind: "ready" }>;
+
 export function concurrentChangeOutcome(name: string): UpOutcome {
   return { kind: "locked", message: concurrentChangeText(name) };
 }

@@ -3,6 +3,7 @@
 // drift apart.
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { runsOnPodman } from "../../../engine/podman";
 import { engineRequest } from "../../../engine/docker-api";
 import { inspectContainers, listVolumes } from "../../../engine/docker-queries";
 import type { DockerContainer, Labels } from "../../../engine/docker-types";
@@ -127,7 +128,7 @@ function creationBody(
   const ports = bindings.length === 0 ? {} : { PortBindings: Object.fromEntries(bindings) };
   // Podman, which calls every runtime `oci`, does not report the limit of a log.
   const { logOpts } = logSettings(container, { onPodman: true });
-  const log = reported.Runtime === "oci" ? { LogConfig: { ...reported.LogConfig, Config: logOpts } } : {};
+  const log = runsOnPodman(reported) ? { LogConfig: { ...reported.LogConfig, Config: logOpts } } : {};
   const HostConfig = { ...reported, ...ports, ...log, MemorySwappiness: undefined };
   // Omit the host name and exposed ports if the container shares another container's network. Docker reports these
   // settings for such a container, but rejects them in a creation request.

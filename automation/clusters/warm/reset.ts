@@ -1,3 +1,4 @@
+import { runsOnPodman } from "../../../engine/podman";
 import { LABEL } from "../../../plan/labels";
 import type { ClusterPlan } from "../../../plan/types";
 import { proveReady } from "../../../readiness/prove";
@@ -127,8 +128,8 @@ async function removeUsed(
 
 /** Decides in which network namespaces recorders wait for the next test. */
 function standbyNetworks({ containers }: ClusterPlan, blueprint: Blueprint, isWarm: boolean): string[] {
-  // Podman, which calls every runtime `oci`, cannot remove a master while another container shares its network.
-  if (Object.values(blueprint.containers).some(({ HostConfig }) => HostConfig.Runtime === "oci")) return [];
+  // Podman cannot remove a master while another container shares its network.
+  if (Object.values(blueprint.containers).some(({ HostConfig }) => runsOnPodman(HostConfig))) return [];
   const masters = containers.filter(({ role }) => role === "master").map(({ name }) => `container:${name}`);
   // A master's recorder is replaced with it, so a sweep would save no CPU time. Several would take too much memory.
   return isWarm && masters.length === 1 ? ["host", ...masters] : ["host"];

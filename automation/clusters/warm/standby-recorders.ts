@@ -1,13 +1,12 @@
-// Starting and removing the containers that record a test takes longer than many tests. So a reset leaves containers
-// of the recorder's image waiting, and the next test runs its captures in them. They capture nothing by themselves, and
-// have the cluster's label, so they are removed with it.
+// Starting and removing recorder containers takes longer than many tests, so a reset starts idle ones for the next test
+// to run its captures in. An idle recorder captures nothing. It has the cluster's label, so it is removed with the cluster.
 import { engineRequest } from "../../../engine/docker-api";
 import { inspectContainers } from "../../../engine/docker-queries";
 import type { DockerContainer } from "../../../engine/docker-types";
 import { LABEL } from "../../../plan/labels";
 import { hasBlueprint } from "./blueprint";
 
-/** The place of a capture. */
+/** Identifies an idle recorder. */
 export interface Standby {
   readonly cluster: string;
   /** The id of the recorder's image. */
@@ -39,7 +38,7 @@ export async function startStandby(standby: Standby): Promise<void> {
     .catch(() => undefined);
 }
 
-/** Returns the name of the container that waits in this place, unless it is missing, busy or out of date. */
+/** Returns the name of the idle recorder, unless it is missing, busy or out of date. */
 export async function findStandby(standby: Standby): Promise<string | undefined> {
   if (!hasBlueprint(standby.cluster)) return undefined;
   const names = [nameOf(standby), ...standby.network.split(":").slice(1)];

@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { createInterface } from "node:readline";
+import { runsOnPodman } from "../../../engine/podman";
 import { clientSocket } from "../../../engine/docker-address";
 import { inspectContainers } from "../../../engine/docker-queries";
 import type { DockerContainer, Labels } from "../../../engine/docker-types";
@@ -65,9 +66,9 @@ async function openEvents(signal: AbortSignal): Promise<IncomingMessage> {
   return response;
 }
 
-/** Podman, which calls every runtime `oci`, can be set up to report no events. */
+/** Podman can be set up to report no events. */
 function isOnDocker(container: DockerContainer | undefined): boolean {
-  return container !== undefined && container.HostConfig.Runtime !== "oci";
+  return container !== undefined && !runsOnPodman(container.HostConfig);
 }
 
 /** Whether the event creates a container in one of the server's namespaces, as a drill does to filter its traffic. */

@@ -18,7 +18,7 @@ import { startTest } from "../../runs/test/test-start";
 import { type Guard, startGuard } from "../../system/guard";
 import { guardedFolder } from "../../system/temp-folders";
 import type { Progress } from "../../worker/protocol";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpFailure, UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { ClusterError } from "./cluster-error";
 import type { FailedLoan, SavedEvidence } from "./evidence";
@@ -143,7 +143,7 @@ async function readyCluster(
 
 async function startError(
   cluster: PreparedCluster,
-  up: Exclude<UpOutcome, { kind: "ready" }>,
+  up: UpFailure,
   out: string,
   options: LendOptions,
 ): Promise<ClusterError> {

@@ -45,7 +45,7 @@ export function resultOf({ cell, about, folder, timeline }: Attempt, ended: Ende
     ...(drill?.result && { drill: drill.result }),
     logs: files.logs,
     evidence: files.evidence,
-    ...warningFields(warningsOf(cell, outcome)),
+    ...warningFields(attemptWarnings(cell, outcome)),
     ...(test?.contact && { contact: test.contact }),
     ...(test && test.reach.gap === undefined && { reached: test.reach.seen }),
     ...marks,
@@ -82,7 +82,10 @@ function junitFields(test: TestOutcome | undefined): Pick<CellResult, "tests" | 
   return unread.length === 0 ? { tests } : { tests, unreadJunit: unread };
 }
 
-function warningsOf(cell: Attempt["cell"], { facts: { test }, warnings, evidence }: CellOutcome): Warning[] {
+function attemptWarnings(
+  cell: Attempt["cell"],
+  { facts: { test }, warnings, evidence }: CellOutcome,
+): Warning[] {
   return [
     ...cell.warnings.map(ruleWarning),
     ...(test?.warnings ?? []),

@@ -22,7 +22,7 @@ import type { Turn } from "../scheduling/schedule";
 import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
 import { clusterFields, type Ended, resultOf } from "./attempt-result";
-import { planCluster, type PlannedCluster } from "./cluster";
+import { planOrCheckOut, type PlannedCluster } from "./cluster";
 import { type Attempt, report } from "./context";
 import { finishForWorker } from "./dead-worker";
 import { cellImages } from "./images";
@@ -59,7 +59,7 @@ async function planAndRun(attempt: Attempt): Promise<Ended> {
   let cluster: PlannedCluster;
   try {
     run.filter.declare(cellSecrets(cell.cluster, run.test)).publish([about.name, about.displayName]);
-    cluster = await planCluster(attempt, images);
+    cluster = await planOrCheckOut(attempt, images);
   } catch (error) {
     return { outcome: notStarted(attempt, error), checkout: undefined, images: [] };
   }

@@ -20,7 +20,10 @@ export interface PlannedCluster {
  * Checks out a warm or shared cluster, or plans one for this cell alone. This happens just before the cell starts, so
  * that its subnet and ports are not reserved for the whole run.
  */
-export async function planCluster(attempt: Attempt, images: PlanInputs["images"]): Promise<PlannedCluster> {
+export async function planOrCheckOut(
+  attempt: Attempt,
+  images: PlanInputs["images"],
+): Promise<PlannedCluster> {
   const { run, cell, about, signal } = attempt;
   const say = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
   const keyLogs = run.images.keyLogs.get(attempt.source);

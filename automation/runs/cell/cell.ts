@@ -3,7 +3,7 @@ import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { ClusterPlan } from "../../../plan/types";
 import type { BringUpResult } from "../../clusters/change/up";
 import { type IntendedFault, intendedFaults } from "../../clusters/inventory/fault-log";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpFailure } from "../../clusters/pulumi/up-outcome";
 import type { AttemptFacts } from "../../observation/evidence/facts";
 import type { Recording } from "../../observation/exchange/recording";
 import type { CellJob } from "../../worker/protocol";
@@ -27,10 +27,7 @@ export interface Cell extends JobContext, Pick<BringUpResult, "up" | "stack"> {
 /** The facts that come from the test and its companions. */
 export type TestFacts = Omit<AttemptFacts, "interrupted" | "frameworkSeen" | "engineStop">;
 
-/** The reason why a test could not run. */
-export type Failure = Exclude<UpOutcome, { readonly kind: "ready" }>;
-
-export function asFailure(error: unknown): Failure {
+export function asFailure(error: unknown): UpFailure {
   const kind = expectedFailure(error)?.kind === "precondition" ? "precondition" : "error";
   return { kind, message: failureMessage(error) };
 }

@@ -23,7 +23,7 @@ export function fateOf({ job, up, signal, isUnused }: Cell, { facts, judged }: J
   return (isPass(judged) ? job.keep.passed : job.keep.failed) ? "keep" : unlessKept;
 }
 
-/** Does with a judged cell's cluster what `fateOf` decides. */
+/** Keeps, releases or removes a judged cell's cluster, as `fateOf` decides. */
 export async function cleanUp(
   cell: Cell,
   attempt: JudgedAttempt,

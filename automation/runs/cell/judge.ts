@@ -1,3 +1,4 @@
+import type { UpFailure } from "../../clusters/pulumi/up-outcome";
 import { count } from "../../../plan/changes/wording";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import type { CellTests } from "../../report/run-report";
@@ -14,7 +15,6 @@ import type {
 } from "../../observation/evidence/facts";
 import type { CellOutcome, Cleanup, Judged, VerdictPolicy } from "../../worker/protocol";
 import { failsUntested, isPass, judgeContact, judgeMissing } from "../results/verdicts";
-import type { Failure } from "./cell";
 import { testFailure } from "./test-failure";
 import { otherMasterLines, ranOwnMaster } from "../../observation/evidence/causes/other-master";
 
@@ -80,7 +80,7 @@ function judgeWork({ up, test, upgrade, drill, containers }: AttemptFacts, polic
   return judgeSuccess(test, { drill, containers }, policy, upgradeNote(upgrade));
 }
 
-function judgeFailure({ kind, message: reason }: Failure): Judged {
+function judgeFailure({ kind, message: reason }: UpFailure): Judged {
   if (kind === "not-ready") return { verdict: "not-ready", reason, exitCode: 4 };
   return { verdict: "error", reason, exitCode: kind === "precondition" || kind === "locked" ? 3 : 1 };
 }

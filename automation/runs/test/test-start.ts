@@ -4,14 +4,14 @@ import { startUserContainers } from "../../clusters/change/prove-again";
 import { recordEarlier } from "../../drills/earlier";
 import { located } from "../../clusters/inventory/host-addresses";
 import type { Contact } from "../../report/run-report";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpFailure } from "../../clusters/pulumi/up-outcome";
 
 /** A test that has begun. Dispose of it when the test has ended. */
 export interface StartedTest extends Disposable {
   /** Whether a framework has contacted Mesos since. Undefined if that is not observed. */
   readonly contact: (() => Promise<Contact>) | undefined;
   /** Set if the user's containers did not become healthy. */
-  readonly failure: Exclude<UpOutcome, { kind: "ready" }> | undefined;
+  readonly failure: UpFailure | undefined;
 }
 
 interface StartOptions {

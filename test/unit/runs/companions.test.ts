@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import type { Failure } from "../../../automation/runs/cell/cell";
+import type { UpFailure } from "../../../automation/clusters/pulumi/up-outcome";
 import type { Companion } from "../../../automation/runs/cell/companions/companion";
 import { Companions } from "../../../automation/runs/cell/companions/companions";
 
 describe("a test's companions", () => {
   it("stop starting at a failure, but all end, in reverse order, and are released once", async () => {
     const calls: string[] = [];
-    const companion = (name: string, failure?: Failure): Companion => ({
+    const companion = (name: string, failure?: UpFailure): Companion => ({
       start: () => {
         calls.push(`start ${name}`);
         return Promise.resolve(failure);
@@ -20,7 +20,7 @@ describe("a test's companions", () => {
         return Promise.resolve();
       },
     });
-    const up: Failure = { kind: "not-ready", message: "b is unhealthy" };
+    const up: UpFailure = { kind: "not-ready", message: "b is unhealthy" };
     {
       await using all = new Companions([companion("a"), undefined, companion("b", up), companion("c")]);
       assert.equal(await all.start(), up);

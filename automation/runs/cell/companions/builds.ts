@@ -19,7 +19,7 @@ interface ReportedBuilds {
   readonly warnings: readonly Warning[];
 }
 
-/** Notes which builds of Mesos the test meets: before it starts, and again after an upgrade. */
+/** Notes which builds of Mesos the test runs against: before it starts, and again after an upgrade. */
 export function reportedBuilds({ plan, job }: Cell): Companion {
   // Ask at once, while the recorder is still starting.
   const before = askForBuilds(plan);

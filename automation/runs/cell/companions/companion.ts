@@ -1,11 +1,12 @@
+import type { UpFailure } from "../../../clusters/pulumi/up-outcome";
 import type { Build } from "../../../report/run-report";
 import type { Warning } from "../../../report/warnings";
-import type { Failure, TestFacts } from "../cell";
+import type { TestFacts } from "../cell";
 
 /** Work that accompanies a cell's test, such as a recording or a drill. The methods are called in this order. */
 export interface Companion {
   /** The test waits for this. If it rejects or returns a failure, neither later companions nor the test start. */
-  start?(): Promise<Failure | undefined> | Promise<void>;
+  start?(): Promise<UpFailure | undefined> | Promise<void>;
   /** Called at the moment when the test's command starts. */
   onCommand?(): void;
   /** Observes whatever could change while the test's files are read, and other companions end. */

@@ -1,5 +1,6 @@
+import type { UpFailure } from "../../../clusters/pulumi/up-outcome";
 import { hasUserContainers } from "../../test/user-containers";
-import type { Cell, Failure, TestFacts } from "../cell";
+import type { Cell, TestFacts } from "../cell";
 import { reportedBuilds } from "./builds";
 import type { Companion, Findings } from "./companion";
 import { userContainers } from "./containers";
@@ -36,7 +37,7 @@ export class Companions implements AsyncDisposable {
     this.#all = all.filter((one) => one !== undefined);
   }
 
-  async start(): Promise<Failure | undefined> {
+  async start(): Promise<UpFailure | undefined> {
     for (const companion of this.#all) {
       const failure = await companion.start?.();
       if (failure) return failure;
