@@ -112,7 +112,7 @@ async function ownershipInProject(
 
 /** Compares the predicted operations with Pulumi's, given the containers' present states. */
 export async function agreementOf(
-  { changes, operations }: PlanChanges,
+  { changes, operations, vacatedHosts }: PlanChanges,
   pulumi: readonly PulumiOperation[],
   unknown: readonly string[],
   plan: ClusterPlan,
@@ -121,7 +121,8 @@ export async function agreementOf(
   // Skip machines that have not been created yet, because they have no address.
   const hosts = located(plan).hosts.filter((host) => host.kind === "local" || host.login.address !== "");
   const running = await statesOf(hosts, after);
-  return compare(operations, pulumi, { after, unknown, running, hasPlannedChanges: changes.length > 0 });
+  const hasPlannedChanges = changes.length > 0;
+  return compare(operations, pulumi, { after, unknown, running, hasPlannedChanges, vacatedHosts });
 }
 
 /** Returns the Docker state of every existing container, keyed by node. */

@@ -23,6 +23,8 @@ export interface Circumstances {
   readonly running: ReadonlyMap<string, string>;
   /** Whether the two plans differ in a way that the preview already lists. */
   readonly hasPlannedChanges?: boolean;
+  /** The keys of the hosts that lose their last container. */
+  readonly vacatedHosts?: readonly string[];
 }
 
 /** Compares the operations that mesos-matrix predicted with the operations in Pulumi's preview. */
@@ -98,7 +100,7 @@ function servesPlan(
   { kind, type, name, operation }: PulumiOperation,
   all: readonly PulumiOperation[],
   planned: ReadonlyMap<string, ResourceOperation>,
-  { after }: Circumstances,
+  { after, vacatedHosts = [] }: Circumstances,
 ): boolean {
   if (kind !== undefined) return false;
   const isNewCluster = planned.get(`readiness ${COMMAND.readiness}`)?.operation === "create";
@@ -114,7 +116,7 @@ function servesPlan(
   if (machine === undefined) return false;
   return operation === "create"
     ? after.some(({ key, host }) => host === machine && planned.has(`container ${key}`))
-    : [...planned.values()].some((one) => one.kind === "container" && one.operation === "delete");
+    : vacatedHosts.includes(machine);
 }
 
 /** Whether an operation is only a consequence of other operations, and so needs no explanation. */

@@ -12,7 +12,7 @@ import { reasonsOf } from "./reasons";
 import { same } from "./same";
 import { stepsOf } from "./steps";
 import type { Change, Consequence, Effect, PlanChanges, Reason, ResourceOperation } from "./types";
-import { hostChanges } from "./hosts";
+import { hostChanges, vacatedHosts } from "./hosts";
 import { list } from "./wording";
 import { effectOnZookeeper } from "./effects/zookeeper";
 
@@ -50,6 +50,7 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
       owners.flatMap(({ keptRunning }) => keptRunning),
     ),
     operations,
+    vacatedHosts: vacatedHosts(before, after),
   };
 }
 

@@ -37,3 +37,9 @@ export function hostChanges(before: ClusterPlan, after: ClusterPlan): Change[] {
     { subject: "hosts", reasons, touched: [], consequences: found.map(({ effect }) => effect), dangers: [] },
   ];
 }
+
+export function vacatedHosts(before: ClusterPlan, after: ClusterPlan): string[] {
+  const hosts = new Set(before.containers.map(({ host }) => host));
+  for (const { host } of after.containers) hosts.delete(host);
+  return [...hosts];
+}

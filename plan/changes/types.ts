@@ -8,6 +8,8 @@ export interface PlanChanges {
   readonly steps: readonly string[];
   /** The expected Pulumi operation for each changed resource. */
   readonly operations: readonly ResourceOperation[];
+  /** The keys of the hosts that lose their last container. */
+  readonly vacatedHosts: readonly string[];
 }
 
 /** All changes to one part of the cluster. */

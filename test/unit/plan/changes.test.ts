@@ -99,7 +99,25 @@ describe("changesBetween", () => {
         : value,
     ) as ClusterPlan;
     const found = changesBetween(back, plan);
-    assert.deepEqual(found, { changes: [], steps: [], operations: [] });
+    assert.deepEqual(found, { changes: [], steps: [], operations: [], vacatedHosts: [] });
+  });
+
+  it("names a host as vacated only if it loses its last container", () => {
+    const hosts = [
+      { name: "h1", address: "192.0.2.1", roles: ["zookeeper", "master", "agent"] },
+      { name: "h2", address: "192.0.2.2", roles: ["agent"] },
+    ];
+    const withAgents = (count: number): ClusterPlan =>
+      planOf(
+        specOf({
+          mesos: { version: "1.11.0" },
+          masters: {},
+          agents: [{ count }],
+          target: { kind: "ssh", hosts: hosts.slice(0, count) },
+        }),
+      );
+    const vacated = [2, 1].map((count) => changesBetween(withAgents(4), withAgents(count)).vacatedHosts);
+    assert.deepEqual(vacated, [[], ["h2"]]);
   });
 
   it("reports what is lost when a Google Cloud machine is replaced", () => {

@@ -99,15 +99,17 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
       ] as const
     ).map(([type, name, operation]) => ({ kind: undefined, type, name, operation, properties: [] }));
     const circumstances = { after: [], unknown: [], running: new Map(), hasPlannedChanges: true };
-    const beside = (...planned: Parameters<typeof compare>[0]): string =>
-      compare(planned, found, circumstances)
+    const beside = (planned: Parameters<typeof compare>[0][number], ...vacatedHosts: string[]): string =>
+      compare([planned], found, { ...circumstances, vacatedHosts })
         .more.map(({ subject }) => subject)
         .join();
     assert.equal(
       beside({ kind: "container", key: "agent-1", operation: "replace" }),
       "h3,h2,h2-host-key,web",
     );
-    assert.equal(beside({ kind: "container", key: "agent-2", operation: "delete" }), "h3,web");
+    const removal = { kind: "container", key: "agent-2", operation: "delete" } as const;
+    assert.equal(beside(removal, "h2"), "h3,web");
+    assert.equal(beside(removal, "h1"), "h3,h2,h2-host-key,web");
     assert.equal(beside({ kind: "readiness", key: "ready", operation: "create" }), "h2,h2-host-key");
   });
 
