@@ -6,15 +6,21 @@ import type { Overlap } from "./next-step";
 /** When a run works ahead of its tests: if processors are idle, even if none is, or not at all. */
 export type LookAhead = "auto" | "always" | "never";
 
-/** Decides which work on a cell's cluster may happen while other cells have their turn. */
+/**
+ * Decides which work on a cell's cluster may happen while other cells have their turn.
+ * @param areAllReady whether every cell of the run has a warm cluster that needs no reset
+ */
 export function overlapOf(
   { cluster, drill }: Pick<CellSpec, "cluster" | "drill">,
   lookAhead: LookAhead,
+  areAllReady = false,
 ): Overlap {
   // We cannot see whether other hosts have room. They may also be billed, and their clusters share the hosts' ports.
   if (lookAhead === "never" || cluster.target.kind !== "local" || sharesWithOthers(cluster)) return "none";
   // A user's container that an app needs starts with the cluster, and would run while the cell waits.
   if (cluster.apps.length > 0 && cluster.containers !== undefined) return "removal";
+  // With no cluster to wait for, starting a cell ahead would only cost another worker and a second check.
+  if (areAllReady && lookAhead === "auto") return "removal";
   // A drill's claims have time limits. If its cluster had waited, it would also begin during the last cell's removal.
   return drill === undefined ? "ahead" : "removal";
 }

@@ -1,6 +1,7 @@
 import type { Judged } from "../../worker/protocol";
 import { cellMemory, containerMemory } from "../../clusters/checks/capacity";
 import { onPool } from "../machines";
+import type { Overlap } from "./next-step";
 import { longestFirst } from "./order";
 import { overlapOf } from "./overlap";
 import type { Prepared } from "../preparation";
@@ -16,10 +17,12 @@ export interface QueuedMatrixCell extends QueuedCell, PlannedCell {
 
 /** Puts the cells in the order in which they should start, and decides those that cannot. */
 export function queueCells(run: PreparedRun, { cells }: PlannedCells): readonly QueuedMatrixCell[] {
-  const { timings, first, signal } = run.options;
-  const queued = withoutNeedlessStarts(
-    run,
-    cells.map((planned) => queuedCell(run, planned)),
+  const { timings, first, signal, lookAhead } = run.options;
+  const open = cells.filter((planned) => decisionOf(run, planned) === undefined);
+  const waits = run.warm?.waits();
+  const areAllReady = open.every(({ cell }) => waits?.get(cell.displayName) === 0);
+  const queued = cells.map((planned) =>
+    queuedCell(run, planned, overlapOf(planned.cell, lookAhead, areAllReady)),
   );
   // Do not assign machines after an interruption. No cell will start, so missing machines are not an error.
   return longestFirst(signal.aborted ? queued : queued.map((one) => assignToPool(run, one)), timings, first);
@@ -30,33 +33,24 @@ export function judgeImages(found: Prepared | undefined): Judged | undefined {
   return typeof found === "string" ? judgeMissing(found) : undefined;
 }
 
-function queuedCell(run: PreparedRun, planned: PlannedCell): QueuedMatrixCell {
+function queuedCell(run: PreparedRun, planned: PlannedCell, overlap: Overlap): QueuedMatrixCell {
   const { cell, source } = planned;
-  const { strict, lookAhead } = run.options;
-  const found = run.images.images.get(source);
   return {
     ...planned,
     about: basicsOf(planned, { name: run.matrix.name, test: run.test }, run),
     displayName: cell.displayName,
     memory: cellMemory(cell.cluster),
     engineMemory: containerMemory(cell.cluster),
-    overlap: overlapOf(cell, lookAhead),
-    isPrepared: found !== undefined,
-    decided:
-      cell.refused.length > 0
-        ? judgeRefused(cell.refused, strict)
-        : (judgeImages(found) ?? cell.obstacle?.judged),
+    overlap,
+    isPrepared: run.images.images.get(source) !== undefined,
+    decided: decisionOf(run, planned),
   };
 }
 
-/** If all warm clusters are ready, starting a cell ahead would only cost another worker and a second check. */
-function withoutNeedlessStarts(
-  { warm, options }: PreparedRun,
-  cells: QueuedMatrixCell[],
-): QueuedMatrixCell[] {
-  const waits = options.lookAhead === "auto" ? warm?.waits() : undefined;
-  if (!cells.every((one) => one.decided !== undefined || waits?.get(one.displayName) === 0)) return cells;
-  return cells.map((one) => (one.overlap === "ahead" ? { ...one, overlap: "removal" } : one));
+/** Returns a verdict if a cell cannot start. */
+function decisionOf({ options, images }: PreparedRun, { cell, source }: PlannedCell): Judged | undefined {
+  if (cell.refused.length > 0) return judgeRefused(cell.refused, options.strict);
+  return judgeImages(images.images.get(source)) ?? cell.obstacle?.judged;
 }
 
 /** Assigns a cell to the machines that were created for the run. */

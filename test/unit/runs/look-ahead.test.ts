@@ -170,6 +170,12 @@ describe("what may happen outside a cell's turn", () => {
       assert.deepEqual(found, [overlap, overlap, "none"]);
     });
   }
+
+  it("is only the removal if every warm cluster is ready, unless the user insists", () => {
+    const cell = { cluster: clusterSpec() };
+    const found = (["auto", "always", "never"] as const).map((when) => overlapOf(cell, when, true));
+    assert.deepEqual(found, ["removal", "ahead", "none"]);
+  });
 });
 
 describe("any schedule", () => {
