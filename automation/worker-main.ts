@@ -73,13 +73,13 @@ function remove(name: string, options: RemoveOptions, { progress }: JobContext):
 async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   const { signal, progress, warn } = context;
   const { bringUp } = await import("./clusters/change/up.js");
-  const options = { signal, onProgress: progress, startsContainers: job.startsContainers };
   let { change } = job;
-  let outcome = await bringUp(change, options);
-  while (outcome.instead !== undefined) {
-    change = outcome.instead;
-    outcome = await bringUp(change, options);
-  }
+  const outcome = await bringUp(change, {
+    signal,
+    startsContainers: job.startsContainers,
+    onProgress: progress,
+    onReplanned: (instead) => (change = instead),
+  });
   if (outcome.up.kind === "ready")
     return change === job.change ? outcome.up : { ...outcome.up, moved: change.after };
   const keep = outcome.up.kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;

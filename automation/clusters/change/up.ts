@@ -45,9 +45,15 @@ import { recoverStack } from "./recover";
 export interface BringUpResult {
   readonly up: UpOutcome;
   readonly stack: Stack | undefined;
-  /** Set if a new cluster failed only because its subnet was taken. The caller then brings up this change. */
-  readonly instead?: ClusterChange;
 }
+
+export interface BringUpOptions extends Progress {
+  /** Called with the change that is applied instead, if another network has taken a new cluster's subnet. */
+  readonly onReplanned?: (change: ClusterChange) => void;
+}
+
+/** One attempt ends with a result, or with the change to try next. */
+type AttemptEnd = BringUpResult | { readonly instead: ClusterChange };
 
 interface ClusterStack {
   readonly stack: Stack;
@@ -60,11 +66,14 @@ interface ClusterStack {
 const smallCluster = 20;
 
 /** Holds the cluster, applies a change to its stack, and waits until the cluster is ready. */
-export function bringUp(change: ClusterChange, options: Progress): Promise<BringUpResult> {
-  return withSharedLogins(() => holdAndApply(change, options));
+export async function bringUp(change: ClusterChange, options: BringUpOptions): Promise<BringUpResult> {
+  const end = await withSharedLogins(() => holdAndApply(change, options));
+  if ("up" in end) return end;
+  options.onReplanned?.(end.instead);
+  return bringUp(end.instead, options);
 }
 
-async function holdAndApply(change: ClusterChange, options: Progress): Promise<BringUpResult> {
+async function holdAndApply(change: ClusterChange, options: Progress): Promise<AttemptEnd> {
   const { name } = change.after.spec;
   let hold: Hold | undefined;
   let found: StackOfCluster | undefined;
@@ -93,7 +102,7 @@ async function applyChange(
   change: ClusterChange,
   found: StackOfCluster,
   options: Progress,
-): Promise<BringUpResult> {
+): Promise<AttemptEnd> {
   const { before, after } = change;
   const { spec, plan } = after;
   const { signal } = options;
@@ -153,10 +162,10 @@ async function replanned(
   change: ClusterChange,
   stack: Stack | undefined,
   { signal, onProgress }: Progress,
-): Promise<BringUpResult> {
+): Promise<AttemptEnd> {
   try {
     const instead = await inOtherSubnet(change, { signal, say: (text) => onProgress("create", text) });
-    return { up: { kind: "precondition", message: "another network has taken the subnet" }, stack, instead };
+    return { instead };
   } catch (error) {
     const { name } = change.after.spec;
     return { up: failure(error, name, [], reportFile(name)), stack };

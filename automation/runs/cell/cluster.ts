@@ -4,7 +4,6 @@ import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { awaitSignature } from "../../clusters/warm/signature";
 import { cellSecrets } from "../../system/secrets";
 import type { CellJob } from "../../worker/protocol";
-import type { JobContext } from "../../worker/serve";
 import type { Cell } from "./cell";
 import type { CellFilter } from "./cell-filter";
 import type { CellRecorder } from "./companions/recorder";
@@ -13,17 +12,12 @@ import { waitForTurn } from "./wait-for-turn";
 /** Creates or reuses a cell's cluster, and waits for the cell's turn. The result's `up` says whether that worked. */
 export async function getCluster(
   planned: CellJob,
-  { filter: secrets, context }: CellFilter,
+  hiding: CellFilter,
   recorder: CellRecorder,
 ): Promise<Cell> {
-  let job = planned;
-  let created = await createOrReuse(job, context, recorder);
-  while (created.instead !== undefined) {
-    // Another network has taken the planned subnet.
-    job = { ...job, change: created.instead };
-    learnPlan(job.change.after.plan, secrets);
-    created = await createOrReuse(job, context, recorder);
-  }
+  const { filter: secrets, context } = hiding;
+  const created = await createOrReuse(planned, hiding, recorder);
+  const job = { ...planned, change: created.change };
   const { spec, plan } = job.change.after;
   secrets.declare(cellSecrets(spec, job.test));
 
@@ -46,12 +40,13 @@ export async function getCluster(
 
 /** Reuse avoids loading Pulumi's SDK, which takes longer than many tests. */
 async function createOrReuse(
-  { change, warm }: CellJob,
-  { signal, progress }: JobContext,
+  { change: planned, warm }: CellJob,
+  { filter, context: { signal, progress } }: CellFilter,
   recorder: CellRecorder,
-): Promise<BringUpResult> {
-  if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, stack: undefined };
-  const { plan } = change.after;
+): Promise<BringUpResult & Pick<CellJob, "change">> {
+  let change = planned;
+  if (warm?.leader !== undefined)
+    return { up: { kind: "ready", leader: warm.leader }, stack: undefined, change };
   progress("create", "");
   const { bringUp } = await import("../../clusters/change/up.js");
   const created = await bringUp(change, {
@@ -59,11 +54,16 @@ async function createOrReuse(
     startsContainers: true,
     onProgress: (phase, text) => {
       // The containers exist by now. Starting the capture while they get ready saves the cell that time.
-      if (phase === "ready") recorder.attach(plan);
+      if (phase === "ready") recorder.attach(change.after.plan);
       progress(phase, text);
     },
+    onReplanned: (instead) => {
+      change = instead;
+      learnPlan(change.after.plan, filter);
+    },
   });
+  const { plan } = change.after;
   if (warm !== undefined && created.up.kind === "ready")
     await saveBlueprint(plan, (await awaitSignature(plan, undefined)).frameworks);
-  return created;
+  return { ...created, change };
 }
