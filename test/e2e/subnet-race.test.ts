@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { stateDir } from "../../automation/system/paths";
@@ -9,11 +9,12 @@ import { cli, root, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 import { beforeEachPulumi } from "./wrapped-pulumi";
 
-describe("a new cluster whose subnet is taken just before Pulumi creates its network @long", () => {
+describe("a new cluster whose subnet is taken twice, just before Pulumi creates its network @long", () => {
   let scratch: Scratch;
   let rival: string;
   let env: Record<string, string>;
   const noted = (name: string): string => path.join(scratch.path, name);
+  const linesOf = (name: string): string[] => readFileSync(noted(name), "utf8").split("\n").slice(0, -1);
   const command = (): string[] => [
     ...["sh", "-c", 'echo "${MESOS_MATRIX_MASTER%:*}" >"$0" && node "$1" 1'],
     ...[noted("master"), path.join(root, "examples/node-framework/main.js")],
@@ -22,24 +23,25 @@ describe("a new cluster whose subnet is taken just before Pulumi creates its net
   beforeEach(() => {
     scratch = new Scratch();
     rival = uniqueName("rival");
-    const steal = `if [ "$1" = up ] && [ ! -e '${noted("taken")}' ]; then
+    const steal = `if [ "$1" = up ] && n=$(wc -l <'${scratch.file("taken", "")}') && [ $n -lt 2 ]; then
   stack=$(echo "$*" | sed 's/.*--stack \\([^ ]*\\).*/\\1/; s,.*/,,')
-  basename "$(grep -lxF "$stack" '${stateDir()}'/subnets/*)" | tr _ / >'${noted("taken")}'
-  docker network create --subnet "$(cat '${noted("taken")}')" ${rival} >/dev/null
+  basename "$(grep -lxF "$stack" '${stateDir()}'/subnets/*)" | tr _ / >>'${noted("taken")}'
+  docker network create --subnet "$(tail -n 1 '${noted("taken")}')" ${rival}-$n >/dev/null
 fi`;
     env = beforeEachPulumi(noted("pulumi"), steal);
   });
   afterEach(async () => {
-    if (existsSync(noted("taken"))) await docker(["network", "rm", rival]);
+    for (const i of linesOf("taken").keys()) await docker(["network", "rm", `${rival}-${i}`]);
     scratch[Symbol.dispose]();
   });
 
   const assertMoved = (): void => {
-    const [taken = "", master = ""] = ["taken", "master"].map((name) =>
-      readFileSync(noted(name), "utf8").trim(),
-    );
-    assert.match(taken, /^[\d.]+\/20$/);
-    assert.equal(overlaps(taken, master), false, `${master} in ${taken}`);
+    const [master = ""] = linesOf("master");
+    assert.equal(new Set(linesOf("taken")).size, 2);
+    for (const taken of linesOf("taken")) {
+      assert.match(taken, /^[\d.]+\/20$/);
+      assert.equal(overlaps(taken, master), false, `${master} in ${taken}`);
+    }
   };
 
   it("gets another subnet in up", async () => {

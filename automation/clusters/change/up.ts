@@ -52,6 +52,11 @@ export interface BringUpOptions extends Progress {
   readonly onReplanned?: (change: ClusterChange) => void;
 }
 
+interface AttemptOptions extends Progress {
+  /** Whether to plan the cluster again if its subnet is taken. */
+  readonly mayMove: boolean;
+}
+
 /** One attempt ends with a result, or with the change to try next. */
 type AttemptEnd = BringUpResult | { readonly instead: ClusterChange };
 
@@ -65,15 +70,22 @@ interface ClusterStack {
 /** The most containers that a small cluster has. */
 const smallCluster = 20;
 
+/** How often a new cluster moves to another subnet before we report the engine's refusal. */
+const maxMoves = 3;
+
 /** Holds the cluster, applies a change to its stack, and waits until the cluster is ready. */
 export async function bringUp(change: ClusterChange, options: BringUpOptions): Promise<BringUpResult> {
-  const end = await withSharedLogins(() => holdAndApply(change, options));
-  if ("up" in end) return end;
-  options.onReplanned?.(end.instead);
-  return bringUp(end.instead, options);
+  let next = change;
+  for (let moves = 0; ; moves++) {
+    const mayMove = change.before === undefined && moves < maxMoves;
+    const end = await withSharedLogins(() => holdAndApply(next, { ...options, mayMove }));
+    if ("up" in end) return end;
+    next = end.instead;
+    options.onReplanned?.(next);
+  }
 }
 
-async function holdAndApply(change: ClusterChange, options: Progress): Promise<AttemptEnd> {
+async function holdAndApply(change: ClusterChange, options: AttemptOptions): Promise<AttemptEnd> {
   const { name } = change.after.spec;
   let hold: Hold | undefined;
   let found: StackOfCluster | undefined;
@@ -101,7 +113,7 @@ async function holdAndApply(change: ClusterChange, options: Progress): Promise<A
 async function applyChange(
   change: ClusterChange,
   found: StackOfCluster,
-  options: Progress,
+  options: AttemptOptions,
 ): Promise<AttemptEnd> {
   const { before, after } = change;
   const { spec, plan } = after;
@@ -141,7 +153,7 @@ async function applyChange(
     if (opened.existed) return { up: await proveAgain(after, options), stack };
     return { up: await readyWithApps(after, leader, options), stack };
   } catch (error) {
-    if (before === undefined && lostSubnet(errors)) return replanned(change, stack, options);
+    if (options.mayMove && lostSubnet(errors)) return replanned(change, stack, options);
     return { up: await outcomeOfError(error, errors, after), stack };
   }
 }
