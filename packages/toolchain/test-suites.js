@@ -253,7 +253,7 @@ const release = {
   podman: dockerSuite(
     "Podman's Docker socket, as root and without",
     "test/podman",
-    [...product, ...only("lab-podman")],
+    [...product, ...only("lab-podman,compose")],
     { hours: 3 },
   ),
   "docker-29": dockerSuite("Docker Engine 29, locally and as an ssh host", "test/docker-29", [
@@ -263,7 +263,7 @@ const release = {
   gcp: scriptSuite(
     "Google Cloud, against a local API",
     gcp("project", "clusters", "programs"),
-    only("engine,pulumi,base-image,lab-base,gcp-provider,gcp-image"),
+    only("engine,pulumi,base-image,lab-base,test-tools,gcp-provider,gcp-image"),
   ),
   "gcp-boot": scriptSuite(
     "the startup script of a Google machine, in QEMU",
