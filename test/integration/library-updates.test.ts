@@ -158,7 +158,8 @@ describe("a Cluster whose containers differ from its plan @long", function () {
     const ids = await project.ids();
     using other = new Project(project.cluster);
     await other.must("stack", "init", "dev");
-    for (let tries = 2; tries > 0; tries--) await fails(other.update(on("1.11.0")), /already exists/);
+    const refusal = /nothing changed: \S+ on this Docker engine belongs to another stack/;
+    for (let tries = 2; tries > 0; tries--) await fails(other.update(on("1.11.0")), refusal);
     assert.deepEqual(await project.ids(), ids);
   });
 });
