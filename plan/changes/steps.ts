@@ -31,7 +31,10 @@ export function stepsOf(
     ...all(replaced, "remove, then recreate, all at the same time"),
     ...all(created, "create, at the same time"),
     ...all(updated, "change in place"),
-    ...all(keptRunning, "change Mesos in its container, one after another, the leading master last"),
+    ...all(
+      keptRunning,
+      "change Mesos in its container, one after another (the leader after the other masters)",
+    ),
     ...(ready === undefined || ready.operation === "delete"
       ? []
       : [

@@ -47,7 +47,7 @@ function changeLines(change: Change, { dangers }: ClusterPreview): string[] {
     ...dangers
       .filter(({ id }) => change.dangers.includes(id))
       .map(({ id, title, confirmed }) => `  ! ${title} (${id}${confirmed ? ", confirmed" : ""})`),
-    ...consequences.map(({ about, text }) => `  ${`${about}:`.padEnd(11)} ${text}`),
+    ...consequences.map(({ about, text }) => `  ${`${about}:`.padEnd(11)}  ${text}`),
     ...(consequences.length === 0 ? ["  no effect on anything that runs"] : []),
   ];
 }

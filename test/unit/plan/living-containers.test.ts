@@ -71,7 +71,7 @@ describe("in-place upgrade planning", () => {
     const { changes, steps } = changesBetween(old, next);
     assert.ok(
       steps.includes(
-        "change Mesos in its container, one after another, the leading master last: master-1, master-2, master-3, agent-1 and agent-2",
+        "change Mesos in its container, one after another (the leader after the other masters): master-1, master-2, master-3, agent-1 and agent-2",
       ),
       steps.join("\n"),
     );
