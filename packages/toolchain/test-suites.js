@@ -331,7 +331,7 @@ const bySubject = {
   "framework-drills": [44, "the claims, the steps of a sweep, or the services in examples/frameworks"],
   drills: [47, "how a drill causes or undoes its fault"],
   tls: [14, "how TLS is recorded or held, or leader.mesos"],
-  sweeps: [116, "faults at a message, baselines, or the claim outcome"],
+  sweeps: [145, "faults at a message, baselines, or the claim outcome"],
   warm: [53, "how warm clusters are kept and reset"],
   "build-tools": [12, "what init writes, or how JUnit files are read"],
   "old-images": [7, "the conversion of schema 1 images"],
