@@ -1,7 +1,6 @@
 import type { Judged } from "../../worker/protocol";
 import { cellMemory, containerMemory } from "../../clusters/checks/capacity";
 import { onPool } from "../machines";
-import type { Overlap } from "./next-step";
 import { longestFirst } from "./order";
 import { overlapOf } from "./overlap";
 import type { Prepared } from "../preparation";
@@ -18,12 +17,12 @@ export interface QueuedMatrixCell extends QueuedCell, PlannedCell {
 /** Puts the cells in the order in which they should start, and decides those that cannot. */
 export function queueCells(run: PreparedRun, { cells }: PlannedCells): readonly QueuedMatrixCell[] {
   const { timings, first, signal, lookAhead } = run.options;
-  const open = cells.filter((planned) => decisionOf(run, planned) === undefined);
+  const described = cells.map((planned) => queuedCell(run, planned));
   const waits = run.warm?.waits();
-  const areAllReady = open.every(({ cell }) => waits?.get(cell.displayName) === 0);
-  const queued = cells.map((planned) =>
-    queuedCell(run, planned, overlapOf(planned.cell, lookAhead, areAllReady)),
+  const areAllReady = described.every(
+    (one) => one.decided !== undefined || waits?.get(one.displayName) === 0,
   );
+  const queued = described.map((one) => ({ ...one, overlap: overlapOf(one.cell, lookAhead, areAllReady) }));
   // Do not assign machines after an interruption. No cell will start, so missing machines are not an error.
   return longestFirst(signal.aborted ? queued : queued.map((one) => assignToPool(run, one)), timings, first);
 }
@@ -33,7 +32,7 @@ export function judgeImages(found: Prepared | undefined): Judged | undefined {
   return typeof found === "string" ? judgeMissing(found) : undefined;
 }
 
-function queuedCell(run: PreparedRun, planned: PlannedCell, overlap: Overlap): QueuedMatrixCell {
+function queuedCell(run: PreparedRun, planned: PlannedCell): Omit<QueuedMatrixCell, "overlap"> {
   const { cell, source } = planned;
   return {
     ...planned,
@@ -41,7 +40,6 @@ function queuedCell(run: PreparedRun, planned: PlannedCell, overlap: Overlap): Q
     displayName: cell.displayName,
     memory: cellMemory(cell.cluster),
     engineMemory: containerMemory(cell.cluster),
-    overlap,
     isPrepared: run.images.images.get(source) !== undefined,
     decided: decisionOf(run, planned),
   };
