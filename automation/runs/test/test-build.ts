@@ -12,6 +12,9 @@ interface BuildOptions {
   readonly filter?: SecretFilter;
 }
 
+/** In seconds. A first build downloads and compiles dependencies, however quick the test is. */
+const shortestTimeout = 600;
+
 /**
  * Builds the test once, before any cell starts. Cells run their tests concurrently in one folder, so separate
  * builds would conflict. A compile error is also unrelated to the Mesos version.
@@ -19,11 +22,12 @@ interface BuildOptions {
  * @throws PreconditionError if the build fails
  */
 export async function buildTest(
-  { build, timeout }: TestSpec,
+  { build, timeout: testTimeout }: TestSpec,
   out: string,
   { say, signal, filter }: BuildOptions,
 ): Promise<void> {
   if (build === undefined) return;
+  const timeout = Math.max(testTimeout, shortestTimeout);
   const words = build.join(" ");
   say(`building the test: ${words}`);
   const newest = new Newest<string>(linesForMessage);
@@ -32,7 +36,9 @@ export async function buildTest(
   const end = await runChild({ argv: build, env: {}, timeout, signal, log, onLine, secrets: filter ?? [] });
   if (signal.aborted || (end.code === 0 && !end.timedOut)) return;
   const how = end.timedOut ? `timed out after ${timeout} s` : `ended with exit code ${shellCode(end)}`;
+  const printed = ownMessage(newest.items());
+  const remedy = end.timedOut ? `\n  if it needs longer, raise test.timeout above ${timeout}s` : "";
   throw new PreconditionError(
-    `the build of the test, ${words}, ${how}: ${ownMessage(newest.items())}\n  log: ${log}`,
+    `the build of the test, ${words}, ${how}${printed === "" ? "" : `: ${printed}`}\n  log: ${log}${remedy}`,
   );
 }
