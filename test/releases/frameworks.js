@@ -19,7 +19,7 @@ const { toilPrograms } = require("../../packages/toolchain/toil");
  * @property {string} verdict
  * @property {string} reason
  * @property {string[]} warningIds
- * @property {{claims: {id: string, outcome: string}[]}} [drill]
+ * @property {{claims: {id: string, outcome: string}[], moment?: {lost: {type: string}[]}}} [drill]
  */
 
 /** @typedef {{only?: string, concurrency?: string, out?: string, mesos?: string}} Options */
@@ -104,13 +104,15 @@ function isExpectedOfService({ coordinates: { when = "" }, verdict, reason }, fr
   return verdict === "passed";
 }
 
-/** A lost DECLINE does harm only if it comes before the launch, which depends on timing. @param {Cell} cell */
-function isExpectedOfDriver({ coordinates: { when = "" }, verdict, reason }) {
+/** @param {Cell} cell */
+function isExpectedOfDriver({ coordinates: { when = "" }, verdict, reason, drill }) {
   const fails = (/** @type {RegExp} */ why) => verdict === "failed" && why.test(reason);
   if (when === "before SUBSCRIBED") return fails(/expected: <registered>/);
   if (/OFFERS|UPDATE/.test(when)) return fails(/start a new driver with the old id/);
   if (when === "before ACCEPT") return fails(/Timeout/);
-  return verdict === "passed" || (when === "before DECLINE" && fails(/Timeout/));
+  // The driver sends all calls over one connection, so a DECLINE may also be lost behind an ACKNOWLEDGE.
+  if (drill?.moment?.lost.some(({ type }) => type === "DECLINE")) return fails(/offers? stayed open/);
+  return verdict === "passed";
 }
 
 /** @returns {number} the exit code */

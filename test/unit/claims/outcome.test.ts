@@ -300,6 +300,19 @@ describe("the claim about the outcome", () => {
     );
   });
 
+  it("names a call that was lost behind the chosen one, if it explains the difference", () => {
+    const wire = [offer(1, "o1"), call(1, "REVIVE"), call(1, "MESSAGE"), decline(1, "o1")];
+    const { facts, drilled, ended } = factsOf(wire, { wire, offers: ["o1"] }, { name: "message-lost" });
+    const faultLine = (lost: Message[]) => {
+      const [message] = lost;
+      const fault = { ...facts.fault, when: { ...facts.fault.when, type: message!.type }, message, lost };
+      return outcomeClaim({ ...facts, fault }, drilled, ended).message.split("\n")[1];
+    };
+    const calls = facts.messages.filter(({ kind }) => kind === "call");
+    assert.equal(faultLine(calls.slice(-3)), "the fault: REVIVE was lost, and with it DECLINE");
+    assert.equal(faultLine(calls.slice(-1)), "the fault: DECLINE was lost");
+  });
+
   it("lets a scheduler keep offers if it does so without the fault", () => {
     const hoards = { wire: [offer(1, "o1")], offers: ["o1"] };
     holds(hoards, hoards);

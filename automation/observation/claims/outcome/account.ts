@@ -17,19 +17,28 @@ export function accountOf(difference: Difference, fault: Fault, messages: readon
   const before = messages.filter(({ at }) => Date.parse(at) <= fault.started);
   const after = messages.filter(({ at }) => Date.parse(at) > fault.started);
   const told = after.filter((one) => bearsOn(difference, tasks, one)).map((one) => lineOf(one, tasks));
-  const distinct = [...new Set(told)];
-  const sequel = [...distinct.slice(0, mostMessages), ...(distinct.length > mostMessages ? ["..."] : [])];
+  // A reset also takes the calls that were queued behind the chosen message.
+  const alsoLost = fault.lost
+    .filter((one) => one !== fault.message && one.kind === "call" && bearsOn(difference, tasks, one))
+    .map((one) => lineOf(one, tasks));
   return [
-    `the fault: ${faultText(fault)}`,
-    `then: ${sequel.length === 0 ? "the framework sent nothing about it" : sequel.join(", ")}`,
+    `the fault: ${faultText(fault, alsoLost)}`,
+    `then: ${told.length === 0 ? "the framework sent nothing about it" : shortList(told)}`,
     ...adviceOn(difference, before, after).slice(0, 1),
   ];
 }
 
-function faultText({ name, when, message }: Fault): string {
+function shortList(lines: readonly string[]): string {
+  const distinct = [...new Set(lines)];
+  return [...distinct.slice(0, mostMessages), ...(distinct.length > mostMessages ? ["..."] : [])].join(", ");
+}
+
+function faultText({ name, when, message }: Fault, alsoLost: readonly string[]): string {
   const step = `${stepText(when)}${message === undefined ? "" : objectOf(message)}`;
-  if (name === "message-lost")
-    return when.delivery === "before" ? `${step} was lost` : `the answer to ${step} was lost`;
+  if (name === "message-lost") {
+    const others = alsoLost.length === 0 ? "" : `, and with it ${shortList(alsoLost)}`;
+    return `${when.delivery === "before" ? step : `the answer to ${step}`} was lost${others}`;
+  }
   const arrival = `${when.delivery} ${step} reached ${when.kind === "call" ? "Mesos" : "the scheduler"}`;
   return `${name === "scheduler-dies" ? "a crash" : name} ${arrival}`;
 }
