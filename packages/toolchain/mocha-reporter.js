@@ -40,7 +40,7 @@ module.exports = class extends reporters.Spec {
       durations.push({ file, test: test.fullTitle(), seconds: (now - since) / 1000 });
       since = now;
     });
-    runner.once("end", () => {
+    const save = (/** @type {boolean} */ finished) => {
       const file = process.env.MESOS_MATRIX_COUNTS;
       const { passes, failures } = this.stats;
       const reasons = this.failures.map(
@@ -48,9 +48,17 @@ module.exports = class extends reporters.Spec {
       );
       reasons.push(...unexplained);
       const counts = { passed: passes, failed: failures + unexplained.length, skipped, reasons, durations };
-      if (file) fs.writeFileSync(file, JSON.stringify(counts));
+      if (file) fs.writeFileSync(file, JSON.stringify({ ...counts, finished }));
+    };
+    // Mocha prints errors only at its end, which a file that reaches its time limit never sees.
+    for (const event of ["pass", "fail"])
+      runner.on(event, () => {
+        if (this.stats.failures > 0) save(false);
+      });
+    runner.once("end", () => {
+      save(true);
       // A test that fails halfway may leave a socket open, which would keep Mocha alive until the suite's time limit.
-      if (failures > 0) setTimeout(() => process.exit(1), 60_000).unref();
+      if (this.stats.failures > 0) setTimeout(() => process.exit(1), 60_000).unref();
     });
   }
 };

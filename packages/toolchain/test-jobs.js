@@ -177,10 +177,13 @@ async function mocha({ run, grep, stream }, files, { long = false, env, hours = 
     });
     const output = stream ? "" : `${ended.stdout}\n${ended.stderr}`;
     const code = `mocha ended with exit code ${ended.code}`;
-    if (!fs.existsSync(counts))
-      return { passed: 0, failed: 1, reasons: [`${files[0]}: ${code} before its last test`], output };
-    /** @type {import("./test-counts").Counts} */
-    const counted = JSON.parse(fs.readFileSync(counts, "utf8"));
+    const saved = fs.existsSync(counts) ? fs.readFileSync(counts, "utf8") : "";
+    /** @type {import("./test-counts").Counts & {finished?: boolean}} */
+    const { finished, ...counted } = saved === "" ? { passed: 0, failed: 0 } : JSON.parse(saved);
+    if (!finished) {
+      const reasons = [...(counted.reasons ?? []), `${files[0]}: ${code} before its last test`];
+      return { ...counted, failed: counted.failed + 1, reasons, output };
+    }
     // A test file that runs no tests counts as a failure, unless a filter excluded its tests.
     const filtered = grep !== undefined || (!long && files.some(hasLongTests));
     if (counted.passed + counted.failed + (counted.skipped?.length ?? 0) === 0 && !filtered)

@@ -23,7 +23,10 @@ export function outside(
   let [stdout, stderr] = ["", ""];
   child.stdout.setEncoding("utf8").on("data", (chunk: string) => (stdout += chunk));
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => (stderr += chunk));
-  const timer = setTimeout(() => child.kill("SIGKILL"), seconds * 1000);
+  const timer = setTimeout(() => {
+    stderr += `\nthe test killed ${program} after ${seconds} s\n`;
+    child.kill("SIGKILL");
+  }, seconds * 1000);
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code) => {
