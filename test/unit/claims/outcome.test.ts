@@ -311,6 +311,7 @@ describe("the claim about the outcome", () => {
     const calls = facts.messages.filter(({ kind }) => kind === "call");
     assert.equal(faultLine(calls.slice(-3)), "the fault: REVIVE was lost, and with it DECLINE");
     assert.equal(faultLine(calls.slice(-1)), "the fault: DECLINE was lost");
+    assert.equal(faultLine([calls[0]!, { ...calls[0]! }]), "the fault: SUBSCRIBE was lost");
   });
 
   it("lets a scheduler keep offers if it does so without the fault", () => {

@@ -36,8 +36,10 @@ function shortList(lines: readonly string[]): string {
 function faultText({ name, when, message }: Fault, alsoLost: readonly string[]): string {
   const step = `${stepText(when)}${message === undefined ? "" : objectOf(message)}`;
   if (name === "message-lost") {
-    const others = alsoLost.length === 0 ? "" : `, and with it ${shortList(alsoLost)}`;
-    return `${when.delivery === "before" ? step : `the answer to ${step}`} was lost${others}`;
+    const lost = when.delivery === "before" ? step : `the answer to ${step}`;
+    // libmesos repeats a SUBSCRIBE while the gate holds the first.
+    const others = alsoLost.filter((line) => line !== lost);
+    return `${lost} was lost${others.length === 0 ? "" : `, and with it ${shortList(others)}`}`;
   }
   const arrival = `${when.delivery} ${step} reached ${when.kind === "call" ? "Mesos" : "the scheduler"}`;
   return `${name === "scheduler-dies" ? "a crash" : name} ${arrival}`;
