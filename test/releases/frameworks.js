@@ -15,6 +15,7 @@ const { toilPrograms } = require("../../packages/toolchain/toil");
 /**
  * @typedef {object} Cell
  * @property {string} name
+ * @property {string} folder where its logs are
  * @property {Record<string, string>} coordinates
  * @property {string} verdict
  * @property {string} reason
@@ -105,14 +106,26 @@ function isExpectedOfService({ coordinates: { when = "" }, verdict, reason }, fr
 }
 
 /** @param {Cell} cell */
-function isExpectedOfDriver({ coordinates: { when = "" }, verdict, reason, drill }) {
+function isExpectedOfDriver({ coordinates: { when = "" }, verdict, reason, drill, folder }) {
   const fails = (/** @type {RegExp} */ why) => verdict === "failed" && why.test(reason);
   if (when === "before SUBSCRIBED") return fails(/expected: <registered>/);
   if (/OFFERS|UPDATE/.test(when)) return fails(/start a new driver with the old id/);
   if (when === "before ACCEPT") return fails(/Timeout/);
-  // The driver sends all calls over one connection, so a DECLINE may also be lost behind an ACKNOWLEDGE.
+  // Until the fault, the driver sends all calls over one connection, so a DECLINE may be lost behind an ACKNOWLEDGE.
   if (drill?.moment?.lost.some(({ type }) => type === "DECLINE")) return fails(/offers? stayed open/);
-  return verdict === "passed";
+  return verdict === "passed" || (fails(/offers? stayed open/) && hasMasterDroppedCall(folder));
+}
+
+/**
+ * Once its connection has broken, the driver opens a new one for each call and closes it at once. Now and then, the
+ * master finds it closed, and drops the call. Only its log shows that.
+ * @param {string} folder
+ */
+function hasMasterDroppedCall(folder) {
+  return fs
+    .readdirSync(folder)
+    .filter((file) => /-master-\d+\.log$/.test(file))
+    .some((file) => fs.readFileSync(path.join(folder, file), "utf8").includes("Failed to get peer address"));
 }
 
 /** @returns {number} the exit code */
@@ -169,10 +182,15 @@ function runExample(framework, file, options) {
   spawnSync(program, args, settings);
   const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]);
   const { stdout } = spawnSync(cli, ["run", matrix, "--json", ...flags], settings);
-  /** @type {(Cell & {untested?: true, unverified?: true})[]} */
-  const cells = stdout?.trim() ? JSON.parse(stdout).cells : [];
-  // A pass without evidence must not count as one here.
-  return cells.map((cell) => (cell.untested || cell.unverified ? { ...cell, verdict: "untested" } : cell));
+  if (!stdout?.trim()) return [];
+  /** @type {{out: string, cells: (Omit<Cell, "folder"> & {untested?: true, unverified?: true})[]}} */
+  const { out, cells } = JSON.parse(stdout);
+  return cells.map((cell) => ({
+    ...cell,
+    folder: path.join(out, cell.name),
+    // A pass without evidence must not count as one here.
+    verdict: cell.untested || cell.unverified ? "untested" : cell.verdict,
+  }));
 }
 
 /**
@@ -196,7 +214,8 @@ function runTwice(
     ? differencesIn(runs, only)
     : [`its runs ended as ${verdicts.join(" and ")}`];
   const verdict = problems.length === 0 ? "passed" : "failed";
-  return [{ name: "two runs", coordinates: { mesos }, verdict, reason: problems.join("\n"), warningIds: [] }];
+  const reason = problems.join("\n");
+  return [{ name: "two runs", folder: runs, coordinates: { mesos }, verdict, reason, warningIds: [] }];
 }
 
 /** @param {string} runs a folder with two runs @param {string} cell @returns {string[]} what `compare` printed */
