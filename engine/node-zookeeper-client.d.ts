@@ -12,6 +12,8 @@ declare module "node-zookeeper-client" {
     readonly connectionManager: {
       readonly socket?: { destroy(): void };
       readonly connectTimeoutHandler?: NodeJS.Timeout | null;
+      readonly state: number;
+      setState(state: number): void;
     };
     connect(): void;
     close(): void;

@@ -1,6 +1,9 @@
 import type { Client } from "node-zookeeper-client";
 import { within } from "./within";
 
+/** From STATES in the client's lib/ConnectionManager.js. */
+const states = { connecting: 1, closing: -1 };
+
 /**
  * Does some work in a ZooKeeper session. Rejects if it does not finish in time, which happens when there is no quorum.
  * @param servers `host:port,host:port`
@@ -30,7 +33,9 @@ export async function inZookeeper<T>(
  */
 function disconnect(client: Client): void {
   const { connectionManager: manager } = client;
-  client.close();
+  // During the handshake, the client would read the server's answer as the reply to `close`, and crash the process.
+  if (manager.state === states.connecting) manager.setState(states.closing);
+  else client.close();
   setTimeout(() => {
     clearTimeout(manager.connectTimeoutHandler ?? undefined);
     manager.socket?.destroy();

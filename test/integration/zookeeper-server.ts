@@ -41,7 +41,7 @@ export class ZookeeperServer implements AsyncDisposable {
     const deadline = Date.now() + 90_000;
     for (;;) {
       try {
-        await readNode(this.address, "/", 5_000);
+        await readNode(this.address, "/", 5);
         return;
       } catch (error) {
         if (Date.now() > deadline) throw error;
