@@ -13,7 +13,11 @@ describe("a framework on a simulated cluster beside one on a real cluster", func
         for (const [name, scene] of Object.entries(SCENES)) {
           const play = async ({ master }: Cluster): Promise<readonly Json[]> => {
             using talk = new Conversation(master);
-            await scene(talk, tag);
+            await scene(talk, tag).catch((cause: unknown) => {
+              const kind = master === clusters[0].master ? "real" : "simulated";
+              const log = master.log().slice(-4000);
+              throw new Error(`a framework that ${name} failed on the ${kind} master:\n${log}`, { cause });
+            });
             return talk.lines;
           };
           const [real, simulated] = await Promise.all(clusters.map(play));
