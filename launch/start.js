@@ -9,7 +9,18 @@ const { applyEnvironment, toolchainEnvironment } = require("./environment");
 const { nodeProblem } = require("./node-version");
 
 /** Commands that do not need Pulumi, and so work before the setup script has run. */
-const withoutPulumi = ["check", "doctor", "explain", "help", "init", "merge", "plan", "schema", "versions"];
+const withoutPulumi = [
+  "check",
+  "doctor",
+  "explain",
+  "help",
+  "init",
+  "merge",
+  "plan",
+  "report",
+  "schema",
+  "versions",
+];
 const infoFlags = ["-h", "--help", "-V", "--version"];
 
 /**

@@ -43,7 +43,6 @@ const slowUnits = [
   "test/unit/config/hostile.test.ts",
   "test/unit/clusters/owner-commands.test.ts",
   "test/unit/runs/watch-session.test.ts",
-  "test/unit/clusters/state-edits.test.ts",
   "test/unit/setup/build.test.ts",
   "test/unit/report/released-runs.test.ts",
   "test/unit/runs/junit-collect.test.ts",

@@ -15,6 +15,7 @@ const { slowUnits, exclusive } = require("./test-files");
 /**
  * @typedef {object} Context
  * @property {typeof import("../../launch/run").run} run runs a command as part of this test run
+ * @property {Context["run"]} runIsolated the same, without the user's cache, Pulumi or Docker
  * @property {string | undefined} grep selects tests by title
  * @property {string | undefined} file a regular expression that selects test files by name
  * @property {string[] | undefined} [paths] selects the test files at these paths
@@ -97,7 +98,13 @@ function inParts(context, places, settings = {}) {
   return Array.from({ length: count }, (_, part) => {
     const own = slowFirst.filter((_file, i) => i % count === part);
     const name = count === 1 ? places.join(", ") : `${places.join(", ")}, part ${part + 1} of ${count}`;
-    return { name, cores: 1, filler: true, compiled: true, work: () => mocha(context, own, settings) };
+    return {
+      name,
+      cores: 1,
+      filler: true,
+      compiled: true,
+      work: () => mocha({ ...context, run: context.runIsolated }, own, settings),
+    };
   });
 }
 

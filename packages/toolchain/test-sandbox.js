@@ -10,6 +10,7 @@ const { backendUrl } = require("../../launch/backend");
 const { pulumiEnvironment } = require("../../launch/environment");
 const { root, nodeBinary } = require("../../launch/layout");
 const { run } = require("../../launch/run");
+const { isolatedEnvironment } = require("./test-isolation");
 
 /** Names the run's folder. Every process of the run inherits it, which is how they are found (see test/ledger.ts). */
 const marker = "MM_TEST_RUN";
@@ -24,6 +25,10 @@ function openSandbox(signal) {
     run: (argv, options = {}) =>
       run(argv, { cwd: root, signal, ...options, env: { ...environment(folder), ...options.env } }),
 
+    /** @type {typeof run} */
+    runIsolated: (argv, options = {}) =>
+      run(argv, { cwd: root, signal, ...options, env: { ...isolated(folder), ...options.env } }),
+
     /** @param {boolean} usedDocker @returns {Promise<boolean>} whether everything was removed */
     close: (usedDocker) => (outer === undefined ? close(folder, usedDocker) : Promise.resolve(true)),
   };
@@ -33,7 +38,10 @@ function openSandbox(signal) {
 function enterSandbox(usesDocker) {
   if (process.env[marker]) return;
   const [folder, env] = [newFolder(), { ...process.env }];
-  Object.assign(process.env, environment(folder));
+  for (const [name, value] of Object.entries(usesDocker ? environment(folder) : isolated(folder))) {
+    if (value === undefined) delete process.env[name];
+    else process.env[name] = value;
+  }
   // These modules have read the user's state folder from the environment.
   for (const file of Object.keys(require.cache))
     if (path.dirname(file) === path.join(root, "launch")) delete require.cache[file];
@@ -56,9 +64,14 @@ function newFolder() {
   return folder;
 }
 
+const searchPath = () => [path.dirname(nodeBinary()), process.env.PATH].join(path.delimiter);
+
+/** @param {string} folder */
+const isolated = (folder) => ({ ...isolatedEnvironment(folder, searchPath()), [marker]: folder });
+
 /** Pulumi's variables are read for each command, because the set-up may finish during the run. @param {string} folder */
 const environment = (folder) => ({
-  PATH: [path.dirname(nodeBinary()), process.env.PATH].join(path.delimiter),
+  PATH: searchPath(),
   ...pulumiEnvironment(),
   XDG_STATE_HOME: path.join(folder, "state"),
   PULUMI_BACKEND_URL: backendUrl(backendIn(folder)),

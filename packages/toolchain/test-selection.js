@@ -27,7 +27,14 @@ function suitesAt(file) {
   const having = (/** @type {(place: string) => boolean} */ fits) =>
     Object.keys(allSuites).filter((name) => allSuites[name]?.places?.some(fits));
   const below = having((place) => isIn(place, file));
-  return below.length > 0 ? below : having((place) => isIn(file, place));
+  if (below.length > 0) return below;
+  return path.dirname(file) === file ? [] : nearest(path.dirname(file));
+}
+
+/** Returns the suites of this folder, or else of its nearest parent. @param {string} folder @returns {string[]} */
+function nearest(folder) {
+  const names = Object.keys(allSuites).filter((name) => allSuites[name]?.places?.includes(folder));
+  return names.length > 0 || path.dirname(folder) === folder ? names : nearest(path.dirname(folder));
 }
 
 /** Like `suitesAt`, but with the suite `long` if it has tests there. @param {string} place @returns {string[]} */

@@ -112,6 +112,7 @@ const checks = {
 const quick = {
   ...checks,
   components: unitSuite("the components, on Pulumi's mocks", "test/components"),
+  pulumi: dockerSuite("parts that need Pulumi, but no cluster", "test/integration/pulumi", product),
   mesos: dockerSuite("the main uses, once each, on real Mesos", "test/quick", product),
 };
 

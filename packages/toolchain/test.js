@@ -62,7 +62,7 @@ async function main(args) {
 async function runSuites({ choices, file, grep, args, repeat }, signal) {
   const sandbox = openSandbox(signal);
   /** @type {Context} */
-  const context = { run: sandbox.run, file, grep, args, stream: false };
+  const context = { run: sandbox.run, runIsolated: sandbox.runIsolated, file, grep, args, stream: false };
   const contexts = choices.map(({ name, paths }) => ({ ...context, suite: name, paths }));
   const jobs = inOrder(
     contexts.flatMap((own) =>

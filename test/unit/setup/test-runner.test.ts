@@ -34,7 +34,8 @@ describe("the test suites", () => {
       return Promise.resolve({ code: 1, stdout: "", stderr: "" });
     };
     const suites = Object.values(commands).flatMap((of) => Object.values(of));
-    for (const job of suites.flatMap(({ jobs }) => jobs({ run, args: [] }))) await job.work();
+    for (const job of suites.flatMap(({ jobs }) => jobs({ run, runIsolated: run, args: [] })))
+      await job.work();
     const all = commandLines.join("\n");
     const files = globSync(["test/**/*.test.ts", "packages/simulator/test/**/*.test.ts"], { cwd: root });
     assert.ok(files.length > 200);

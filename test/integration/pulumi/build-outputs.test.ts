@@ -7,7 +7,7 @@ import { loadMatrixFile, readConfigText } from "../../../config/load";
 import type { MatrixSpec } from "../../../config/spec";
 import { cli, Scratch } from "../../e2e/harness";
 import { matrixFile } from "../../e2e/matrix-file";
-import { runReport } from "../report/fixtures";
+import { runReport } from "../../unit/report/fixtures";
 
 const cluster = {
   marathon: { version: "1.7.216", image: "simulator" },

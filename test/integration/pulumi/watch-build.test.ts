@@ -5,8 +5,8 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import * as path from "node:path";
 import { packageRoot } from "../../../automation/system/paths";
-import { until } from "../../integration/until";
-import { WatchedFolder } from "./watched-folder";
+import { until } from "../until";
+import { WatchedFolder } from "../../unit/runs/watched-folder";
 
 describe("watch mode with a build", () => {
   /**

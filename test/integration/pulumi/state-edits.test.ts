@@ -7,7 +7,7 @@ import { followMovedHelpers } from "../../../automation/clusters/pulumi/moved-he
 import { openStack } from "../../../automation/clusters/pulumi/stack";
 import type { StackState } from "../../../automation/clusters/pulumi/state";
 import { Scratch } from "../../e2e/harness";
-import { withEnv } from "../../integration/with-env";
+import { withEnv } from "../with-env";
 
 const name = "edited";
 const plaintext = JSON.stringify("planted-secret");

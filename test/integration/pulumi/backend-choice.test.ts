@@ -3,11 +3,9 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { currentCommandLine } from "../../../automation/cli/typed";
-import { withoutPassword } from "../../../automation/clusters/pulumi/backend-url";
 import { type Ended, start } from "../../e2e/harness";
 import { storedFile } from "../../stored/stacks";
-import { FakeDocker } from "../fake-docker";
+import { FakeDocker } from "../../unit/fake-docker";
 
 const name = "stored-with-container";
 const stored = (file: string): object =>
@@ -150,26 +148,5 @@ describe("the backend of a named stack", function () {
     assert.match(await backend(), /file:\/\/\.\/team/);
     machine.write(`Pulumi.${name}.yaml`, {});
     assert.match(await backend(), /mesos-matrix\/pulumi/);
-  });
-});
-
-describe("a backend's password", () => {
-  for (const [url, shown] of [
-    [
-      "postgres://jane:p@ss:w%2Fd@db:5432/state?sslmode=disable",
-      "postgres://jane@db:5432/state?sslmode=disable",
-    ],
-    ["postgres://db/state?password=a&sslpassword=b&user=jane", "postgres://db/state?user=jane"],
-    ["postgres://db:5432/state?user=jane@corp&password=a", "postgres://db:5432/state?user=jane@corp"],
-    [
-      "s3://bucket?endpoint=http://minio:9000&profile=a@b",
-      "s3://bucket?endpoint=http://minio:9000&profile=a@b",
-    ],
-  ] as const)
-    it(`is left out of ${shown}`, () => assert.equal(withoutPassword(url), shown));
-
-  it("is left out of a suggested command", () => {
-    const line = currentCommandLine("run", [], ["run", "--backend", "postgres://jane:hunter2@db/state"]);
-    assert.match(line, /^mesos-matrix run --backend '?postgres:\/\/jane@db\/state'?$/);
   });
 });

@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { runFolder } from "../../ledger";
+import { load } from "./machine";
+
+describe("a unit test", () => {
+  it("has a cache, a state, a passphrase and a Docker socket of its run's own", () => {
+    const { cacheDir, stateDir, passphraseFile } = load("launch/layout.js") as Record<string, string>;
+    for (const place of [cacheDir, stateDir, passphraseFile, process.env.DOCKER_HOST])
+      assert.ok(place?.includes(`${runFolder}/`), place);
+  });
+
+  for (const program of ["docker", "pulumi"])
+    it(`cannot run ${program}`, () => {
+      const { status, stderr } = spawnSync(program, ["version"], { encoding: "utf8" });
+      assert.match(stderr, /move it to test\/integration/);
+      assert.equal(status, 127);
+    });
+});
