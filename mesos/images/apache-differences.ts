@@ -7,7 +7,7 @@ const commandExecutor = "apache/mesos src/launcher/executor.cpp";
 /**
  * The ways in which `image: apache` behaves differently from stock Mesos, each with what it means for a test. They arise
  * because the image uses our own fetcher, executors and JNI library. Each `source` points to the original code in
- * apache/mesos. The tests in test/behaviours cover the behaviour that is identical.
+ * apache/mesos. The tests in test/release/behaviours cover the behaviour that is identical.
  */
 export const apacheDifferences: readonly Fact[] = [
   {

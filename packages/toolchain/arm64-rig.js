@@ -69,7 +69,7 @@ async function bootstrap(archive, work) {
   await must(["debootstrap", "--foreign", "--arch=arm64", "--variant=minbase", "bookworm", folder], {
     timeout: 900,
   });
-  const emulated = [path.join(root, "test", "arm64", "with-emulator.sh"), arm64Rig.emulators, "aarch64"];
+  const emulated = [path.join(root, "test/soak/arm64/with-emulator.sh"), arm64Rig.emulators, "aarch64"];
   // In a user namespace, debootstrap cannot create devices. It does not try to if it is told that it runs in LXC.
   await must([...emulated, "chroot", folder, "/debootstrap/debootstrap", "--second-stage"], {
     env: { container: "lxc" },
@@ -92,7 +92,7 @@ async function guestSystem(system, work) {
   await systemWith(guestPackages, system, work);
   const [kernel = ""] = fs.readdirSync(path.join(system, "lib", "modules"));
   fs.symlinkSync(`boot/vmlinuz-${kernel}`, path.join(system, "vmlinuz"));
-  const emulated = [path.join(root, "test", "arm64", "with-emulator.sh"), arm64Rig.emulators, "aarch64"];
+  const emulated = [path.join(root, "test/soak/arm64/with-emulator.sh"), arm64Rig.emulators, "aarch64"];
   await must([...emulated, "chroot", system, "depmod", kernel], { timeout: 600 });
 }
 

@@ -48,19 +48,19 @@ const binaries = {
   },
   clientV0: {
     name: "mesos-go-v0",
-    module: path.join(root, "test/clients"),
+    module: path.join(root, "test/fixtures/clients"),
     package: "./v0",
     flags: ["-ldflags", "-s -w"],
   },
   clientV0Executor: {
     name: "mesos-go-v0-executor",
-    module: path.join(root, "test/clients"),
+    module: path.join(root, "test/fixtures/clients"),
     package: "./v0-executor",
     flags: ["-ldflags", "-s -w"],
   },
   clientV1: {
     name: "mesos-go-v1",
-    module: path.join(root, "test/clients"),
+    module: path.join(root, "test/fixtures/clients"),
     package: "./v1",
     flags: ["-ldflags", "-s -w"],
   },

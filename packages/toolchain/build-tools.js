@@ -28,7 +28,7 @@ function fromConda(name, version) {
 
 /** @param {string} name */
 function fromPython(name) {
-  const requirements = path.join(root, "test", "build-tools", "requirements", `${name}.txt`);
+  const requirements = path.join(root, "test/helpers/build-tools/requirements", `${name}.txt`);
   const folder = pythonPath(name, requirements);
   return { folder, install: () => makePython(folder, requirements, name) };
 }

@@ -10,7 +10,7 @@ const { binaries } = require("./binaries");
 const { pythonPath, makePython } = require("./python");
 
 const folder = path.join(root, "dist", "foreign-clients");
-const requirements = path.join(root, "test", "clients", "requirements.txt");
+const requirements = path.join(root, "test/fixtures/clients/requirements.txt");
 
 /** Maps each symlink's name to its target. @returns {Record<string, string>} */
 const targets = () => ({

@@ -27,15 +27,15 @@ const bootPackages = [
   "grub2-common",
   "grub-pc-bin",
 ];
-const requirements = path.join(root, "test", "gcp", "requirements.txt");
+const requirements = path.join(root, "test/soak/gcp/requirements.txt");
 
 /** @type {import("./go-build").GoBinary} */
 const bridge = {
   name: "bridge",
-  module: path.join(root, "test", "gcp", "bridge"),
+  module: path.join(root, "test/soak/gcp/bridge"),
   package: ".",
   flags: ["-ldflags", "-s -w"],
-  slim: path.join(root, "test", "gcp", "bridge", "slim"),
+  slim: path.join(root, "test/soak/gcp/bridge/slim"),
 };
 
 /** @param {string} name @param {unknown} recipe */

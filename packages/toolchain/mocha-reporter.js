@@ -9,7 +9,7 @@ const { reporters } = require("mocha");
 /** @typedef {{file: string, test: string, seconds: number}} Duration seconds since the previous test ended */
 
 /**
- * Returns the skip reason that `test/needs-root.ts` recorded on a test or on an enclosing suite.
+ * Returns the skip reason that `test/helpers/needs.ts` recorded on a test or on an enclosing suite.
  * @param {(import("mocha").Test | import("mocha").Suite) & {skipReason?: string} | undefined} node
  * @returns {string | undefined}
  */

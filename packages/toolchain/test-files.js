@@ -4,8 +4,8 @@
 
 /** The slowest files start first, so that none of them holds up the end of the run. */
 const longest = [
-  "test/quick/drills.test.ts",
-  "test/quick/pulumi-up.test.ts",
+  "test/e2e/quick/drills.test.ts",
+  "test/e2e/quick/pulumi-up.test.ts",
   "test/e2e/message-drills.test.ts",
   "test/e2e/reuse.test.ts",
   "test/e2e/containers.test.ts",
@@ -30,10 +30,10 @@ const longest = [
   "test/integration/library.test.ts",
   "test/integration/stored.test.ts",
   "test/integration/shrink.test.ts",
-  "test/sweeps/trial.test.ts",
-  "test/sweeps/slow-restart.test.ts",
-  "test/sweeps/example.test.ts",
-  "test/sweeps/mistakes.test.ts",
+  "test/soak/sweeps/trial.test.ts",
+  "test/soak/sweeps/slow-restart.test.ts",
+  "test/soak/sweeps/example.test.ts",
+  "test/soak/sweeps/mistakes.test.ts",
 ];
 
 /** The unit test files that take several seconds, slowest first. They are assigned to cores before the faster files. */
@@ -52,6 +52,6 @@ const slowUnits = [
 ];
 
 /** These keep every processor busy on purpose, which would make the tests beside them miss their deadlines. */
-const exclusive = ["test/sweeps/exact.test.ts"];
+const exclusive = ["test/soak/sweeps/exact.test.ts"];
 
 module.exports = { longest, slowUnits, exclusive };

@@ -12,7 +12,7 @@ const { root, nodeBinary } = require("../../launch/layout");
 const { run } = require("../../launch/run");
 const { isolatedEnvironment } = require("./test-isolation");
 
-/** Names the run's folder. Every process of the run inherits it, which is how they are found (see test/ledger.ts). */
+/** Names the run's folder. Every process of the run inherits it, which is how they are found (see test/helpers/ledger.ts). */
 const marker = "MM_TEST_RUN";
 
 /** @param {AbortSignal} signal stops every command of the run */
@@ -81,7 +81,7 @@ const environment = (folder) => ({
 /** @param {string} folder @param {boolean} usedDocker @returns {Promise<boolean>} whether everything was removed */
 async function close(folder, usedDocker) {
   await killProcesses(`${marker}=${folder}`);
-  const cleanUp = [nodeBinary(), "dist/test/clean-up.js"];
+  const cleanUp = [nodeBinary(), "dist/test/helpers/clean-up.js"];
   // The signal never aborts. It puts the command in its own process group, out of reach of a second Ctrl-C.
   const { signal } = new AbortController();
   const options = { cwd: root, env: environment(folder), tee: true, timeout: 600, signal };

@@ -77,9 +77,9 @@ const withParts = (suite, parts) => ({
     [suite, ...(context.args.length > 0 ? [] : Object.values(parts))].flatMap(({ jobs }) => jobs(context)),
 });
 
-/** A suite of test/releases/frameworks.js. @param {string} name @param {string} about */
+/** A suite of test/soak/releases/frameworks.js. @param {string} name @param {string} about */
 const exampleSuite = (name, about) =>
-  scriptSuite(about, ["node", "test/releases/frameworks.js", name], forExamples);
+  scriptSuite(about, ["node", "test/soak/releases/frameworks.js", name], forExamples);
 
 /** @type {Record<string, Suite>} */
 const checks = {
@@ -111,9 +111,9 @@ const checks = {
 /** @type {Record<string, Suite>} */
 const quick = {
   ...checks,
-  components: unitSuite("the components, on Pulumi's mocks", "test/components"),
+  components: unitSuite("the components, on Pulumi's mocks", "test/unit/resources"),
   pulumi: dockerSuite("parts that need Pulumi, but no cluster", "test/integration/pulumi", product),
-  mesos: dockerSuite("the main uses, once each, on real Mesos", "test/quick", product),
+  mesos: dockerSuite("the main uses, once each, on real Mesos", "test/e2e/quick", product),
 };
 
 /** @type {Record<string, Suite>} */
@@ -140,8 +140,8 @@ const full = {
 };
 
 const gcp = (/** @type {string[]} */ ...files) => [
-  ...["node", "dist/test/gcp/run.js"],
-  ...files.map((name) => `dist/test/gcp/${name}.test.js`),
+  ...["node", "dist/test/soak/gcp/run.js"],
+  ...files.map((name) => `dist/test/soak/gcp/${name}.test.js`),
 ];
 
 /** @type {Record<string, Suite>} */
@@ -161,30 +161,32 @@ const release = {
       const { SEED: wanted = "1", PAIRS } = process.env;
       const SEED = wanted === "new" ? String(randomInt(2 ** 31)) : wanted;
       const parts = PAIRS === undefined ? ["1/2", "2/2"] : ["1/1"];
-      return parts.flatMap((PART) => fileByFile(context, ["test/pairs"], { env: { SEED, PART }, hours: 3 }));
+      return parts.flatMap((PART) =>
+        fileByFile(context, ["test/helpers/pairs"], { env: { SEED, PART }, hours: 3 }),
+      );
     },
   },
   releases: withParts(
     scriptSuite("tasks, restarts and failover on all 14 releases, and their candidates", [
       "node",
-      "test/releases/table.js",
+      "test/soak/releases/table.js",
     ]),
     {
       candidates: scriptSuite("the sample framework on the 14 real candidates", [
         "bin/mesos-matrix",
         "run",
-        "test/releases/candidates.yaml",
+        "test/soak/releases/candidates.yaml",
       ]),
     },
   ),
   behaviours: scriptSuite("our fetcher and executors, on 1.4.3 and 1.11.0", [
     "bin/mesos-matrix",
     "run",
-    "test/behaviours/matrix.yaml",
+    "test/release/behaviours/matrix.yaml",
   ]),
   libmesos: scriptSuite(
     "the JNI library, with the driver of each release",
-    ["sh", "-c", 'cd test/libmesos && ./build.sh && ../../bin/mesos-matrix run matrix.yaml "$@"', "sh"],
+    ["sh", "-c", 'cd test/soak/libmesos && ./build.sh && ../../bin/mesos-matrix run matrix.yaml "$@"', "sh"],
     forTests,
   ),
   frameworks: exampleSuite("frameworks", "the example frameworks on each release"),
@@ -196,13 +198,13 @@ const release = {
   differences: withParts(
     scriptSuite(
       "the summary names ten planted differences, and blames the right one",
-      ["node", "test/differences/main.js"],
+      ["node", "test/soak/differences/main.js"],
       forTests,
     ),
     {
       explanations: scriptSuite(
         "a version is blamed only for the failures that it caused",
-        ["node", "test/explanations/main.js"],
+        ["node", "test/soak/explanations/main.js"],
         forTests,
       ),
     },
@@ -216,26 +218,30 @@ const release = {
       ),
     },
   ),
-  drills: dockerSuite("every drill ten times, on 1.4.3, and on ssh hosts", "test/drills"),
-  tls: dockerSuite("the record of TLS, its key log, and leader.mesos", "test/tls", forTests),
+  drills: dockerSuite("every drill ten times, on 1.4.3, and on ssh hosts", "test/soak/drills"),
+  tls: dockerSuite("the record of TLS, its key log, and leader.mesos", "test/soak/tls", forTests),
   sweeps: dockerSuite(
     "faults at every step of the example scheduler, and their exactness",
-    "test/sweeps",
+    "test/soak/sweeps",
     forTests,
     { hours: 4 },
   ),
   warm: scriptSuite(
     "50 tests in a row on the same warm clusters",
-    ["node", "dist/test/warm/rounds.js"],
+    ["node", "dist/test/soak/warm/rounds.js"],
     forTests,
   ),
   "build-tools": dockerSuite(
     "init and run with Maven, sbt, tox, Go, Cargo, make and npm",
-    "test/build-tools",
+    "test/soak/build-tools",
     [...product, ...only("build-tools")],
   ),
-  images: dockerSuite("every kind of image builds and runs", "test/images", only("engine,base-image")),
-  "old-images": dockerSuite("schema 1 images, also on engines that refuse them", "test/old-images", [
+  images: dockerSuite(
+    "every kind of image builds and runs",
+    "test/release/images",
+    only("engine,base-image"),
+  ),
+  "old-images": dockerSuite("schema 1 images, also on engines that refuse them", "test/soak/old-images", [
     ...forTests,
     ...only("lab-stable,lab-testing"),
   ]),
@@ -243,21 +249,24 @@ const release = {
     about: "installing from git, the examples from the packed package, and the GitHub Action",
     mocha: true,
     setUp: [...product, ...only("pytest,act")],
-    jobs: (context) => fileByFile(context, ["test/install", "test/e2e/package.test.ts"]),
+    jobs: (context) => fileByFile(context, ["test/soak/install", "test/e2e/package.test.ts"]),
   },
-  "released-stacks": dockerSuite("updating real clusters that a released commit created", "test/releases"),
+  "released-stacks": dockerSuite(
+    "updating real clusters that a released commit created",
+    "test/soak/releases",
+  ),
   current: scriptSuite(
     "a fresh clone on the newest Docker, without root",
-    ["node", "dist/test/lab/current-run.js"],
+    ["node", "dist/test/soak/current/main.js"],
     only("engine,pulumi,base-image,lab-testing"),
   ),
   podman: dockerSuite(
     "Podman's Docker socket, as root and without",
-    "test/podman",
+    "test/soak/podman",
     [...product, ...only("lab-podman,compose")],
     { hours: 3 },
   ),
-  "docker-29": dockerSuite("Docker Engine 29, locally and as an ssh host", "test/docker-29", [
+  "docker-29": dockerSuite("Docker Engine 29, locally and as an ssh host", "test/soak/docker-29", [
     ...product,
     ...only("lab-testing,lab-docker-29"),
   ]),
@@ -271,7 +280,7 @@ const release = {
     gcp("boot"),
     only("lab-base,gcp-image,gcp-boot"),
   ),
-  arm64: dockerSuite("an arm64 engine in QEMU, and builds under emulation", "test/arm64", [
+  arm64: dockerSuite("an arm64 engine in QEMU, and builds under emulation", "test/soak/arm64", [
     ...product,
     ...only("arm64"),
   ]),
@@ -303,8 +312,8 @@ const release = {
       ).flat(),
   },
   faults: scriptSuite(
-    "the tests catch each fault in test/faults/faults.json",
-    ["node", "test/faults/run.js"],
+    "the tests catch each fault in test/soak/faults/faults.json",
+    ["node", "test/soak/faults/run.js"],
     forTests,
   ),
 };
@@ -345,21 +354,21 @@ const bySubject = {
   "command-plugin": [1, "packages/toolchain/resource-command"],
   "simulator-all": [8, "the simulator, or the tables in mesos/"],
   explore: [14, "code that a property-based test covers"],
-  faults: [22, "test/faults/faults.json, or a file that it names"],
+  faults: [22, "test/soak/faults/faults.json, or a file that it names"],
 };
 
 /** The places of the release suites that are more than one folder of Mocha files. @type {Record<string, string[]>} */
 const ownPlaces = {
-  pairs: ["test/pairs"],
-  behaviours: ["test/behaviours"],
-  libmesos: ["test/libmesos"],
-  differences: ["test/differences", "test/explanations"],
-  warm: ["test/warm"],
-  install: ["test/install"],
-  gcp: ["test/gcp"],
-  "gcp-boot": ["test/gcp/boot.test.ts"],
+  pairs: ["test/helpers/pairs"],
+  behaviours: ["test/release/behaviours"],
+  libmesos: ["test/soak/libmesos"],
+  differences: ["test/soak/differences", "test/soak/explanations"],
+  warm: ["test/soak/warm"],
+  install: ["test/soak/install"],
+  gcp: ["test/soak/gcp"],
+  "gcp-boot": ["test/soak/gcp/boot.test.ts"],
   "simulator-all": ["random", "integration", "against-real"].map((name) => `${simulator}/${name}`),
-  faults: ["test/faults"],
+  faults: ["test/soak/faults"],
 };
 
 for (const [name, places] of Object.entries(ownPlaces)) Object.assign(release[name] ?? {}, { places });

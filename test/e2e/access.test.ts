@@ -3,11 +3,11 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
-import { until } from "../integration/until";
-import { Project } from "../warm/project";
-import { Borrower } from "./borrower";
-import { debian } from "./containers-example";
-import { labelled, quietOptions, uniqueName } from "./harness";
+import { until } from "../helpers/until";
+import { Project } from "../helpers/warm-project";
+import { Borrower } from "../helpers/borrower";
+import { debian } from "../helpers/containers-example";
+import { labelled, quietOptions, uniqueName } from "../helpers/harness";
 
 type Variables = Record<string, string>;
 
@@ -74,7 +74,7 @@ describe("the ways into a secured cluster with a user's container", function () 
 
   const fileOf = (way: string): string => path.join(project.scratch.path, `${way}.json`);
   const probe = (way: string): string[] => [
-    ...[process.execPath, require.resolve("./access-probe"), fileOf(way)],
+    ...[process.execPath, require.resolve("../fixtures/programs/access-probe"), fileOf(way)],
     "${MESOS_MATRIX_MASTER}",
   ];
   const note = (way: string): unknown =>

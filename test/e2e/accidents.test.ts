@@ -5,16 +5,25 @@ import { setTimeout as pause } from "node:timers/promises";
 import fc from "fast-check";
 import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
-import { inOrder } from "../in-order";
-import { until } from "../integration/until";
-import { readNode, writeNode } from "../integration/zookeeper-client";
+import { inOrder } from "../helpers/in-order";
+import { until } from "../helpers/until";
+import { readNode, writeNode } from "../helpers/zookeeper-client";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { succeeds, Workstation } from "../lab/workstation";
-import { needsLab } from "../needs-root";
-import { cli, type Ended, labelled, patient, type Running, Scratch, start, uniqueName } from "./harness";
-import { clusterFile, everythingIn, opaqueBackend, targetIn } from "./team";
+import { needsLab } from "../helpers/needs";
+import {
+  cli,
+  type Ended,
+  labelled,
+  patient,
+  type Running,
+  Scratch,
+  start,
+  uniqueName,
+} from "../helpers/harness";
+import { clusterFile, everythingIn, opaqueBackend, targetIn } from "../helpers/team";
 
 /** A lasting cluster with data in ZooKeeper and in its volumes. Each of its updates changes masters and agents. */
 class Scene {

@@ -10,8 +10,8 @@ import {
   sameVolume,
   succeeds,
   volumeOwner,
-} from "./agent-cluster";
-import { labelled } from "./harness";
+} from "../helpers/agent-cluster";
+import { labelled } from "../helpers/harness";
 
 describe("an agent that runs Docker tasks", () => {
   let cluster: AgentCluster;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { chmodSync, existsSync } from "node:fs";
 import { createServer } from "node:net";
 import * as path from "node:path";
-import { cli, Scratch } from "./harness";
+import { cli, Scratch } from "../helpers/harness";
 
 const matrix = (change: string): string =>
   `apiVersion: mesos-matrix/v1

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Bisection } from "../../automation/runs/bisect/bisect";
-import { cli, labelled, Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, labelled, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 /**
  * A test script that reads `/state.json`, as many frameworks did. Mesos removed that endpoint in 1.8.0-rc1.

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { succeeds } from "../lab/workstation";
-import { browse } from "./cluster-browser";
-import { cli, Scratch, uniqueName } from "./harness";
+import { browse } from "../helpers/cluster-browser";
+import { cli, Scratch, uniqueName } from "../helpers/harness";
 
 describe("connect --open with a local cluster that speaks TLS @long", function () {
   this.timeout(600_000);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { casesOf, SampleProject } from "../build-tools/sample-project";
-import { GradleProject, hasExited, javaTest, junit4, pythonTest } from "../build-tools/samples";
+import { casesOf, SampleProject } from "../helpers/build-tools/sample-project";
+import { GradleProject, hasExited, javaTest, junit4, pythonTest } from "../helpers/build-tools/samples";
 
 /** The cell of 1.4.3 starts a daemon. The other cell still needs it after the first one's cluster has been removed. */
 const sharedDaemonTest = `

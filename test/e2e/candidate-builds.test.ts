@@ -9,12 +9,12 @@ import type { CellResult } from "../../automation/report/run-report";
 import { readReport } from "../../automation/runs/results/run-folder";
 import { docker } from "../../engine/docker";
 import { serviceAddress } from "../../plan/cluster";
-import { inOrder } from "../in-order";
-import { until } from "../integration/until";
-import { AgentCluster, succeeds } from "./agent-cluster";
-import { derived, derivedContext, derivedDeb, derivedTree, packDeb } from "./derived-candidate";
-import { cli, quietOptions, Scratch, uniqueName, type Ended } from "./harness";
-import { SteadyFramework } from "./steady-framework";
+import { inOrder } from "../helpers/in-order";
+import { until } from "../helpers/until";
+import { AgentCluster, succeeds } from "../helpers/agent-cluster";
+import { derived, derivedContext, derivedDeb, derivedTree, packDeb } from "../helpers/derived-candidate";
+import { cli, quietOptions, Scratch, uniqueName, type Ended } from "../helpers/harness";
+import { SteadyFramework } from "../helpers/steady-framework";
 
 describe("a package and an install tree, derived from real Mesos 1.11.0", function () {
   this.timeout(1_200_000);
@@ -22,7 +22,7 @@ describe("a package and an install tree, derived from real Mesos 1.11.0", functi
   const repository = `mesos-matrix-test/${uniqueName("builds")}`;
   const reference = `${repository}:${derived.tag}`;
   const custom = { version: derived.tag, image: { custom: { repository, tag: derived.tag } } };
-  const steady = ["node", path.join(__dirname, "steady-main.js")];
+  const steady = ["node", path.join(__dirname, "../fixtures/programs/steady-main.js")];
   /** The images that were built from this run's files. */
   const built = new Set<string>();
   let deb = "";

@@ -5,12 +5,20 @@ import { localBase } from "../../automation/clusters/images/debian-base";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { readReport } from "../../automation/runs/results/run-folder";
 import { docker } from "../../engine/docker";
-import { inOrder } from "../in-order";
-import { addressOf } from "../integration/mesos";
-import { clusterdPackage, PackageRepository } from "../integration/package-repository";
-import { TestStack } from "../integration/stack";
-import { derived, derivedContext, derivedTree, releaseCommit } from "./derived-candidate";
-import { cli, labelled, quietOptions, Scratch, uniqueName, vendorMesos, type Ended } from "./harness";
+import { inOrder } from "../helpers/in-order";
+import { addressOf } from "../helpers/mesos";
+import { clusterdPackage, PackageRepository } from "../helpers/package-repository";
+import { TestStack } from "../helpers/stack";
+import { derived, derivedContext, derivedTree, releaseCommit } from "../helpers/derived-candidate";
+import {
+  cli,
+  labelled,
+  quietOptions,
+  Scratch,
+  uniqueName,
+  vendorMesos,
+  type Ended,
+} from "../helpers/harness";
 
 describe("a candidate that is newer than the table, derived from real Mesos 1.11.0", function () {
   this.timeout(1_200_000);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { chmodSync, existsSync } from "node:fs";
 import * as path from "node:path";
-import { cli, Scratch, start } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, Scratch, start } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 describe("mesos-matrix without a cluster", function () {
   it("lists a matrix's cells, including incompatible ones, without calling Docker", async () => {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { githubLines, gitlab, gitlabLines, read } from "./ci-examples";
-import { CiRunner } from "./ci-runner";
+import { githubLines, gitlab, gitlabLines, read } from "../helpers/ci-examples";
+import { CiRunner } from "../helpers/ci-runner";
 
 const npx = "npx --no -- mesos-matrix";
 
 // The docs also describe installing mesos-matrix as an npm package. That takes twice as long, and is tested
-// in test/install/npm-package.test.ts.
+// in test/soak/install/npm-package.test.ts.
 describe("mesos-matrix installed in CI as a git clone", () => {
   it("works with the documented install commands and the full GitLab example @long", async () => {
     using runner = new CiRunner();

@@ -7,15 +7,15 @@ import * as path from "node:path";
 import { promisify } from "node:util";
 import { createLinter } from "actionlint";
 import { parse } from "yaml";
-import { githubSteps, UserRepository } from "./ci-steps";
-import { root } from "./harness";
+import { githubSteps, UserRepository } from "../helpers/ci-steps";
+import { root } from "../helpers/harness";
 
 const folder = path.join(root, "examples", "ci");
 const example = (name: string): string => path.join(folder, name);
-const earlierPreview = path.join(root, "test", "e2e", "earlier-workflows", "github-preview.yml");
+const earlierPreview = path.join(root, "test/fixtures/earlier-workflows/github-preview.yml");
 const recorded = (name: string, place: UserRepository): unknown =>
   JSON.parse(
-    readFileSync(path.join(root, "test", "e2e", "events", name), "utf8")
+    readFileSync(path.join(root, "test/fixtures/events", name), "utf8")
       .replaceAll("HEAD_SHA", place.head)
       .replaceAll("BASE_SHA", place.base),
   );

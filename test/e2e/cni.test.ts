@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { globSync } from "node:fs";
 import * as path from "node:path";
-import { needsRoot } from "../needs-root";
-import { AgentCluster, finishes, succeeds } from "./agent-cluster";
+import { needsRoot } from "../helpers/needs";
+import { AgentCluster, finishes, succeeds } from "../helpers/agent-cluster";
 
 needsRoot("give an agent the Linux launcher").describe("an agent with CNI networks", function () {
   this.timeout(900_000);

@@ -4,12 +4,12 @@ import * as path from "node:path";
 import { readStateFile } from "../../automation/clusters/pulumi/backend";
 import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
 import { docker } from "../../engine/docker";
-import { inOrder } from "../in-order";
-import { TestScheduler } from "../integration/scheduler";
+import { inOrder } from "../helpers/in-order";
+import { TestScheduler } from "../helpers/scheduler";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 import {
   apiKey,
   composeProgram,
@@ -18,9 +18,9 @@ import {
   shopFiles,
   withCompose,
   writeFiles,
-} from "./compose-project";
-import { assertPassed, debian, runMatrix, textsBelow, type Ran } from "./containers-example";
-import { cli, objectsOfRun, patient, root, Scratch, uniqueName } from "./harness";
+} from "../helpers/compose-project";
+import { assertPassed, debian, runMatrix, textsBelow, type Ran } from "../helpers/containers-example";
+import { cli, objectsOfRun, patient, root, Scratch, uniqueName } from "../helpers/harness";
 
 const containers = { file: "compose.yaml", profiles: ["seeded"] };
 const services = ["app", "db", "migrate", "seed"];

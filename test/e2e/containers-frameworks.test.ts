@@ -6,10 +6,10 @@ import { withJava } from "../../automation/clusters/images/sources/java";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";
-import { needsLab } from "../needs-root";
-import { askGreeter, assertPassed, callsOf, debian, exampleContainers } from "./containers-example";
-import { exampleTest, greeter, runMatrix } from "./containers-example";
-import { quietOptions, root, Scratch, start } from "./harness";
+import { needsLab } from "../helpers/needs";
+import { askGreeter, assertPassed, callsOf, debian, exampleContainers } from "../helpers/containers-example";
+import { exampleTest, greeter, runMatrix } from "../helpers/containers-example";
+import { quietOptions, root, Scratch, start } from "../helpers/harness";
 
 const finished = { condition: "service_completed_successfully" };
 
@@ -18,13 +18,13 @@ const finished = { condition: "service_completed_successfully" };
  * @param hasLibrary whether it uses the libmesos of its image, and not the one that the cluster provides
  */
 async function javaScheduler(scratch: Scratch, hasLibrary: boolean): Promise<object> {
-  const { code, stdout, stderr } = await start(["test/libmesos/build.sh"]).ended;
+  const { code, stdout, stderr } = await start(["test/soak/libmesos/build.sh"]).ended;
   assert.equal(code, 0, stdout + stderr);
   const { reference, env } = await withJava(
     { ...(await apacheImage("1.11.0", quietOptions)), env: {}, keeper: true },
     quietOptions,
   );
-  cpSync(path.join(root, "test/libmesos/target"), path.join(scratch.path, "java/target"), {
+  cpSync(path.join(root, "test/soak/libmesos/target"), path.join(scratch.path, "java/target"), {
     recursive: true,
   });
   scratch.file("java/Dockerfile", `FROM ${reference}\nCOPY target /target\n`);

@@ -9,11 +9,11 @@ import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
 import { dockerStream } from "../../engine/docker-stream";
-import { inOrder } from "../in-order";
-import { assertPassed, callsOf, debian, exampleContainers, exampleTest } from "./containers-example";
-import { greeter, runMatrix, textsBelow, type Ran } from "./containers-example";
-import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { inOrder } from "../helpers/in-order";
+import { assertPassed, callsOf, debian, exampleContainers, exampleTest } from "../helpers/containers-example";
+import { greeter, runMatrix, textsBelow, type Ran } from "../helpers/containers-example";
+import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const token = "kq7-never-to-be-written-4x";
 const withToken = { env: { MY_TOKEN: token } };

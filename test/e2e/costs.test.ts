@@ -8,15 +8,15 @@ import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { PlannedCluster } from "../../components/mesos-cluster";
 import { planCluster } from "../../plan/cluster";
 import { engineSocket } from "../../plan/containers/docker-tasks";
-import { graphOf } from "../components/graph";
+import { graphOf } from "../helpers/resource-graph";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 import { agentGroup, clusterSpec, planInputs } from "../unit/fixtures";
-import { cli, quietOptions, Scratch, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { beforeEachPulumi } from "./wrapped-pulumi";
+import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
 
 /**
  * The kinds of external call that these tests count. Each call is logged as a line that starts with its kind.

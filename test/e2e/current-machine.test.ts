@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import type { RunReport } from "../../automation/library/automation";
-import { inOrder } from "../in-order";
+import { inOrder } from "../helpers/in-order";
 import { currentFacts, type CurrentMachine } from "../lab/current-machine";
 import { inProject, loadSlowImages, startWithProject } from "../lab/project";
-import { needsLab } from "../needs-root";
-import { matrixFile } from "./matrix-file";
+import { needsLab } from "../helpers/needs";
+import { matrixFile } from "../helpers/matrix-file";
 
 const version = "1.11.0";
 

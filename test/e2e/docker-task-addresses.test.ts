@@ -6,9 +6,9 @@ import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../automation/clusters/images/debian-base";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { docker } from "../../engine/docker";
-import { eventually } from "../integration/mesos";
-import { TestScheduler } from "../integration/scheduler";
-import { cli, labelled, quietOptions, Scratch, uniqueName } from "./harness";
+import { eventually } from "../helpers/mesos";
+import { TestScheduler } from "../helpers/scheduler";
+import { cli, labelled, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 
 /**
  * A Perl HTTP server that responds to every request with its first argument. The second argument is its port.

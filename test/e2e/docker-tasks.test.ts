@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../engine/docker";
-import { TestScheduler } from "../integration/scheduler";
-import { TestStack } from "../integration/stack";
-import { matrixFile } from "./matrix-file";
-import { cli, labelled, patient, Scratch, uniqueName } from "./harness";
+import { TestScheduler } from "../helpers/scheduler";
+import { TestStack } from "../helpers/stack";
+import { matrixFile } from "../helpers/matrix-file";
+import { cli, labelled, patient, Scratch, uniqueName } from "../helpers/harness";
 
 interface Printed {
   readonly leader: { readonly published: string };

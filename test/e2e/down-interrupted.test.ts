@@ -5,7 +5,7 @@ import { localBase } from "../../automation/clusters/images/debian-base";
 import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
 import { docker } from "../../engine/docker";
 import { run } from "../lab/run";
-import { type Ended, labelled, Scratch, start, uniqueName } from "./harness";
+import { type Ended, labelled, Scratch, start, uniqueName } from "../helpers/harness";
 
 /**
  * For a local cluster, `down` runs in the CLI process itself. The docker commands that it starts therefore

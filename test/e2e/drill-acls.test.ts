@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { deployedPlan } from "../../automation/clusters/inventory/deployed";
 import { serviceAddress } from "../../plan/cluster";
 import { queryLeader } from "../../readiness/ask";
-import { bringUp } from "../drills/scenes";
-import { until } from "../integration/until";
-import { cli, patient, start, uniqueName } from "./harness";
-import { SteadyFramework } from "./steady-framework";
+import { bringUp } from "../helpers/drills/scenes";
+import { until } from "../helpers/until";
+import { cli, patient, start, uniqueName } from "../helpers/harness";
+import { SteadyFramework } from "../helpers/steady-framework";
 
 const hiding = (user: string): object[] => [{ principals: { type: "NONE" }, users: { values: [user] } }];
 const masterAcls = { view_frameworks: hiding("no-framework"), view_tasks: hiding("no-task") };

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { cli, patient, Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, patient, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 /** Runs one cell in which Marathon and an app are running before the test. Marathon is simulated, and Mesos is real. */
 async function runBesideMarathon(command: readonly string[], drill: object, flags: object = {}) {
@@ -40,7 +40,7 @@ describe("a drill in a cell with Marathon @long", function () {
 
   it("judges only the test's framework, which may take back a lost task", async () => {
     const { code, cell, junit } = await runBesideMarathon(
-      ["node", path.join(__dirname, "steady-main.js")],
+      ["node", path.join(__dirname, "../fixtures/programs/steady-main.js")],
       { name: "agent-partitioned", waive: ["updates"] },
       { agent_ping_timeout: "4secs" },
     );

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { deployedPlan } from "../../automation/clusters/inventory/deployed";
 import { serviceAddress } from "../../plan/cluster";
-import { assertRecovers, assertUndone, inEffect, patientCluster } from "../drills/interrupt";
-import { killWithWatchdog, marksOn } from "../drills/marks";
-import { bringUp } from "../drills/scenes";
-import { until } from "../integration/until";
-import { cli, uniqueName } from "./harness";
-import { SteadyFramework } from "./steady-framework";
+import { assertRecovers, assertUndone, inEffect, patientCluster } from "../helpers/drills/interrupt";
+import { killWithWatchdog, marksOn } from "../helpers/drills/marks";
+import { bringUp } from "../helpers/drills/scenes";
+import { until } from "../helpers/until";
+import { cli, uniqueName } from "../helpers/harness";
+import { SteadyFramework } from "../helpers/steady-framework";
 
 // Both signals lead to the same code that undoes a fault, so each kind of fault gets only one of them.
 describe("a fault in a running cluster", function () {

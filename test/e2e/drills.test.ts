@@ -1,8 +1,8 @@
 import { type DrillName, clusterDrills } from "../../config/drills/drill-spec";
-import { bringUp, drillCluster, passesDrill } from "../drills/scenes";
-import { cli, uniqueName } from "./harness";
+import { bringUp, drillCluster, passesDrill } from "../helpers/drills/scenes";
+import { cli, uniqueName } from "../helpers/harness";
 
-// CI still freezes a leader in drills-undone.test.ts, and cuts off an agent in test/quick/drills.test.ts.
+// CI still freezes a leader in drills-undone.test.ts, and cuts off an agent in test/e2e/quick/drills.test.ts.
 const long: ReadonlySet<DrillName> = new Set([
   "leader-freezes",
   "agent-partitioned",

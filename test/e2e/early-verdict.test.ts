@@ -5,10 +5,10 @@ import * as path from "node:path";
 import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
 import type { RunReport } from "../../automation/report/run-report";
 import { workerOf } from "../../automation/system/leftover-processes";
-import { eventually } from "../integration/mesos";
-import { needsRoot } from "../needs-root";
-import { cli, objectsOfRun, Scratch, start } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { eventually } from "../helpers/mesos";
+import { needsRoot } from "../helpers/needs";
+import { cli, objectsOfRun, Scratch, start } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 /** Runs a test that fails. The removal of its network is held up until the verdict is shown and `disturb` has run. */
 async function disturbRemoval(disturb: (cluster: string) => void) {

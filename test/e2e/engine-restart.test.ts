@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { existsSync, writeFileSync } from "node:fs";
 import type { RunReport } from "../../automation/report/run-report";
-import { eventually } from "../integration/mesos";
+import { eventually } from "../helpers/mesos";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { Scratch, start } from "./harness";
+import { needsLab } from "../helpers/needs";
+import { Scratch, start } from "../helpers/harness";
 
 needsLab.describe("mesos-matrix run during a Docker engine restart @long", function () {
   this.timeout(600_000);

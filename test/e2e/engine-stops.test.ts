@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { eventually } from "../integration/mesos";
+import { eventually } from "../helpers/mesos";
 import "../lab/images";
 import { OwnEngine } from "../lab/own-engine";
-import { needsLab } from "../needs-root";
-import { Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { needsLab } from "../helpers/needs";
+import { Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 needsLab.describe("a Docker engine that stops under a run @long", function () {
   this.timeout(600_000);

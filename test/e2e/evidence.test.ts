@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
-import { cli, labelled, objectsOfRun, root, Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, labelled, objectsOfRun, root, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 /** A test script whose outcome depends on the Mesos version. */
 const failing = `

@@ -20,13 +20,13 @@ import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { listContainers } from "../../engine/docker-queries";
 import type { ClusterPlan } from "../../plan/types";
-import { until } from "../integration/until";
+import { until } from "../helpers/until";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { cli, clustersIn, quietOptions, Scratch, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { SteadyFramework } from "./steady-framework";
+import { needsLab } from "../helpers/needs";
+import { cli, clustersIn, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { SteadyFramework } from "../helpers/steady-framework";
 
 interface Recorded {
   readonly cell: CellResult;
@@ -70,7 +70,7 @@ describe("the record of a cell's exchange", function () {
       const credentials = { file: scratch.file("credentials", `me ${secrets.PASSWORD}\n`) };
       const matrix = matrixFile({
         versions: ["1.4.3"],
-        command: [process.execPath, path.join(__dirname, "exchange-client.js")],
+        command: [process.execPath, path.join(__dirname, "../fixtures/programs/exchange-client.js")],
         cluster: { masters: { flags: { credentials } } },
         test: { timeout: "4m", env: { DECLARED: { secret: { env: "DECLARED" } } } },
       });

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { verdictTable } from "../../automation/report/formats/table";
-import { type Ran, runMatrix } from "./containers-example";
-import { Scratch } from "./harness";
-import { askMaster, awaitSubscription, shellContainer, subscribe } from "./shell-containers";
+import { type Ran, runMatrix } from "../helpers/containers-example";
+import { Scratch } from "../helpers/harness";
+import { askMaster, awaitSubscription, shellContainer, subscribe } from "../helpers/shell-containers";
 
 const inScheduler = (script: string): string =>
   `docker exec "$MESOS_MATRIX_CLUSTER-scheduler" sh -c '${script}'`;
@@ -47,7 +47,7 @@ describe("a cell with another Mesos master among its containers", () => {
 
 describe("the summary of a first failure", () => {
   const launch = `
-    const { TestScheduler } = require(${JSON.stringify(require.resolve("../integration/scheduler"))});
+    const { TestScheduler } = require(${JSON.stringify(require.resolve("../helpers/scheduler"))});
     TestScheduler.subscribe(process.env.MESOS_MATRIX_MASTER).then(async (scheduler) => {
       await scheduler.launch("work", "true", 0.1, { command: { value: "true", uris: [{ value: "/no/worker.sh" }] } });
       await scheduler.reached("work", "TASK_FAILED");

@@ -3,11 +3,11 @@ import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, write
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { docker } from "../../engine/docker";
-import { eventually } from "../integration/mesos";
-import { Project } from "../warm/project";
-import { Borrower } from "./borrower";
-import { root, type Ended } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { eventually } from "../helpers/mesos";
+import { Project } from "../helpers/warm-project";
+import { Borrower } from "../helpers/borrower";
+import { root, type Ended } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const { toolPrograms } = createRequire(__filename)(
   path.join(root, "packages", "toolchain", "build-tools.js"),

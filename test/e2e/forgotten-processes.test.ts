@@ -3,8 +3,8 @@ import { Cluster } from "../../automation/library/program";
 import { openStack } from "../../automation/clusters/pulumi/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { cli, neverRegisters, Scratch, uniqueName } from "./harness";
+import { needsLab } from "../helpers/needs";
+import { cli, neverRegisters, Scratch, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a process that a crashed engine has lost track of @long", function () {
   this.timeout(600_000);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { cli, root, Scratch } from "./harness";
+import { cli, root, Scratch } from "../helpers/harness";
 
 const folder = path.join(root, "examples", "frameworks");
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { inOrder } from "../in-order";
-import { TestStack } from "../integration/stack";
+import { inOrder } from "../helpers/in-order";
+import { TestStack } from "../helpers/stack";
 import { Lab } from "../lab/lab";
 import { succeeds } from "../lab/workstation";
-import { needsLab } from "../needs-root";
-import { browse } from "./cluster-browser";
-import { appName, appRequests, fullStack, greeting } from "./full-stack";
-import { cli } from "./harness";
+import { needsLab } from "../helpers/needs";
+import { browse } from "../helpers/cluster-browser";
+import { appName, appRequests, fullStack, greeting } from "../helpers/full-stack";
+import { cli } from "../helpers/harness";
 
 interface Outputs {
   readonly connect: string;

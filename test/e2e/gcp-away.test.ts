@@ -7,7 +7,7 @@ import { ownProcess } from "../../automation/system/process-name";
 import { preparedCluster } from "../../plan/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
 import { gcpTarget } from "../unit/gcp-fixtures";
-import { cli, Scratch, uniqueName } from "./harness";
+import { cli, Scratch, uniqueName } from "../helpers/harness";
 
 /**
  * These tests use only the cluster's local metadata file. The cluster's machines do not respond, and Google

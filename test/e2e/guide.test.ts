@@ -3,10 +3,10 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import type { RunReport } from "../../automation/report/run-report";
-import { SampleProject } from "../build-tools/sample-project";
-import { codeBlocks, read } from "../docs/pages";
-import { withCompose } from "./compose-project";
-import { cli, root, Scratch } from "./harness";
+import { SampleProject } from "../helpers/build-tools/sample-project";
+import { codeBlocks, read } from "../helpers/docs/pages";
+import { withCompose } from "../helpers/compose-project";
+import { cli, root, Scratch } from "../helpers/harness";
 
 describe("docs/getting-started.md", () => {
   it("explains the sample's failure, and a CI job passes after the fix @long", async () => {
@@ -36,13 +36,13 @@ describe("docs/getting-started.md", () => {
     );
 
     edit("test_scheduler.py", '["TASK_STAGING"]', '["TASK_STAGING", "TASK_STARTING"]');
-    // A link stands in for the job's clone. test/install/guide-workflow.test.ts creates and sets up a real one.
+    // A link stands in for the job's clone. test/soak/install/guide-workflow.test.ts creates and sets up a real one.
     project.env.RUNNER_TEMP = project.home;
     project.shell("ln", "-s", root, path.join(project.home, "mesos-matrix"));
     // The job starts from a fresh checkout, without the earlier runs.
     project.shell("rm", "-r", ".mesos-matrix");
     project.env.GITHUB_STEP_SUMMARY = path.join(project.home, "summary.md");
-    const { jobs } = parse(read("test/e2e/earlier-workflows/github-clone.yml")) as {
+    const { jobs } = parse(read("test/fixtures/earlier-workflows/github-clone.yml")) as {
       jobs: { matrix: { steps: { run?: string }[] } };
     };
     const [, ...commands] = jobs.matrix.steps.flatMap(({ run }) => run ?? []);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type { PreviewReport } from "../../automation/preview/report";
-import { inOrder } from "../in-order";
-import { until } from "../integration/until";
+import { inOrder } from "../helpers/in-order";
+import { until } from "../helpers/until";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { cli, Scratch, start, uniqueName } from "./harness";
+import { needsLab } from "../helpers/needs";
+import { cli, Scratch, start, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a cluster on hosts that start without images @long", function () {
   inOrder(this);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { chmodSync, existsSync } from "node:fs";
 import * as path from "node:path";
-import { cli, labelled, root, Scratch, start, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, labelled, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 /** Wraps the docker client so that its engine reports cgroup v2. */
 function engineWithCgroup2(scratch: Scratch): Readonly<Record<string, string>> {

@@ -3,15 +3,15 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../automation/clusters/images/debian-base";
-import { eventually } from "../integration/mesos";
-import { TestScheduler } from "../integration/scheduler";
+import { eventually } from "../helpers/mesos";
+import { TestScheduler } from "../helpers/scheduler";
 import { clusterImages } from "../lab/images";
 import type { LabHost } from "../lab/host";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";
-import { needsLab } from "../needs-root";
-import { cli, Scratch, start, uniqueName, type Running } from "./harness";
-import { services, serviceSteps, split } from "./service-steps";
+import { needsLab } from "../helpers/needs";
+import { cli, Scratch, start, uniqueName, type Running } from "../helpers/harness";
+import { services, serviceSteps, split } from "../helpers/service-steps";
 
 needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH hosts @long", () => {
   const name = uniqueName("hosts-sv");

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { eventually } from "../integration/mesos";
+import { eventually } from "../helpers/mesos";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { cli, quietOptions, Scratch, uniqueName } from "./harness";
-import { SteadyFramework } from "./steady-framework";
+import { needsLab } from "../helpers/needs";
+import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { SteadyFramework } from "../helpers/steady-framework";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 
 needsLab.describe("upgrading real Mesos on an SSH host @long", () => {

@@ -6,10 +6,10 @@ import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import type { LabHost } from "../lab/host";
 import { finish } from "../lab/run";
-import { needsLab } from "../needs-root";
-import { cli, patient, Scratch, start, uniqueName } from "./harness";
-import { inOrder } from "../in-order";
-import { until } from "../integration/until";
+import { needsLab } from "../helpers/needs";
+import { cli, patient, Scratch, start, uniqueName } from "../helpers/harness";
+import { inOrder } from "../helpers/in-order";
+import { until } from "../helpers/until";
 
 needsLab.describe("mesos-matrix on SSH hosts", function () {
   // Use the same timeout as the commands in these tests.

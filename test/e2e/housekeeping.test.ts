@@ -6,8 +6,8 @@ import { localBase } from "../../automation/clusters/images/debian-base";
 import { ownProcess } from "../../automation/system/process-name";
 import { findImage } from "../../automation/clusters/images/engine-images";
 import { docker } from "../../engine/docker";
-import { cli, labelled, Scratch, start, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, labelled, Scratch, start, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 interface Listed {
   readonly name: string;

@@ -5,10 +5,10 @@ import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf, workerOf } from "../../automation/system/leftover-processes";
-import { eventually } from "../integration/mesos";
-import { needsRoot } from "../needs-root";
-import { cli, clustersIn, objectsOfRun, Scratch, start } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { eventually } from "../helpers/mesos";
+import { needsRoot } from "../helpers/needs";
+import { cli, clustersIn, objectsOfRun, Scratch, start } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 

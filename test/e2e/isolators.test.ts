@@ -4,12 +4,12 @@ import { execFileSync } from "node:child_process";
 import { globSync, mkdirSync, readFileSync, rmdirSync } from "node:fs";
 import * as path from "node:path";
 import { docker } from "../../engine/docker";
-import { TestScheduler } from "../integration/scheduler";
-import { TestStack } from "../integration/stack";
+import { TestScheduler } from "../helpers/scheduler";
+import { TestStack } from "../helpers/stack";
 import type { HostOptions } from "../lab/host";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab, needsRoot } from "../needs-root";
+import { needsLab, needsRoot } from "../helpers/needs";
 import {
   AgentCluster,
   debian,
@@ -20,8 +20,8 @@ import {
   sameVolume,
   succeeds,
   volumeOwner,
-} from "./agent-cluster";
-import { processesNamed, uniqueName } from "./harness";
+} from "../helpers/agent-cluster";
+import { processesNamed, uniqueName } from "../helpers/harness";
 
 const linux = { launcher: "linux", isolation: "cgroups/cpu,cgroups/mem" };
 const resources = "cpus:1;mem:512;disk:64";

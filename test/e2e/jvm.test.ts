@@ -7,11 +7,11 @@ import { withCluster } from "../../automation/library/cluster";
 import type { RunReport } from "../../automation/report/run-report";
 import { parseCluster } from "../../config/cluster-file";
 import { finish } from "../lab/run";
-import { needsRoot } from "../needs-root";
-import { cli, quietOptions, root, Scratch, start, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { needsRoot } from "../helpers/needs";
+import { cli, quietOptions, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
-const checks = path.join(root, "test", "libmesos");
+const checks = path.join(root, "test/soak/libmesos");
 const example = path.join(root, "examples", "frameworks", "java");
 const runTask = (...args: string[]): string[] => ["java", "-cp", "target:target/*", "RunTask", ...args];
 const master = "${MESOS_MATRIX_MASTER}";
@@ -79,7 +79,7 @@ describe("a JVM framework @long", function () {
   this.timeout(900_000);
 
   before(async () => {
-    const { code, stdout, stderr } = await start(["test/libmesos/build.sh"]).ended;
+    const { code, stdout, stderr } = await start(["test/soak/libmesos/build.sh"]).ended;
     assert.equal(code, 0, stdout + stderr);
   });
 

@@ -3,9 +3,9 @@ import { deployedPlan } from "../../automation/clusters/inventory/deployed";
 import { docker } from "../../engine/docker";
 import { serviceAddress } from "../../plan/cluster";
 import { queryLeader } from "../../readiness/ask";
-import { until } from "../integration/until";
-import { cli, patient, Scratch, start, uniqueName } from "./harness";
-import { SteadyFramework } from "./steady-framework";
+import { until } from "../helpers/until";
+import { cli, patient, Scratch, start, uniqueName } from "../helpers/harness";
+import { SteadyFramework } from "../helpers/steady-framework";
 
 interface State {
   readonly frameworks: readonly {

@@ -11,12 +11,12 @@ import {
   upCluster,
   withCluster,
 } from "../../automation/library/automation";
-import { until } from "../integration/until";
+import { until } from "../helpers/until";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { Scratch, uniqueName } from "./harness";
-import { SteadyFramework } from "./steady-framework";
+import { needsLab } from "../helpers/needs";
+import { Scratch, uniqueName } from "../helpers/harness";
+import { SteadyFramework } from "../helpers/steady-framework";
 
 needsLab.describe("withCluster on an SSH host @long", function () {
   this.timeout(600_000);

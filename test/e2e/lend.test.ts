@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { readRecord } from "../../automation/clusters/inventory/cluster-record";
 import { docker } from "../../engine/docker";
-import { eventually } from "../integration/mesos";
-import { Project } from "../warm/project";
-import { Borrower } from "./borrower";
-import { labelled, uniqueName } from "./harness";
+import { eventually } from "../helpers/mesos";
+import { Project } from "../helpers/warm-project";
+import { Borrower } from "../helpers/borrower";
+import { labelled, uniqueName } from "../helpers/harness";
 
 const mesos = { version: "1.11.0", image: "apache" };
 

@@ -5,7 +5,7 @@ import { localBase } from "../../automation/clusters/images/debian-base";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
-import { eventually } from "../integration/mesos";
+import { eventually } from "../helpers/mesos";
 import {
   cli,
   clustersIn,
@@ -16,8 +16,8 @@ import {
   Scratch,
   start,
   type Running,
-} from "./harness";
-import { matrixFile } from "./matrix-file";
+} from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const isWaiting = /: wait for its turn$/m;
 

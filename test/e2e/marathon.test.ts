@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import type { RunReport } from "../../automation/report/run-report";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../engine/docker";
-import { addressOf, eventually } from "../integration/mesos";
-import { TestStack } from "../integration/stack";
-import { cli, labelled, objectsOfRun, patient, Scratch, uniqueName } from "./harness";
-import { webTask } from "./web-task";
-import { inOrder } from "../in-order";
+import { addressOf, eventually } from "../helpers/mesos";
+import { TestStack } from "../helpers/stack";
+import { cli, labelled, objectsOfRun, patient, Scratch, uniqueName } from "../helpers/harness";
+import { webTask } from "../helpers/web-task";
+import { inOrder } from "../helpers/in-order";
 
 const agents = { count: 3, resources: "cpus:1;mem:512;disk:1024;ports:[31000-31099]" };
 

@@ -6,9 +6,15 @@ import type { CellResult } from "../../automation/report/run-report";
 import { workerOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
-import { cli, labelled, patient, root, Scratch, start } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { assertDiedAfterAccept, failuresIn, messagesOf, sweepFile, RunFolder } from "./sweep-example";
+import { cli, labelled, patient, root, Scratch, start } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import {
+  assertDiedAfterAccept,
+  failuresIn,
+  messagesOf,
+  sweepFile,
+  RunFolder,
+} from "../helpers/sweep-example";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js"), "1"];
 const cluster = { masters: { flags: patient } };

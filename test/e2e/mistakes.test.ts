@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import type { RunReport } from "../../automation/report/run-report";
-import { cli, root, Scratch } from "./harness";
+import { cli, root, Scratch } from "../helpers/harness";
 
 const example = parse(readFileSync(path.join(root, "examples/drills.yaml"), "utf8")) as {
   cluster: { masters: object };

@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import * as path from "node:path";
-import { inOrder } from "../in-order";
-import { until } from "../integration/until";
+import { inOrder } from "../helpers/in-order";
+import { until } from "../helpers/until";
 import type { LabHost } from "../lab/host";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { succeeds, Workstation } from "../lab/workstation";
-import { needsLab } from "../needs-root";
-import { type Ended, root, uniqueName } from "./harness";
-import { clusterFile, everythingIn, now, targetIn, writeProgram } from "./team";
+import { needsLab } from "../helpers/needs";
+import { type Ended, root, uniqueName } from "../helpers/harness";
+import { clusterFile, everythingIn, now, targetIn, writeProgram } from "../helpers/team";
 
 /** Launches a task that outlives its scheduler. */
 const launch = `(async () => {
-  const { TestScheduler } = require(${JSON.stringify(path.join(root, "dist/test/integration/scheduler.js"))});
-  const { until } = require(${JSON.stringify(path.join(root, "dist/test/integration/until.js"))});
+  const { TestScheduler } = require(${JSON.stringify(path.join(root, "dist/test/helpers/scheduler.js"))});
+  const { until } = require(${JSON.stringify(path.join(root, "dist/test/helpers/until.js"))});
   const scheduler = await TestScheduler.subscribe(process.env.MESOS_MATRIX_MASTER, { failover_timeout: 3600 });
   await scheduler.launch("work", "exec sleep 3612");
   await until("the task runs", () => scheduler.updates.find(({ state }) => state === "TASK_RUNNING"), 120);

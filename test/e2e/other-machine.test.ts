@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { inOrder } from "../in-order";
+import { inOrder } from "../helpers/in-order";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { configureSshd, tracesOn } from "../lab/user-ssh";
 import { succeeds, Workstation } from "../lab/workstation";
-import { needsLab } from "../needs-root";
-import { Scratch, uniqueName } from "./harness";
+import { needsLab } from "../helpers/needs";
+import { Scratch, uniqueName } from "../helpers/harness";
 
 const now = ["--yes", "--skip-preview"];
 const wrongPassphrase = { PULUMI_CONFIG_PASSPHRASE: "another" };

@@ -5,9 +5,9 @@ import type { Finding } from "../../automation/doctor/finding";
 import type { RunReport } from "../../automation/report/run-report";
 import { OwnEngine } from "../lab/own-engine";
 import { finish, run } from "../lab/run";
-import { needsRoot } from "../needs-root";
-import { objectsOfRun, patient, root, Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { needsRoot } from "../helpers/needs";
+import { objectsOfRun, patient, root, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const mesosMatrix = path.join(root, "bin", "mesos-matrix");
 

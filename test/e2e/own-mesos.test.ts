@@ -5,8 +5,8 @@ import { parseDocument } from "yaml";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { finish } from "../lab/run";
-import { composeProgram, withCompose, writeFiles } from "./compose-project";
-import { cli, quietOptions, Scratch, uniqueName } from "./harness";
+import { composeProgram, withCompose, writeFiles } from "../helpers/compose-project";
+import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 
 const ownVersion = "1.7.3";
 

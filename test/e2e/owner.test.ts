@@ -10,9 +10,9 @@ import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { preparedCluster } from "../../plan/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
-import { until } from "../integration/until";
-import { Project } from "../warm/project";
-import { labelled, patient, root, type Running, uniqueName } from "./harness";
+import { until } from "../helpers/until";
+import { Project } from "../helpers/warm-project";
+import { labelled, patient, root, type Running, uniqueName } from "../helpers/harness";
 
 function clusterSettings(agents = 1): Record<string, unknown> {
   return {

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { readReport } from "../../automation/runs/results/run-folder";
-import { codeBlocks, read } from "../docs/pages";
+import { codeBlocks, read } from "../helpers/docs/pages";
 import { load } from "../unit/setup/machine";
-import { githubLines } from "./ci-examples";
-import { labelled, root, Scratch, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { outside } from "./outside";
+import { githubLines } from "../helpers/ci-examples";
+import { labelled, root, Scratch, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { outside } from "../helpers/outside";
 
 /** The environment variables that `pulumi` needs when no user is logged in to a backend. */
 const pulumiVariables = Object.fromEntries(
@@ -26,7 +26,7 @@ const example = (...names: string[]): string => path.join(root, "examples", ...n
  * Returns the path of a sample program. The files end in .txt so that the compiler and formatter ignore them.
  */
 const userProgram = (name: string): string =>
-  path.join(root, "test", "e2e", "library-programs", `${name}.txt`);
+  path.join(root, "test/fixtures/library-programs", `${name}.txt`);
 
 describe("the npm package installed in an empty project", function () {
   // The timeout is generous because the machine may be busy.

@@ -1,6 +1,6 @@
 // One short configuration of the release suite `pairs`, which also keeps that suite's own code working.
-import { tryConfiguration } from "../pairs/commands";
-import { configuration } from "../pairs/features";
+import { tryConfiguration } from "../helpers/pairs/commands";
+import { configuration } from "../helpers/pairs/features";
 
 const title =
   "tls=on authentication=on tasks=docker container=database ending=fails strict=on keep=on-failure";

@@ -6,10 +6,10 @@ import { openStack } from "../../automation/clusters/pulumi/stack";
 import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
 import { clusterImages, labReleases as versions } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { eventually } from "../integration/mesos";
+import { eventually } from "../helpers/mesos";
 import { machinesVariable } from "../lab/hosts-program";
-import { needsLab } from "../needs-root";
-import { cli, root, Scratch, start, uniqueName, type Running } from "./harness";
+import { needsLab } from "../helpers/needs";
+import { cli, root, Scratch, start, uniqueName, type Running } from "../helpers/harness";
 
 needsLab.describe("a matrix on hosts from another stack", () => {
   const pool = uniqueName("pool");

@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import type { PreviewReport } from "../../automation/preview/report";
 import { docker } from "../../engine/docker";
-import { cli, labelled, neverRegisters, Scratch, uniqueName, vendorMesos } from "./harness";
-import { inOrder } from "../in-order";
-import { addressOf, leadingState } from "../integration/mesos";
-import { TestStack } from "../integration/stack";
+import { cli, labelled, neverRegisters, Scratch, uniqueName, vendorMesos } from "../helpers/harness";
+import { inOrder } from "../helpers/in-order";
+import { addressOf, leadingState } from "../helpers/mesos";
+import { TestStack } from "../helpers/stack";
 
 describe("mesos-matrix preview", function () {
   inOrder(this);

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { cli, patient, Scratch, start } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, patient, Scratch, start } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
-const careless = ["node", path.join(__dirname, "careless-main.js")];
+const careless = ["node", path.join(__dirname, "../fixtures/programs/careless-main.js")];
 const cluster = { masters: { flags: patient } };
 
 /** Reads a file in the folder of a run's only cell. */

@@ -3,8 +3,8 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import * as path from "node:path";
 import { writeReports } from "../../automation/runs/results/run-folder";
 import { sampleReport } from "../unit/report/fixtures";
-import { cli, Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 describe("mesos-matrix reporting", function () {
   it("regenerates identical reports from a run's saved results", async () => {

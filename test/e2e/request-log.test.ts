@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
 import type { RunReport } from "../../automation/report/run-report";
-import { patient, root, Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { patient, root, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const password = "c0rrect-h0rse";
 
@@ -19,7 +19,7 @@ async function logRequests(prefix: string): Promise<{ readonly log: string; read
   using scratch = new Scratch();
   const env = { PASSWORD: { secret: { file: scratch.file("password", password) } } };
   const text = matrixFile({
-    command: [process.execPath, path.join(__dirname, "request-log.js"), prefix],
+    command: [process.execPath, path.join(__dirname, "../fixtures/programs/request-log.js"), prefix],
     cluster: { masters: { flags: patient } },
     test: { env, framework: false, timeout: "15m" },
   });

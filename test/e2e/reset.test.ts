@@ -7,11 +7,11 @@ import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { containerProcesses, inspectContainers, listContainers } from "../../engine/docker-queries";
 import { inZookeeper } from "../../engine/zookeeper-session";
-import { TestScheduler } from "../integration/scheduler";
-import { until } from "../integration/until";
-import { writeNode } from "../integration/zookeeper-client";
-import { Project } from "../warm/project";
-import { patient } from "./harness";
+import { TestScheduler } from "../helpers/scheduler";
+import { until } from "../helpers/until";
+import { writeNode } from "../helpers/zookeeper-client";
+import { Project } from "../helpers/warm-project";
+import { patient } from "../helpers/harness";
 
 describe("the containers that outlast a reset @long", function () {
   this.timeout(900_000);

@@ -6,15 +6,15 @@ import type { RunReport } from "../../automation/report/run-report";
 import { cellMemory } from "../../automation/clusters/checks/capacity";
 import { WarmClusters } from "../../automation/clusters/warm/warm-clusters";
 import { loadMatrixFile } from "../../config/load";
-import { withEnv } from "../integration/with-env";
+import { withEnv } from "../helpers/with-env";
 import { livenessOf, processName } from "../../automation/system/process-name";
 import { docker } from "../../engine/docker";
 import { inspectContainers, listContainers } from "../../engine/docker-queries";
-import { killWithWatchdog, marksOn } from "../drills/marks";
-import { TestScheduler } from "../integration/scheduler";
-import { until } from "../integration/until";
-import { fullCluster, messyTest, Project } from "../warm/project";
-import { labelled, patient } from "./harness";
+import { killWithWatchdog, marksOn } from "../helpers/drills/marks";
+import { TestScheduler } from "../helpers/scheduler";
+import { until } from "../helpers/until";
+import { fullCluster, messyTest, Project } from "../helpers/warm-project";
+import { labelled, patient } from "../helpers/harness";
 
 const quiet = { command: ["true"], test: { framework: false }, cluster: { masters: { flags: patient } } };
 /** Test settings whose command keeps running until a file named `go` exists. */

@@ -6,10 +6,10 @@ import { removeLeftovers } from "../../automation/clusters/inventory/engine-labe
 import { stateDir } from "../../automation/system/paths";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
-import { eventually } from "../integration/mesos";
-import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { inOrder } from "../in-order";
+import { eventually } from "../helpers/mesos";
+import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { inOrder } from "../helpers/in-order";
 
 const up = ["--mesos", "1.11.0", "--image", "apache"];
 

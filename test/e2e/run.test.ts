@@ -5,7 +5,7 @@ import { apacheImage } from "../../automation/clusters/images/sources/apache/apa
 import type { RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf, workerOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
-import { eventually } from "../integration/mesos";
+import { eventually } from "../helpers/mesos";
 import {
   cli,
   clustersIn,
@@ -17,8 +17,8 @@ import {
   Scratch,
   start,
   uniqueName,
-} from "./harness";
-import { matrixFile } from "./matrix-file";
+} from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const framework = ["node", "examples/node-framework/main.js"];

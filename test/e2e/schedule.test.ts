@@ -3,8 +3,8 @@ import { chmodSync, existsSync } from "node:fs";
 import * as path from "node:path";
 import { beginReports } from "../../automation/runs/results/run-folder";
 import { cellResult, runReport } from "../unit/report/fixtures";
-import { cli, Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const versions = ["1.4.3", "1.8.1", "1.11.0"];
 

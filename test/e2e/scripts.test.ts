@@ -9,10 +9,19 @@ import {
   startCluster,
   upCluster,
 } from "../../automation/library/automation";
-import { codeBlocks, read } from "../docs/pages";
-import { until } from "../integration/until";
-import { cli, clustersIn, labelled, root, type Running, Scratch, start, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { codeBlocks, read } from "../helpers/docs/pages";
+import { until } from "../helpers/until";
+import {
+  cli,
+  clustersIn,
+  labelled,
+  root,
+  type Running,
+  Scratch,
+  start,
+  uniqueName,
+} from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const settings: ClusterSettings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
 const objectsOf = (name: string): Promise<string[]> => labelled(`mesos-matrix.cluster=${name}`);

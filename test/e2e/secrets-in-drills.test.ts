@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import * as path from "node:path";
-import { runMatrix, textsBelow } from "./containers-example";
-import { patient, root, Scratch } from "./harness";
+import { runMatrix, textsBelow } from "../helpers/containers-example";
+import { patient, root, Scratch } from "../helpers/harness";
 
 /** Prints its task's variable, and fails as soon as `isDown`, an expression, is true of the agent. */
 const testUntil = (isDown: string): string => `
@@ -24,7 +24,9 @@ describe("a task's variable without a record @long", function () {
 
   async function assertHidden(isDown: string, config: object, reason: RegExp): Promise<void> {
     using scratch = new Scratch();
-    cpSync(path.join(root, "test/pairs/project/app"), path.join(scratch.path, "app"), { recursive: true });
+    cpSync(path.join(root, "test/helpers/pairs/project/app"), path.join(scratch.path, "app"), {
+      recursive: true,
+    });
     cpSync(path.join(root, "examples/node-framework"), path.join(scratch.path, "app/sample"), {
       recursive: true,
     });

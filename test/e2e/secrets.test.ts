@@ -6,11 +6,11 @@ import * as fc from "fast-check";
 import { stateDir } from "../../automation/system/paths";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
-import { until } from "../integration/until";
+import { until } from "../helpers/until";
 import { run } from "../lab/run";
-import { cli, clustersIn, Scratch, start, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { type Planted, plantedValues } from "./secrets-client";
+import { cli, clustersIn, Scratch, start, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { type Planted, plantedValues } from "../helpers/secrets-client";
 
 /** Lists the files under a folder that contain the text. */
 function holders(folder: string, text: string): string[] {
@@ -50,7 +50,7 @@ function loggingArgv(scratch: Scratch, log: string): Record<string, string> {
   return {
     ARGV_LOG: log,
     PATH: `${bin}:${process.env.PATH ?? ""}`,
-    NODE_OPTIONS: `--require ${JSON.stringify(path.join(__dirname, "log-argv.js"))}`,
+    NODE_OPTIONS: `--require ${JSON.stringify(path.join(__dirname, "../fixtures/programs/log-argv.js"))}`,
   };
 }
 
@@ -75,7 +75,7 @@ describe("a secret in the config", function () {
   const planted = plantedValues(fc.readConfigureGlobal().seed ?? 1);
   const planter = (scratch: Scratch): string[] => [
     process.execPath,
-    path.join(__dirname, "secrets-client.js"),
+    path.join(__dirname, "../helpers/secrets-client.js"),
     scratch.file("planted", JSON.stringify(planted)),
   ];
 

@@ -4,13 +4,13 @@ import * as path from "node:path";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
-import { TestStack } from "../integration/stack";
+import { TestStack } from "../helpers/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 import { ownCertificate } from "../unit/own-certificates";
-import { cli, patient, quietOptions, root, Scratch, uniqueName, vendorImage } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, patient, quietOptions, root, Scratch, uniqueName, vendorImage } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js"), "1"];
 const secured = { tls: true, authentication: true };
@@ -141,7 +141,7 @@ describe("a secured cluster @long", function () {
     const agents = [{ resources, containerizers: "docker,mesos" }];
     await passes(scratch, {
       versions: ["1.4.3", "1.11.0"],
-      command: ["node", path.join(__dirname, "secured-client.js"), reference],
+      command: ["node", path.join(__dirname, "../fixtures/programs/secured-client.js"), reference],
       cluster: { ...secured, masters: { flags: patient }, agents },
       test: { timeout: "2m" },
     });

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { inOrder } from "../in-order";
-import { cli, patient, root, Scratch, type Ended } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { messagesOf } from "./sweep-example";
+import { inOrder } from "../helpers/in-order";
+import { cli, patient, root, Scratch, type Ended } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { messagesOf } from "../helpers/sweep-example";
 
 const framework = `node ${path.join(root, "examples/node-framework/main.js")} 1`;
 const secured = { tls: true, authentication: true };

@@ -3,8 +3,8 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../engine/docker";
-import { cli, labelled, Scratch, uniqueName } from "./harness";
-import { services, serviceSteps, split } from "./service-steps";
+import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { services, serviceSteps, split } from "../helpers/service-steps";
 
 const clusterFile = (change: object = {}): string =>
   JSON.stringify({

@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { program } from "../../automation/cli/program";
-import { inOrder } from "../in-order";
+import { inOrder } from "../helpers/in-order";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { succeeds, Workstation } from "../lab/workstation";
-import { needsLab } from "../needs-root";
-import { Scratch, uniqueName } from "./harness";
-import { clusterFile, everythingIn, opaqueBackend, targetIn } from "./team";
+import { needsLab } from "../helpers/needs";
+import { Scratch, uniqueName } from "../helpers/harness";
+import { clusterFile, everythingIn, opaqueBackend, targetIn } from "../helpers/team";
 
 const name = uniqueName("team");
 const situations = [

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { changes, TestStack } from "../integration/stack";
+import { changes, TestStack } from "../helpers/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { configureSshd, tracesOn, UserSsh } from "../lab/user-ssh";
-import { needsLab } from "../needs-root";
-import { cli, uniqueName } from "./harness";
+import { needsLab } from "../helpers/needs";
+import { cli, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a cluster on hosts that only the user's ssh configuration reaches @long", function () {
   this.timeout(900_000);

@@ -3,14 +3,14 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { docker, lastLines } from "../../engine/docker";
 import { inspectContainers } from "../../engine/docker-queries";
-import { inOrder } from "../in-order";
-import { until } from "../integration/until";
+import { inOrder } from "../helpers/in-order";
+import { until } from "../helpers/until";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { tracesOn } from "../lab/user-ssh";
-import { needsLab, needsRoot } from "../needs-root";
-import { SmallDisk } from "../small-disk";
-import { cli, labelled, Scratch, uniqueName } from "./harness";
+import { needsLab, needsRoot } from "../helpers/needs";
+import { SmallDisk } from "../helpers/small-disk";
+import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
 
 const mesos = { version: "1.11.0", image: "apache" };
 

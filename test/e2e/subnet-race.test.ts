@@ -5,9 +5,9 @@ import type { RunReport } from "../../automation/report/run-report";
 import { stateDir } from "../../automation/system/paths";
 import { docker } from "../../engine/docker";
 import { overlaps } from "../../plan/subnet-choice";
-import { cli, root, Scratch, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { beforeEachPulumi } from "./wrapped-pulumi";
+import { cli, root, Scratch, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
 
 describe("a new cluster whose subnet is taken twice, just before Pulumi creates its network @long", () => {
   let scratch: Scratch;

@@ -4,8 +4,8 @@ import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { assertValidJunit } from "../unit/report/junit-schema";
-import { cli, objectsOfRun, processesNamed, root, Scratch, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, objectsOfRun, processesNamed, root, Scratch, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const base = "mesos-matrix/debian:bookworm";

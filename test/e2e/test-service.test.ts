@@ -1,15 +1,22 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { eventually } from "../integration/mesos";
+import { eventually } from "../helpers/mesos";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { writeFiles } from "./compose-project";
-import { assertPassed, debian, greeter, type Ran, runMatrix, textsBelow } from "./containers-example";
-import { cli, clustersIn, Scratch, start, vendorMesos } from "./harness";
-import { matrixFile } from "./matrix-file";
-import { askMaster, awaitSubscription, shellContainer, subscribe } from "./shell-containers";
+import { needsLab } from "../helpers/needs";
+import { writeFiles } from "../helpers/compose-project";
+import {
+  assertPassed,
+  debian,
+  greeter,
+  type Ran,
+  runMatrix,
+  textsBelow,
+} from "../helpers/containers-example";
+import { cli, clustersIn, Scratch, start, vendorMesos } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { askMaster, awaitSubscription, shellContainer, subscribe } from "../helpers/shell-containers";
 
 const service = "sut";
 const results = (name: string, inner = ""): string =>

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { cli, clustersIn, objectsOfRun, patient, Scratch } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { cli, clustersIn, objectsOfRun, patient, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 /** Subscribes, and disconnects at once. Without a failover timeout, Mesos then removes the framework. */
 const framework = `
-import { TestScheduler } from ${JSON.stringify(path.join(__dirname, "../integration/scheduler.js"))};
+import { TestScheduler } from ${JSON.stringify(path.join(__dirname, "../helpers/scheduler.js"))};
 await TestScheduler.subscribe(process.env.MESOS_MATRIX_MASTER, { name: "brief", failover_timeout: 0 });
 process.exit(0);`;
 

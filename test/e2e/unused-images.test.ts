@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { OwnEngine } from "../lab/own-engine";
-import { needsRoot } from "../needs-root";
-import { Scratch } from "./harness";
+import { needsRoot } from "../helpers/needs";
+import { Scratch } from "../helpers/harness";
 
 describe("mesos-matrix gc --images", () => {
   needsRoot("start an engine whose images no other test uses").it(

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { cli, labelled, Scratch, uniqueName } from "./harness";
+import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
 
 describe("mesos-matrix up", () => {
   it("explains why a cluster did not become ready @long", async () => {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { localBase } from "../../automation/clusters/images/debian-base";
 import { docker } from "../../engine/docker";
-import { inOrder } from "../in-order";
-import { addressOf, leadingState } from "../integration/mesos";
-import { withImages } from "../quick/images";
-import { cli, Scratch, uniqueName } from "./harness";
+import { inOrder } from "../helpers/in-order";
+import { addressOf, leadingState } from "../helpers/mesos";
+import { withImages } from "../helpers/with-images";
+import { cli, Scratch, uniqueName } from "../helpers/harness";
 
 describe("an upgrade of a cluster with the user's containers", function () {
   this.timeout(900_000);

@@ -9,11 +9,11 @@ import { resolveImages } from "../../automation/clusters/images/resolve";
 import { loadClusterFile } from "../../config/load";
 import { docker } from "../../engine/docker";
 import { serviceAddress } from "../../plan/cluster";
-import { eventually } from "../integration/mesos";
-import { cli, clustersIn, quietOptions, Scratch, start, uniqueName } from "./harness";
-import { SteadyFramework } from "./steady-framework";
-import { ZookeeperWriter } from "./zookeeper-writer";
-import { inOrder } from "../in-order";
+import { eventually } from "../helpers/mesos";
+import { cli, clustersIn, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
+import { SteadyFramework } from "../helpers/steady-framework";
+import { ZookeeperWriter } from "../helpers/zookeeper-writer";
+import { inOrder } from "../helpers/in-order";
 
 describe("a real Mesos cluster with running tasks", function () {
   this.timeout(900_000);

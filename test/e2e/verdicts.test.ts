@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport, Verdict } from "../../automation/report/run-report";
 import { assertValidJunit } from "../unit/report/junit-schema";
-import { cli, objectsOfRun, Scratch } from "./harness";
+import { cli, objectsOfRun, Scratch } from "../helpers/harness";
 
 /**
  * The master versions to test. All of them are compatible with the agents' version, so the matrix adds an

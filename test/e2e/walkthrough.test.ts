@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { read } from "../docs/pages";
-import { root, Scratch, uniqueName } from "./harness";
-import { outside } from "./outside";
+import { read } from "../helpers/docs/pages";
+import { root, Scratch, uniqueName } from "../helpers/harness";
+import { outside } from "../helpers/outside";
 
 /** Turns the page into a shell script that saves its files and runs its commands, in the reader's order. */
 function scriptOf(page: string): string {
@@ -18,7 +18,7 @@ describe("docs/walkthrough.md", () => {
     using scratch = new Scratch();
     const project = path.join(scratch.path, "project");
     mkdirSync(project);
-    // A tarball is quicker than the git URL, which test/install covers.
+    // A tarball is quicker than the git URL, which test/soak/install covers.
     const packed = await outside(root, ["npm", "pack", "--silent", "--pack-destination", scratch.path]);
     assert.equal(packed.code, 0, packed.stderr);
     const stack = uniqueName("full");

@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, renameSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { until } from "../integration/until";
-import { Project } from "../warm/project";
-import { patient, type Running } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { until } from "../helpers/until";
+import { Project } from "../helpers/warm-project";
+import { patient, type Running } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const settings = { test: { framework: false }, cluster: { masters: { flags: patient } } };
 

@@ -6,9 +6,9 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { OwnEngine } from "../lab/own-engine";
-import { needsRoot } from "../needs-root";
-import { cli, quietOptions, root, Scratch, uniqueName } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { needsRoot } from "../helpers/needs";
+import { cli, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const clusterFile = (name: string, cluster: object = {}): string =>
   JSON.stringify({

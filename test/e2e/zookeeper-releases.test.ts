@@ -3,9 +3,9 @@ import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { docker } from "../../engine/docker";
 import { builtZookeepers } from "../../mesos/services/zookeeper-jars";
-import { addressOf, eventually } from "../integration/mesos";
-import { readNode, writeNode } from "../integration/zookeeper-client";
-import { AgentCluster, finishes, succeeds } from "./agent-cluster";
+import { addressOf, eventually } from "../helpers/mesos";
+import { readNode, writeNode } from "../helpers/zookeeper-client";
+import { AgentCluster, finishes, succeeds } from "../helpers/agent-cluster";
 
 function up(cluster: AgentCluster, version: string, count = 1, more = {}): Promise<unknown> {
   const zookeeper = { version, count, image: "apache" };

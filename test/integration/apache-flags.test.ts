@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { docker } from "../../engine/docker";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { presets } from "../../plan/containers/presets";
-import { cli, Scratch, uniqueName } from "../e2e/harness";
-import { addressOf } from "./mesos";
+import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { addressOf } from "../helpers/mesos";
 
 describe("the flags of a cluster on image: apache", function () {
   this.timeout(900_000);

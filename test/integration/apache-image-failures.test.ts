@@ -12,7 +12,7 @@ import {
 import { pipFailure } from "../../automation/clusters/images/sources/apache/pip-failures";
 import { apacheLibrary } from "../../mesos/images/apache";
 import { PreconditionError } from "../../engine/precondition";
-import { quietOptions, uniqueName } from "../e2e/harness";
+import { quietOptions, uniqueName } from "../helpers/harness";
 
 const library = apacheLibrary("1.4.3")!;
 

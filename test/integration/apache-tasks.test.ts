@@ -4,13 +4,13 @@ import * as path from "node:path";
 import { keepEvidence } from "../../automation/observation/evidence/keep";
 import { localPlan } from "../../automation/clusters/inventory/deployed";
 import { docker } from "../../engine/docker";
-import { behaviours } from "../behaviours/all";
-import { fileServer, observe } from "../behaviours/behaviour";
-import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
-import { inOrder } from "../in-order";
-import { addressOf } from "./mesos";
-import { runTasks, type TaskUpdate } from "./small-frameworks";
-import { until } from "./until";
+import { behaviours } from "../release/behaviours/all";
+import { fileServer, observe } from "../release/behaviours/behaviour";
+import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { inOrder } from "../helpers/in-order";
+import { addressOf } from "../helpers/mesos";
+import { runTasks, type TaskUpdate } from "../helpers/small-frameworks";
+import { until } from "../helpers/until";
 
 const of = (updates: readonly TaskUpdate[], id: string): TaskUpdate[] =>
   updates.filter(({ task }) => task === id);

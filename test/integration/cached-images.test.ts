@@ -3,8 +3,8 @@ import { createRequire } from "node:module";
 import * as path from "node:path";
 import { findImage } from "../../automation/clusters/images/engine-images";
 import { docker } from "../../engine/docker";
-import { root, Scratch, uniqueName } from "../e2e/harness";
-import { pack } from "./image-archive";
+import { root, Scratch, uniqueName } from "../helpers/harness";
+import { pack } from "../helpers/image-archive";
 
 type Action = (folder: string, key: string, part: unknown) => Promise<string>;
 const toolchain = createRequire(path.join(root, "packages", "toolchain", "cache.js"));

@@ -19,13 +19,13 @@ import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { runChild } from "../../automation/system/child-process";
 import type { UpOutcome } from "../../automation/clusters/pulumi/up-outcome";
 import { docker } from "../../engine/docker";
-import { patient, quietOptions, uniqueName } from "../e2e/harness";
-import { inOrder } from "../in-order";
+import { patient, quietOptions, uniqueName } from "../helpers/harness";
+import { inOrder } from "../helpers/in-order";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
-import { ForeignClient, foreignKinds } from "./foreign-client";
-import { declineOffers } from "./small-frameworks";
-import { eventually, leadingState } from "./mesos";
-import { PlantedCluster } from "./planted";
+import { ForeignClient, foreignKinds } from "../helpers/foreign-client";
+import { declineOffers } from "../helpers/small-frameworks";
+import { eventually, leadingState } from "../helpers/mesos";
+import { PlantedCluster } from "../helpers/planted";
 
 const notReady: UpOutcome = { kind: "not-ready", message: "not ready" };
 

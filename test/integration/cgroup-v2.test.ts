@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { localBase } from "../../automation/clusters/images/debian-base";
 import { preloadLibrary } from "../../automation/clusters/images/sources/preload";
-import { cli, quietOptions, root, Scratch, uniqueName } from "../e2e/harness";
+import { cli, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish, type Finished } from "../lab/run";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 
 describe("the cgroup v2 compatibility library", function () {
   this.timeout(600_000);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { docker } from "../../engine/docker";
-import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
-import { addressOf } from "./mesos";
+import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { addressOf } from "../helpers/mesos";
 
 const SECRET = "s3cret-of-ops";
 

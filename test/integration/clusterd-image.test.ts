@@ -4,10 +4,10 @@ import { clusterdImage } from "../../automation/clusters/images/sources/clusterd
 import { localBase } from "../../automation/clusters/images/debian-base";
 import type { ClusterdSource } from "../../config/spec";
 import { docker } from "../../engine/docker";
-import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";
-import { addressOf } from "./mesos";
-import { clusterdPackage, PackageRepository } from "./package-repository";
-import { runTasks } from "./small-frameworks";
+import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { addressOf } from "../helpers/mesos";
+import { clusterdPackage, PackageRepository } from "../helpers/package-repository";
+import { runTasks } from "../helpers/small-frameworks";
 
 const release = "1.11.0-0.9.0";
 

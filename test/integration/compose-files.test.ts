@@ -8,9 +8,9 @@ import { ConfigError } from "../../config/problems/problem";
 import type { ContainerSpec } from "../../config/spec";
 import { planned } from "../../automation/cli/info/plan";
 import { matrixNotes } from "../../plan/notes";
-import { withCompose, writeFiles } from "../e2e/compose-project";
-import { Scratch } from "../e2e/harness";
-import { matrixFile } from "../e2e/matrix-file";
+import { withCompose, writeFiles } from "../helpers/compose-project";
+import { Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 import { configNames, configText, Repository } from "../unit/preview/repository";
 
 type Files = Readonly<Record<string, string>>;

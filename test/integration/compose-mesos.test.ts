@@ -10,9 +10,9 @@ import { ConfigError } from "../../config/problems/problem";
 import type { ClusterSpec } from "../../config/spec";
 import { keepingWithoutNames } from "../../plan/containers/node-names";
 import { buildNotes } from "../../plan/notes";
-import { withCompose, writeFiles } from "../e2e/compose-project";
-import { cli, root, Scratch } from "../e2e/harness";
-import { matrixFile } from "../e2e/matrix-file";
+import { withCompose, writeFiles } from "../helpers/compose-project";
+import { cli, root, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
 
 const mesos = `networks: { default: { ipam: { config: [{ subnet: 192.0.2.0/24 }] } } }
 services:
@@ -199,7 +199,7 @@ describe("the Mesos in a Compose file", function () {
   });
 
   it("changes no container of a matrix file of 459712c7 that lists services", () => {
-    const folder = path.join(root, "test", "stored", "459712c7", "services");
+    const folder = path.join(root, "test/fixtures/stored/459712c7/services");
     const { cluster } = loadMatrixFile(path.join(folder, "matrix.yaml")).cells[0] ?? assert.fail();
     const released: unknown = JSON.parse(readFileSync(path.join(folder, "containers.json"), "utf8"));
     // That release had no log rotation.

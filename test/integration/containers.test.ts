@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { docker } from "../../engine/docker";
-import { exampleContainers } from "../e2e/containers-example";
-import { cli, root, Scratch } from "../e2e/harness";
-import { inOrder } from "../in-order";
-import { TestStack } from "./stack";
+import { exampleContainers } from "../helpers/containers-example";
+import { cli, root, Scratch } from "../helpers/harness";
+import { inOrder } from "../helpers/in-order";
+import { TestStack } from "../helpers/stack";
 
 describe("the user's containers in a Pulumi stack", function () {
   this.timeout(600_000);

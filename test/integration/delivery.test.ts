@@ -7,11 +7,11 @@ import type { CellSpec } from "../../config/spec";
 import { docker } from "../../engine/docker";
 import { withLinks } from "../../engine/hosts";
 import { SshLink } from "../../engine/ssh/link";
-import { quietOptions, uniqueName } from "../e2e/harness";
+import { quietOptions, uniqueName } from "../helpers/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { LocalRegistry, tinyImage } from "./registry";
+import { needsLab } from "../helpers/needs";
+import { LocalRegistry, tinyImage } from "../helpers/registry";
 
 describe("image delivery", function () {
   let registry: LocalRegistry;

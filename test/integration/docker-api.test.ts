@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { engineRequest } from "../../engine/docker-api";
-import { withEnv } from "./with-env";
+import { withEnv } from "../helpers/with-env";
 
 describe("an API request to a Docker engine without a local socket", () => {
   it("falls back to the docker client without losing the engine's error message", async () => {

@@ -16,8 +16,8 @@ import {
   liveStates,
 } from "../../engine/docker-queries";
 import { LABEL } from "../../plan/labels";
-import { Scratch, uniqueName } from "../e2e/harness";
-import { withEnv } from "./with-env";
+import { Scratch, uniqueName } from "../helpers/harness";
+import { withEnv } from "../helpers/with-env";
 
 describe("Docker engine queries", () => {
   const name = uniqueName("queried");

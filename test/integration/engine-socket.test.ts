@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
-import { quietOptions } from "../e2e/harness";
+import { quietOptions } from "../helpers/harness";
 import { OwnEngine } from "../lab/own-engine";
-import { needsRoot } from "../needs-root";
+import { needsRoot } from "../helpers/needs";
 
 /** The socket path deliberately contains a comma, because --mount treats commas as field separators. */
 const socket = "/run/user/1000/engine,1.sock";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { docker } from "../../engine/docker";
-import { cli, labelled, patient, Scratch, start, uniqueName } from "../e2e/harness";
-import { addressOf, eventually, leadingState } from "./mesos";
+import { cli, labelled, patient, Scratch, start, uniqueName } from "../helpers/harness";
+import { addressOf, eventually, leadingState } from "../helpers/mesos";
 
 describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents @long", function () {
   const name = uniqueName("it");

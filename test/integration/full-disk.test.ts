@@ -4,9 +4,9 @@ import * as path from "node:path";
 import { ClusterHeldError, holdCluster } from "../../automation/clusters/inventory/holds/hold";
 import { locksFolder, stateDir } from "../../automation/system/paths";
 import { failureMessage } from "../../engine/failure";
-import { needsRoot } from "../needs-root";
-import { SmallDisk } from "../small-disk";
-import { withEnv } from "./with-env";
+import { needsRoot } from "../helpers/needs";
+import { SmallDisk } from "../helpers/small-disk";
+import { withEnv } from "../helpers/with-env";
 
 needsRoot("mount a file system").describe("a full state folder", () => {
   it("lets a removal hold a cluster, but never together with an update", () => {

@@ -8,9 +8,9 @@ import { asUser, script } from "../../components/hosts/script";
 import { gcpUser, planGcp, startupVariables } from "../../plan/hosts/gcp";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 import { gcpTarget } from "../unit/gcp-fixtures";
-import { inOrder } from "../in-order";
+import { inOrder } from "../helpers/in-order";
 
 /**
  * These tests run the real GcpHosts startup script without Google Cloud, using an emulated Debian host and a

@@ -12,10 +12,10 @@ import type { RemoteInputs } from "../../plan/inputs";
 import { HostError } from "../../engine/ssh/link";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
-import { Scratch } from "../e2e/harness";
-import { needsLab } from "../needs-root";
+import { Scratch } from "../helpers/harness";
+import { needsLab } from "../helpers/needs";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
-import { eventually } from "./mesos";
+import { eventually } from "../helpers/mesos";
 
 /** Overrides for a host's SSH login settings, which tests use to make the login fail. */
 type Change = Partial<SshHostSpec["login"]>;

@@ -6,8 +6,8 @@ import type { HostNeeds } from "../../plan/hosts/needs";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { closedPorts, listeners, openPorts } from "../lab/ports";
-import { needsLab } from "../needs-root";
-import { eventually } from "./mesos";
+import { needsLab } from "../helpers/needs";
+import { eventually } from "../helpers/mesos";
 
 const needs: HostNeeds = { cgroupV1: false, engineBelow: undefined };
 

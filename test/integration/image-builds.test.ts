@@ -6,8 +6,8 @@ import { buildOnce, findImage } from "../../automation/clusters/images/engine-im
 import { userBuild } from "../../automation/clusters/images/sources/user-build";
 import { docker } from "../../engine/docker";
 import { PreconditionError } from "../../engine/precondition";
-import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";
-import { withEnv } from "./with-env";
+import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { withEnv } from "../helpers/with-env";
 
 /**
  * Builds a Debian-based image from the given Dockerfile instructions using our image builder, and then

@@ -17,10 +17,10 @@ import { programsImage, releaseImage } from "../../automation/clusters/images/so
 import { docker } from "../../engine/docker";
 import { httpGet } from "../../engine/http-get";
 import { apacheLibrary } from "../../mesos/images/apache";
-import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
-import { freePort } from "./free-port";
-import { until } from "./until";
-import { withEnv } from "./with-env";
+import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { freePort } from "../helpers/free-port";
+import { until } from "../helpers/until";
+import { withEnv } from "../helpers/with-env";
 
 const password = uniqueName("password");
 const egg = "mesos.scheduler-1.4.3.linux-x86_64.tar.gz";

@@ -3,11 +3,11 @@ import { refreshVariable } from "../../automation/clusters/change/change-in-prog
 import { typeAndName } from "../../plan/logical-names";
 import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
 import { docker } from "../../engine/docker";
-import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
-import { addressOf } from "./mesos";
-import { LocalRegistry } from "./registry";
-import { TestStack } from "./stack";
-import { inOrder } from "../in-order";
+import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { addressOf } from "../helpers/mesos";
+import { LocalRegistry } from "../helpers/registry";
+import { TestStack } from "../helpers/stack";
+import { inOrder } from "../helpers/in-order";
 
 describe("a stack with images from a registry @long", function () {
   inOrder(this);

@@ -6,9 +6,9 @@ import { loadClusterFile } from "../../config/load";
 import type { ClusterSpec, ImageSource, RegistrySpec } from "../../config/spec";
 import type { PlanInputs } from "../../plan/inputs";
 import { docker } from "../../engine/docker";
-import { Scratch, uniqueName } from "../e2e/harness";
+import { Scratch, uniqueName } from "../helpers/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
-import { LocalRegistry, robot, tinyImage } from "./registry";
+import { LocalRegistry, robot, tinyImage } from "../helpers/registry";
 
 const quiet: ResolveOptions = { say: () => undefined, signal: undefined };
 

@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { installTreeImage } from "../../automation/clusters/images/sources/install-tree/install-tree";
 import { docker } from "../../engine/docker";
-import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
+import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
 
 /**
  * A fixture that imitates the output of `make install DESTDIR=...` for Mesos. Its programs link to one

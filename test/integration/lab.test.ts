@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { docker } from "../../engine/docker";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 
 needsLab.describe("the lab of emulated SSH hosts", () => {
   let lab: Lab;

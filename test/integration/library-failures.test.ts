@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { docker } from "../../engine/docker";
-import { labelled, neverRegisters, patient, uniqueName } from "../e2e/harness";
-import { withPlan } from "../stored/lost-plan";
-import { stateOf } from "../stored/stacks";
-import { fails, Project, succeeds } from "./library-project";
+import { labelled, neverRegisters, patient, uniqueName } from "../helpers/harness";
+import { withPlan } from "../fixtures/stored/lost-plan";
+import { stateOf } from "../fixtures/stored/stacks";
+import { fails, Project, succeeds } from "../helpers/library-project";
 
 const clusterType = "mesos:cluster:MesosCluster";
 

@@ -3,11 +3,11 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { mock } from "node:test";
 import { GcpHosts, Cluster } from "../../automation/library/program";
-import { graphOf } from "../components/graph";
-import { Scratch, uniqueName } from "../e2e/harness";
+import { graphOf } from "../helpers/resource-graph";
+import { Scratch, uniqueName } from "../helpers/harness";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { withEnv } from "./with-env";
+import { needsLab } from "../helpers/needs";
+import { withEnv } from "../helpers/with-env";
 
 // Google Cloud and the providers are mocked. An emulated host replaces the machine, because planning inspects
 // the machine over real SSH.

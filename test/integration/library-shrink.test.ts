@@ -6,8 +6,8 @@ import { takeDown } from "../../automation/clusters/removal/down";
 import { clusterSpec, MesosCluster, prepareCluster } from "../../automation/library/program";
 import { openStack } from "../../automation/clusters/pulumi/stack";
 import { docker } from "../../engine/docker";
-import { patient, uniqueName } from "../e2e/harness";
-import { addressOf, eventually, leadingState } from "./mesos";
+import { patient, uniqueName } from "../helpers/harness";
+import { addressOf, eventually, leadingState } from "../helpers/mesos";
 
 describe("a Pulumi program that scales from three masters down to one @long", () => {
   const name = uniqueName("lib-shrink");

@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as https from "node:https";
 import { setTimeout } from "node:timers/promises";
 import { docker } from "../../engine/docker";
-import { addressOf, leadingState } from "./mesos";
-import { labelled, type Running, uniqueName } from "../e2e/harness";
-import { inOrder } from "../in-order";
-import { fails, Project, succeeds } from "./library-project";
+import { addressOf, leadingState } from "../helpers/mesos";
+import { labelled, type Running, uniqueName } from "../helpers/harness";
+import { inOrder } from "../helpers/in-order";
+import { fails, Project, succeeds } from "../helpers/library-project";
 
 const source = "urn:pulumi:dev::shop::command:local:Command::source";
 const agents = (count: number, cpus = 1): object => ({

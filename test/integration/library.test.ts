@@ -9,11 +9,11 @@ import { recordedHosts } from "../../automation/clusters/inventory/host-record";
 import { programPlan } from "../../automation/clusters/inventory/program-record";
 import { Cluster } from "../../automation/library/program";
 import { openStack } from "../../automation/clusters/pulumi/stack";
-import { cli, labelled, uniqueName } from "../e2e/harness";
+import { cli, labelled, uniqueName } from "../helpers/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
-import { remove, resourcesOf, settings } from "./library-stack";
+import { needsLab } from "../helpers/needs";
+import { remove, resourcesOf, settings } from "../helpers/library-stack";
 
 needsLab.describe("Cluster with a remote machine", () => {
   const name = uniqueName("lib-hosts");

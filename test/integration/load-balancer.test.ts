@@ -1,8 +1,16 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { docker } from "../../engine/docker";
-import { eventually } from "./mesos";
-import { Balancer, Load, MarathonWire, Task, taskOf, TestNetwork, webApp } from "./load-balancer-scene";
+import { eventually } from "../helpers/mesos";
+import {
+  Balancer,
+  Load,
+  MarathonWire,
+  Task,
+  taskOf,
+  TestNetwork,
+  webApp,
+} from "../helpers/load-balancer-scene";
 
 /**
  * A fixture with two identical fake Marathon instances, three tasks, and the load balancer in front of them.

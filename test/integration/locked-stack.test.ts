@@ -5,7 +5,7 @@ import { takeDown } from "../../automation/clusters/removal/down";
 import { lockFolder } from "../../automation/clusters/pulumi/backend";
 import { openStack } from "../../automation/clusters/pulumi/stack";
 import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
-import { uniqueName } from "../e2e/harness";
+import { uniqueName } from "../helpers/harness";
 
 describe("a stack that another machine has locked", () => {
   it('causes "down" to stop and name the lock holder', async () => {

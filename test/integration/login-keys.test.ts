@@ -3,8 +3,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { refuseDeadAgent, withoutDeadAgent } from "../../automation/clusters/pulumi/ssh-agent";
-import { Scratch } from "../e2e/harness";
-import { eventually } from "./mesos";
+import { Scratch } from "../helpers/harness";
+import { eventually } from "../helpers/mesos";
 
 describe("the ssh agent of Pulumi's command provider", () => {
   const before = { SSH_AUTH_SOCK: process.env.SSH_AUTH_SOCK };

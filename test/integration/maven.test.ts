@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { downloadJars } from "../../automation/clusters/images/sources/maven/jars";
 import { packagedZookeeper } from "../../automation/clusters/images/sources/zookeeper";
 import { zookeeperRelease } from "../../mesos/services/zookeeper-jars";
-import { quietOptions } from "../e2e/harness";
+import { quietOptions } from "../helpers/harness";
 
 /** Downloads ZooKeeper 3.5 from a mirror that requires a login, and serves the same few bytes for every jar. */
 async function downloadFromMirror(password: string): Promise<unknown> {

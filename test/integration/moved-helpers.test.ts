@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { removeCluster } from "../../automation/clusters/removal/remove";
 import { openStack } from "../../automation/clusters/pulumi/stack";
 import { helperCommand } from "../../engine/helper-command";
-import { root, Scratch, uniqueName } from "../e2e/harness";
+import { root, Scratch, uniqueName } from "../helpers/harness";
 
 describe("the state of one of the CLI's stacks", () => {
   it("names neither the checkout, the home folder nor Node", async () => {
@@ -43,7 +43,7 @@ describe("a stack that an earlier installation created", () => {
       const name = uniqueName("moved");
       const { stack } = await openStack(name, () => {
         new command.local.Command("cleanup", {
-          interpreter: [at.Node, path.join(at.package, "dist/test/integration/copy-input-main.js")],
+          interpreter: [at.Node, path.join(at.package, "dist/test/fixtures/programs/copy-input-main.js")],
           delete: deleted,
           stdin: pulumi.secret("the order"),
         });

@@ -5,10 +5,10 @@ import * as path from "node:path";
 import { packageRoot } from "../../automation/system/paths";
 import { localBase } from "../../automation/clusters/images/debian-base";
 import { engineSocket } from "../../plan/containers/docker-tasks";
-import { cli, Scratch, uniqueName } from "../e2e/harness";
-import { engine29 } from "./engine-29";
-import { TestScheduler } from "./scheduler";
-import { until } from "./until";
+import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { engine29 } from "../helpers/engine-29";
+import { TestScheduler } from "../helpers/scheduler";
+import { until } from "../helpers/until";
 
 interface Printed {
   readonly leader: { readonly published: string };

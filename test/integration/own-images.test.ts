@@ -5,10 +5,10 @@ import { resolveImages } from "../../automation/clusters/images/resolve";
 import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
 import type { ImageSource } from "../../config/spec";
 import { docker } from "../../engine/docker";
-import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";
+import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
-import { addressOf } from "./mesos";
-import { inOrder } from "../in-order";
+import { addressOf } from "../helpers/mesos";
+import { inOrder } from "../helpers/in-order";
 
 /** The commit of 1.8.0-rc3, which these tests treat as an untagged build. */
 const commit = "acefa90695a3";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { parse } from "yaml";
-import { read } from "../docs/pages";
-import { cli, type Ended, root, uniqueName } from "../e2e/harness";
-import { inOrder } from "../in-order";
-import { Project } from "./library-project";
+import { read } from "../helpers/docs/pages";
+import { cli, type Ended, root, uniqueName } from "../helpers/harness";
+import { inOrder } from "../helpers/in-order";
+import { Project } from "../helpers/library-project";
 
 describe("a user's own program", function () {
   this.timeout(600_000);

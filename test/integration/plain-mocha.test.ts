@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { root, Scratch } from "../e2e/harness";
+import { root, Scratch } from "../helpers/harness";
 
 const mocha = (...args: string[]) =>
   spawnSync("npx", ["mocha", ...args], {
@@ -38,6 +38,6 @@ describe("npx mocha", () => {
     assert.equal(status, 0, stderr);
     const { tests } = JSON.parse(stdout) as { tests: { file: string }[] };
     const folders = new Set(tests.map(({ file }) => /^.*?test\/\w+/.exec(path.relative(root, file))?.[0]));
-    assert.deepEqual([...folders], ["test/unit", "test/components", "packages/simulator/test/unit"]);
+    assert.deepEqual([...folders], ["test/unit", "test/unit/resources", "packages/simulator/test/unit"]);
   });
 });

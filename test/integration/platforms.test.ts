@@ -9,10 +9,10 @@ import { resolveImages } from "../../automation/clusters/images/resolve";
 import { defaultCluster } from "../../config/load";
 import type { ClusterSpec } from "../../config/spec";
 import { docker } from "../../engine/docker";
-import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
-import { loadImage, pack } from "./image-archive";
-import { LocalRegistry } from "./registry";
-import { withEnv } from "./with-env";
+import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { loadImage, pack } from "../helpers/image-archive";
+import { LocalRegistry } from "../helpers/registry";
+import { withEnv } from "../helpers/with-env";
 
 /** No other test uses this platform. */
 const foreign = "linux/riscv64";

@@ -8,8 +8,8 @@ import * as path from "node:path";
 import { pluginVersions } from "../../automation/clusters/pulumi/plugins";
 import { packageRoot } from "../../automation/system/paths";
 import { collect, startProgram } from "../../engine/program";
-import { cli, Scratch, uniqueName } from "../e2e/harness";
-import { until } from "./until";
+import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { until } from "../helpers/until";
 
 /** The real Pulumi CLI downloads from a server on loopback. The plugins are empty files, and no cluster starts. */
 describe("downloading Pulumi's plugins", () => {

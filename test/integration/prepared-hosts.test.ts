@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { closedPorts, listeners, listeningPorts, openPorts } from "../lab/ports";
-import { needsLab } from "../needs-root";
-import { changes, TestStack } from "./stack";
-import { inOrder } from "../in-order";
+import { needsLab } from "../helpers/needs";
+import { changes, TestStack } from "../helpers/stack";
+import { inOrder } from "../helpers/in-order";
 
 const control = 8099;
 

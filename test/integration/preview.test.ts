@@ -10,7 +10,7 @@ import { changesBetween } from "../../plan/changes/changes";
 import { planCluster } from "../../plan/cluster";
 import { unresolvedInputs } from "../../plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
-import { cli, labelled, Scratch, uniqueName, vendorImage } from "../e2e/harness";
+import { cli, labelled, Scratch, uniqueName, vendorImage } from "../helpers/harness";
 import { services, servicesScenes } from "../unit/plan/change-scenes-services";
 import {
   type ChangeScene,

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../engine/docker";
 import { LABEL } from "../../plan/labels";
-import { root, uniqueName } from "../e2e/harness";
-import { mesos, now } from "../e2e/team";
-import { Project } from "./library-project";
+import { root, uniqueName } from "../helpers/harness";
+import { mesos, now } from "../helpers/team";
+import { Project } from "../helpers/library-project";
 
 describe("the ttl of a program's cluster @long", function () {
   this.timeout(600_000);

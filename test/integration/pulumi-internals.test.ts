@@ -14,7 +14,7 @@ import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
 import { lockHolder } from "../../automation/clusters/pulumi/stack-lock";
 import type { StackState } from "../../automation/clusters/pulumi/state";
 import { ImageDelivery } from "../../components/hosts/image-delivery";
-import { Scratch, uniqueName } from "../e2e/harness";
+import { Scratch, uniqueName } from "../helpers/harness";
 
 describe("Pulumi (internals that mesos-matrix relies on)", () => {
   const name = uniqueName("internals");

@@ -11,9 +11,9 @@ import { docker } from "../../engine/docker";
 import { Relay, type ClusterNetwork } from "../../engine/relay/relay";
 import { RelayTunnels } from "../../engine/relay/tunnels";
 import { Addresses } from "../../plan/subnet";
-import { labelled, quietOptions, uniqueName } from "../e2e/harness";
+import { labelled, quietOptions, uniqueName } from "../helpers/harness";
 import { finish } from "../lab/run";
-import { until } from "./until";
+import { until } from "../helpers/until";
 
 const servers = `
   const net = require("net");

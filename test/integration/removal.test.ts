@@ -7,7 +7,7 @@ import { removeLeftovers } from "../../automation/clusters/inventory/engine-labe
 import { docker } from "../../engine/docker";
 import { defaultSocket } from "../../engine/docker-address";
 import { LABEL } from "../../plan/labels";
-import { labelled, Scratch, uniqueName } from "../e2e/harness";
+import { labelled, Scratch, uniqueName } from "../helpers/harness";
 
 /**
  * Docker occasionally miscounts the containers on a network, but the bug is too rare to reproduce. These

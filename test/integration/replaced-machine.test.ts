@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { local } from "@pulumi/command";
 import { openStack } from "../../automation/clusters/pulumi/stack";
 import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
-import { Scratch, uniqueName } from "../e2e/harness";
+import { Scratch, uniqueName } from "../helpers/harness";
 
 /**
  * These tests use command resources to simulate a machine and its contents. The resources have the same

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { htmlReport } from "../../automation/report/formats/html";
-import { type Browser, startBrowser } from "../docs/chromium";
-import { Scratch } from "../e2e/harness";
+import { type Browser, startBrowser } from "../helpers/docs/chromium";
+import { Scratch } from "../helpers/harness";
 import { comparedRun, taskNames } from "../unit/report/exchanges";
-import { until } from "./until";
+import { until } from "../helpers/until";
 
 describe("report.html with 10,000 messages a cell, in Chromium @long", function () {
   this.timeout(300_000);

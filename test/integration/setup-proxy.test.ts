@@ -6,8 +6,8 @@ import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
-import { root, Scratch } from "../e2e/harness";
-import { outside } from "../e2e/outside";
+import { root, Scratch } from "../helpers/harness";
+import { outside } from "../helpers/outside";
 
 const server = "get.pulumi.com";
 

@@ -4,7 +4,7 @@ import { docker } from "../../engine/docker";
 import { withLinks } from "../../engine/hosts";
 import { withSharedLogins } from "../../engine/ssh/link";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 
 needsLab.describe("the logins of one operation", () => {
   let lab: Lab;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { labelled, vendorMesos } from "../e2e/harness";
-import { addressOf, leadingState } from "./mesos";
-import { TestStack } from "./stack";
+import { labelled, vendorMesos } from "../helpers/harness";
+import { addressOf, leadingState } from "../helpers/mesos";
+import { TestStack } from "../helpers/stack";
 
 const cluster = async (masters: number, agents: number): Promise<Record<string, unknown>> => ({
   mesos: await vendorMesos("1.11.0"),

@@ -12,7 +12,7 @@ import type { RemoteInputs } from "../../plan/inputs";
 import { Lab } from "../lab/lab";
 import { finish, run } from "../lab/run";
 import { configureSshd, UserSsh } from "../lab/user-ssh";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 
 type Hosts = NonNullable<Exclude<TargetInput, string>["hosts"]>;

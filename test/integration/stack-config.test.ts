@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { Scratch, vendorMesos } from "../e2e/harness";
-import { TestStack } from "./stack";
+import { Scratch, vendorMesos } from "../helpers/harness";
+import { TestStack } from "../helpers/stack";
 
 const key = "mesos-matrix:cluster";
 

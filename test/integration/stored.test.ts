@@ -7,8 +7,8 @@ import { reconcile } from "../../automation/clusters/inventory/reconcile";
 import { MesosCluster } from "../../automation/library/program";
 import { pulumiPreview } from "../../automation/preview/pulumi";
 import type { StackState } from "../../automation/clusters/pulumi/state";
-import { Scratch } from "../e2e/harness";
-import { planAgain, stateOf, type StoredStack, storedStacks } from "../stored/stacks";
+import { Scratch } from "../helpers/harness";
+import { planAgain, stateOf, type StoredStack, storedStacks } from "../fixtures/stored/stacks";
 
 /**
  * Returns the operations that a real Pulumi preview plans for the stack. It does not refresh, so the

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { chownSync, lstatSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { foreignFiles } from "../../automation/runs/test/test-files-owner";
-import { Scratch, uniqueName } from "../e2e/harness";
+import { Scratch, uniqueName } from "../helpers/harness";
 import { finish } from "../lab/run";
-import { isRoot, needsRoot } from "../needs-root";
+import { isRoot, needsRoot } from "../helpers/needs";
 
 const uid = isRoot ? 4242 : (process.getuid?.() ?? 0);
 

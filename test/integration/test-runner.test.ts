@@ -3,8 +3,8 @@ import { globSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
-import { labelled, root, Scratch, start, uniqueName } from "../e2e/harness";
-import { eventually } from "./mesos";
+import { labelled, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { eventually } from "../helpers/mesos";
 
 describe("the test runner", () => {
   it("is not kept alive by a file whose tests --grep leaves out", async () => {

@@ -9,15 +9,15 @@ import { docker } from "../../engine/docker";
 import { dockerSource } from "../../engine/docker-source";
 import { dockerStream } from "../../engine/docker-stream";
 import { SshLink } from "../../engine/ssh/link";
-import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
+import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import type { HostOptions } from "../lab/host";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
-import { needsLab } from "../needs-root";
+import { needsLab } from "../helpers/needs";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
-import { loadImage, pack } from "./image-archive";
-import { until } from "./until";
-import { withEnv } from "./with-env";
+import { loadImage, pack } from "../helpers/image-archive";
+import { until } from "../helpers/until";
+import { withEnv } from "../helpers/with-env";
 
 type Image = Parameters<typeof deliver>[0];
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { inZookeeper } from "../../engine/zookeeper-session";
-import { ZookeeperServer } from "./zookeeper-server";
+import { ZookeeperServer } from "../helpers/zookeeper-server";
 
 describe("a session with ZooKeeper", () => {
   it("times out without a crash if the server answers the handshake just too late", async () => {

@@ -1,6 +1,6 @@
 // A test command for a matrix cell. It runs one Docker task in the image given as its argument, and fails
 // unless the task finishes.
-import { Framework } from "../releases/framework";
+import { Framework } from "../helpers/framework";
 
 async function main(image: string): Promise<void> {
   const framework = new Framework((process.env.MESOS_MATRIX_MASTERS ?? "").split(","));

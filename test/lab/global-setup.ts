@@ -1,4 +1,4 @@
-import { isRoot } from "../needs-root";
+import { isRoot } from "../helpers/needs";
 import { clusterImages, imageStore } from "./images";
 
 /**

@@ -2,7 +2,7 @@
 // image's id, which differs between image stores.
 import { apacheReference } from "../../automation/clusters/images/sources/apache/apache";
 import { packagedZookeeperReference } from "../../automation/clusters/images/sources/zookeeper";
-import { quietOptions } from "../e2e/harness";
+import { quietOptions } from "../helpers/harness";
 
 async function main(version: string): Promise<void> {
   const mesos = await apacheReference(version, quietOptions);

@@ -13,7 +13,7 @@ import { simulatorImage } from "../../automation/clusters/images/sources/simulat
 import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { packageRoot } from "../../automation/system/paths";
 import { docker } from "../../engine/docker";
-import { quietOptions } from "../e2e/harness";
+import { quietOptions } from "../helpers/harness";
 import { run } from "./run";
 
 const { cacheDir } = createRequire(__filename)(path.join(packageRoot, "launch", "layout.js")) as {

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { packageRoot } from "../../automation/system/paths";
-import { quietOptions } from "../e2e/harness";
+import { quietOptions } from "../helpers/harness";
 import { CurrentMachine } from "./current-machine";
 import type { Release } from "./host";
 import { run } from "./run";
@@ -26,8 +26,8 @@ export function startWithProject(release: Release): Promise<CurrentMachine> {
         "images",
         "components",
         "packages/toolchain",
-        "test/clients",
-        "test/build-tools/requirements",
+        "test/fixtures/clients",
+        "test/helpers/build-tools/requirements",
         "dist",
       ],
       project,

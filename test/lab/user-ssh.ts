@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { shellQuoted } from "../../plan/hosts/shell";
-import { Scratch } from "../e2e/harness";
-import { eventually } from "../integration/mesos";
+import { Scratch } from "../helpers/harness";
+import { eventually } from "../helpers/mesos";
 import type { LabHost } from "./host";
 import { run, tolerant } from "./run";
 

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { debian } from "../e2e/containers-example";
-import { type Ended, root, Scratch, start } from "../e2e/harness";
+import { debian } from "../helpers/containers-example";
+import { type Ended, root, Scratch, start } from "../helpers/harness";
 import { OwnEngine } from "./own-engine";
 import { disconnect, writeSshWrapper } from "./user-ssh";
 

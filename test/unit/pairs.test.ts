@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { parseWithoutFiles } from "../../config/load";
-import { type Choice, coverPairs, pairsIn } from "../pairs/cover";
-import { type Configuration, configuration, configurations, features } from "../pairs/features";
-import { isMatrix, refused, titleOf } from "../pairs/features";
-import { clusterText, matrixText } from "../pairs/files";
+import { type Choice, coverPairs, pairsIn } from "../helpers/pairs/cover";
+import { type Configuration, configuration, configurations, features } from "../helpers/pairs/features";
+import { isMatrix, refused, titleOf } from "../helpers/pairs/features";
+import { clusterText, matrixText } from "../helpers/pairs/files";
 
 const pairsOf = (choices: readonly Choice[]): string[] => [...new Set(choices.flatMap(pairsIn))].sort();
 

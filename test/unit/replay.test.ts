@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { differences } from "../behaviours/replay/comparison";
-import { fillIn } from "../behaviours/replay/recordings";
-import type { Json } from "../releases/framework";
+import { differences } from "../release/behaviours/replay/comparison";
+import { fillIn } from "../release/behaviours/replay/recordings";
+import type { Json } from "../helpers/framework";
 
 const agentIp = "10.0.0.2";
 

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
-import { root, Scratch } from "../e2e/harness";
+import { root, Scratch } from "../helpers/harness";
 
 describe("sample framework", () => {
   // This test uses a mock master, because a real master finishes recovering too quickly to test this case.

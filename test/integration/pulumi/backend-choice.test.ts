@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { type Ended, start } from "../../e2e/harness";
-import { storedFile } from "../../stored/stacks";
+import { type Ended, start } from "../../helpers/harness";
+import { storedFile } from "../../fixtures/stored/stacks";
 import { FakeDocker } from "../../unit/fake-docker";
 
 const name = "stored-with-container";

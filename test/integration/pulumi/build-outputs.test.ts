@@ -5,8 +5,8 @@ import { bisect } from "../../../automation/runs/bisect/bisect";
 import { readReport } from "../../../automation/runs/results/run-folder";
 import { loadMatrixFile, readConfigText } from "../../../config/load";
 import type { MatrixSpec } from "../../../config/spec";
-import { cli, Scratch } from "../../e2e/harness";
-import { matrixFile } from "../../e2e/matrix-file";
+import { cli, Scratch } from "../../helpers/harness";
+import { matrixFile } from "../../helpers/matrix-file";
 import { runReport } from "../../unit/report/fixtures";
 
 const cluster = {

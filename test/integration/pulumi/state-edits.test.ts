@@ -6,8 +6,8 @@ import { recordHosts } from "../../../automation/clusters/inventory/host-record"
 import { followMovedHelpers } from "../../../automation/clusters/pulumi/moved-helpers";
 import { openStack } from "../../../automation/clusters/pulumi/stack";
 import type { StackState } from "../../../automation/clusters/pulumi/state";
-import { Scratch } from "../../e2e/harness";
-import { withEnv } from "../with-env";
+import { Scratch } from "../../helpers/harness";
+import { withEnv } from "../../helpers/with-env";
 
 const name = "edited";
 const plaintext = JSON.stringify("planted-secret");

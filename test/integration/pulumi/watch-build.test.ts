@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import * as path from "node:path";
 import { packageRoot } from "../../../automation/system/paths";
-import { until } from "../until";
+import { until } from "../../helpers/until";
 import { WatchedFolder } from "../../unit/runs/watched-folder";
 
 describe("watch mode with a build", () => {

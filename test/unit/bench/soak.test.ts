@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { WorkerPool } from "../../../automation/worker/pool";
 import { sample } from "../../../bench/soak-sample";
-import { Scratch, uniqueName } from "../../e2e/harness";
+import { Scratch, uniqueName } from "../../helpers/harness";
 
 describe("the soak benchmark", function () {
   this.timeout(120_000);

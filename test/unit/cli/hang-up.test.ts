@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 
 /** Starts a program in a terminal, closes that once the program has printed something, and prints its exit code. */
 const closingTerminal = `

@@ -3,7 +3,7 @@ import { startingFile } from "../../../automation/cli/info/init";
 import { jvmNeeds, withJvmKeys } from "../../../automation/cli/info/jvm-project";
 import { testCommand } from "../../../automation/cli/info/test-command";
 import type { ClusterSpec } from "../../../config/spec";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { cluster, matrix } from "../config/problems";
 
 /**

@@ -5,9 +5,9 @@ import * as path from "node:path";
 import { startingFile } from "../../../automation/cli/info/init";
 import { testCommand } from "../../../automation/cli/info/test-command";
 import type { TestSpec } from "../../../config/spec";
-import { SampleProject } from "../../build-tools/sample-project";
-import { cli, root } from "../../e2e/harness";
-import { matrixFile } from "../../e2e/matrix-file";
+import { SampleProject } from "../../helpers/build-tools/sample-project";
+import { cli, root } from "../../helpers/harness";
+import { matrixFile } from "../../helpers/matrix-file";
 import { matrix } from "../config/problems";
 
 type Files = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { testCommand } from "../../../automation/cli/info/test-command";
-import { SampleProject } from "../../build-tools/sample-project";
+import { SampleProject } from "../../helpers/build-tools/sample-project";
 
 /** Returns the command that `init` chooses for a project with these files. */
 function command(...names: string[]): string | undefined {

@@ -11,7 +11,7 @@ import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { httpGet } from "../../../engine/http-get";
 import { runProgram } from "../../../engine/program";
 import type { ClusterPlan } from "../../../plan/types";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 
 describe("the choice of a browser", () => {
   it("says what to do on a machine without one", () => {

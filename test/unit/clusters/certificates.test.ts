@@ -6,7 +6,7 @@ import { generate } from "../../../automation/clusters/security/generated";
 import { checkCertificates } from "../../../automation/system/certificates";
 import type { ClusterSpec } from "../../../config/spec";
 import { preparedCluster } from "../../../plan/prepared-cluster";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { ownCertificate } from "../own-certificates";
 

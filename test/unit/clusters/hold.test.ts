@@ -23,8 +23,8 @@ import type { Purpose } from "../../../automation/clusters/inventory/holds/purpo
 import { lockHolderOf } from "../../../automation/system/lock-file";
 import { locksFolder, stateDir } from "../../../automation/system/paths";
 import { ownProcess } from "../../../automation/system/process-name";
-import { until } from "../../integration/until";
-import { withEnv } from "../../integration/with-env";
+import { until } from "../../helpers/until";
+import { withEnv } from "../../helpers/with-env";
 
 const holdModule = JSON.stringify(require.resolve("../../../automation/clusters/inventory/holds/hold"));
 const purposes: readonly Purpose[] = ["update", "test", "reset", "fault", "removal", "extension"];

@@ -3,7 +3,7 @@ import { newKey } from "../../../automation/clusters/security/authority";
 import { secretsToHide } from "../../../automation/clusters/security/keys";
 import { planCluster } from "../../../plan/cluster";
 import { SecretFilter } from "../../../plan/hidden/filter";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { FakeDocker, useFakeDocker } from "../fake-docker";
 import { clusterSpec, planInputs } from "../fixtures";
 

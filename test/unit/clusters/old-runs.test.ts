@@ -7,7 +7,7 @@ import { takeLock } from "../../../automation/system/lock-file";
 import { packageRoot } from "../../../automation/system/paths";
 import { FakeDocker } from "../fake-docker";
 
-const stored = readReport(path.join(packageRoot, "test", "stored", "12696d20", "run"));
+const stored = readReport(path.join(packageRoot, "test/fixtures/stored/12696d20/run"));
 
 /** Writes runs of 2 MB, oldest first, and returns their `--out` folder. */
 function writeRuns(docker: FakeDocker, runs: Readonly<Record<string, Partial<RunReport>>>): string {

@@ -5,8 +5,8 @@ import { isStillDeployed, localPlan } from "../../../automation/clusters/invento
 import { reconcile } from "../../../automation/clusters/inventory/reconcile";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
-import { Scratch } from "../../e2e/harness";
-import { withEnv } from "../../integration/with-env";
+import { Scratch } from "../../helpers/harness";
+import { withEnv } from "../../helpers/with-env";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 
 describe("concurrent change detection", () => {

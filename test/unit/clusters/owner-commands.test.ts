@@ -12,7 +12,7 @@ import {
 import { ownProcess } from "../../../automation/system/process-name";
 import { LABEL } from "../../../plan/labels";
 import { preparedCluster } from "../../../plan/prepared-cluster";
-import { withEnv } from "../../integration/with-env";
+import { withEnv } from "../../helpers/with-env";
 import { FakeDocker, inspected } from "../fake-docker";
 import { clusterSpec, planInputs } from "../fixtures";
 

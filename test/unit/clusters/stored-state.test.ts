@@ -1,4 +1,4 @@
-// test/stored/8f4ca927/state is a state folder of that release, with a cluster whose drill was killed and a warm
+// test/fixtures/stored/8f4ca927/state is a state folder of that release, with a cluster whose drill was killed and a warm
 // cluster. That of e4756e95 has a warm cluster, and in `locks` the hold of its test. Paths and the machine's name and
 // boot id were replaced. A fake docker client stands in for the engine that they ran on.
 import assert from "node:assert/strict";
@@ -9,8 +9,8 @@ import type { KnownCluster } from "../../../automation/clusters/inventory/known-
 import { allWarm, changeWarm } from "../../../automation/clusters/inventory/warm-record";
 import { readBlueprint } from "../../../automation/clusters/warm/blueprint";
 import { LABEL } from "../../../plan/labels";
-import { withEnv } from "../../integration/with-env";
-import { storedFile } from "../../stored/stacks";
+import { withEnv } from "../../helpers/with-env";
+import { storedFile } from "../../fixtures/stored/stacks";
 import { FakeDocker, inspected } from "../fake-docker";
 
 const drilled = "stored-drilled";

@@ -8,7 +8,7 @@ import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { script } from "../../../components/hosts/script";
 import { prepareVariables } from "../../../plan/hosts/preparation";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 
 describe("Debian host preparation", () => {
   it("waits while another process holds the lock on apt's package lists", async function () {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { cli, Scratch } from "../../e2e/harness";
-import { matrixFile } from "../../e2e/matrix-file";
+import { cli, Scratch } from "../../helpers/harness";
+import { matrixFile } from "../../helpers/matrix-file";
 
 const command = ["true"];
 const versions = ["1.8.1", "1.11.0"];

@@ -11,7 +11,7 @@ import {
   read,
   userPages,
   withoutCodeBlocks,
-} from "../../docs/pages";
+} from "../../helpers/docs/pages";
 import { citedPaths } from "../mesos/cited-paths";
 
 const exists = (file: string) => existsSync(path.join(packageRoot, file));
@@ -58,7 +58,7 @@ describe("the documentation", () => {
           .filter(([, file = "", anchor]) => !foreign.has(file) && isMissing(file, anchor))
           .map(([reference]) => reference),
       // Files from earlier releases name the pages that existed then.
-      filesContaining("docs/").filter((file) => !file.startsWith("test/stored/")),
+      filesContaining("docs/").filter((file) => !file.startsWith("test/fixtures/stored/")),
     );
     assert.deepEqual(missing, []);
   });

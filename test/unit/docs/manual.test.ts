@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { filesContaining, inlineCode, read, userPages } from "../../docs/pages";
+import { filesContaining, inlineCode, read, userPages } from "../../helpers/docs/pages";
 
 describe("the manual for users", () => {
   it("has at most 24,000 written words, as `wc -w` counts them", () => {

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { verdicts } from "../../../automation/report/run-report";
 import { matrixFileSchema } from "../../../config/file-schema";
 import { pathsIn } from "../../../config/problems/schema-walk";
-import { commandReference } from "../../docs/command-reference";
-import { firstColumn, read } from "../../docs/pages";
+import { commandReference } from "../../helpers/docs/command-reference";
+import { firstColumn, read } from "../../helpers/docs/pages";
 
 describe("the reference documentation", () => {
   it("describes the current commands and options (if not, run `npm run docs`)", () => {

@@ -6,7 +6,7 @@ import { parseCluster } from "../../../config/cluster-file";
 import { reviewCluster } from "../../../config/compatibility/review";
 import type { ComposeProject } from "../../../config/compose/request";
 import { parseMatrix } from "../../../config/matrix";
-import { codeBlocks, inlineCode, pages, read } from "../../docs/pages";
+import { codeBlocks, inlineCode, pages, read } from "../../helpers/docs/pages";
 
 describe("examples/ci/gitlab-docker.yml", () => {
   it("installs mesos-matrix with the lines in docs/ci.md", () => {

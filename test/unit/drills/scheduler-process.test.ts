@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { killScheduler, pidFile } from "../../../automation/drills/scheduler-process";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 
 describe("scheduler-dies for a plain process", () => {
   it("kills the process of the test that scheduler.pid names, once it is stopped", async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { forwardMarkerFiles } from "../../../automation/runs/test/test-files-copy";
-import { until } from "../../integration/until";
+import { until } from "../../helpers/until";
 import { FakeDocker } from "../fake-docker";
 
 describe("forwardMarkerFiles", () => {

@@ -21,7 +21,7 @@ import type { MessageMoment } from "../../../config/drills/drill-spec";
 import type { CellSpec } from "../../../config/spec";
 import { acknowledge, call, event, gap, launch, type Sent, subscribe, update } from "../claims/wire";
 import { baselineFacts } from "../claims/footprints";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { matrix, matrixFile } from "../config/problems";
 import { cellResult, runReport } from "../report/fixtures";
 

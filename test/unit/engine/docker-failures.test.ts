@@ -8,7 +8,7 @@ import { dockerSource } from "../../../engine/docker-source";
 import { dockerStream } from "../../../engine/docker-stream";
 import { expectedFailure } from "../../../engine/failure";
 import type { ReadinessNode } from "../../../plan/types";
-import { matrixFile } from "../../e2e/matrix-file";
+import { matrixFile } from "../../helpers/matrix-file";
 import { FakeDocker } from "../fake-docker";
 
 const failing = (errorText: string, code = 1): FakeDocker =>

@@ -4,8 +4,8 @@ import { chmodSync, mkdirSync, readlinkSync, symlinkSync, writeFileSync } from "
 import * as path from "node:path";
 import { linkInstallation } from "../../../automation/system/installation";
 import { helperCommand } from "../../../engine/helper-command";
-import { root, Scratch } from "../../e2e/harness";
-import { withEnv } from "../../integration/with-env";
+import { root, Scratch } from "../../helpers/harness";
+import { withEnv } from "../../helpers/with-env";
 
 describe("a stack's stored command for a helper", () => {
   let scratch: Scratch;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { likelyCause } from "../../../automation/observation/evidence/causes/table";
 import { keepEvidence } from "../../../automation/observation/evidence/keep";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { evidence } from "./fixtures";
 
 const frame = "\tat demo.Manager.start(Manager.java:6)";

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { readEngineEvents } from "../../../automation/observation/evidence/engine-events";
 import { withoutSecretValues } from "../../../automation/observation/evidence/hide";
 import { keepEvidence } from "../../../automation/observation/evidence/keep";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { shortened, storyOf } from "../../../automation/observation/evidence/story";
 import { SecretFilter } from "../../../plan/hidden/filter";
 import { TestLines } from "../../../automation/observation/evidence/test-lines";

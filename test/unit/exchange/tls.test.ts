@@ -10,7 +10,7 @@ import { Decoder } from "../../../automation/observation/exchange/capture/decode
 import { type Gap, type Message, noKeyLog } from "../../../automation/observation/exchange/message";
 import { http, TcpPackets } from "../../../bench/packets";
 import { ownServerName } from "../../../plan/own-requests";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { ownCertificate } from "../own-certificates";
 
 // Both ends are Node's OpenSSL, and only the packets around their bytes are stand-ins.

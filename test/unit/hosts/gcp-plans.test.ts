@@ -6,7 +6,7 @@ import { billingNote, nameOn, planGcp } from "../../../plan/hosts/gcp";
 import { violates } from "../../../plan/hosts/gcp-policies";
 import { exceededQuotas } from "../../../plan/hosts/gcp-quotas";
 import { machinePools } from "../../../plan/hosts/pools";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { finish, run } from "../../lab/run";
 import { agentGroup, clusterSpec } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";

@@ -7,7 +7,7 @@ import {
   recordProgramPlan,
 } from "../../../automation/clusters/inventory/program-record";
 import { planCluster } from "../../../plan/cluster";
-import { withEnv } from "../../integration/with-env";
+import { withEnv } from "../../helpers/with-env";
 import { engineWith, FakeDocker, useFakeDocker } from "../fake-docker";
 import { clusterSpec, planInputs } from "../fixtures";
 

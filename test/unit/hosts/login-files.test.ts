@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { keyFile } from "../../../automation/clusters/hosts/hosts-of-stack";
 import { usableLogin } from "../../../automation/clusters/hosts/logins";
 import { recordedHosts, recordHosts } from "../../../automation/clusters/inventory/host-record";
-import { withEnv } from "../../integration/with-env";
+import { withEnv } from "../../helpers/with-env";
 import { FakeDocker } from "../fake-docker";
 
 /** Plans a host as `hostsFrom` does, and records it for the given clusters. */

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { copyIntoContext, withContextFolder } from "../../../automation/clusters/images/build/context";
 import { buildReference } from "../../../automation/clusters/images/engine-images";
 import { softwareReference } from "../../../automation/clusters/images/sources/agent-software";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 
 describe("image build context", () => {
   for (const [clone, mode, umask] of [

@@ -9,7 +9,7 @@ import * as path from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { apiServer, type ProxyHooks } from "../../../images/docker-tasks/docker-proxy/api-server";
 import { forward } from "../../../images/docker-tasks/docker-proxy/forward";
-import { freePort } from "../../integration/free-port";
+import { freePort } from "../../helpers/free-port";
 
 describe("agent port forwarding", () => {
   it("forwards TCP connections once the task's address is known", async () => {

@@ -9,8 +9,8 @@ import { Engine } from "../../../images/docker-tasks/docker-proxy/engine";
 import { DockerProxy } from "../../../images/docker-tasks/docker-proxy/proxy";
 import type { ProxySettings } from "../../../images/docker-tasks/docker-proxy/settings";
 import { agentLabel, taskRequest } from "../../../images/docker-tasks/docker-proxy/tasks";
-import { freePort } from "../../integration/free-port";
-import { until } from "../../integration/until";
+import { freePort } from "../../helpers/free-port";
+import { until } from "../../helpers/until";
 
 // The engine is a stand-in, because a real one cannot be made to stall or refuse at exactly these moments.
 describe("the Docker proxy on a busy engine", function () {

@@ -4,7 +4,7 @@ import { deliver } from "../../../automation/clusters/images/deliver";
 import { findImage } from "../../../automation/clusters/images/engine-images";
 import { isFailed, lookUp } from "../../../automation/clusters/images/registry/look-up";
 import { archiveImage } from "../../../automation/clusters/images/sources/archive";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { useFakeDocker } from "../fake-docker";
 
 /**

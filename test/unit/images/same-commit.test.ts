@@ -48,7 +48,7 @@ describe("handling of Mesos tags that point to the same commit", () => {
   });
 
   it('checks that candidates.yaml lists every release candidate available as "image: apache"', () => {
-    const { cells } = loadMatrixFile(join(packageRoot, "test", "releases", "candidates.yaml"));
+    const { cells } = loadMatrixFile(join(packageRoot, "test/soak/releases/candidates.yaml"));
     assert.deepEqual(
       cells.map(({ coordinates }) => coordinates.mesos),
       candidates.filter((tag) => apacheLibrary(tag) !== undefined),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
 import { sourceHash } from "../../../automation/clusters/images/sources/source-files";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { clusterSpec } from "../fixtures";
 
 describe("what a stack stores of an image that is made from the user's files", () => {

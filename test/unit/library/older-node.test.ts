@@ -6,8 +6,8 @@ import tls from "node:tls";
 import { certificateFiles } from "../../../automation/clusters/images/registry/schema-1/credentials";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { trackProjectJunit } from "../../../automation/runs/junit/junit-project";
-import { Scratch } from "../../e2e/harness";
-import { withEnv } from "../../integration/with-env";
+import { Scratch } from "../../helpers/harness";
+import { withEnv } from "../../helpers/with-env";
 
 function without(module: object, name: string): Disposable {
   const before: unknown = Reflect.get(module, name);

@@ -5,7 +5,7 @@ import { adoptsUnprefixed, hasOwnProvider } from "../../../automation/clusters/i
 import type { OwnResource } from "../../../automation/clusters/pulumi/program-state";
 import { packageRoot } from "../../../automation/system/paths";
 
-const file = path.join(packageRoot, "test", "stored", "51ae3a4", "pulumi-up-state.json");
+const file = path.join(packageRoot, "test/fixtures/stored/51ae3a4/pulumi-up-state.json");
 const released = (JSON.parse(readFileSync(file, "utf8")) as { deployment: { resources: OwnResource[] } })
   .deployment.resources;
 /** Returns the state after an update that renamed every child resource except those named in `left`. */

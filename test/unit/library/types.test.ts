@@ -101,7 +101,10 @@ const everyMember = (type: string, values: readonly string[]): string =>
 
 describe("the library's types", function () {
   this.timeout(120_000);
-  const correct = readFileSync(path.join(packageRoot, "test/e2e/library-programs/cluster.ts.txt"), "utf8");
+  const correct = readFileSync(
+    path.join(packageRoot, "test/fixtures/library-programs/cluster.ts.txt"),
+    "utf8",
+  );
   const sources = [
     correct,
     ...[...wrongKeys, ...wrongValues, ...nestedValues].map(([, code]) => code),

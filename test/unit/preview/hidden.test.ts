@@ -3,7 +3,7 @@ import { annotationLines } from "../../../automation/preview/formats/github-anno
 import { markdownPreview } from "../../../automation/preview/formats/markdown";
 import { textPreview } from "../../../automation/preview/formats/text";
 import { preview } from "../../../automation/preview/preview";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 
 /** Previews a change, and returns it in every format. */
 async function previewOf(before: object, after: object): Promise<string> {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { textPreview } from "../../../automation/preview/formats/text";
 import { wrapped } from "../../../automation/terminal/wrap";
-import { read } from "../../docs/pages";
+import { read } from "../../helpers/docs/pages";
 import { Repository } from "./repository";
 
 describe("a preview at 80 columns", () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
 import { planCluster } from "../../../plan/cluster";
 import { rollOut } from "../../../readiness/rollout";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { clusterSpec, planInputs } from "../fixtures";
 
 /**

@@ -16,7 +16,7 @@ import type { RunCell } from "../../../automation/runs/planned-cells";
 import { basicsOf } from "../../../automation/runs/results/cell-basics";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { filterOf } from "../../../engine/redact";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { matrix, matrixFile } from "../config/problems";
 import { exchangeOf, taskNames } from "./exchanges";
 import { cellResult, placedCell, runReport } from "./fixtures";

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { likelyCause } from "../../../automation/observation/evidence/causes/table";
 import { writeData, writeReports } from "../../../automation/runs/results/run-folder";
-import { cli, Scratch } from "../../e2e/harness";
+import { cli, Scratch } from "../../helpers/harness";
 import { evidence } from "../evidence/fixtures";
 import { placedCell, runReport } from "./fixtures";
 

@@ -1,4 +1,4 @@
-// Each test/stored/<commit>/run was written by that release, with its folders renamed.
+// Each test/fixtures/stored/<commit>/run was written by that release, with its folders renamed.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -6,8 +6,8 @@ import * as os from "node:os";
 import * as path from "node:path";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { packageRoot } from "../../../automation/system/paths";
-import { matrixFile } from "../../e2e/matrix-file";
-import { storedFile } from "../../stored/stacks";
+import { matrixFile } from "../../helpers/matrix-file";
+import { storedFile } from "../../fixtures/stored/stacks";
 
 for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20", "459712c7"]) {
   describe(`a run's folder from commit ${release}`, function () {

@@ -12,7 +12,7 @@ import { hideInFolder, hideInRun } from "../../../automation/runs/hide-secrets";
 import { OutputFile } from "../../../automation/system/output-file";
 import type { CellJob } from "../../../automation/worker/protocol";
 import { SecretFilter } from "../../../plan/hidden/filter";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { evidence } from "../evidence/fixtures";
 import { clusterSpec } from "../fixtures";
 

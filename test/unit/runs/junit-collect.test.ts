@@ -7,7 +7,7 @@ import { trackProjectJunit } from "../../../automation/runs/junit/junit-project"
 import { hideInFolder } from "../../../automation/runs/hide-secrets";
 import { filterOf } from "../../../engine/redact";
 import type { UnreadFile } from "../../../automation/report/run-report";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 
 const mebibyte = 1024 * 1024;
 const suite = (inside: string): string => `<testsuite name="s">${inside}</testsuite>`;

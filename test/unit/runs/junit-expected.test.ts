@@ -5,7 +5,7 @@ import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import type { CellTests } from "../../../automation/report/run-report";
 import { standingOf, testsLine } from "../../../automation/report/summary";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { cellResult } from "../report/fixtures";
 import { factsOf, strict } from "./attempt-facts";
 

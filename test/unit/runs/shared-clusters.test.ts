@@ -12,7 +12,7 @@ import { sharingFamilies } from "../../../automation/runs/scheduling/sharing";
 import { ownProcess } from "../../../automation/system/process-name";
 import type { CellSpec } from "../../../config/spec";
 import type { ClusterChange } from "../../../plan/cluster-change";
-import { withEnv } from "../../integration/with-env";
+import { withEnv } from "../../helpers/with-env";
 import { matrix, matrixFile } from "../config/problems";
 
 function cellsOf(when = "every"): readonly CellSpec[] {

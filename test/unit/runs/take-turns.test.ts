@@ -4,8 +4,8 @@ import * as path from "node:path";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { trackProjectJunit } from "../../../automation/runs/junit/junit-project";
 import { plannedRun } from "../../../automation/runs/dry-run";
-import { Scratch } from "../../e2e/harness";
-import { matrixFile } from "../../e2e/matrix-file";
+import { Scratch } from "../../helpers/harness";
+import { matrixFile } from "../../helpers/matrix-file";
 import { matrix } from "../config/problems";
 
 const junit = "**/reports/*.xml";

@@ -20,7 +20,7 @@ import type { AttemptFacts } from "../../../automation/observation/evidence/fact
 import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets";
 import { keyedFilter } from "../../../engine/redact";
 import type { SecretFilter } from "../../../plan/hidden/filter";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { at, framework, scene, task } from "../claims/scene";
 import { acknowledge, launch, type Sent, update } from "../claims/wire";
 import { cellResult } from "../report/fixtures";

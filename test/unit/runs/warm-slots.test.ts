@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { turnToReset } from "../../../automation/clusters/warm/slots";
-import { withEnv } from "../../integration/with-env";
+import { withEnv } from "../../helpers/with-env";
 
 describe("turns to reset a warm cluster", () => {
   let cleanUp: DisposableStack;

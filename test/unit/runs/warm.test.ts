@@ -14,7 +14,7 @@ import {
 } from "../../../automation/clusters/warm/policy";
 import { caretakerLock, wakeCaretaker, wakeSignal } from "../../../automation/clusters/warm/caretaker";
 import { takeLock } from "../../../automation/system/lock-file";
-import { until } from "../../integration/until";
+import { until } from "../../helpers/until";
 import { soonestReady } from "../../../automation/runs/scheduling/order";
 import { simulate } from "./simulated-run";
 import { uploadArchives } from "../../../automation/clusters/warm/uploads";
@@ -24,7 +24,7 @@ import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
 import type { ClusterPlan } from "../../../plan/types";
-import { withEnv } from "../../integration/with-env";
+import { withEnv } from "../../helpers/with-env";
 import { placedCell, runReport } from "../report/fixtures";
 
 const now = new Date("2026-01-31T12:00:00.000Z");

@@ -4,7 +4,7 @@ import { FileWatcher } from "../../../automation/runs/watch/file-watcher";
 import { type Gap, ProjectWatcher } from "../../../automation/runs/watch/project-files";
 import { hasMoreFilesThan, isInScope, planScope } from "../../../automation/runs/watch/watch-scope";
 import { inspectPath } from "../../../config/load";
-import { until } from "../../integration/until";
+import { until } from "../../helpers/until";
 import { WatchedFolder } from "./watched-folder";
 
 describe("project file watcher", () => {

@@ -4,7 +4,7 @@ import { untestedNote } from "../../../automation/cli/matrix/watch-messages";
 import { ProjectWatcher } from "../../../automation/runs/watch/project-files";
 import { type Round, WatchSession } from "../../../automation/runs/watch/session";
 import type { Verdict } from "../../../automation/report/run-report";
-import { until } from "../../integration/until";
+import { until } from "../../helpers/until";
 import { WatchedFolder } from "./watched-folder";
 
 type Verdicts = Readonly<Record<string, Verdict>>;

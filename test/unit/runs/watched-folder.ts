@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { Scratch } from "../../e2e/harness";
-import { matrixFile } from "../../e2e/matrix-file";
+import { Scratch } from "../../helpers/harness";
+import { matrixFile } from "../../helpers/matrix-file";
 
 /** A temporary folder in which a test plays the user. */
 export class WatchedFolder extends Scratch {

@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import type { RunReport } from "../../../automation/report/run-report";
-import { read } from "../../docs/pages";
+import { read } from "../../helpers/docs/pages";
 import { cellResult, runReport } from "../report/fixtures";
 import { load, Machine, root } from "./machine";
 

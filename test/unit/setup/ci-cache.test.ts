@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writ
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { softwareReference } from "../../../automation/clusters/images/sources/agent-software";
-import { root, Scratch } from "../../e2e/harness";
+import { root, Scratch } from "../../helpers/harness";
 
 /** A small repository with the real scripts, and CI jobs that copy it. They have no git history or Docker engine. */
 class Jobs implements Disposable {

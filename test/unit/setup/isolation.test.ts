@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { runFolder } from "../../ledger";
+import { runFolder } from "../../helpers/ledger";
 import { load } from "./machine";
 
 describe("a unit test", () => {

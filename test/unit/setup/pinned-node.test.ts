@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { nodeIdentity } from "../../../automation/clusters/images/node-base";
-import { read } from "../../docs/pages";
+import { read } from "../../helpers/docs/pages";
 import { load, Machine, run } from "./machine";
 
 const { version, checksums } = load("launch/pinned-node.js") as {

@@ -8,7 +8,7 @@ const read = (file: string): string =>
   existsSync(path.join(packageRoot, file)) ? readFileSync(path.join(packageRoot, file), "utf8") : "";
 
 describe("the planted faults", () => {
-  const faults = JSON.parse(read("test/faults/faults.json")) as Record<
+  const faults = JSON.parse(read("test/soak/faults/faults.json")) as Record<
     "what" | "file" | "text" | "noticedBy",
     string
   >[];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { root, Scratch } from "../../e2e/harness";
+import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
 interface Counts {
@@ -25,7 +25,7 @@ const { total, countsLine, skippedLines } = load("packages/toolchain/test-counts
 function countsOf(uid: number, tests: string): Counts {
   using scratch = new Scratch();
   const head = `process.getuid = () => ${uid};
-    const { needsRoot } = require(${JSON.stringify(path.join(root, "dist/test/needs-root.js"))});`;
+    const { needsRoot } = require(${JSON.stringify(path.join(root, "dist/test/helpers/needs.js"))});`;
   const counts = path.join(scratch.path, "counts.json");
   const args = ["--reporter", "packages/toolchain/mocha-reporter.js", scratch.file("a.js", head + tests)];
   const env = { ...process.env, MESOS_MATRIX_COUNTS: counts };
@@ -56,7 +56,7 @@ describe("needsRoot", () => {
   });
 
   it("can be imported before mocha's globals exist", () => {
-    const code = 'process.getuid = () => 0; require("./dist/test/needs-root.js")';
+    const code = 'process.getuid = () => 0; require("./dist/test/helpers/needs.js")';
     const { status, stderr } = spawnSync(process.execPath, ["-e", code], { cwd: root, encoding: "utf8" });
     assert.equal(status, 0, stderr);
   });

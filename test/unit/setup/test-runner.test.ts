@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { chmodSync, globSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { root, Scratch } from "../../e2e/harness";
+import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
 const { commands } = load("packages/toolchain/test-suites.js") as {
@@ -147,7 +147,7 @@ describe("tests that build on each other", () => {
     const file = scratch.file(
       "a.js",
       `describe("a story", function () {
-         require(${JSON.stringify(path.join(root, "dist/test/in-order.js"))}).inOrder(this);
+         require(${JSON.stringify(path.join(root, "dist/test/helpers/in-order.js"))}).inOrder(this);
          for (const step of ["one", "two @long", "three", "four"]) it(step, () => { console.error(step); });
        });`,
     );

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { root, Scratch } from "../../e2e/harness";
+import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
 interface Choice {
@@ -19,7 +19,7 @@ const { subjects } = load("packages/toolchain/test-subjects.js") as { subjects: 
 const { allSuites } = load("packages/toolchain/test-suites.js") as {
   allSuites: Record<string, { jobs: (context: object) => { name: string }[] }>;
 };
-const faults = load("test/faults/faults.json") as { file: string; noticedBy: string }[];
+const faults = load("test/soak/faults/faults.json") as { file: string; noticedBy: string }[];
 
 const checks = ["format", "types", "lint", "unit"];
 const chosen = (...args: string[]) => readRequest(args).choices.map(({ name }) => name);
@@ -31,7 +31,7 @@ describe("the suites that a change needs", () => {
     const orphans = sources.filter(
       (file) =>
         [...suitesAt(file), ...suitesFor(file)].every((name) => name === "faults") &&
-        !file.startsWith("test/faults/"),
+        !file.startsWith("test/soak/faults/"),
     );
     assert.deepEqual(orphans, [], "add their folders to packages/toolchain/test-subjects.js");
   });
@@ -80,8 +80,10 @@ describe("the suites that a change needs", () => {
   });
 
   it("include the tests of other suites that import a changed helper", () => {
-    const { choices } = readRequest(["test:changed", "test/e2e/sweep-example.ts"]);
-    assert.ok(choices.find(({ name }) => name === "sweeps")?.paths?.includes("test/sweeps/example.test.ts"));
+    const { choices } = readRequest(["test:changed", "test/helpers/sweep-example.ts"]);
+    assert.ok(
+      choices.find(({ name }) => name === "sweeps")?.paths?.includes("test/soak/sweeps/example.test.ts"),
+    );
   });
 
   it("follow from a branch's commits, moves, edits and new files, but not from later commits of its base", () => {
@@ -112,7 +114,7 @@ describe("a path given to npm test", () => {
       ["test/e2e/run.test.ts"],
     );
     assert.deepEqual(chosen("test:release", "test/e2e/reuse.test.ts"), ["e2e", "long"]);
-    assert.deepEqual(chosen("test", "test/gcp/boot.test.ts"), ["gcp-boot"]);
+    assert.deepEqual(chosen("test", "test/soak/gcp/boot.test.ts"), ["gcp-boot"]);
     assert.deepEqual(chosen("test", "lint", "test/unit/plan/"), ["lint", "unit"]);
   });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Scratch } from "../../e2e/harness";
+import { Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
 type Run = (argv: string[], options: object) => Promise<unknown>;

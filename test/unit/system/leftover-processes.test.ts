@@ -8,7 +8,7 @@ import {
   endSparedProcesses,
   workerProgram,
 } from "../../../automation/system/leftover-processes";
-import { Scratch, uniqueName } from "../../e2e/harness";
+import { Scratch, uniqueName } from "../../helpers/harness";
 
 /** Answers each line, and exits when its input closes. */
 const echo = 'process.stdin.pipe(process.stdout); console.log("ready");';

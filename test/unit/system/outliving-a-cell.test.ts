@@ -4,9 +4,9 @@ import { withFaults } from "../../../automation/drills/with-faults";
 import { forgetWarm, writeWarm, type WarmRecord } from "../../../automation/clusters/inventory/warm-record";
 import { leftoverProcessesOf, workerVariable } from "../../../automation/system/leftover-processes";
 import { lockHolderOf } from "../../../automation/system/lock-file";
-import { Scratch, uniqueName } from "../../e2e/harness";
-import { until } from "../../integration/until";
-import { withEnv } from "../../integration/with-env";
+import { Scratch, uniqueName } from "../../helpers/harness";
+import { until } from "../../helpers/until";
+import { withEnv } from "../../helpers/with-env";
 
 describe("the leftover processes of a cell", function () {
   this.timeout(120_000);

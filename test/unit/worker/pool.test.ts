@@ -14,8 +14,8 @@ import { WorkerPool } from "../../../automation/worker/pool";
 import type { DownJob } from "../../../automation/worker/protocol";
 import type { Worker, WorkerOverrides } from "../../../automation/worker/spawn";
 import { runProgram } from "../../../engine/program";
-import { Scratch, uniqueName } from "../../e2e/harness";
-import { eventually } from "../../integration/mesos";
+import { Scratch, uniqueName } from "../../helpers/harness";
+import { eventually } from "../../helpers/mesos";
 
 const program = path.join(__dirname, "scripted-main.js");
 const ours = (file: string): string => `require(${JSON.stringify(path.join(__dirname, "../../..", file))})`;

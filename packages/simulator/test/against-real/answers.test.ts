@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Json } from "../../src/wire/json";
 import type { Program } from "../integration/programs";
 import { releases, withBoth } from "./clusters";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 import { simulator } from "../paths";
 
 /** A line of `requests.jsonl`. */

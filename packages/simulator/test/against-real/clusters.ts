@@ -1,6 +1,6 @@
 import { apacheImage } from "../../../../automation/clusters/images/sources/apache/apache";
 import { apacheVersions } from "../../../../mesos/images/apache";
-import { quietOptions } from "../../../../test/e2e/harness";
+import { quietOptions } from "../../../../test/helpers/harness";
 import { leaderOf, Programs, registered, type Program } from "../integration/programs";
 
 /**

@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { isObject, type Json, type JsonObject } from "../../src/wire/json";
 import { RecordDecoder } from "../../src/wire/recordio";
 import type { Program } from "../integration/programs";
-import { postCall } from "../../../../test/integration/scheduler";
+import { postCall } from "../../../../test/helpers/scheduler";
 
 /** A master of either kind. */
 export type Master = Pick<Program, "port">;

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { servesEndpoint } from "../../../../mesos/api/endpoints";
-import { ForeignClient, goDriver } from "../../../../test/integration/foreign-client";
+import { ForeignClient, goDriver } from "../../../../test/helpers/foreign-client";
 import { exitOf, needsZooKeeper, Programs, read, zooKeeper, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
+import { until } from "../../../../test/helpers/until";
 
 const SECRET = "s3cret-of-ops";
 

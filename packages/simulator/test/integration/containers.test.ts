@@ -4,8 +4,8 @@ import { request, type ClientRequest, type IncomingMessage } from "node:http";
 import { join } from "node:path";
 import { encodeRecord, RecordDecoder } from "../../src/wire/recordio";
 import { leaderOf, Programs, read, needsZooKeeper, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { until } from "../../../../test/helpers/until";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

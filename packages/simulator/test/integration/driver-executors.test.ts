@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { driverWithExecutor, ForeignClient, onEach } from "../../../../test/integration/foreign-client";
+import { driverWithExecutor, ForeignClient, onEach } from "../../../../test/helpers/foreign-client";
 import { leaderOf, needsZooKeeper, Programs, registered, zooKeeper, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
+import { until } from "../../../../test/helpers/until";
 
 needsZooKeeper();
 

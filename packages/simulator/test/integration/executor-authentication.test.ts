@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { leaderOf, needsZooKeeper, Programs, read, registered } from "./programs";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

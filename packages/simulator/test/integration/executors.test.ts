@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { join } from "node:path";
-import { freePort } from "../../../../test/integration/free-port";
+import { freePort } from "../../../../test/helpers/free-port";
 import { leaderOf, Programs, read, registered, needsZooKeeper } from "./programs";
-import { until } from "../../../../test/integration/until";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { until } from "../../../../test/helpers/until";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

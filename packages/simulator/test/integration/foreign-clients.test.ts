@@ -4,9 +4,9 @@ import { closeSync, constants, openSync, renameSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { servesEndpoint } from "../../../../mesos/api/endpoints";
 import { sendsTaskStarting } from "../../src/releases/wire";
-import { ForeignClient, foreignKinds, onEach } from "../../../../test/integration/foreign-client";
+import { ForeignClient, foreignKinds, onEach } from "../../../../test/helpers/foreign-client";
 import { leaderOf, Programs, read, needsZooKeeper, zooKeeper, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
+import { until } from "../../../../test/helpers/until";
 
 /** Tasks of each framework. */
 const TASKS = 20;

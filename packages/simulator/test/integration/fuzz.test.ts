@@ -5,8 +5,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { v1Messages } from "../../src/wire/message-set";
 import { drawBytes, drawInt } from "./draws";
 import { leaderOf, Programs, read, needsZooKeeper, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { until } from "../../../../test/helpers/until";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { read, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
+import { until } from "../../../../test/helpers/until";
 
 /** A task as `/v2/tasks` shows it. */
 export interface MarathonTask {

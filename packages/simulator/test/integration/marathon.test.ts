@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { api, leading, settled, type MarathonTask } from "./marathon-client";
 import { exitOf, leaderOf, Programs, read, needsZooKeeper, zooKeeper, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
+import { until } from "../../../../test/helpers/until";
 
 needsZooKeeper();
 

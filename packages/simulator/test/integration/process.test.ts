@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort } from "../../../../test/integration/free-port";
+import { freePort } from "../../../../test/helpers/free-port";
 import {
   agentsOf,
   exitOf,
@@ -13,9 +13,9 @@ import {
   needsZooKeeper,
   zooKeeper,
 } from "./programs";
-import { until } from "../../../../test/integration/until";
+import { until } from "../../../../test/helpers/until";
 import { Proxy } from "./proxy";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

@@ -3,11 +3,11 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort } from "../../../../test/integration/free-port";
-import { until } from "../../../../test/integration/until";
-import { ZookeeperServer } from "../../../../test/integration/zookeeper-server";
+import { freePort } from "../../../../test/helpers/free-port";
+import { until } from "../../../../test/helpers/until";
+import { ZookeeperServer } from "../../../../test/helpers/zookeeper-server";
 import { docker } from "../../../../engine/docker";
-import { uniqueName } from "../../../../test/e2e/harness";
+import { uniqueName } from "../../../../test/helpers/harness";
 import { dist } from "../paths";
 
 const MAIN = join(dist, "packages", "simulator", "src", "main.js");

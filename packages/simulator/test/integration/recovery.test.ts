@@ -11,8 +11,8 @@ import {
   needsZooKeeper,
   type Program,
 } from "./programs";
-import { until } from "../../../../test/integration/until";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { until } from "../../../../test/helpers/until";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

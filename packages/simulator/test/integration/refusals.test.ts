@@ -5,8 +5,8 @@ import { badRequests } from "../facts/bad-requests";
 import { answerAt, type Answer, type BadRequest } from "../facts/row";
 import { rawRequests } from "../facts/raw-requests";
 import { leaderOf, needsZooKeeper, Programs, registered, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { until } from "../../../../test/helpers/until";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

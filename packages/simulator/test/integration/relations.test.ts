@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { leaderOf, needsZooKeeper, Programs, registered, type Program } from "./programs";
-import { TestScheduler } from "../../../../test/integration/scheduler";
+import { TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

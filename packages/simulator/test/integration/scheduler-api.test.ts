@@ -6,8 +6,8 @@ import type { JsonObject } from "../../src/wire/json";
 import { v1Messages } from "../../src/wire/message-set";
 import { RecordDecoder } from "../../src/wire/recordio";
 import { agentsOf, leaderOf, Programs, read, registered, needsZooKeeper, type Program } from "./programs";
-import { until } from "../../../../test/integration/until";
-import { postCall, TestScheduler } from "../../../../test/integration/scheduler";
+import { until } from "../../../../test/helpers/until";
+import { postCall, TestScheduler } from "../../../../test/helpers/scheduler";
 
 needsZooKeeper();
 

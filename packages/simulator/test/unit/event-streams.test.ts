@@ -3,7 +3,7 @@ import { createServer, get } from "node:http";
 import { EventStreams } from "../../src/master/streams";
 import { codecOf } from "../../src/wire/codec";
 import { v1Messages } from "../../src/wire/message-set";
-import { until } from "../../../../test/integration/until";
+import { until } from "../../../../test/helpers/until";
 
 describe("an event stream of a simulated master", () => {
   it("is cut off for a client that does not read, while others hear on", async () => {

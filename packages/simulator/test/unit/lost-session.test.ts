@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { until } from "../../../../test/integration/until";
+import { until } from "../../../../test/helpers/until";
 import type { Log } from "../../src/log";
 import type { MarathonConfig } from "../../src/marathon/config";
 import { Election } from "../../src/marathon/election";

@@ -1,0 +1,177 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import type { ImageOptions } from "../../automation/clusters/images/registry/look-up";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { packageRoot } from "../../automation/system/paths";
+import { docker } from "../../engine/docker";
+import { record } from "./ledger";
+
+export const root = packageRoot;
+
+/** The default image options, without progress output. */
+export const quietOptions: ImageOptions = {
+  say: () => undefined,
+  signal: undefined,
+  registry: undefined,
+  refresh: false,
+};
+
+/**
+ * Master flags that lengthen the timeouts. Without them, `timings: fast` can cause a master on a busy machine
+ * to lose its leadership and its agents.
+ */
+export const patient = { zk_session_timeout: "10secs", agent_ping_timeout: "10secs" };
+
+/**
+ * Returns an `image` setting that treats the locally built Mesos images as custom images. Containers with a
+ * custom image are replaced when the version changes, whereas those with `image: apache` are upgraded in
+ * place.
+ */
+export async function vendorImage(versions: readonly string[]): Promise<object> {
+  const [first] = await Promise.all([...new Set(versions)].map((one) => apacheImage(one, quietOptions)));
+  const [repository, tag] = first?.reference.replace(/:[\d.]+/, ":{version}").split(":") ?? [];
+  return { custom: { repository, tag } };
+}
+
+/** Returns a `mesos` setting that runs one real release as a custom image. */
+export async function vendorMesos(version: string): Promise<object> {
+  return { version, image: await vendorImage([version]) };
+}
+
+export interface Ended {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** A running program. */
+export interface Running {
+  readonly child: ChildProcess;
+  readonly ended: Promise<Ended>;
+  /** Resolves when stderr matches; rejects if the program exits first. */
+  sees(pattern: RegExp): Promise<void>;
+}
+
+/** Starts a program, by default in the repository root, and kills it after `seconds`. */
+export function start(
+  argv: readonly string[],
+  {
+    env = {},
+    seconds = 240,
+    cwd = root,
+  }: { env?: Readonly<Record<string, string>>; seconds?: number; cwd?: string } = {},
+): Running {
+  const [program = "", ...args] = argv;
+  const child = spawn(path.join(root, program), args, {
+    cwd,
+    env: { ...shellEnvironment(), ...env },
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  let stdout = "";
+  let stderr = "";
+  const watchers = new Set<() => void>();
+  child.stdout.setEncoding("utf8").on("data", (chunk: string) => (stdout += chunk));
+  child.stderr.setEncoding("utf8").on("data", (chunk: string) => {
+    stderr += chunk;
+    for (const watcher of watchers) watcher();
+  });
+  const timer = setTimeout(() => child.kill("SIGKILL"), seconds * 1000);
+  const ended = new Promise<Ended>((resolve, reject) => {
+    child.once("error", reject);
+    child.once("close", (code) => {
+      clearTimeout(timer);
+      resolve({ code, stdout, stderr });
+    });
+  });
+  const sees = (pattern: RegExp): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const look = (): void => {
+        if (pattern.test(stderr)) resolve();
+      };
+      watchers.add(look);
+      look();
+      void ended.then(() => {
+        reject(new Error(`the command exited without printing ${String(pattern)}:\n${stderr}`));
+      });
+    });
+  return { child, ended, sees };
+}
+
+/** Returns the environment of a user's shell, without the test runner's Pulumi variables. */
+function shellEnvironment(): NodeJS.ProcessEnv {
+  const runnerVariable = /^(PULUMI_|NODE_COMPILE_CACHE$|MESOS_MATRIX_PULUMI_ROOT$|MESOS_MATRIX_OWN_ENV$)/;
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !runnerVariable.test(name)));
+}
+
+/** Runs bin/mesos-matrix and waits for it to exit. */
+export function cli(args: readonly string[], options?: Parameters<typeof start>[1]): Promise<Ended> {
+  return start(["bin/mesos-matrix", ...args], options).ended;
+}
+
+/** A temporary folder that is removed at the end of the scope. */
+export class Scratch {
+  readonly path = record("folders", mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-")));
+
+  /** Writes a file, and returns its path. */
+  file(name: string, text: string): string {
+    const file = path.join(this.path, name);
+    writeFileSync(file, text);
+    return file;
+  }
+
+  [Symbol.dispose](): void {
+    rmSync(this.path, { recursive: true, force: true });
+  }
+}
+
+/** Appends a random suffix, so that no other test uses the same name. */
+export function uniqueName(prefix: string): string {
+  return record("names", `${prefix}-${randomBytes(3).toString("hex")}`);
+}
+
+/** Lists the names of all containers, networks and volumes that match a label filter. */
+export async function labelled(filter = "mesos-matrix.cluster"): Promise<string[]> {
+  const all = await Promise.all([
+    docker(["container", "ls", "--all", "--filter", `label=${filter}`, "--format", "{{.Names}}"]),
+    docker(["network", "ls", "--filter", `label=${filter}`, "--format", "{{.Name}}"]),
+    docker(["volume", "ls", "--filter", `label=${filter}`, "--format", "{{.Name}}"]),
+  ]);
+  return all.flatMap((text) => text.split("\n").filter(Boolean)).sort();
+}
+
+/** Lists the containers, networks and volumes that are labelled with this run's id. */
+export function objectsOfRun(run: string): Promise<string[]> {
+  return labelled(`mesos-matrix.run=${run}`);
+}
+
+/** Lists a run's clusters that still have containers. `out` is the run's results folder. */
+export async function clustersIn(out: string): Promise<string[]> {
+  const run = readdirSync(out).find((name) => /^[0-9a-f]{8}$/.test(name));
+  if (run === undefined) return [];
+  const format = '{{.Label "mesos-matrix.cluster"}}';
+  const names = await docker([
+    "ps",
+    "--all",
+    "--filter",
+    `label=mesos-matrix.run=${run}`,
+    "--format",
+    format,
+  ]);
+  return [...new Set(names.split("\n").filter(Boolean))];
+}
+
+/** Counts the processes on this machine, including those in containers, whose argv[0] is `marker`. */
+export async function processesNamed(marker: string): Promise<number> {
+  const { stdout } = await start(["test/fixtures/programs/count-processes.sh", marker]).ended;
+  if (!/^\d+\n$/.test(stdout))
+    throw new Error(`unexpected output from count-processes.sh: ${JSON.stringify(stdout)}`);
+  return Number(stdout);
+}
+
+/** An agent with these flags never registers, because a master without a domain ignores agents that have one. */
+export const neverRegisters = {
+  domain: JSON.stringify({ fault_domain: { region: { name: "far" }, zone: { name: "away" } } }),
+};

@@ -1,0 +1,28 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
+import * as path from "node:path";
+import { launchScript } from "../../../automation/system/launch";
+import { root, type Scratch } from "../../helpers/harness";
+import { withEnv } from "../../helpers/with-env";
+
+/** Unpacks a released commit into the scratch folder, with this checkout's packages, and returns its path. */
+export function checkOut(commit: string, scratch: Scratch): string {
+  const tree = path.join(scratch.path, "old");
+  mkdirSync(tree);
+  execFileSync("tar", ["-x", "-C", tree], {
+    input: execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 2 ** 28 }),
+  });
+  execFileSync("cp", ["-a", path.join(root, "node_modules"), tree]);
+  return tree;
+}
+
+/**
+ * Gives a test its own state folder. Releases before e4756e95 do not reserve a pinned host key while they plan, so
+ * another test's `down` could delete its file as unused.
+ */
+export function withOwnState(scratch: Scratch): Disposable {
+  const state = path.join(scratch.path, "state");
+  const backend = path.join(state, "mesos-matrix", "pulumi");
+  mkdirSync(backend, { recursive: true });
+  return withEnv({ XDG_STATE_HOME: state, PULUMI_BACKEND_URL: launchScript("backend").backendUrl(backend) });
+}

@@ -1,0 +1,116 @@
+// These tests let each released commit create a real stack on a lab host. They need the git history, and run with
+// `npm run test:release released-stacks`.
+import assert from "node:assert/strict";
+import { readFileSync, renameSync } from "node:fs";
+import * as path from "node:path";
+import { root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { everythingIn } from "../../helpers/team";
+import { clusterImages } from "../../lab/images";
+import { Lab } from "../../lab/lab";
+import { tracesOn, UserSsh } from "../../lab/user-ssh";
+import { succeeds, Workstation } from "../../lab/workstation";
+import { needsLab } from "../../helpers/needs";
+import { checkOut, withOwnState } from "./released-tree";
+
+for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20", "459712c7"]) {
+  needsLab.describe(`a stack on an ssh host that ${release} created`, function () {
+    this.timeout(1_200_000);
+    const name = uniqueName("ssh-old");
+    let scratch: Scratch;
+    let user: UserSsh;
+    let lab: Lab;
+    let state: Disposable;
+
+    const run = async (tree: string, ...args: string[]): Promise<void> => {
+      const program = path.relative(root, path.join(tree, "bin", "mesos-matrix"));
+      const { code, stdout, stderr } = await start([program, ...args], { cwd: tree, seconds: 600 }).ended;
+      assert.equal(code, 0, `${args.join(" ")}\n${stdout}${stderr}`);
+    };
+    const file = (agents: number): string => {
+      const { address, hostKey } = lab.host(1);
+      const cluster = {
+        mesos: { version: "1.11.0", image: release === "51ae3a4" ? "simulator" : "apache" },
+        agents: [{ count: agents }],
+        target: { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }], prepare: true },
+      };
+      return scratch.file(
+        `${name}.yaml`,
+        JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }),
+      );
+    };
+    const sshdFiles = (): Promise<string> => lab.host(1).must("ls", "/etc/ssh/sshd_config.d");
+    const assertRemoved = async (): Promise<void> => {
+      await run(root, "down", name);
+      assert.deepEqual([await tracesOn(lab.host(1)), await sshdFiles()], [[], ""]);
+    };
+
+    before(async () => {
+      scratch = new Scratch();
+      checkOut(release, scratch);
+      lab = await Lab.start([{ images: await clusterImages() }]);
+      // Log the arguments of every setup script, which is run as `sh -s ACTION`.
+      const logger = '#!/bin/sh\n[ "$1" != -s ] || echo "$2" >>/var/actions\nexec /bin/sh "$@"\n';
+      lab.host(1).write("/usr/local/bin/sh", logger, 0o755);
+      state = withOwnState(scratch);
+      user = new UserSsh();
+    });
+    beforeEach(() => run(path.join(scratch.path, "old"), "up", file(1)));
+    after(async () => {
+      user[Symbol.dispose]();
+      state[Symbol.dispose]();
+      await lab[Symbol.asyncDispose]();
+      scratch[Symbol.dispose]();
+    });
+
+    it("is safe from another stack of that name, and is removed completely by its own", async () => {
+      const before = await everythingIn(lab);
+      await using other = new Workstation({});
+      const { code, stderr } = await other.cli(["up", file(2), "--image", "apache"]);
+      assert.equal(code, 3, stderr);
+      assert.match(stderr, /belongs to another stack/);
+      for (const verb of ["down", "gc"]) await succeeds(other.cli([verb, name]));
+      assert.deepEqual(await everythingIn(lab), before);
+      await assertRemoved();
+    });
+
+    it("keeps its containers, firewall and sshd settings through an update, and is then removed", async () => {
+      const containers = async (): Promise<string[]> =>
+        (await tracesOn(lab.host(1))).filter((line) => !line.startsWith("-A"));
+      const actions = (): string => readFileSync(path.join(lab.host(1).root, "var/actions"), "utf8");
+      const before = await containers();
+      lab.host(1).write("/var/actions", "");
+      await run(root, "preview", file(1), "--detailed-exitcode");
+      await run(root, "up", file(2));
+      await run(root, "preview", file(2), "--detailed-exitcode");
+      const after = await containers();
+      assert.deepEqual(
+        before.filter((id) => !after.includes(id)),
+        [],
+      );
+      // The scripts of earlier releases were remote commands, and run once more as local ones.
+      const updated = release === "459712c7" ? ["apply"] : ["prepare", "apply"];
+      assert.deepEqual(actions().split("\n").filter(Boolean), updated);
+      await assertRemoved();
+      assert.deepEqual(actions().split("\n").filter(Boolean), [...updated, "remove", "undo"]);
+    });
+
+    it("works from another machine after its first update", async () => {
+      const before = await tracesOn(lab.host(1));
+      await run(root, "up", file(1));
+      assert.deepEqual(await tracesOn(lab.host(1)), before);
+      const { PULUMI_BACKEND_URL = "", PULUMI_CONFIG_PASSPHRASE_FILE = "" } = process.env;
+      await using other = new Workstation({ PULUMI_BACKEND_URL, PULUMI_CONFIG_PASSPHRASE_FILE });
+      await other.startEngine();
+      other.assertNotIn(await succeeds(other.export(`organization/mesos-matrix/${name}`)));
+      renameSync(lab.identity, `${lab.identity}.away`);
+      try {
+        await succeeds(other.cli(["preview", file(1), "--detailed-exitcode"]));
+        await succeeds(other.cli(["down", name]));
+      } finally {
+        renameSync(`${lab.identity}.away`, lab.identity);
+      }
+      assert.deepEqual([await tracesOn(lab.host(1)), await sshdFiles()], [[], ""]);
+      await assertRemoved();
+    });
+  });
+}

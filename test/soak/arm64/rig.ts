@@ -1,0 +1,12 @@
+import { createRequire } from "node:module";
+import * as path from "node:path";
+import { packageRoot } from "../../../automation/system/paths";
+
+/** The files that the set-up step `arm64` has prepared. */
+export const { arm64Rig: rig } = createRequire(__filename)(
+  path.join(packageRoot, "packages", "toolchain", "arm64-rig.js"),
+) as { arm64Rig: Readonly<Record<"emulators" | "base" | "system" | "zookeeper" | "node", string>> };
+
+export function script(name: string): string {
+  return path.join(packageRoot, "test/soak/arm64", name);
+}

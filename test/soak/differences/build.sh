@@ -1,0 +1,9 @@
+#!/bin/sh
+# Compiles the frameworks into target/.
+set -eu
+for artifact in org.apache.mesos:mesos:1.11.0 com.google.protobuf:protobuf-java:3.5.0; do
+  name=${artifact#*:}
+  [ -e "target/${name%:*}-${name#*:}.jar" ] || mvn --batch-mode --quiet dependency:copy -Dartifact=$artifact -DoutputDirectory=target
+done
+javac --release 17 -cp 'target/*' -d target Planted.java
+go build -C ../../fixtures/clients -o "$PWD/target/planted" ./planted

@@ -1,0 +1,17 @@
+// Resolves the images of a cluster file as `up` does, and prints them as JSON. The second argument is an
+// earlier result whose images stay pinned.
+import { resolveImages } from "../../../automation/clusters/images/resolve";
+import { loadClusterFile } from "../../../config/load";
+import type { PlanInputs } from "../../../plan/inputs";
+
+async function main([file = "", earlier = "{}"]: readonly string[]): Promise<void> {
+  const kept = JSON.parse(earlier) as PlanInputs["images"];
+  const say = (line: string): void => void process.stderr.write(`${line}\n`);
+  const images = await resolveImages(loadClusterFile(file), { say, signal: undefined, kept });
+  process.stdout.write(JSON.stringify(images));
+}
+
+main(process.argv.slice(2)).catch((error: unknown) => {
+  process.stdout.write(error instanceof Error ? error.message : String(error));
+  process.exitCode = 3;
+});

@@ -1,0 +1,103 @@
+// These tests use stacks saved by earlier releases. test/integration/stored.test.ts also previews those
+// stacks with the real Pulumi engine, to check that nothing is replaced.
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
+import { readRecord, recordedPlan } from "../../../automation/clusters/inventory/cluster-record";
+import { deployedPlan } from "../../../automation/clusters/inventory/deployed";
+import { reconcile } from "../../../automation/clusters/inventory/reconcile";
+import { readResults } from "../../../automation/runs/results/previous-runs";
+import { jsonReport } from "../../../automation/report/formats/json";
+import { changesBetween } from "../../../plan/changes/changes";
+import { planAgain, stateOf, storedFile, storedStacks } from "../../fixtures/stored/stacks";
+import type { ClusterPlan } from "../../../plan/types";
+import { FakeDocker, inspected, useFakeDocker } from "../fake-docker";
+
+for (const stored of storedStacks) {
+  describe(`a stack created with ${stored.madeBy} at commit ${stored.release}`, () => {
+    const { applied, doubts, unknown } = reconcile(stateOf(stored).deployment as object, undefined);
+
+    it("contains no unknown or ambiguous resources", () => {
+      assert.deepEqual([doubts, unknown], [[], []]);
+    });
+
+    it("keeps its pinned images when its config is planned again", () => {
+      const asked = Object.entries(applied!.images).map(([owner, image]) => [owner, image.asked]);
+      assert.deepEqual(imageRequestKeys(stored.spec()), Object.fromEntries(asked));
+    });
+
+    it("shows no changes when its unchanged config is planned again", () => {
+      assert.deepEqual(changesBetween(applied!, planAgain(stored.spec(), applied!).plan).operations, []);
+    });
+  });
+}
+
+const releases = [
+  { release: "51ae3a4", name: "kept", mesos: "1.8.1", containers: 5, failed: "0.28.3" },
+  { release: "24683eb", name: "change-kept", mesos: "1.7.3", containers: 7, failed: "1.8.1" },
+  { release: "12696d20", name: "stored-with-container", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
+  { release: "459712c7", name: "stored-portable", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
+];
+
+for (const { release, name, mesos, containers, failed } of releases) {
+  describe(`a cluster's local metadata file written at commit ${release}`, () => {
+    const home = process.env.XDG_STATE_HOME;
+    let scratch = "";
+    /** Finds the cluster by its record alone, on a fake engine that still has one of its containers. */
+    const foundPlan = async (): Promise<ClusterPlan> => {
+      const labels = recordedPlan(name)?.plan.labels;
+      using docker = new FakeDocker(`case "$*" in "container ls"*) echo node ;; ${inspected(labels)} esac`);
+      const restore = useFakeDocker(docker.folder);
+      return await deployedPlan(name).finally(restore);
+    };
+
+    before(() => {
+      scratch = process.env.XDG_STATE_HOME = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-stored-"));
+      const stack = path.join(scratch, "mesos-matrix", "stacks", name);
+      mkdirSync(stack, { recursive: true });
+      cpSync(storedFile(release, "cluster.json"), path.join(stack, "cluster.json"));
+    });
+    after(() => {
+      if (home === undefined) delete process.env.XDG_STATE_HOME;
+      else process.env.XDG_STATE_HOME = home;
+      rmSync(scratch, { recursive: true });
+    });
+
+    it("provides the plan that the status, env, logs and down commands need", async () => {
+      assert.deepEqual([readRecord(name)?.mesos, readRecord(name)?.target], [mesos, "local"]);
+      assert.equal((await foundPlan()).containers.length, containers);
+    });
+
+    it("matches the Pulumi state, so no unfinished update is reported", async () => {
+      const stack = storedStacks.find((one) => one.release === release && one.file === "up-state.json");
+      const { applied, attempted, doubts } = reconcile(
+        stateOf(stack!).deployment as object,
+        recordedPlan(name),
+      );
+      assert.deepEqual([attempted, doubts], [undefined, []]);
+      assert.deepEqual(applied, await foundPlan());
+    });
+  });
+
+  describe(`a results folder written at commit ${release}`, () => {
+    it("can still be loaded, and produces the same report", () => {
+      const report = readResults(storedFile(release, "run"));
+      assert.deepEqual(
+        report.cells.map(({ displayName, verdict }) => [displayName, verdict]),
+        failed === "1.11.0"
+          ? [
+              ["mesos=1.4.3", "passed"],
+              ["mesos=1.11.0", "failed"],
+            ]
+          : [
+              [`mesos=${failed}`, "failed"],
+              ["mesos=1.11.0", "passed"],
+            ],
+      );
+      const written = readFileSync(storedFile(release, "run", "report.json"), "utf8");
+      assert.equal(jsonReport(report).trim(), written.trim());
+    });
+  });
+}

@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import type { Resource } from "@pulumi/pulumi";
+import { PlannedCluster } from "../../../components/mesos-cluster";
+import { planCluster } from "../../../plan/cluster";
+import { unresolvedInputs } from "../../../plan/sample-inputs";
+import { cluster, clusterFile } from "../config/problems";
+import { graphOf, promiseOf } from "../../helpers/resource-graph";
+
+describe("an app with ${MESOS_MATRIX_TASK_IMAGE}", () => {
+  it("is deployed after every agent's host has that image", async () => {
+    const spec = cluster(
+      clusterFile(`target: { kind: ssh, hosts: [192.0.2.10, 192.0.2.11] }
+mesos: { version: "1.7.3", image: apache }
+agents: [{ count: 2, containerizers: docker }]
+marathon: { version: "1.7.216", image: simulator }
+apps: [{ id: /web, container: { type: DOCKER, docker: { image: "\${MESOS_MATRIX_TASK_IMAGE}" } } }]`),
+    );
+    const plan = planCluster(spec, unresolvedInputs(spec));
+    const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h" }]));
+    const graph = await graphOf(() => {
+      new PlannedCluster("c", { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } });
+    });
+    const app = graph.find(({ inputs }) => inputs.create === "apply");
+    assert.ok(app);
+    const awaited = await Promise.all((app.options.dependsOn as Resource[]).map(({ urn }) => promiseOf(urn)));
+    assert.equal(new Set(awaited.filter((urn) => urn.includes("image-task@"))).size, 2);
+  });
+});
