@@ -1,5 +1,5 @@
 // @ts-check
-// Downloads and caches what `npm run test:release arm64` needs. It registers no emulator on this machine.
+// Downloads and caches what `npm run test:soak arm64` needs. It registers no emulator on this machine.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");

@@ -53,7 +53,7 @@ const allTools = {
   actionlint: fromConda("actionlint", "1.7.12"),
 };
 
-/** Programs that the release suite takes from PATH, and the Debian packages that provide them. */
+/** Programs that the soak suite takes from PATH, and the Debian packages that provide them. */
 const onPath = { javac: "default-jdk-headless", go: "golang-go", cargo: "cargo" };
 
 /** @param {Record<string, Tool>} tools */

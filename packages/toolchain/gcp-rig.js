@@ -1,5 +1,5 @@
 // @ts-check
-// Downloads and caches everything that `npm run test:release gcp` and `npm run test:release gcp-boot` need, because they run offline.
+// Downloads and caches everything that `npm run test:soak gcp` and `npm run test:soak gcp-boot` need, because they run offline.
 "use strict";
 const crypto = require("node:crypto");
 const fs = require("node:fs");

@@ -7,7 +7,7 @@ const { root } = require("../../launch/layout");
 /** @type {{loadOptions: (args: string[]) => {_: string[], watch?: boolean}}} */
 const { loadOptions } = require(require.resolve("mocha/lib/cli/options.cjs"));
 
-const withoutDocker = ["test/unit", "test/unit/resources", "packages/simulator/test/unit"];
+const withoutDocker = ["test/unit", "packages/simulator/test/unit"];
 
 /** @returns {{paths: string[], named: boolean, watch: boolean} | undefined} paths relative to the repository's root */
 function readCommandLine() {

@@ -6,14 +6,7 @@ const fs = require("node:fs");
 const path = require("node:path");
 const { reporters } = require("mocha");
 
-/** @typedef {{file: string, test: string, seconds: number}} Duration seconds since the previous test ended */
-
-/**
- * Returns the skip reason that `test/helpers/needs.ts` recorded on a test or on an enclosing suite.
- * @param {(import("mocha").Test | import("mocha").Suite) & {skipReason?: string} | undefined} node
- * @returns {string | undefined}
- */
-const skipReason = (node) => node && (node.skipReason ?? skipReason(node.parent));
+/** @typedef {{file: string, test: string, seconds: number}} Duration with the hooks that ran before it */
 
 module.exports = class extends reporters.Spec {
   /** @param {import("mocha").Runner} runner @param {import("mocha").MochaOptions} options */
@@ -21,24 +14,25 @@ module.exports = class extends reporters.Spec {
     super(runner, options);
     /** @type {Duration[]} */
     const durations = [];
-    // Measure from the end of the previous test, so that durations include the hooks that start shared
-    // clusters.
-    let since = Date.now();
+    // Hooks start the shared clusters, so their time counts too, except for the wait for other tests.
+    let hooks = 0;
+    runner.on("hook end", ({ title, duration = 0 }) => {
+      if (!title.includes("waitForClusters")) hooks += duration;
+    });
     /** @type {string[]} */
     const skipped = [];
     /** @type {string[]} */
     const unexplained = [];
     runner.on("pending", (test) => {
-      const reason = skipReason(test);
+      const reason = /\[(needs .+?)\]/.exec(test.fullTitle())?.[1];
       if (reason !== undefined) skipped.push(reason);
-      else unexplained.push(`${test.fullTitle()}\nonly needsRoot() may skip a test`);
+      else unexplained.push(`${test.fullTitle()}\nonly test/helpers/needs.ts may skip a test`);
     });
     runner.on("test end", (test) => {
       if (test.isPending()) return;
-      const now = Date.now();
       const file = path.relative(path.join(process.cwd(), "dist"), test.file ?? "").replace(/\.js$/, ".ts");
-      durations.push({ file, test: test.fullTitle(), seconds: (now - since) / 1000 });
-      since = now;
+      durations.push({ file, test: test.fullTitle(), seconds: (hooks + (test.duration ?? 0)) / 1000 });
+      hooks = 0;
     });
     const save = (/** @type {boolean} */ finished) => {
       const file = process.env.MESOS_MATRIX_COUNTS;

@@ -9,8 +9,8 @@ const { root } = require("../../launch/layout");
 const { ownTests } = require("./mocha-paths");
 const { usesLab } = require("./test-jobs");
 const { enterSandbox } = require("./test-sandbox");
-const { suitesWithLongAt } = require("./test-selection");
-const { setUpCalls } = require("./test-suites");
+const { suitesAt } = require("./test-selection");
+const { setUpCalls, suiteNamed } = require("./test-suites");
 
 /** @param {string} script @param {string[]} args */
 function must(script, ...args) {
@@ -27,7 +27,14 @@ if (ownTests?.watch) {
   process.exit(2);
 }
 
-const calls = setUpCalls((ownTests?.paths ?? []).flatMap(suitesWithLongAt));
+const suites = (ownTests?.paths ?? []).flatMap((place) => suitesAt(place, ["@long", "@soak"]));
+const calls = setUpCalls(suites);
+if (calls.length > 0 && suites.some((name) => suiteNamed(name).setUp === undefined)) {
+  console.error(
+    "unit tests must not see Docker, so they cannot share a process with other tests\npass these paths to npm test instead",
+  );
+  process.exit(2);
+}
 for (const args of calls) must("setup.js", ...args);
 must("compile.js");
 enterSandbox(calls.length > 0);

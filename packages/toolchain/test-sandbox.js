@@ -116,20 +116,27 @@ async function killProcesses(entry) {
 }
 
 /**
- * Counts the clusters that get a container on the local engine, until the signal aborts.
- * @param {typeof run} runInSandbox @param {AbortSignal} signal @returns {Promise<number>}
+ * Counts the clusters whose masters run on the local engine, until the signal aborts.
+ * @param {typeof run} runInSandbox @param {AbortSignal} signal @returns {Promise<{all: number, peak: number}>}
  */
 async function countClusters(runInSandbox, signal) {
-  const filters = ["event=create", "label=mesos-matrix.role=master"].flatMap((filter) => [
-    "--filter",
-    filter,
-  ]);
-  const format = '{{index .Actor.Attributes "mesos-matrix.cluster"}}';
+  const filters = ["event=start", "event=die", "label=mesos-matrix.role=master"].map(
+    (one) => `--filter=${one}`,
+  );
+  const format = '{{.Action}} {{.Actor.ID}} {{index .Actor.Attributes "mesos-matrix.cluster"}}';
   const { stdout } = await runInSandbox(["docker", "events", ...filters, "--format", format], {
     signal,
     timeout: 24 * 3600,
   });
-  return new Set(stdout.split("\n").filter(Boolean)).size;
+  const [all, running] = [new Set(), new Map()];
+  let peak = 0;
+  for (const [, action, master, cluster] of stdout.matchAll(/^(\w+) (\w+) (.+)$/gm)) {
+    all.add(cluster);
+    if (action === "start") running.set(master, cluster);
+    else running.delete(master);
+    peak = Math.max(peak, new Set(running.values()).size);
+  }
+  return { all: all.size, peak };
 }
 
 module.exports = { openSandbox, enterSandbox, close, countClusters };

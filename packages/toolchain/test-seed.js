@@ -1,6 +1,6 @@
 // @ts-check
 // Pins the seed of property-based tests, so that they do not fail at random.
-// For other seeds, use `npm run test:release explore` or SEED=<the seed of a failed run>.
+// For other seeds, use `npm run test:soak explore` or SEED=<the seed of a failed run>.
 "use strict";
 const { randomInt } = require("node:crypto");
 const fc = require("fast-check");

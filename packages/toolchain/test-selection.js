@@ -5,16 +5,18 @@ const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const path = require("node:path");
 const { root } = require("../../launch/layout");
+const { run } = require("../../launch/run");
 const faults = require("../../test/soak/faults/faults.json");
-const { hasLongTests } = require("./test-jobs");
+const { hasTag } = require("./test-jobs");
 const { subjects } = require("./test-subjects");
-const { allSuites, commands } = require("./test-suites");
+const { allSuites, commands, isInCi, suiteNamed } = require("./test-suites");
+const { minutesOf } = require("./test-times");
 
 /**
  * @typedef {object} Choice
  * @property {string} name the suite
  * @property {string[]} [because] the changed files that call for it
- * @property {string[]} [paths] the files or folders to run, instead of the whole suite
+ * @property {string[]} [files] the test files to run, instead of the whole suite
  */
 
 /** @param {string} file @param {string} place */
@@ -22,68 +24,131 @@ const isIn = (file, place) => `${file}/`.startsWith(`${place}/`);
 
 const exists = (/** @type {string} */ file) => fs.existsSync(path.join(root, file));
 
-/** Returns the suites that have tests at or below this path. @param {string} file @returns {string[]} */
-function suitesAt(file) {
-  const having = (/** @type {(place: string) => boolean} */ fits) =>
-    Object.keys(allSuites).filter((name) => allSuites[name]?.places?.some(fits));
-  const below = having((place) => isIn(place, file));
-  if (below.length > 0) return below;
-  return path.dirname(file) === file ? [] : nearest(path.dirname(file));
+/** Listed from the sources, because dist may still contain deleted ones. */
+const testSources = ["test", "packages/simulator/test"]
+  .flatMap((folder) =>
+    fs
+      .readdirSync(path.join(root, folder), { recursive: true, encoding: "utf8" })
+      .map((name) => `${folder}/${name}`),
+  )
+  .filter((file) => file.endsWith(".ts"))
+  .toSorted();
+const testFiles = testSources.filter((file) => file.endsWith(".test.ts"));
+const suiteNames = Object.keys(allSuites);
+
+/** Returns the suites of this path, or else of its nearest parent. @param {string} place @returns {string[]} */
+function ownersOf(place) {
+  const names = suiteNames.filter((name) => allSuites[name]?.places?.includes(place));
+  return names.length > 0 || path.dirname(place) === place ? names : ownersOf(path.dirname(place));
 }
 
-/** Returns the suites of this folder, or else of its nearest parent. @param {string} folder @returns {string[]} */
-function nearest(folder) {
-  const names = Object.keys(allSuites).filter((name) => allSuites[name]?.places?.includes(folder));
-  return names.length > 0 || path.dirname(folder) === folder ? names : nearest(path.dirname(folder));
+/** @type {Map<string, string[]>} */
+const filesBySuite = new Map();
+
+/** Returns the files in which a suite has tests. @param {string} name @returns {string[]} */
+function filesOf(name) {
+  const { tag, borrows } = suiteNamed(name);
+  const files =
+    filesBySuite.get(name) ??
+    testFiles.filter(
+      (file) => ownersOf(file).includes(name) || (tag && hasTag(file, tag)) || borrows?.(file),
+    );
+  filesBySuite.set(name, files);
+  return files;
 }
 
-/** Like `suitesAt`, but with the suite `long` if it has tests there. @param {string} place @returns {string[]} */
-function suitesWithLongAt(place) {
-  const names = suitesAt(place);
-  const long =
-    names.some((name) => ["e2e", "integration"].includes(name)) && filesAt(place).some(hasLongTests);
-  return long ? [...names, "long"] : names;
+/**
+ * Returns the suites that have tests at or below this path.
+ * @param {string} place @param {string[]} [tags] the tags whose tests count too @returns {string[]}
+ */
+function suitesAt(place, tags = []) {
+  const owners = ownersOf(place);
+  return suiteNames.filter((name) => {
+    const { places = [], tag = "" } = suiteNamed(name);
+    if (owners.includes(name) || places.some((one) => isIn(one, place))) return true;
+    return tags.includes(tag) && filesOf(name).some((file) => isIn(file, place));
+  });
 }
 
-/** Returns the suites that a change of this file calls for, besides the checks. @param {string} file */
-function suitesFor(file) {
-  if (file.endsWith(".test.ts"))
-    return exists(file) ? [...suitesWithLongAt(file), ...(subjects[file] ?? [])] : [];
+/**
+ * @param {Choice} choice @param {Partial<import("./test-jobs").Context>} [context] not needed to list the jobs
+ * @returns {import("./test-queue").Job[]}
+ */
+function jobsOf({ name, files = filesOf(name) }, context) {
+  return suiteNamed(name)
+    .jobs({ run, grep: undefined, args: [], stream: false, ...context, files })
+    .map((job) => ({ ...job, suite: name }));
+}
+
+/** Estimates how long these suites take on two cores, after their set-up. @param {Choice[]} choices */
+function minutesFor(choices) {
+  const listed = choices.reduce((sum, { name }) => sum + (suiteNamed(name).minutes ?? 0), 0);
+  return listed + minutesOf(choices.flatMap((one) => (suiteNamed(one.name).minutes ? [] : jobsOf(one))));
+}
+
+/** Returns the suites and test files that a change of this file calls for, besides the checks. @param {string} file */
+function testsFor(file) {
+  if (file.endsWith(".test.ts")) return [file];
   if (file.endsWith("/README.md") && !isIn(file, "docs")) return [];
-  const bySubject = Object.entries(subjects).flatMap(([start, names]) =>
-    file.startsWith(start) ? names : [],
-  );
-  return [
-    ...suitesAt(file),
-    ...bySubject,
-    ...(faults.some((fault) => fault.file === file) ? ["faults"] : []),
-  ];
+  const bySubject = Object.entries(subjects)
+    .flatMap(([start, wanted]) => (file.startsWith(start) ? wanted : []))
+    .flatMap((wanted) =>
+      typeof wanted === "string" ? [wanted] : testFiles.filter((one) => wanted.test(one)),
+    );
+  const byFault = faults.flatMap((fault) => (fault.file === file ? [fault.noticedBy, "faults"] : []));
+  return [...ownersOf(file), ...bySubject, ...byFault, ...testsUsing(file)];
 }
 
-/** Finds the tests that import one of these test helpers, also indirectly. @param {string[]} changed */
-function testsImporting(changed) {
-  const reached = new Set(changed.filter((file) => /^test\/.*(?<!\.test)\.ts$/.test(file)));
-  if (reached.size === 0) return [];
-  const sources = ["test", "packages/simulator/test"].flatMap(filesAt).filter((file) => file.endsWith(".ts"));
-  const modules = sources.map((file) => {
-    const names = fs.readFileSync(path.join(root, file), "utf8").match(/(?<=from ")\.[^"]+/g) ?? [];
-    return { file, imports: names.map((name) => path.join(file, "..", `${name}.ts`)) };
+/** @type {{file: string, uses: string[]}[] | undefined} */
+let modules;
+
+/** Finds the tests that import or start a test helper, also indirectly. @param {string} helper */
+function testsUsing(helper) {
+  if (!isIn(helper, "test")) return [];
+  const bare = (/** @type {string} */ file) => file.replace(/\.[jt]s$/, "");
+  modules ??= testSources.map((file) => {
+    const names =
+      fs.readFileSync(path.join(root, file), "utf8").match(/(?<="|"dist\/)(\.\.?|test)\/[^"\s]+(?=")/g) ?? [];
+    return {
+      file,
+      uses: names.map((name) => bare(name.startsWith(".") ? path.join(file, "..", name) : name)),
+    };
   });
-  for (const helper of reached)
-    for (const { file, imports } of modules) if (imports.includes(helper)) reached.add(file);
-  return [...reached].filter((file) => file.endsWith(".test.ts"));
+  const reached = new Set([helper]);
+  for (const used of reached) {
+    const name = bare(used);
+    for (const { file, uses } of modules) if (uses.some((place) => isIn(name, place))) reached.add(file);
+  }
+  return [...reached].flatMap((file) => (file.endsWith(".test.ts") ? [file] : ownersOf(file)));
 }
 
-/** @param {string[]} changed relative to the repository's root @returns {Choice[]} */
+/**
+ * Chooses the tests for a change. Of the tiers after CI, only changed test files of the gate run now.
+ * @param {string[]} changed relative to the repository's root @returns {{all: Choice[], now: Choice[], later: Choice[]}}
+ */
 function choicesFor(changed) {
-  const files = [...new Set([...changed, ...testsImporting(changed)])];
-  const needs = files.map((file) => ({ file, names: suitesFor(file) }));
-  return Object.entries(allSuites).flatMap(([name, { mocha }]) => {
-    if (Object.hasOwn(commands.check ?? {}, name)) return files.length > 0 ? [{ name }] : [];
-    const because = needs.filter(({ names }) => names.includes(name)).map(({ file }) => file);
-    const onlyTests = mocha && because.every((file) => file.endsWith(".test.ts"));
-    return because.length === 0 ? [] : [{ name, because, ...(onlyTests ? { paths: because } : {}) }];
-  });
+  const needs = changed.map((file) => ({ file, tests: new Set(testsFor(file)) }));
+  /** @param {string} name @param {typeof needs} some @returns {Choice[]} */
+  const choose = (name, some) => {
+    if (Object.hasOwn(commands.check ?? {}, name)) return some.length > 0 ? [{ name }] : [];
+    const files = filesOf(name).filter((file) => some.some(({ tests }) => tests.has(file)));
+    const because = some
+      .filter(({ tests }) => [name, ...files].some((one) => tests.has(one)))
+      .map(({ file }) => file);
+    const isWhole = !suiteNamed(name).mocha || some.some(({ tests }) => tests.has(name));
+    return because.length === 0 ? [] : [{ name, because, ...(isWhole ? {} : { files }) }];
+  };
+  /** @param {string} name @param {string} file */
+  const isDue = (name, file) =>
+    isInCi(name) || (Object.hasOwn(commands["test:release"] ?? {}, name) && file.endsWith(".test.ts"));
+  const those = (/** @type {typeof isDue} */ fit) =>
+    suiteNames.flatMap((name) =>
+      choose(
+        name,
+        needs.filter(({ file }) => fit(name, file)),
+      ),
+    );
+  return { all: those(() => true), now: those(isDue), later: those((name, file) => !isDue(name, file)) };
 }
 
 /**
@@ -117,4 +182,4 @@ function filesAt(place) {
     .filter(exists);
 }
 
-module.exports = { suitesAt, suitesWithLongAt, suitesFor, choicesFor, changedFiles, filesAt };
+module.exports = { isIn, filesOf, suitesAt, jobsOf, minutesFor, testsFor, choicesFor, changedFiles, filesAt };

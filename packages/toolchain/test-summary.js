@@ -6,8 +6,7 @@ const path = require("node:path");
 const { root } = require("../../launch/layout");
 const { total, countsLine, skippedLines } = require("./test-counts");
 
-/** @typedef {import("./test-counts").Counts} Counts */
-/** @typedef {Counts & {suite: string}} Result */
+/** @typedef {import("./test-queue").Result} Result */
 
 const durationsFile = path.join(root, "dist", "test-durations.json");
 
@@ -31,8 +30,7 @@ function printSummary(results, heading) {
   section("failed", failures);
   const { MM_TEST_FAILURES: forCi, MM_TEST_RUN: outerRun } = process.env;
   if (forCi && !outerRun) fs.appendFileSync(forCi, failures.map((one) => `failed in ${one}\n`).join(""));
-  if (all.passed + all.failed === 0)
-    console.error("no test ran; those tagged @long run only with test:release or --grep");
+  if (all.passed + all.failed === 0) console.error("no test ran; check the paths and patterns");
   console.log(countsLine(all));
   return all.failed === 0 && all.passed > 0;
 }

@@ -7,17 +7,18 @@ const path = require("node:path");
 const { nodeBinary } = require("../../launch/layout");
 const { packagesPresent } = require("../../launch/packages");
 const { run } = require("../../launch/run");
-const { longest } = require("./test-files");
-const { cores, withDocker, check } = require("./test-jobs");
+const { mostProcesses } = require("./test-clusters");
+const { check } = require("./test-jobs");
 const { suiteList } = require("./test-list");
 const { runJobs } = require("./test-queue");
 const { readRequest, usage } = require("./test-request");
 const { openSandbox, countClusters } = require("./test-sandbox");
-const { suiteNamed, setUpCalls } = require("./test-suites");
+const { jobsOf } = require("./test-selection");
+const { allSuites, suiteNamed, setUpCalls } = require("./test-suites");
 const { printSummary } = require("./test-summary");
+const { secondsOf, saveTimes } = require("./test-times");
 
-/** @typedef {import("./test-queue").Job} Job */
-/** @typedef {import("./test-jobs").Context} Context */
+/** @typedef {import("./test-queue").Result} Result */
 /** @typedef {import("./test-request").Request} Request */
 
 /** @param {string[]} args @returns {Promise<number>} the exit code */
@@ -33,7 +34,7 @@ async function main(args) {
     console.log(usage);
     return 0;
   }
-  if (request.list || ["test:release", "test:changed"].includes(request.command))
+  if (request.list || ["test:release", "test:soak", "test:changed"].includes(request.command))
     console.error(suiteList(request));
   if (request.list || request.choices.length === 0) return 0;
 
@@ -53,53 +54,58 @@ async function main(args) {
   const started = Date.now();
   const { results, clusters } = await runSuites(request, signal);
   if (signal.aborted) return 130;
+  if (request.saveTimes) {
+    const names = Object.keys(allSuites).flatMap((name) => jobsOf({ name }).map((job) => job.name));
+    saveTimes(results, names);
+  }
   const seconds = Math.round((Date.now() - started) / 1000);
-  const heading = `all in ${seconds} s${clusters === undefined ? "" : `; clusters started on this engine: ${clusters}`}`;
+  const heading = `all in ${seconds} s${clusters === undefined ? "" : `; clusters started on this engine: ${clusters.all}, at most ${clusters.peak} at once`}`;
   return printSummary(results, heading) ? 0 : 1;
 }
 
-/** @param {Request} request @param {AbortSignal} signal */
-async function runSuites({ choices, file, grep, args, repeat }, signal) {
+/**
+ * Compiles, runs the suites that need only the npm packages, and then sets up and runs the others.
+ * @param {Request} request @param {AbortSignal} signal
+ */
+async function runSuites({ choices, grep, args, repeat }, signal) {
   const sandbox = openSandbox(signal);
-  /** @type {Context} */
-  const context = { run: sandbox.run, runIsolated: sandbox.runIsolated, file, grep, args, stream: false };
-  const contexts = choices.map(({ name, paths }) => ({ ...context, suite: name, paths }));
-  const jobs = inOrder(
-    contexts.flatMap((own) =>
-      suiteNamed(own.suite)
-        .jobs(own)
-        .map((job) => ({ ...job, suite: own.suite })),
-    ),
-  );
-  for (const own of contexts) own.stream = jobs.length === 1;
-  const calls = setUpCalls(
-    choices.map(({ name }) => name).filter((name) => jobs.some(({ suite }) => suite === name)),
-  );
+  const needsSetUp = (/** @type {{suite: string}} */ { suite }) => suiteNamed(suite).setUp !== undefined;
+  const stream = choices.flatMap((choice) => jobsOf(choice, { grep, args })).length * repeat === 1;
+  // The slowest jobs start first, so that none of them holds up the end of the run.
+  const jobs = choices
+    .flatMap((choice) => {
+      const run = needsSetUp({ suite: choice.name }) ? sandbox.run : sandbox.runIsolated;
+      return jobsOf(choice, { run, grep, args, stream });
+    })
+    .toSorted((a, b) => secondsOf(b) - secondsOf(a));
+
+  /** @type {Result[]} */
+  const results = [];
+  const runAll = async (/** @type {typeof jobs} */ some) => {
+    const repeated = Array.from({ length: repeat }, () => some).flat();
+    results.push(...(await runJobs(repeated, { most: mostProcesses, signal })));
+  };
+  /** @param {string} suite @param {import("./test-counts").Counts} counts */
+  const hasFailed = (suite, counts) => {
+    if (counts.failed > 0 || jobs.some((job) => job.suite === suite)) results.push({ suite, ...counts });
+    return counts.failed > 0;
+  };
 
   const finished = new AbortController();
-  /** @type {Promise<number> | undefined} */
+  /** @type {ReturnType<typeof countClusters> | undefined} */
   let counting;
-  const work = async () => {
-    const counts = await setUp(calls, signal);
-    if (counts.failed === 0) counting = countClusters(sandbox.run, finished.signal);
-    return counts;
-  };
-  const first = calls.length === 0 ? [] : [{ suite: "set-up", name: "set-up", cores: 1, setUp: true, work }];
-
-  /** @type {import("./test-summary").Result[]} */
-  const results = [];
-  /** @type {Parameters<typeof runJobs>[1]["ended"]} */
-  const ended = ({ suite }, counts) => void results.push({ suite, ...counts });
-  const compile = jobs.some((job) => job.compiled) ? compiles(context, jobs, results) : Promise.resolve(true);
   try {
-    const all = [...first, ...Array.from({ length: repeat }, () => jobs.map((job) => ({ ...job }))).flat()];
-    await runJobs(all, { cores, most: Math.ceil(cores * 1.5), compile, ended, signal });
-    // After a failed set-up the compiler may still be running. Stopping it would count as a second failure.
-    await compile;
+    const compile = check(sandbox, "compile", [nodeBinary(), path.join(__dirname, "compile.js")]);
+    if (hasFailed("types", await compile.work())) return { results };
+    await runAll(jobs.filter((job) => !needsSetUp(job)));
+    const calls = setUpCalls(jobs.map(({ suite }) => suite));
+    if (calls.length === 0 || hasFailed("set-up", await setUp(calls, signal))) return { results };
+    counting = countClusters(sandbox.run, finished.signal);
+    await runAll(jobs.filter(needsSetUp));
   } finally {
     finished.abort();
     await counting;
-    if (!(await sandbox.close(counting !== undefined && (await compile))))
+    if (!(await sandbox.close(counting !== undefined)))
       results.push({ suite: "clean-up", passed: 0, failed: 1, reasons: ["see its output above"] });
   }
   return { results, clusters: await counting };
@@ -117,30 +123,6 @@ async function setUp(calls, signal) {
       return { passed: 0, failed: 1, reasons: [`it exited with code ${code}; see its output above`] };
   }
   return { passed: 0, failed: 0 };
-}
-
-/**
- * Compiles the product and the tests, and returns whether that succeeded. It counts as a test of the suite `types`.
- * @param {Context} context @param {Job[]} jobs @param {import("./test-summary").Result[]} results
- */
-async function compiles(context, jobs, results) {
-  const counts = await check(context, "compile", [nodeBinary(), path.join(__dirname, "compile.js")]).work();
-  if (counts.failed > 0 || jobs.some(({ suite }) => suite === "types"))
-    results.push({ suite: "types", ...counts });
-  return counts.failed === 0;
-}
-
-/**
- * Orders the jobs so that CPU-bound jobs run at the same time as Docker tests. The longest Docker tests start first.
- * @param {Job[]} jobs
- */
-function inOrder(jobs) {
-  const busy = jobs.filter((job) => job.cores >= 1);
-  const rank = (/** @type {Job} */ { name }) =>
-    longest.includes(name) ? longest.indexOf(name) : longest.length;
-  const light = jobs.filter((job) => job.cores < 1).toSorted((a, b) => rank(a) - rank(b));
-  const alongside = Math.floor((cores - 1) / withDocker);
-  return [...busy.slice(0, 1), ...light.slice(0, alongside), ...busy.slice(1), ...light.slice(alongside)];
 }
 
 main(process.argv.slice(2)).then((code) => (process.exitCode = code));

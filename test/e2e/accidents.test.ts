@@ -231,7 +231,7 @@ needsLab.describe("up after an ssh host lost its power during an update @long", 
 });
 
 for (const isRemote of [false, true]) {
-  describe(`an update in a ${isRemote ? "remote" : "local"} backend that is killed at a random moment @long`, function () {
+  describe(`an update in a ${isRemote ? "remote" : "local"} backend that is killed at a random moment @soak`, function () {
     this.timeout(900_000);
     inOrder(this);
     const scene = new Scene(isRemote);

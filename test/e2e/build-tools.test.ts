@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { casesOf, SampleProject } from "../helpers/build-tools/sample-project";
 import { GradleProject, hasExited, javaTest, junit4, pythonTest } from "../helpers/build-tools/samples";
+import { needsClusters } from "../helpers/needs";
 
 /** The cell of 1.4.3 starts a daemon. The other cell still needs it after the first one's cluster has been removed. */
 const sharedDaemonTest = `
@@ -31,10 +32,10 @@ def test_daemon():
         assert pathlib.Path("/proc", pid, "cmdline").read_bytes()
 `;
 
-describe("the file that init writes", function () {
+needsClusters(2).describe("the file that init writes", function () {
   this.timeout(1_200_000);
 
-  it("runs Gradle's tests in two cells at once despite its caches, and kills none of its daemons @long", async () => {
+  it("runs Gradle's tests in two cells at once despite its caches, and kills none of its daemons @soak", async () => {
     await using project = new GradleProject(
       {
         "settings.gradle": "rootProject.name = 'sample'\ninclude 'lib', 'app'\n",

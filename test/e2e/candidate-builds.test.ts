@@ -15,8 +15,9 @@ import { AgentCluster, succeeds } from "../helpers/agent-cluster";
 import { derived, derivedContext, derivedDeb, derivedTree, packDeb } from "../helpers/derived-candidate";
 import { cli, quietOptions, Scratch, uniqueName, type Ended } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";
+import { needsClusters } from "../helpers/needs";
 
-describe("a package and an install tree, derived from real Mesos 1.11.0", function () {
+needsClusters(2).describe("a package and an install tree, derived from real Mesos 1.11.0", function () {
   this.timeout(1_200_000);
   const scratch = new Scratch();
   const repository = `mesos-matrix-test/${uniqueName("builds")}`;

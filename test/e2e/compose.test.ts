@@ -9,7 +9,7 @@ import { TestScheduler } from "../helpers/scheduler";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";
-import { needsLab } from "../helpers/needs";
+import { needsClusters, needsLab } from "../helpers/needs";
 import {
   apiKey,
   composeProgram,
@@ -87,7 +87,7 @@ async function underCompose(folder: string): Promise<string> {
   }
 }
 
-describe("a team's Compose file, in two cells at once", function () {
+needsClusters(2).describe("a team's Compose file, in two cells at once", function () {
   this.timeout(900_000);
   inOrder(this);
   let scratch: Scratch;

@@ -14,82 +14,93 @@ import { assertPassed, callsOf, debian, exampleContainers, exampleTest } from ".
 import { greeter, runMatrix, textsBelow, type Ran } from "../helpers/containers-example";
 import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters } from "../helpers/needs";
 
 const token = "kq7-never-to-be-written-4x";
 const withToken = { env: { MY_TOKEN: token } };
 const secret = { secret: { env: "MY_TOKEN" } };
 
-describe("the example with a scheduler and a database, on two versions with --reuse", function () {
-  this.timeout(900_000);
-  inOrder(this);
-  let scratch: Scratch;
-  const clusters = new Set<string>();
-  const signals: string[] = [];
-  const listening = new AbortController();
-  before(() => {
-    scratch = new Scratch();
-    const format = "{{.Actor.Attributes.name}} {{.Actor.Attributes.signal}}";
-    const options = {
-      timeout: 1800,
-      signal: listening.signal,
-      onLine: (line: string) => void signals.push(line),
-    };
-    dockerStream(["events", "--filter", "event=kill", "--format", format], options).catch(() => undefined);
-  });
-  after(async () => {
-    listening.abort();
-    for (const name of clusters) await cli(["down", name]);
-    scratch[Symbol.dispose]();
-  });
+needsClusters(2).describe(
+  "the example with a scheduler and a database, on two versions with --reuse",
+  function () {
+    this.timeout(900_000);
+    inOrder(this);
+    let scratch: Scratch;
+    const clusters = new Set<string>();
+    const signals: string[] = [];
+    const listening = new AbortController();
+    before(() => {
+      scratch = new Scratch();
+      const format = "{{.Actor.Attributes.name}} {{.Actor.Attributes.signal}}";
+      const options = {
+        timeout: 1800,
+        signal: listening.signal,
+        onLine: (line: string) => void signals.push(line),
+      };
+      dockerStream(["events", "--filter", "event=kill", "--format", format], options).catch(() => undefined);
+    });
+    after(async () => {
+      listening.abort();
+      for (const name of clusters) await cli(["down", name]);
+      scratch[Symbol.dispose]();
+    });
 
-  async function run(): Promise<Ran> {
-    const { db, scheduler } = exampleContainers();
-    // The database is healthy only if it has the secret, which a reset must bring along.
-    const healthcheck = { test: `[ $\${#TOKEN} = ${token.length} ] && pg_isready --host localhost` };
-    const containers = { db: { ...db, environment: { TOKEN: secret }, healthcheck, logging: {} }, scheduler };
-    const config = { versions: ["1.4.3", "1.11.0"], command: exampleTest, cluster: { containers } };
-    const ran = await runMatrix(scratch, config, { ...withToken, args: ["--reuse", "--concurrency", "2"] });
-    for (const { cluster } of ran.report.cells) if (cluster !== undefined) clusters.add(cluster);
-    assertPassed(ran);
-    for (const cell of ran.report.cells) {
-      assert.equal(cell.contact, "framework");
-      const calls = callsOf(ran.report, cell);
-      assert.equal(calls[0], "SUBSCRIBE");
-      assert.ok(calls.includes("ACCEPT"), calls.join());
+    async function run(): Promise<Ran> {
+      const { db, scheduler } = exampleContainers();
+      // The database is healthy only if it has the secret, which a reset must bring along.
+      const healthcheck = { test: `[ $\${#TOKEN} = ${token.length} ] && pg_isready --host localhost` };
+      const containers = {
+        db: { ...db, environment: { TOKEN: secret }, healthcheck, logging: {} },
+        scheduler,
+      };
+      const config = { versions: ["1.4.3", "1.11.0"], command: exampleTest, cluster: { containers } };
+      const ran = await runMatrix(scratch, config, { ...withToken, args: ["--reuse", "--concurrency", "2"] });
+      for (const { cluster } of ran.report.cells) if (cluster !== undefined) clusters.add(cluster);
+      assertPassed(ran);
+      for (const cell of ran.report.cells) {
+        assert.equal(cell.contact, "framework");
+        const calls = callsOf(ran.report, cell);
+        assert.equal(calls[0], "SUBSCRIBE");
+        assert.ok(calls.includes("ACCEPT"), calls.join());
+      }
+      return ran;
     }
-    return ran;
-  }
 
-  it("gives each cell a database, and records its scheduler from the subscription on", async () => {
-    const { stderr } = await run();
-    const volumes = await Promise.all([...clusters].map((name) => labelled(`mesos-matrix.cluster=${name}`)));
-    assert.equal(new Set(volumes.flat().filter((name) => name.endsWith("-volume-rows"))).size, 2);
-    assert.ok((stderr.match(/building \S+ of \S+\/db$/gm) ?? []).length <= 1, stderr);
-    assert.match(stderr, /1\.4\.3: start your containers$[^]*1\.4\.3: test$/m);
-    assert.doesNotMatch(stderr, /ignored: /, "a run that passes does not list the ignored keys");
-  });
+    it("gives each cell a database, and records its scheduler from the subscription on", async () => {
+      const { stderr } = await run();
+      const volumes = await Promise.all(
+        [...clusters].map((name) => labelled(`mesos-matrix.cluster=${name}`)),
+      );
+      assert.equal(new Set(volumes.flat().filter((name) => name.endsWith("-volume-rows"))).size, 2);
+      assert.ok((stderr.match(/building \S+ of \S+\/db$/gm) ?? []).length <= 1, stderr);
+      assert.match(stderr, /1\.4\.3: start your containers$[^]*1\.4\.3: test$/m);
+      assert.doesNotMatch(stderr, /ignored: /, "a run that passes does not list the ignored keys");
+    });
 
-  it("gave the containers their stop signal, although their clusters stay", () => {
-    const stopped = new Set(signals.filter((line) => !line.endsWith(" 9")).map((line) => line.split(" ")[0]));
-    for (const name of clusters)
-      assert.ok(stopped.has(`${name}-db`) && stopped.has(`${name}-scheduler`), signals.join());
-  });
+    it("gave the containers their stop signal, although their clusters stay", () => {
+      const stopped = new Set(
+        signals.filter((line) => !line.endsWith(" 9")).map((line) => line.split(" ")[0]),
+      );
+      for (const name of clusters)
+        assert.ok(stopped.has(`${name}-db`) && stopped.has(`${name}-scheduler`), signals.join());
+    });
 
-  // The example's test fails if it finds any row.
-  it("shows the second run none of the first one's rows, and stores no secret for that", async () => {
-    const { report } = await run();
-    assert.deepEqual(
-      report.cells.map(({ reused }) => reused),
-      [true, true],
-    );
-    const states = JSON.stringify([...clusters].map((name) => readStateFile(name)));
-    const files = [...[...clusters].map(stackFolder), report.out].map(textsBelow).join("\n");
-    for (const stored of [states, files]) {
-      assert.ok(stored.includes("pg_isready"));
-      assert.ok(!stored.includes(token));
-    }
-  });
-});
+    // The example's test fails if it finds any row.
+    it("shows the second run none of the first one's rows, and stores no secret for that", async () => {
+      const { report } = await run();
+      assert.deepEqual(
+        report.cells.map(({ reused }) => reused),
+        [true, true],
+      );
+      const states = JSON.stringify([...clusters].map((name) => readStateFile(name)));
+      const files = [...[...clusters].map(stackFolder), report.out].map(textsBelow).join("\n");
+      for (const stored of [states, files]) {
+        assert.ok(stored.includes("pg_isready"));
+        assert.ok(!stored.includes(token));
+      }
+    });
+  },
+);
 
 describe("the user's containers @long", function () {
   this.timeout(900_000);
@@ -112,7 +123,7 @@ describe("the user's containers @long", function () {
     });
   }
 
-  it("take their image from an axis", async () => {
+  needsClusters(2).it("take their image from an axis", async () => {
     using scratch = new Scratch();
     const images = [debian, (await apacheImage("1.11.0", quietOptions)).reference];
     const script = 'docker inspect --format "{{.Image}}" $MESOS_MATRIX_CLUSTER-app > $MESOS_MATRIX_OUT/image';
@@ -132,36 +143,39 @@ describe("the user's containers @long", function () {
     assert.equal(seen.join(""), await docker(["image", "inspect", "--format", "{{.Id}}", ...images]));
   });
 
-  it("names one that crashes or is never healthy, hides its secrets, and leaves nothing behind", async () => {
-    using scratch = new Scratch();
-    const environment = { TOKEN: secret, URL: "postgres://app:plain-Pa55word@db/app", MODE: "crash" };
-    const script = 'echo "using $$TOKEN at $$URL"; echo giving up; [ $$MODE = stuck ] && sleep 600; exit 7';
-    const healthcheck = { test: 'echo "no answer for $$TOKEN"; exit 1', interval: "500ms", retries: 4 };
-    const containers = {
-      db: { image: debian, command: ["sh", "-c", script], environment, healthcheck, volumes: ["/data"] },
-      app: { image: debian, command: "sleep 600", depends_on: ["db"], ports: ["8080:80"] },
-    };
-    const axes = { "containers.db.environment.MODE": ["crash", "stuck"] };
-    const text = matrixFile({ command: ["true"], cluster: { containers, timings: "default" }, axes });
-    const args = ["run", scratch.file("matrix.yaml", text), "--json", "--out", "runs"];
-    const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800, ...withToken });
-    assert.equal(code, 4, stdout + stderr);
-    const { run, cells } = JSON.parse(stdout) as Ran["report"];
-    assert.doesNotMatch(stderr, /: test$/m);
-    assert.equal(stderr.match(/instead of a host port, use MESOS_MATRIX_APP_HOST/g)?.length, 1, stderr);
-    const [crash, stuck] = cells;
-    assert.match(crash?.reason ?? "", /s\):\n.*db is not ready: it exited with code 7[^]*\| giving up/);
-    assert.match(crash?.cause?.text ?? "", /^your container db exited with code 7\. .*giving up/);
-    assert.match(
-      stuck?.reason ?? "",
-      /app is not ready: it has not been started[^]*code 1: no answer for \[secret/,
-    );
-    assert.match(stuck?.cause?.text ?? "", /^your container db fails its health check/);
-    assert.ok(crash?.logs.some((log) => JSON.stringify(log).includes("-db.log")));
-    const written = [textsBelow(path.join(scratch.path, "runs")), stdout, stderr].join("\n");
-    assert.doesNotMatch(written, new RegExp(`${token}|plain-Pa55word`));
-    assert.deepEqual(await objectsOfRun(run), []);
-  });
+  needsClusters(2).it(
+    "names one that crashes or is never healthy, hides its secrets, and leaves nothing behind",
+    async () => {
+      using scratch = new Scratch();
+      const environment = { TOKEN: secret, URL: "postgres://app:plain-Pa55word@db/app", MODE: "crash" };
+      const script = 'echo "using $$TOKEN at $$URL"; echo giving up; [ $$MODE = stuck ] && sleep 600; exit 7';
+      const healthcheck = { test: 'echo "no answer for $$TOKEN"; exit 1', interval: "500ms", retries: 4 };
+      const containers = {
+        db: { image: debian, command: ["sh", "-c", script], environment, healthcheck, volumes: ["/data"] },
+        app: { image: debian, command: "sleep 600", depends_on: ["db"], ports: ["8080:80"] },
+      };
+      const axes = { "containers.db.environment.MODE": ["crash", "stuck"] };
+      const text = matrixFile({ command: ["true"], cluster: { containers, timings: "default" }, axes });
+      const args = ["run", scratch.file("matrix.yaml", text), "--json", "--out", "runs"];
+      const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800, ...withToken });
+      assert.equal(code, 4, stdout + stderr);
+      const { run, cells } = JSON.parse(stdout) as Ran["report"];
+      assert.doesNotMatch(stderr, /: test$/m);
+      assert.equal(stderr.match(/instead of a host port, use MESOS_MATRIX_APP_HOST/g)?.length, 1, stderr);
+      const [crash, stuck] = cells;
+      assert.match(crash?.reason ?? "", /s\):\n.*db is not ready: it exited with code 7[^]*\| giving up/);
+      assert.match(crash?.cause?.text ?? "", /^your container db exited with code 7\. .*giving up/);
+      assert.match(
+        stuck?.reason ?? "",
+        /app is not ready: it has not been started[^]*code 1: no answer for \[secret/,
+      );
+      assert.match(stuck?.cause?.text ?? "", /^your container db fails its health check/);
+      assert.ok(crash?.logs.some((log) => JSON.stringify(log).includes("-db.log")));
+      const written = [textsBelow(path.join(scratch.path, "runs")), stdout, stderr].join("\n");
+      assert.doesNotMatch(written, new RegExp(`${token}|plain-Pa55word`));
+      assert.deepEqual(await objectsOfRun(run), []);
+    },
+  );
 
   it("do not let a test pass that contacts nothing, or during which one of them crashes", async () => {
     using scratch = new Scratch();
@@ -177,30 +191,33 @@ describe("the user's containers @long", function () {
     );
   });
 
-  it("count as contact if the test runs in one and asks the master, but not if it uses only a database", async () => {
-    using scratch = new Scratch();
-    // The greeter's health check runs a command in a container that has contacted Mesos, but is not the test's.
-    const containers = {
-      greeter: { ...greeter, healthcheck: { test: "true" } },
-      db: { image: debian, command: "sleep 600" },
-    };
-    const ask = String.raw`exec 3<>"/dev/tcp/$(tr : / <<<$MESOS_MATRIX_MASTER)"; printf 'GET /health HTTP/1.0\r\n\r\n' >&3; grep 200 <&3`;
-    const script = `case $MESOS_MATRIX_MESOS_VERSION in 1.11.0) set -- "$1" ;; *) set -- "sleep 3" ;; esac
+  needsClusters(2).it(
+    "count as contact if the test runs in one and asks the master, but not if it uses only a database",
+    async () => {
+      using scratch = new Scratch();
+      // The greeter's health check runs a command in a container that has contacted Mesos, but is not the test's.
+      const containers = {
+        greeter: { ...greeter, healthcheck: { test: "true" } },
+        db: { image: debian, command: "sleep 600" },
+      };
+      const ask = String.raw`exec 3<>"/dev/tcp/$(tr : / <<<$MESOS_MATRIX_MASTER)"; printf 'GET /health HTTP/1.0\r\n\r\n' >&3; grep 200 <&3`;
+      const script = `case $MESOS_MATRIX_MESOS_VERSION in 1.11.0) set -- "$1" ;; *) set -- "sleep 3" ;; esac
       docker exec "$MESOS_MATRIX_CLUSTER-db" bash -c "$1"`;
-    const command = ["sh", scratch.file("test.sh", script), ask];
-    const { report } = await runMatrix(scratch, {
-      versions: ["1.4.3", "1.11.0"],
-      command,
-      cluster: { containers },
-    });
-    assert.deepEqual(
-      report.cells.map(({ verdict, reason }) => [verdict, reason]),
-      [
-        ["failed", "the test reached only your container db, which did not contact Mesos"],
-        ["passed", ""],
-      ],
-    );
-  });
+      const command = ["sh", scratch.file("test.sh", script), ask];
+      const { report } = await runMatrix(scratch, {
+        versions: ["1.4.3", "1.11.0"],
+        command,
+        cluster: { containers },
+      });
+      assert.deepEqual(
+        report.cells.map(({ verdict, reason }) => [verdict, reason]),
+        [
+          ["failed", "the test reached only your container db, which did not contact Mesos"],
+          ["passed", ""],
+        ],
+      );
+    },
+  );
 
   it("gets through TLS, authentication and a failover, with a test in a built image", async () => {
     using scratch = new Scratch();

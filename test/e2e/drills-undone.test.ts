@@ -17,7 +17,7 @@ describe("a fault in a running cluster", function () {
 
   it("is undone after Ctrl-C (agent-lost)", () => assertUndone(name, "agent-lost", "SIGINT"));
   it("is undone after Ctrl-C (leader-dies) @long", () => assertUndone(name, "leader-dies", "SIGINT"));
-  it("is undone after kill -9 (agent-restarts) @long", () => assertUndone(name, "agent-restarts", "SIGKILL"));
+  it("is undone after kill -9 (agent-restarts) @soak", () => assertUndone(name, "agent-restarts", "SIGKILL"));
   it("is undone after kill -9 (leader-freezes)", () => assertUndone(name, "leader-freezes", "SIGKILL"));
 
   it("is undone after kill -9 (connection-cut) @long", async () => {

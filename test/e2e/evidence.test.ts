@@ -5,6 +5,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { cli, labelled, objectsOfRun, root, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters } from "../helpers/needs";
 
 /** A test script whose outcome depends on the Mesos version. */
 const failing = `
@@ -16,7 +17,7 @@ case $MESOS_MATRIX_MESOS_VERSION in
   *) exit 0 ;;
 esac`;
 
-describe("a failed matrix cell", function () {
+needsClusters(2).describe("a failed matrix cell", function () {
   const scratch = new Scratch();
   let report: RunReport;
   let table = "";

@@ -245,7 +245,7 @@ describe("the record of a cell's exchange", function () {
     }
   });
 
-  needsLab.it("has each message once if several masters share an ssh host @long", async () => {
+  needsLab.it("has each message once if several masters share an ssh host @soak", async () => {
     using scratch = new Scratch();
     await using lab = await Lab.start([{ images: await clusterImages() }]);
     const { address, hostKey } = lab.host(1);

@@ -40,7 +40,7 @@ describe("a cell with another Mesos master among its containers", () => {
     assert.deepEqual(verdictOf(await runMatrix(scratch, config)), untested);
   });
 
-  it("passes if the scheduler used the cell's master @long", async () => {
+  it("passes if the scheduler used the cell's master @soak", async () => {
     assert.deepEqual(await outcome("mesos-master", "${MESOS_MATRIX_MASTER}"), [0, undefined, ran]);
   });
 });

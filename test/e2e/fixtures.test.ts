@@ -85,7 +85,7 @@ describe("the example fixtures, sharing one warm cluster", function () {
 
   for (const name of names) {
     // CI runs all three on a cell's cluster, below.
-    const tag = name === "pytest" ? "" : " @long";
+    const tag = name === "pytest" ? "" : " @soak";
     it(`runs a task on real Mesos, and saves no evidence after a pass (${name})${tag}`, async () => {
       const { code, output } = await runExample(project, name);
       assert.equal(code, 0, output);

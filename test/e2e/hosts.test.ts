@@ -202,7 +202,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     assert.deepEqual(await traces(), []);
   });
 
-  describe("with twenty containers on one host @long", function () {
+  describe("with twenty containers on one host @soak", function () {
     inOrder(this);
 
     it("starts twenty containers on one host without exceeding sshd's default limits", async () => {

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf, workerOf } from "../../automation/system/leftover-processes";
 import { eventually } from "../helpers/mesos";
-import { needsRoot } from "../helpers/needs";
+import { needsClusters, needsRoot } from "../helpers/needs";
 import { cli, clustersIn, objectsOfRun, Scratch, start } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
@@ -43,7 +43,7 @@ describe("an interrupted mesos-matrix run", function () {
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
-  it("removes everything and exits with 130 on SIGTERM", async () => {
+  needsClusters(2).it("removes everything and exits with 130 on SIGTERM", async () => {
     using scratch = new Scratch();
     const versions = ["1.8.1", "1.11.0"];
     const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"], versions }));
@@ -79,29 +79,32 @@ describe("an interrupted mesos-matrix run", function () {
     assert.deepEqual(await objectsOfRun(run), []);
   });
 
-  it("keeps the other cells' results when one cell's process is killed during its test @long", async () => {
-    using scratch = new Scratch();
-    const script = 'test "$MESOS_MATRIX_MESOS_VERSION" = 1.8.1 && exec sleep 100; exit 0';
-    const versions = ["1.8.1", "1.11.0"];
-    const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", script], versions }));
-    const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);
-    await running.sees(/^mesos=1\.8\.1: test$/m);
-    const cluster = await eventually("the cell's container", 30, async () => {
-      const found = await clustersIn(scratch.path);
-      return found.find((name) => name.startsWith("mesos-1-8-1-") && workerOf(name) !== undefined);
-    });
-    process.kill(-(workerOf(cluster) ?? 0), "SIGKILL");
-    const { code, stdout, stderr } = await running.ended;
-    assert.equal(code, 1, stderr);
-    const report = reportOf(stdout);
-    assert.deepEqual(
-      report.cells.map(({ verdict }) => verdict),
-      ["error", "passed"],
-    );
-    assert.match(report.cells[0]?.reason ?? "", /ended unexpectedly \(SIGKILL\)/);
-    assert.deepEqual(leftoverProcessesOf(cluster), []);
-    assert.deepEqual(await objectsOfRun(report.run), []);
-  });
+  needsClusters(2).it(
+    "keeps the other cells' results when one cell's process is killed during its test @long",
+    async () => {
+      using scratch = new Scratch();
+      const script = 'test "$MESOS_MATRIX_MESOS_VERSION" = 1.8.1 && exec sleep 100; exit 0';
+      const versions = ["1.8.1", "1.11.0"];
+      const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", script], versions }));
+      const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);
+      await running.sees(/^mesos=1\.8\.1: test$/m);
+      const cluster = await eventually("the cell's container", 30, async () => {
+        const found = await clustersIn(scratch.path);
+        return found.find((name) => name.startsWith("mesos-1-8-1-") && workerOf(name) !== undefined);
+      });
+      process.kill(-(workerOf(cluster) ?? 0), "SIGKILL");
+      const { code, stdout, stderr } = await running.ended;
+      assert.equal(code, 1, stderr);
+      const report = reportOf(stdout);
+      assert.deepEqual(
+        report.cells.map(({ verdict }) => verdict),
+        ["error", "passed"],
+      );
+      assert.match(report.cells[0]?.reason ?? "", /ended unexpectedly \(SIGKILL\)/);
+      assert.deepEqual(leftoverProcessesOf(cluster), []);
+      assert.deepEqual(await objectsOfRun(report.run), []);
+    },
+  );
 
   needsRoot("mount a small file system").it(
     "still prints the results if the disk is too full to write the report files @long",

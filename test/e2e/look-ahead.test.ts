@@ -18,6 +18,7 @@ import {
   type Running,
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters } from "../helpers/needs";
 
 const isWaiting = /: wait for its turn$/m;
 
@@ -87,7 +88,7 @@ class TwoCells implements AsyncDisposable {
 const inTurn = ["begin 1.8.1", "end 1.8.1", "begin 1.11.0", "end 1.11.0"];
 const verdictsOf = (cells: readonly CellResult[]): string[] => cells.map(({ verdict }) => verdict);
 
-describe("a run that looks ahead", function () {
+needsClusters(2).describe("a run that looks ahead", function () {
   this.timeout(600_000);
 
   it("has the next cluster ready before a test ends, while the tests still take turns", async () => {
@@ -105,7 +106,7 @@ describe("a run that looks ahead", function () {
     ]);
   });
 
-  it("removes the waiting cluster untested if --fail-fast stops the run, even with --keep @long", async () => {
+  it("removes the waiting cluster untested if --fail-fast stops the run, even with --keep @soak", async () => {
     await using run = new TwoCells(["--fail-fast", "--keep", "on-failure"]);
     const [testing] = await run.untilWaiting();
     run.finish(1);
@@ -139,7 +140,7 @@ describe("a run that looks ahead", function () {
     assert.deepEqual(verdictsOf(await run.cells(130)), ["interrupted", "skipped"]);
   });
 
-  it("removes the waiting cluster after kill -9, and leaves the other one to gc @long", async () => {
+  it("removes the waiting cluster after kill -9, and leaves the other one to gc @soak", async () => {
     await using run = new TwoCells();
     const clusters = await run.untilWaiting();
     run.running.child.kill("SIGKILL");
@@ -154,7 +155,7 @@ describe("a run that looks ahead", function () {
     assert.deepEqual(run.log, inTurn.slice(0, 1));
   });
 
-  it("lets a warm cluster wait too, and leaves it warm if its cell is skipped @long", async () => {
+  it("lets a warm cluster wait too, and leaves it warm if its cell is skipped @soak", async () => {
     using project = new Scratch();
     const round = async (code: number): Promise<readonly CellResult[]> => {
       await using run = new TwoCells(["--reuse", "--fail-fast"], {}, project.path);

@@ -235,7 +235,7 @@ describe('an app whose first deployment with "pulumi up" failed @long', function
   });
 });
 
-describe("a matrix with a Marathon axis @long", function () {
+describe("a matrix with a Marathon axis @soak", function () {
   it("runs only the compatible pairs of Mesos and Marathon versions", async () => {
     using scratch = new Scratch();
     const script =

@@ -15,6 +15,7 @@ import {
   sweepFile,
   RunFolder,
 } from "../helpers/sweep-example";
+import { needsClusters } from "../helpers/needs";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js"), "1"];
 const cluster = { masters: { flags: patient } };
@@ -22,50 +23,53 @@ const cluster = { masters: { flags: patient } };
 describe("a drill at a message", function () {
   this.timeout(900_000);
 
-  it("sweeps a scheduler that saves too late: it survives a lost ACCEPT, but a crash after it only once corrected", async () => {
-    await using folder = new RunFolder(false);
-    await using other = new RunFolder(false);
-    const axes = { drill: ["scheduler-dies", "message-lost"] };
-    const drill = { when: "every", recovery: "30s" };
-    // A secret within the tasks' names must not change what the baseline and the claims see.
-    const test = { env: { PIN: { secret: { file: folder.scratch.file("pin", "mand-") } } } };
-    const crash = ["--only", "drill=scheduler-dies when=after ACCEPT"];
-    const loss = ["--only", "drill=message-lost when=before ACCEPT"];
-    const [report, corrected] = await Promise.all([
-      folder.run(sweepFile({ axes, drill, test, mistake: "launch-before-save" }), ...crash, ...loss),
-      other.run(sweepFile({ axes, drill, test }), ...crash),
-    ]);
-    assert.deepEqual([failuresIn(corrected), corrected.exitCode], [[], 0]);
-    assert.deepEqual(
-      corrected.cells.map((cell) => cell.drill?.claims.at(-1)?.outcome),
-      ["passed"],
-    );
-    assertDiedAfterAccept(messagesOf(corrected, corrected.cells[0]!));
+  needsClusters(4).it(
+    "sweeps a scheduler that saves too late: it survives a lost ACCEPT, but a crash after it only once corrected",
+    async () => {
+      await using folder = new RunFolder(false);
+      await using other = new RunFolder(false);
+      const axes = { drill: ["scheduler-dies", "message-lost"] };
+      const drill = { when: "every", recovery: "30s" };
+      // A secret within the tasks' names must not change what the baseline and the claims see.
+      const test = { env: { PIN: { secret: { file: folder.scratch.file("pin", "mand-") } } } };
+      const crash = ["--only", "drill=scheduler-dies when=after ACCEPT"];
+      const loss = ["--only", "drill=message-lost when=before ACCEPT"];
+      const [report, corrected] = await Promise.all([
+        folder.run(sweepFile({ axes, drill, test, mistake: "launch-before-save" }), ...crash, ...loss),
+        other.run(sweepFile({ axes, drill, test }), ...crash),
+      ]);
+      assert.deepEqual([failuresIn(corrected), corrected.exitCode], [[], 0]);
+      assert.deepEqual(
+        corrected.cells.map((cell) => cell.drill?.claims.at(-1)?.outcome),
+        ["passed"],
+      );
+      assertDiedAfterAccept(messagesOf(corrected, corrected.cells[0]!));
 
-    const [dies, lost] = report.cells;
-    assert.deepEqual(
-      [report.exitCode, dies?.verdict, lost?.verdict],
-      [5, "failed", "passed"],
-      failuresIn(report).join("\n"),
-    );
-    assert.match(
-      dies!.reason,
-      /^"com\[secret:\w+\]1" has 2 running tasks, but 1 without the fault\n[^]*the fault: a crash after ACCEPT for "task-1"/,
-    );
-    assert.match(dies!.reason, /write when: \{ call: ACCEPT, delivery: after \}$/);
-    assertDiedAfterAccept(messagesOf(report, dies!));
+      const [dies, lost] = report.cells;
+      assert.deepEqual(
+        [report.exitCode, dies?.verdict, lost?.verdict],
+        [5, "failed", "passed"],
+        failuresIn(report).join("\n"),
+      );
+      assert.match(
+        dies!.reason,
+        /^"com\[secret:\w+\]1" has 2 running tasks, but 1 without the fault\n[^]*the fault: a crash after ACCEPT for "task-1"/,
+      );
+      assert.match(dies!.reason, /write when: \{ call: ACCEPT, delivery: after \}$/);
+      assertDiedAfterAccept(messagesOf(report, dies!));
 
-    const messages = messagesOf(report, lost!);
-    const first = messages.find(({ type }) => type === "ACCEPT");
-    assert.ok(first !== undefined && !messages.some(({ inReplyTo }) => inReplyTo === first.id));
-    assert.ok(
-      !messages.some(({ kind, body }) => kind === "event" && JSON.stringify(body).includes('"task-1"')),
-    );
-    assert.equal(
-      lost!.drill?.claims.at(-1)?.message,
-      "nothing differs from the baselines: 2 tasks launched, 1 running",
-    );
-  });
+      const messages = messagesOf(report, lost!);
+      const first = messages.find(({ type }) => type === "ACCEPT");
+      assert.ok(first !== undefined && !messages.some(({ inReplyTo }) => inReplyTo === first.id));
+      assert.ok(
+        !messages.some(({ kind, body }) => kind === "event" && JSON.stringify(body).includes('"task-1"')),
+      );
+      assert.equal(
+        lost!.drill?.claims.at(-1)?.message,
+        "nothing differs from the baselines: 2 tasks launched, 1 running",
+      );
+    },
+  );
 
   it("loses a call over TLS, and records it and the one that replaces it", async () => {
     await using folder = new RunFolder(false);
@@ -82,25 +86,28 @@ describe("a drill at a message", function () {
     assert.deepEqual(answers, [undefined, 202]);
   });
 
-  it("fails a sweep in every shard whose baseline fails, with that run's evidence and cluster", async () => {
-    await using folder = new RunFolder(false);
-    const command = ["sh", "-c", "echo cannot open the fixture; exit 1"];
-    const file = matrixFile({ command, cluster, test: { drill: { name: "message-lost", when: "every" } } });
-    const { exitCode, out, run, cells } = await folder.run(file, "--shard", "2/2", "--keep", "on-failure");
-    const [{ name, reason, kept, evidence, cluster: own = "" }] = cells as [CellResult];
-    try {
-      assert.deepEqual([exitCode, cells.length, kept], [5, 1, true]);
-      assert.match(reason, /^the baseline failed: .*cannot open the fixture/);
-      assert.equal(readFileSync(path.join(out, name, "test.log"), "utf8"), "cannot open the fixture\n");
-      assert.ok(
-        evidence.includes(`${name}/story.txt`) && evidence.every((one) => existsSync(path.join(out, one))),
-      );
-      assert.notDeepEqual(await labelled(`mesos-matrix.cluster=${own}`), []);
-    } finally {
-      await cli(["down", own]);
-    }
-    assert.deepEqual(await labelled(`mesos-matrix.run=${run}`), []);
-  });
+  needsClusters(2).it(
+    "fails a sweep in every shard whose baseline fails, with that run's evidence and cluster",
+    async () => {
+      await using folder = new RunFolder(false);
+      const command = ["sh", "-c", "echo cannot open the fixture; exit 1"];
+      const file = matrixFile({ command, cluster, test: { drill: { name: "message-lost", when: "every" } } });
+      const { exitCode, out, run, cells } = await folder.run(file, "--shard", "2/2", "--keep", "on-failure");
+      const [{ name, reason, kept, evidence, cluster: own = "" }] = cells as [CellResult];
+      try {
+        assert.deepEqual([exitCode, cells.length, kept], [5, 1, true]);
+        assert.match(reason, /^the baseline failed: .*cannot open the fixture/);
+        assert.equal(readFileSync(path.join(out, name, "test.log"), "utf8"), "cannot open the fixture\n");
+        assert.ok(
+          evidence.includes(`${name}/story.txt`) && evidence.every((one) => existsSync(path.join(out, one))),
+        );
+        assert.notDeepEqual(await labelled(`mesos-matrix.cluster=${own}`), []);
+      } finally {
+        await cli(["down", own]);
+      }
+      assert.deepEqual(await labelled(`mesos-matrix.run=${run}`), []);
+    },
+  );
 
   it("kills a scheduler that is a process of the test @long", async () => {
     await using folder = new RunFolder();

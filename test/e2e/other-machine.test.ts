@@ -136,7 +136,7 @@ needsLab.describe("a program's cluster on ssh hosts, from a machine that has onl
 });
 
 needsLab.describe(
-  "the CLI's cluster on ssh hosts, from a machine that shares its backend @long",
+  "the CLI's cluster on ssh hosts, from a machine that shares its backend @soak",
   function () {
     this.timeout(900_000);
     inOrder(this);

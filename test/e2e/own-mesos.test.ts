@@ -7,6 +7,7 @@ import { zookeeperImage } from "../../automation/clusters/images/sources/zookeep
 import { finish } from "../lab/run";
 import { composeProgram, withCompose, writeFiles } from "../helpers/compose-project";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { needsClusters } from "../helpers/needs";
 
 const ownVersion = "1.7.3";
 
@@ -70,7 +71,7 @@ const awaitResult = "until grep -s . /tmp/result; do sleep 0.2; done";
 const resultOn = (version: string): string =>
   `TASK_FINISHED on master ${version}, agent ${version}, rack blue, Zookeeper\n`;
 
-describe("a framework's Compose file that starts its own Mesos", function () {
+needsClusters(2).describe("a framework's Compose file that starts its own Mesos", function () {
   this.timeout(900_000);
   let scratch: Scratch;
   const textOf = (name: string): string => readFileSync(path.join(scratch.path, name), "utf8");
@@ -126,13 +127,13 @@ describe("a framework's Compose file that starts its own Mesos", function () {
 
   it("runs it on each cell's Mesos after init", () => assertRunsOn(["1.4.3", "1.11.0"]));
 
-  it("reaches the leader of three masters, and an agent with Docker tasks @long", () =>
+  it("reaches the leader of three masters, and an agent with Docker tasks @soak", () =>
     assertRunsOn(["1.11.0"], {
       "cluster.masters.count": 3,
       "cluster.agents.0.containerizers": "docker,mesos",
     }));
 
-  it("finds the services' names in the nodes' certificates @long", () =>
+  it("finds the services' names in the nodes' certificates @soak", () =>
     assertRunsOn(["1.4.3"], { "cluster.tls": true }));
 
   it("works with both three masters and TLS @long", () =>

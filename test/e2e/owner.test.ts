@@ -153,42 +153,45 @@ class Race implements AsyncDisposable {
 }
 
 describe("random pairs of commands, some of them killed", () => {
-  it("leave a permanent cluster whole, or with a report of what is missing @long", async function () {
-    const permanent = 40;
-    this.timeout(permanent * 180_000);
-    await using race = new Race();
-    const { name, project } = race;
-    const turn = turns([...faults, ...removals, ...updates], ["none", "command", "tree"]);
-    for (const pair of fc.sample(fc.tuple(turn, turn), permanent)) {
-      if (project.inState(() => readRecord(name)) === undefined)
-        assert.equal((await race.cli("up", "one.yaml")).code, 0, race.story);
-      assert.equal(project.inState(() => readRecord(name))?.engine, await selectedEngine());
-      await race.play(pair);
-      assert.equal((await race.cli("gc", name)).code, 0, race.story);
-      if (project.inState(() => readRecord(name)) === undefined) {
-        assert.ok(
-          pair.some(({ command }) => command.startsWith("down")),
-          `it was lost${race.story}`,
-        );
-        assert.deepEqual(await race.leftovers(), [], race.story);
-        continue;
+  for (const [permanent, tag] of [
+    [4, " @long"],
+    [40, " @soak"],
+  ] as const)
+    it(`leave a permanent cluster whole, or with a report of what is missing (${permanent} pairs)${tag}`, async function () {
+      this.timeout(permanent * 180_000);
+      await using race = new Race();
+      const { name, project } = race;
+      const turn = turns([...faults, ...removals, ...updates], ["none", "command", "tree"]);
+      for (const pair of fc.sample(fc.tuple(turn, turn), permanent)) {
+        if (project.inState(() => readRecord(name)) === undefined)
+          assert.equal((await race.cli("up", "one.yaml")).code, 0, race.story);
+        assert.equal(project.inState(() => readRecord(name))?.engine, await selectedEngine());
+        await race.play(pair);
+        assert.equal((await race.cli("gc", name)).code, 0, race.story);
+        if (project.inState(() => readRecord(name)) === undefined) {
+          assert.ok(
+            pair.some(({ command }) => command.startsWith("down")),
+            `it was lost${race.story}`,
+          );
+          assert.deepEqual(await race.leftovers(), [], race.story);
+          continue;
+        }
+        const { code, stdout } = await race.cli("status", name, "--json");
+        const { nodes, missing } = JSON.parse(stdout) as {
+          nodes: { container: string }[];
+          missing: string[];
+        };
+        const running = await docker(["ps", "--filter", "status=running", "--format", "{{.Names}}"]);
+        const isWhole = nodes.every(({ container }) => running.split("\n").includes(container));
+        assert.ok(code === 0 ? isWhole : code === 4 && missing.length > 0, `${stdout}${race.story}`);
       }
-      const { code, stdout } = await race.cli("status", name, "--json");
-      const { nodes, missing } = JSON.parse(stdout) as {
-        nodes: { container: string }[];
-        missing: string[];
-      };
-      const running = await docker(["ps", "--filter", "status=running", "--format", "{{.Names}}"]);
-      const isWhole = nodes.every(({ container }) => running.split("\n").includes(container));
-      assert.ok(code === 0 ? isWhole : code === 4 && missing.length > 0, `${stdout}${race.story}`);
-    }
-    assert.equal((await race.cli("down", name)).code, 0, race.story);
-    assert.deepEqual(await race.leftovers(), [], race.story);
-  });
+      assert.equal((await race.cli("down", name)).code, 0, race.story);
+      assert.deepEqual(await race.leftovers(), [], race.story);
+    });
 
   for (const [temporary, tag] of [
     [2, ""],
-    [12, " @long"],
+    [12, " @soak"],
   ] as const)
     it(`leave nothing of a temporary cluster after gc (${temporary} pairs)${tag}`, async function () {
       this.timeout(temporary * 450_000);

@@ -8,6 +8,7 @@ import { githubLines } from "../helpers/ci-examples";
 import { labelled, root, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { outside } from "../helpers/outside";
+import { needsClusters } from "../helpers/needs";
 
 /** The environment variables that `pulumi` needs when no user is logged in to a backend. */
 const pulumiVariables = Object.fromEntries(
@@ -148,7 +149,7 @@ describe("the npm package installed in an empty project", function () {
     }
   }
 
-  it("runs the TypeScript example that puts two real clusters in one stack", async () => {
+  needsClusters(2).it("runs the TypeScript example that puts two real clusters in one stack", async () => {
     const folder = path.join(project, "two-clusters");
     cpSync(example("library"), folder, { recursive: true });
     let clusters: string[] = [];
@@ -202,7 +203,7 @@ describe("the npm package installed in an empty project", function () {
     return stdout;
   }
 
-  it("runs the example of a scripted matrix", async () => {
+  needsClusters(2).it("runs the example of a scripted matrix", async () => {
     assert.match(await runExample("matrix.mjs"), /mesos=1\.4\.3 +passed[^]*mesos=1\.11\.0 +passed/);
     assert.match(readFileSync(path.join(project, "summary.md"), "utf8"), /2 of 2 cells passed/);
   });

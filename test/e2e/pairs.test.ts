@@ -1,4 +1,4 @@
-// One short configuration of the release suite `pairs`, which also keeps that suite's own code working.
+// One short configuration of the soak suite `pairs`, which also keeps that suite's own code working.
 import { tryConfiguration } from "../helpers/pairs/commands";
 import { configuration } from "../helpers/pairs/features";
 

@@ -8,7 +8,7 @@ import { clusterImages, labReleases as versions } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { eventually } from "../helpers/mesos";
 import { machinesVariable } from "../lab/hosts-program";
-import { needsLab } from "../helpers/needs";
+import { needsClusters, needsLab } from "../helpers/needs";
 import { cli, root, Scratch, start, uniqueName, type Running } from "../helpers/harness";
 
 needsLab.describe("a matrix on hosts from another stack", () => {
@@ -36,7 +36,7 @@ needsLab.describe("a matrix on hosts from another stack", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("runs two cells concurrently on the same hosts, using separate ports", async () => {
+  needsClusters(2).it("runs two cells concurrently on the same hosts, using separate ports", async () => {
     // Make each cell's test wait for the other test to start, so that the run passes only if both run concurrently.
     const meet = path.join(scratch.path, "begun");
     const test = scratch.file(
@@ -84,7 +84,7 @@ test: { command: [node, ${test}], timeout: 5m }
     assert.deepEqual(left, ["", ""]);
   });
 
-  describe("a run that creates its own machines @long", () => {
+  needsClusters(2).describe("a run that creates its own machines @long", () => {
     const machines = path.join(__dirname, "..", "lab", "run-matrix.js");
     let log: string;
     let lastRun = "";

@@ -233,7 +233,7 @@ describe("a small warm cluster", function () {
     assert.match(second.testTail.join(""), /"version":"1\.8\.1"/);
   });
 
-  it('is shared between "run" and "bisect", and can be removed by name @long', async () => {
+  it('is shared between "run" and "bisect", and can be removed by name @soak', async () => {
     const cluster = await warmCluster(project);
     write({ command: ["sh", "-c", '[ "$MESOS_MATRIX_MESOS_VERSION" = 1.8.1 ]'] });
     const range = ["--good", "1.8.1", "--bad", "1.9.0"];
@@ -278,7 +278,7 @@ describe("a small warm cluster", function () {
     await vanishes(project, dirty);
   });
 
-  it("is discarded if the process that was resetting it was killed @long", async () => {
+  it("is discarded if the process that was resetting it was killed @soak", async () => {
     const [first] = await project.run();
     await project.reaches(first.cluster, "resetting");
     process.kill(await project.pid(first.cluster, "holder"), "SIGKILL");

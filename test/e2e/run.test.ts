@@ -19,6 +19,7 @@ import {
   uniqueName,
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters } from "../helpers/needs";
 
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const framework = ["node", "examples/node-framework/main.js"];
@@ -78,7 +79,7 @@ describe("mesos-matrix run", function () {
     }
   });
 
-  it("runs two matrices concurrently without affecting other clusters @long", async () => {
+  needsClusters(3).it("runs two matrices concurrently without affecting other clusters @soak", async () => {
     using scratch = new Scratch();
     const command = ["sh", "-c", `env && exec ${framework.join(" ")}`];
     const cluster = { masters: { flags: patient } };

@@ -84,7 +84,7 @@ describe("startCluster", () => {
     await assert.rejects(cluster.logs(), /has been stopped/);
   });
 
-  it("restarts its only master, and saves evidence in the given folder @long", async () => {
+  it("restarts its only master, and saves evidence in the given folder @soak", async () => {
     using project = new Scratch();
     await using cluster = await startCluster({ ...settings, name: uniqueName("single") });
     await cluster.killNode("leader");

@@ -95,7 +95,7 @@ needsRoot("mount a file system").describe("a warm cluster on a small disk", func
   });
 });
 
-needsLab.describe("a cluster on ssh hosts with its state on a small disk @long", function () {
+needsLab.describe("a cluster on ssh hosts with its state on a small disk @soak", function () {
   this.timeout(900_000);
   inOrder(this);
   const name = uniqueName("small");

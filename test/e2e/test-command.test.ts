@@ -6,6 +6,7 @@ import { docker } from "../../engine/docker";
 import { assertValidJunit } from "../unit/report/junit-schema";
 import { cli, objectsOfRun, processesNamed, root, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters } from "../helpers/needs";
 
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const base = "mesos-matrix/debian:bookworm";
@@ -99,7 +100,7 @@ describe("the test command in a matrix", function () {
     assert.equal(left, "");
   });
 
-  it("is built once for all cells, before any cluster is created @long", async () => {
+  needsClusters(2).it("is built once for all cells, before any cluster is created @long", async () => {
     using scratch = new Scratch();
     const program = path.join(scratch.path, "my-test");
     // This build script fails if its output file already exists, so the build fails on the second run.

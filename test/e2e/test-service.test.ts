@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { eventually } from "../helpers/mesos";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { needsLab } from "../helpers/needs";
+import { needsClusters, needsLab } from "../helpers/needs";
 import { writeFiles } from "../helpers/compose-project";
 import {
   assertPassed,
@@ -28,35 +28,38 @@ const casesOf = ({ report }: Ran): unknown =>
   report.cells.map(({ tests }) => tests?.cases.map(({ name }) => name));
 
 describe("a service as the test", () => {
-  it("gives each cell its exit code, its output and its own JUnit files from a shared folder", async () => {
-    using scratch = new Scratch();
-    writeFiles(scratch.path, { "reports/stale.xml": results("stale", "<failure/>") });
-    const script = `curl -fsS greeter; echo " $WORD $KEY in $MESOS_MATRIX_CELL"; echo kept >"$MESOS_MATRIX_OUT/notes.txt"
+  needsClusters(2).it(
+    "gives each cell its exit code, its output and its own JUnit files from a shared folder",
+    async () => {
+      using scratch = new Scratch();
+      writeFiles(scratch.path, { "reports/stale.xml": results("stale", "<failure/>") });
+      const script = `curl -fsS greeter; echo " $WORD $KEY in $MESOS_MATRIX_CELL"; echo kept >"$MESOS_MATRIX_OUT/notes.txt"
       echo "${results("$MESOS_MATRIX_MESOS_VERSION")}" >/reports/all.xml
       [ "$MESOS_MATRIX_MESOS_VERSION" = 1.11.0 ] || { echo too old >&2; exit 7; }`;
-    const sut = await shellContainer(script, { volumes: ["./reports:/reports:rw"], restart: "always" });
-    const env = { WORD: "$5", KEY: { secret: { env: "KEY" } } };
-    const ran = await runMatrix(
-      scratch,
-      {
-        versions: ["1.11.0", "1.4.3"],
-        cluster: { containers: { greeter: { ...greeter, init: true }, sut } },
-        test: { service, junit: "/reports/*.xml", env },
-      },
-      { env: { KEY: "kq7-not-for-reports" } },
-    );
-    assert.deepEqual(
-      ran.report.cells.map(({ verdict, reason, cause }) => [verdict, reason, cause?.id]),
-      [
-        ["passed", "", undefined],
-        ["failed", "the test ended with exit code 7: too old", "unknown"],
-      ],
-    );
-    assert.deepEqual(casesOf(ran), [["1.11.0"], ["1.4.3"]]);
-    assert.match(fileOf(ran, "test.log"), /^hello \$5 \[secret.*\] in mesos=1\.11\.0\n$/);
-    assert.equal(fileOf(ran, "notes.txt"), "kept\n");
-    assert.ok(!textsBelow(ran.report.out).includes("kq7-"));
-  });
+      const sut = await shellContainer(script, { volumes: ["./reports:/reports:rw"], restart: "always" });
+      const env = { WORD: "$5", KEY: { secret: { env: "KEY" } } };
+      const ran = await runMatrix(
+        scratch,
+        {
+          versions: ["1.11.0", "1.4.3"],
+          cluster: { containers: { greeter: { ...greeter, init: true }, sut } },
+          test: { service, junit: "/reports/*.xml", env },
+        },
+        { env: { KEY: "kq7-not-for-reports" } },
+      );
+      assert.deepEqual(
+        ran.report.cells.map(({ verdict, reason, cause }) => [verdict, reason, cause?.id]),
+        [
+          ["passed", "", undefined],
+          ["failed", "the test ended with exit code 7: too old", "unknown"],
+        ],
+      );
+      assert.deepEqual(casesOf(ran), [["1.11.0"], ["1.4.3"]]);
+      assert.match(fileOf(ran, "test.log"), /^hello \$5 \[secret.*\] in mesos=1\.11\.0\n$/);
+      assert.equal(fileOf(ran, "notes.txt"), "kept\n");
+      assert.ok(!textsBelow(ran.report.out).includes("kq7-"));
+    },
+  );
 
   it("is stopped at its timeout, and starts afresh on a retry @long", async () => {
     using scratch = new Scratch();
@@ -85,7 +88,7 @@ describe("a service as the test", () => {
     );
   });
 
-  it("is removed with its cluster after Ctrl-C @long", async () => {
+  it("is removed with its cluster after Ctrl-C @soak", async () => {
     using scratch = new Scratch();
     const sut = await shellContainer("touch /project/begun; exec sleep 600", {
       init: false,
@@ -101,7 +104,7 @@ describe("a service as the test", () => {
     assert.deepEqual(await clustersIn(path.join(scratch.path, "runs")), []);
   });
 
-  it("runs test.command in a new container each time on a warm cluster with TLS @long", async () => {
+  it("runs test.command in a new container each time on a warm cluster with TLS @soak", async () => {
     using scratch = new Scratch();
     const ask = 'curl -fsS --cacert "$MESOS_MATRIX_CA_FILE" https://${MESOS_MATRIX_MASTER}/health';
     const config = {
@@ -125,7 +128,7 @@ describe("a service as the test", () => {
   });
 
   for (const how of ["in place", "that replaces the nodes"])
-    it(`keeps running through an upgrade ${how}, and learns of its end @long`, async () => {
+    it(`keeps running through an upgrade ${how}, and learns of its end @soak`, async () => {
       using scratch = new Scratch();
       const script = `MASTER=$MESOS_MATRIX_MASTER; ${subscribe} & ${awaitSubscription}; ${awaitFile("upgraded")}`;
       const to = how === "in place" ? "1.11.0" : await vendorMesos("1.11.0");
@@ -134,7 +137,7 @@ describe("a service as the test", () => {
       assertPassed(await runMatrix(scratch, { versions: ["1.8.1"], cluster, test }));
     });
 
-  it("learns of a drill and its end @long", async () => {
+  needsClusters(2).it("learns of a drill and its end @soak", async () => {
     using scratch = new Scratch();
     const sut = await shellContainer(`${askMaster}; echo "$MESOS_MATRIX_DRILL"; ${awaitFile("drilled")}`);
     const test = {
@@ -149,7 +152,7 @@ describe("a service as the test", () => {
   });
 
   needsLab.it(
-    "runs on an ssh host, where only its own requests count and another master is found too @long",
+    "runs on an ssh host, where only its own requests count and another master is found too @soak",
     async () => {
       using scratch = new Scratch();
       await using lab = await Lab.start([{ images: await clusterImages() }]);

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { cli, clustersIn, objectsOfRun, patient, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters } from "../helpers/needs";
 
 /** Subscribes, and disconnects at once. Without a failover timeout, Mesos then removes the framework. */
 const framework = `
@@ -23,7 +24,7 @@ esac`;
 describe("a strict run in which the test starts its framework in only one cell", function () {
   this.timeout(600_000);
 
-  it("fails the others, and says which of them it could not observe", async () => {
+  needsClusters(2).it("fails the others, and says which of them it could not observe", async () => {
     using scratch = new Scratch();
     scratch.file("framework.mjs", framework);
     const cluster = {

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type { RunReport, Verdict } from "../../automation/report/run-report";
 import { assertValidJunit } from "../unit/report/junit-schema";
 import { cli, objectsOfRun, Scratch } from "../helpers/harness";
+import { needsClusters } from "../helpers/needs";
 
 /**
  * The master versions to test. All of them are compatible with the agents' version, so the matrix adds an
@@ -28,7 +29,7 @@ function matrix(script: string): string {
   });
 }
 
-describe("a matrix run with passing, failing, flaky and incompatible cells", function () {
+needsClusters(2).describe("a matrix run with passing, failing, flaky and incompatible cells", function () {
   // The timeout is generous because the machine may be busy.
   this.timeout(600_000);
   let scratch: Scratch;

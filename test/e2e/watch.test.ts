@@ -7,6 +7,7 @@ import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";
 import { patient, type Running } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters } from "../helpers/needs";
 
 const settings = { test: { framework: false }, cluster: { masters: { flags: patient } } };
 
@@ -24,7 +25,7 @@ const summary = ({ cells }: RunReport): string[] =>
 
 describe("run --watch", function () {
   this.timeout(900_000);
-  it("tests every save of a session on warm clusters, and rests otherwise", async () => {
+  needsClusters(2).it("tests every save of a session on warm clusters, and rests otherwise", async () => {
     await using project = new Project();
     const { scratch } = project;
     // Save by renaming, so that a stall between truncating and writing a file cannot cause an extra round.

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { OwnEngine } from "../lab/own-engine";
-import { needsRoot } from "../helpers/needs";
+import { needsClusters, needsRoot } from "../helpers/needs";
 import { cli, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
@@ -112,34 +112,37 @@ describe("mesos-matrix in a corporate environment", function () {
     });
   });
 
-  it("lets a test container reach the cluster directly even if Docker is configured with a proxy @long", async () => {
-    using scratch = new Scratch();
-    // Give the docker client a proxy address at which nothing listens, so that any proxied request from the
-    // test container fails.
-    const proxies = { default: { httpProxy: "http://127.0.0.1:9", noProxy: ".corp" } };
-    scratch.file("config.json", JSON.stringify({ proxies }));
-    const script = `
+  needsClusters(2).it(
+    "lets a test container reach the cluster directly even if Docker is configured with a proxy @long",
+    async () => {
+      using scratch = new Scratch();
+      // Give the docker client a proxy address at which nothing listens, so that any proxied request from the
+      // test container fails.
+      const proxies = { default: { httpProxy: "http://127.0.0.1:9", noProxy: ".corp" } };
+      scratch.file("config.json", JSON.stringify({ proxies }));
+      const script = `
 import os, urllib.request
 print(os.environ["http_proxy"], os.environ["no_proxy"].split(",")[0], os.environ["MESOS_MATRIX_MASTER"])
 urllib.request.urlopen("http://" + os.environ["MESOS_MATRIX_MASTER"] + "/version")`;
-    const matrix = matrixFile({
-      versions: ["1.8.1", "1.11.0"],
-      command: ["python3", "-c", script],
-      cluster: { target: { kind: "local", subnet: "10.98.16.0/20" } },
-      test: { image: (await apacheImage("1.11.0", quietOptions)).reference },
-    });
-    const out = path.join(scratch.path, "runs");
-    const { code, stderr } = await cli(
-      ["run", scratch.file("matrix.yaml", matrix), "--out", out, "--concurrency", "2"],
-      { env: { DOCKER_CONFIG: scratch.path }, cwd: scratch.path },
-    );
-    assert.equal(code, 0, stderr);
-    assert.match(stderr, /target\.subnet has room for only 1 of the cells at a time/);
-    const logs = readdirSync(out, { recursive: true, encoding: "utf8" })
-      .filter((file) => file.endsWith("test.log"))
-      .map((file) => readFileSync(path.join(out, file), "utf8"));
-    assert.deepEqual(new Set(logs), new Set(["http://127.0.0.1:9 .corp 10.98.16.21:5050\n"]));
-  });
+      const matrix = matrixFile({
+        versions: ["1.8.1", "1.11.0"],
+        command: ["python3", "-c", script],
+        cluster: { target: { kind: "local", subnet: "10.98.16.0/20" } },
+        test: { image: (await apacheImage("1.11.0", quietOptions)).reference },
+      });
+      const out = path.join(scratch.path, "runs");
+      const { code, stderr } = await cli(
+        ["run", scratch.file("matrix.yaml", matrix), "--out", out, "--concurrency", "2"],
+        { env: { DOCKER_CONFIG: scratch.path }, cwd: scratch.path },
+      );
+      assert.equal(code, 0, stderr);
+      assert.match(stderr, /target\.subnet has room for only 1 of the cells at a time/);
+      const logs = readdirSync(out, { recursive: true, encoding: "utf8" })
+        .filter((file) => file.endsWith("test.log"))
+        .map((file) => readFileSync(path.join(out, file), "utf8"));
+      assert.deepEqual(new Set(logs), new Set(["http://127.0.0.1:9 .corp 10.98.16.21:5050\n"]));
+    },
+  );
 
   needsRoot("start an engine with routes of its own").it(
     "names the container that failed, even if Docker's logging is disabled @long",

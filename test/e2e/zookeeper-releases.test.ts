@@ -39,7 +39,7 @@ describe("ZooKeeper from Apache's jars", function () {
 
   for (const release of builtZookeepers().filter((one) => !one.startsWith("3.4."))) {
     const line = release.replace(/\.\d+$/, "");
-    it(`runs ${line} as ${release}, grows to three servers, and carries a task${line === "3.5" ? "" : " @long"}`, async () => {
+    it(`runs ${line} as ${release}, grows to three servers, and carries a task${line === "3.5" ? "" : " @soak"}`, async () => {
       await using cluster = new AgentCluster();
       const firstStart = (): Promise<string> =>
         docker(["inspect", "--format", "{{.State.StartedAt}}", `${cluster.name}-zookeeper-1`]);

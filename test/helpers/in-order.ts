@@ -2,7 +2,7 @@ import type { Suite, Test } from "mocha";
 
 /**
  * Declares that each test of a suite builds on the ones before it. If `--grep` leaves some of those out, they run
- * first, so that every test also passes alone. No test may depend on one that is tagged as long.
+ * first, so that every test also passes alone. No test may depend on one that is tagged for a later tier.
  */
 export function inOrder(suite: Suite): void {
   const done = new Set<Test>();
@@ -11,7 +11,7 @@ export function inOrder(suite: Suite): void {
     const earlier =
       current.parent === suite ? suite.tests.slice(0, suite.tests.indexOf(current)) : suite.tests;
     const missing = earlier.filter(
-      (test) => !done.has(test) && !test.pending && !test.title.endsWith("@long"),
+      (test) => !done.has(test) && !test.pending && !/@(long|soak)$/.test(test.title),
     );
     this.timeout(suite.timeout() * (missing.length + 1));
     for (const test of missing) {

@@ -1,29 +1,74 @@
+// What a test needs from the machine. If that is missing, the test is skipped and the run's summary lists it.
+import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import * as path from "node:path";
 import type { AsyncFunc, Func, Suite, Test } from "mocha";
+import { packageRoot } from "../../automation/system/paths";
 
-export const isRoot = process.platform === "linux" && process.getuid?.() === 0;
+const { waitForClusters } = createRequire(__filename)(
+  path.join(packageRoot, "packages/toolchain/test-clusters.js"),
+) as {
+  waitForClusters: AsyncFunc;
+};
 
-interface Declarations {
-  describe(title: string, body: (this: Suite) => void): Suite;
-  it(title: string, body: Func | AsyncFunc): Test;
+const isLinux = process.platform === "linux";
+export const isRoot = isLinux && process.getuid?.() === 0;
+
+/** Versions of `describe` and `it`. A test that is skipped in any other way counts as failed. */
+class Needs {
+  constructor(
+    private readonly missing?: string,
+    private readonly clusters?: number,
+  ) {}
+
+  and(other: Needs): Needs {
+    return new Needs(this.missing ?? other.missing, this.clusters ?? other.clusters);
+  }
+
+  describe(title: string, body: (this: Suite) => void): Suite {
+    if (this.missing !== undefined) return describe.skip(this.withReason(title), body) as Suite;
+    const { clusters } = this;
+    return describe(title, function () {
+      Object.assign(this, { clusters });
+      // The suite's own hooks may start its clusters.
+      if (clusters !== undefined) before(waitForClusters);
+      body.call(this);
+    });
+  }
+
+  it(title: string, body: Func | AsyncFunc): Test {
+    if (this.missing !== undefined) return it.skip(this.withReason(title), body);
+    return Object.assign(it(title, body), { clusters: this.clusters });
+  }
+
+  /** The title is what every reporter shows, and what Mocha's parallel workers pass on. */
+  private withReason(title: string): string {
+    return `${title} [needs ${this.missing}]`;
+  }
 }
 
-/**
- * Returns `describe` and `it` functions for tests that only root on Linux can run. For other users neither
- * the tests nor their hooks run, and the test runner counts them as skipped. A test that is skipped in any
- * other way counts as failed.
- * @param reason the text that follows "needs root to" in the skip message
- */
-export function needsRoot(reason: string): Declarations {
-  // Look up Mocha's globals at call time, because Mocha redefines them for each file and has not yet defined
-  // them during global setup.
-  if (isRoot)
-    return { describe: (title, body) => describe(title, body), it: (title, body) => it(title, body) };
-  const skipReason = `needs root to ${reason}`;
-  return {
-    describe: (title, body) => Object.assign(describe.skip(title, body) as Suite, { skipReason }),
-    it: (title, body) => Object.assign(it.skip(title, body), { skipReason }),
-  };
-}
+const needs = (what: string, isPresent: boolean): Needs => new Needs(isPresent ? undefined : what);
 
-/** Versions of `describe` and `it` for tests that start emulated hosts (test/lab) and therefore need root. */
+export const needsNothing = new Needs();
+
+export const needsLinux = needs("Linux", isLinux);
+
+/** @param reason the text that follows "needs root to" in the skip message */
+export const needsRoot = (reason: string): Needs => needs(`root to ${reason}`, isRoot);
+
+/** For tests that start emulated hosts (test/lab). */
 export const needsLab = needsRoot("start the lab's machines");
+
+/** Mesos' Linux launcher needs the freezer hierarchy. The lab's hosts share this machine's kernel. */
+export const needsCgroupV1 = needs("cgroup v1", existsSync("/sys/fs/cgroup/freezer/tasks"));
+
+export function needsProgram(name: string): Needs {
+  const folders = (process.env.PATH ?? "").split(path.delimiter);
+  return needs(
+    name,
+    folders.some((folder) => existsSync(path.join(folder, name))),
+  );
+}
+
+/** For tests with several clusters at once, which wait until the run has room for them. `Infinity` runs alone. */
+export const needsClusters = (count: number): Needs => new Needs(undefined, count);

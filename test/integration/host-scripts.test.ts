@@ -6,7 +6,7 @@ import type { HostNeeds } from "../../plan/hosts/needs";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { closedPorts, listeners, openPorts } from "../lab/ports";
-import { needsLab } from "../helpers/needs";
+import { needsCgroupV1, needsLab } from "../helpers/needs";
 import { eventually } from "../helpers/mesos";
 
 const needs: HostNeeds = { cgroupV1: false, engineBelow: undefined };
@@ -179,7 +179,7 @@ needsLab.describe("host preparation", () => {
     assert.match(broken.stderr, /NoSuchOption[^]*^h3: sshd does not take its configuration any more/m);
   });
 
-  it("blocks logins until the host has rebooted with cgroup v1 enabled", async () => {
+  needsCgroupV1.it("blocks logins until the host has rebooted with cgroup v1 enabled", async () => {
     const host = lab.host(user);
     // Simulate a kernel that booted with only cgroup v2. A lab host has no boot loader, and always boots with
     // cgroup v1.

@@ -34,7 +34,7 @@ describe("the state of one of the CLI's stacks", () => {
 describe("a stack that an earlier installation created", () => {
   const targets = { Node: process.execPath, package: root };
   for (const moved of ["Node", "package"] as const) {
-    it(`runs its delete commands although that installation's ${moved} is gone${moved === "Node" ? " @long" : ""}`, async () => {
+    it(`runs its delete commands although that installation's ${moved} is gone${moved === "Node" ? " @soak" : ""}`, async () => {
       using scratch = new Scratch();
       const link = path.join(scratch.path, "earlier");
       symlinkSync(targets[moved], link);

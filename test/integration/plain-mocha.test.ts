@@ -33,11 +33,17 @@ describe("npx mocha", () => {
     assert.equal(existsSync(sandbox), false);
   });
 
+  it("refuses to run unit tests in a process that sees Docker", () => {
+    const { status, stderr } = mocha("--dry-run", "test/unit/docs", "test/e2e/run.test.ts");
+    assert.match(stderr, /pass these paths to npm test/);
+    assert.equal(status, 2);
+  });
+
   it("finds the tests that need no Docker if it gets no path", () => {
     const { status, stdout, stderr } = mocha("--dry-run", "--reporter", "json");
     assert.equal(status, 0, stderr);
     const { tests } = JSON.parse(stdout) as { tests: { file: string }[] };
     const folders = new Set(tests.map(({ file }) => /^.*?test\/\w+/.exec(path.relative(root, file))?.[0]));
-    assert.deepEqual([...folders], ["test/unit", "test/unit/resources", "packages/simulator/test/unit"]);
+    assert.deepEqual([...folders], ["test/unit", "packages/simulator/test/unit"]);
   });
 });

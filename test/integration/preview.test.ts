@@ -165,7 +165,7 @@ describeComparison("preview compared with pulumi preview for a small cluster", s
   "replaces agents when two groups swap places",
 ]);
 describeComparison(
-  "preview compared with pulumi preview for a cluster with three masters @long",
+  "preview compared with pulumi preview for a cluster with three masters @soak",
   large,
   largeScenes,
 );

@@ -8,7 +8,7 @@ import { eventually } from "../helpers/mesos";
 
 describe("the test runner", () => {
   it("is not kept alive by a file whose tests --grep leaves out", async () => {
-    const files = globSync("test/{quick,e2e,integration}/*.test.ts", { cwd: root }).map(
+    const files = globSync("test/{e2e,integration,release}/**/*.test.ts", { cwd: root }).map(
       (file) => `dist/${file.replace(/ts$/, "js")}`,
     );
     const mocha = ["node_modules/.bin/node", "node_modules/mocha/bin/mocha.js", "--grep", "^$"];
@@ -18,7 +18,7 @@ describe("the test runner", () => {
   });
 
   for (const [signal, title, tag] of [
-    ["SIGINT", "runs the quickstart matrix", " @long"],
+    ["SIGINT", "runs the quickstart matrix", " @soak"],
     ["SIGTERM", "starts a cluster without a config file", ""],
   ] as const) {
     it(`stops its tests and removes only their clusters on ${signal}${tag}`, async () => {

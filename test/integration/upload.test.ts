@@ -27,8 +27,8 @@ const layerBytes = 2e6;
 
 for (const [source, target, tag] of [
   ["classic", "classic", ""],
-  ["classic", "containerd", " @long"],
-  ["containerd", "classic", " @long"],
+  ["classic", "containerd", " @soak"],
+  ["containerd", "classic", " @soak"],
   ["containerd", "containerd", " @long"],
 ] as const) {
   needsLab.describe(`uploads from the ${source} image store to the ${target} one${tag}`, () => {

@@ -67,7 +67,7 @@ export function startWithClone(release: Release): Promise<CurrentMachine> {
 
 /**
  * Copies the Mesos and ZooKeeper images to the lab machine, because they take minutes to build.
- * `npm run test:release current` builds them on the lab machine instead.
+ * `npm run test:soak current` builds them on the lab machine instead.
  */
 export async function loadSlowImages(machine: CurrentMachine, version: string): Promise<void> {
   const [mesos, zookeeper] = await Promise.all([

@@ -4,11 +4,12 @@ import type { RunReport } from "../../../automation/report/run-report";
 import { cli, objectsOfRun, Scratch, start } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { withImages } from "../../helpers/with-images";
+import { needsClusters } from "../../helpers/needs";
 
 describe("mesos-matrix run", () => {
   withImages();
 
-  it("runs the quickstart matrix successfully on real Mesos", async () => {
+  needsClusters(3).it("runs the quickstart matrix successfully on real Mesos", async () => {
     using scratch = new Scratch();
     const out = ["--out", `${scratch.path}/runs`];
     const { code, stdout, stderr } = await cli(["run", "examples/quickstart.yaml", ...out]);

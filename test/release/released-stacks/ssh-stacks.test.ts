@@ -12,8 +12,11 @@ import { succeeds, Workstation } from "../../lab/workstation";
 import { needsLab } from "../../helpers/needs";
 import { checkOut, withOwnState } from "./released-tree";
 
-for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20", "459712c7"]) {
-  needsLab.describe(`a stack on an ssh host that ${release} created`, function () {
+const releases = ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20", "459712c7", "ce47dd5c"];
+
+for (const release of releases) {
+  const tag = [releases[0], releases.at(-1)].includes(release) ? "" : " @soak";
+  needsLab.describe(`a stack on an ssh host that ${release} created${tag}`, function () {
     this.timeout(1_200_000);
     const name = uniqueName("ssh-old");
     let scratch: Scratch;
@@ -88,7 +91,8 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20",
         [],
       );
       // The scripts of earlier releases were remote commands, and run once more as local ones.
-      const updated = release === "459712c7" ? ["apply"] : ["prepare", "apply"];
+      const updated =
+        releases.indexOf(release) >= releases.indexOf("459712c7") ? ["apply"] : ["prepare", "apply"];
       assert.deepEqual(actions().split("\n").filter(Boolean), updated);
       await assertRemoved();
       assert.deepEqual(actions().split("\n").filter(Boolean), [...updated, "remove", "undo"]);

@@ -8,7 +8,7 @@ import { ownerOf, typeAndName } from "../../../plan/logical-names";
 import { labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
-import { needsLab } from "../../helpers/needs";
+import { needsClusters, needsLab } from "../../helpers/needs";
 import { checkOut, withOwnState } from "./released-tree";
 
 const release = "24683eb";
@@ -93,18 +93,20 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
     assert.deepEqual(await growWithCli({ mesos: { version: "1.11.0", image: "apache" }, target }, {}), []);
   });
 
-  it("keeps the existing cluster when a new cluster is declared earlier in the program", async () => {
-    const name = uniqueName("components-old");
-    const folder = path.join(scratch.path, "program");
-    mkdirSync(folder);
-    writeFileSync(
-      path.join(folder, "Pulumi.yaml"),
-      "name: foreign\nruntime: { name: nodejs, options: { typescript: false } }\n",
-    );
-    const program = (tree: string, first: string): void =>
+  needsClusters(2).it(
+    "keeps the existing cluster when a new cluster is declared earlier in the program",
+    async () => {
+      const name = uniqueName("components-old");
+      const folder = path.join(scratch.path, "program");
+      mkdirSync(folder);
       writeFileSync(
-        path.join(folder, "index.js"),
-        `const { MesosCluster, clusterSpec, prepareCluster } = require(${JSON.stringify(path.join(tree, "dist/automation/library/program.js"))});
+        path.join(folder, "Pulumi.yaml"),
+        "name: foreign\nruntime: { name: nodejs, options: { typescript: false } }\n",
+      );
+      const program = (tree: string, first: string): void =>
+        writeFileSync(
+          path.join(folder, "index.js"),
+          `const { MesosCluster, clusterSpec, prepareCluster } = require(${JSON.stringify(path.join(tree, "dist/automation/library/program.js"))});
         const docker = require("@pulumi/docker");
         const settings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
         module.exports = async () => {
@@ -112,27 +114,28 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
           const providers = [new docker.Provider("mine")];
           new MesosCluster("mesos", await prepareCluster(clusterSpec(settings, "${name}")), { providers });
         };`,
-      );
-    const pulumi = (tree: string, ...args: string[]): Promise<string> => {
-      execFileSync("ln", ["-sfn", path.join(tree, "node_modules"), path.join(folder, "node_modules")]);
-      return run(tree, ["pulumi", ...args, "--stack", name], folder);
-    };
-    await run(old, ["mesos-matrix", "versions"]);
-    await pulumi(old, "stack", "init");
-    try {
-      program(old, "");
-      await pulumi(old, "up", "--yes", "--skip-preview");
-      const before = await resources(name, folder);
-      program(
-        root,
-        `await new Promise((done) => new MesosCluster("new", { ...settings, name: "${name}-2" }).zookeeper.apply(done));`,
-      );
-      const output = await pulumi(root, "up", "--yes");
-      assert.doesNotMatch(output, /\b(?:to replace|to delete|replaced|deleted)\b/);
-      assert.deepEqual(lost(before, await resources(name, folder)), []);
-      assert.equal((await labelled(`mesos-matrix.cluster=${name}-2`)).length, 7);
-    } finally {
-      await pulumi(root, "destroy", "--yes", "--skip-preview", "--remove");
-    }
-  });
+        );
+      const pulumi = (tree: string, ...args: string[]): Promise<string> => {
+        execFileSync("ln", ["-sfn", path.join(tree, "node_modules"), path.join(folder, "node_modules")]);
+        return run(tree, ["pulumi", ...args, "--stack", name], folder);
+      };
+      await run(old, ["mesos-matrix", "versions"]);
+      await pulumi(old, "stack", "init");
+      try {
+        program(old, "");
+        await pulumi(old, "up", "--yes", "--skip-preview");
+        const before = await resources(name, folder);
+        program(
+          root,
+          `await new Promise((done) => new MesosCluster("new", { ...settings, name: "${name}-2" }).zookeeper.apply(done));`,
+        );
+        const output = await pulumi(root, "up", "--yes");
+        assert.doesNotMatch(output, /\b(?:to replace|to delete|replaced|deleted)\b/);
+        assert.deepEqual(lost(before, await resources(name, folder)), []);
+        assert.equal((await labelled(`mesos-matrix.cluster=${name}-2`)).length, 7);
+      } finally {
+        await pulumi(root, "destroy", "--yes", "--skip-preview", "--remove");
+      }
+    },
+  );
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { SampleProject } from "../../helpers/build-tools/sample-project";
+import { needsClusters } from "../../helpers/needs";
 
 const goTest = `//go:build integration
 
@@ -19,7 +20,7 @@ func TestState(t *testing.T) {
 }
 `;
 
-describe("the file that init writes for a compiled language", function () {
+needsClusters(2).describe("the file that init writes for a compiled language", function () {
   this.timeout(1_200_000);
 
   it("runs a tagged Go test in a workspace's second module, despite the test cache", async () => {

@@ -7,6 +7,7 @@ import {
   javaTest,
   junit4,
 } from "../../helpers/build-tools/samples";
+import { needsClusters } from "../../helpers/needs";
 
 const pom = (name: string, body: string): string =>
   `<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion><artifactId>${name}</artifactId>${body}</project>`;
@@ -21,7 +22,7 @@ function assertCases({ passed, failed }: Awaited<ReturnType<SampleProject["initA
   assert.deepEqual(casesOf(failed), ["known: passed", "state: failed"]);
 }
 
-describe("the file that init writes for a JVM project", function () {
+needsClusters(2).describe("the file that init writes for a JVM project", function () {
   this.timeout(1_800_000);
 
   it("runs a Gradle 8 test suite in Kotlin DSL, with JaCoCo, through the wrapper", async () => {

@@ -1,7 +1,8 @@
 import { SampleProject } from "../../helpers/build-tools/sample-project";
 import { pythonTest } from "../../helpers/build-tools/samples";
+import { needsClusters } from "../../helpers/needs";
 
-describe("the file that init writes for make", function () {
+needsClusters(2).describe("the file that init writes for make", function () {
   this.timeout(1_200_000);
 
   it("runs a target that is not phony and has a folder of its name", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { casesOf, SampleProject } from "../../helpers/build-tools/sample-project";
+import { needsClusters } from "../../helpers/needs";
 
 /** @param imports the line that defines `it`, if the runner does not */
 const testFile = (imports = ""): string => `${imports}
@@ -26,7 +27,7 @@ const runners: readonly (readonly [script: string, devDependencies: Record<strin
 
 const install = ["install", "--no-audit", "--no-fund"];
 
-describe("the file that init writes for npm", function () {
+needsClusters(2).describe("the file that init writes for npm", function () {
   this.timeout(1_200_000);
 
   for (const [test, devDependencies] of runners) {

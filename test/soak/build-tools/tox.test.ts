@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { casesOf, SampleProject } from "../../helpers/build-tools/sample-project";
 import { pythonTest } from "../../helpers/build-tools/samples";
+import { needsClusters } from "../../helpers/needs";
 
 const files = {
   "tox.ini": `[tox]
@@ -21,7 +22,7 @@ commands = pytest tests/test_state.py
   "tests/test_state.py": pythonTest,
 };
 
-describe("the file that init writes for tox", function () {
+needsClusters(2).describe("the file that init writes for tox", function () {
   this.timeout(1_200_000);
 
   for (const tool of ["tox3", "tox4"]) {

@@ -1,4 +1,4 @@
-// `npm run test:release -- current [-- PART ...]` clones HEAD onto an emulated host with the newest Docker. It then runs
+// `npm run test:soak -- current [-- PART ...]` clones HEAD onto an emulated host with the newest Docker. It then runs
 // the project's commands there as a non-root user with a clean environment.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -21,7 +21,7 @@ const parts: Readonly<Record<string, Part>> = {
     expected: [/^3 of 3 cells passed/m, /3 of 3 cells ran a real Mesos/],
   },
   releases: {
-    script: `npm run test:release -- releases -- ${releases.map((release) => `--only mesos=${release}`).join(" ")} 2>&1`,
+    script: `npm run test:soak -- releases -- ${releases.map((release) => `--only mesos=${release}`).join(" ")} 2>&1`,
     expected: releases.map((release) => new RegExp(`^\\| ${release} \\|( ✓ \\|)+$`, "m")),
   },
   images: { script: "npm run test:release images", expected: [] },

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
 # Frameworks that each depend on one real difference between two releases. Run them with
-# `npm run test:release differences`; main.js says what each summary must name.
+# `npm run test:soak differences`; main.js says what each summary must name.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: differences

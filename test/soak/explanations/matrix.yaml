@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# One failing test at a time, which the variable SCENARIO names. Run them with `npm run test:release explanations`;
+# One failing test at a time, which the variable SCENARIO names. Run them with `npm run test:soak explanations`;
 # scenarios.js has the true cause of each.
 apiVersion: mesos-matrix/v1
 kind: Matrix

@@ -8,7 +8,7 @@ const os = require("node:os");
 const path = require("node:path");
 const { root, nodeBinary } = require("../../../launch/layout");
 const { run, must } = require("../../../launch/run");
-const { countsIn, total } = require("../../../packages/toolchain/test-counts");
+const { countsIn } = require("../../../packages/toolchain/test-counts");
 
 /** @typedef {{what: string, file: string, text: string, fault: string, noticedBy: string, grep?: string}} Fault */
 /** @typedef {{code: string} | {problem: string}} Compiled the faulty contents of `runnable(fault)`, if it compiles */
@@ -144,22 +144,13 @@ function overwrite(file, text) {
 async function test(copy, faults, env = {}) {
   const files = [...new Set(faults.map(({ noticedBy }) => noticedBy))];
   const grep = faults[0]?.grep;
-  const filters = ["--file", `^(${files.join("|")})$`, ...(grep === undefined ? [] : ["--grep", grep])];
-  // Only the commands that CI runs may catch a fault.
-  const commands = new Set(
-    files.map((file) => (/^test\/(unit|components|quick)\//.test(file) ? "test" : "test:full")),
-  );
-  const counts = [];
-  let stderr = "";
-  for (const command of commands) {
-    const argv = [nodeBinary(), "packages/toolchain/test.js", command, ...filters];
-    const ended = await run(argv, { cwd: copy, env, timeout: 1800 });
-    counts.push(countsIn(ended.stdout, ended.code === 0));
-    stderr += ended.stderr;
-  }
+  const argv = [nodeBinary(), "packages/toolchain/test.js", "test", ...files];
+  // Only the tests that CI runs may catch a fault.
+  const filter = grep === undefined ? [] : ["--grep", `^(?!.* @(long|soak)).*(${grep})`];
+  const { code, stdout, stderr } = await run([...argv, ...filter], { cwd: copy, env, timeout: 1800 });
   // The summary has a line for each suite, and for the runner's own steps, whose failures catch no fault.
   const failedTests = /^ {2}(?!types|set-up|clean-up)[\w-]+: \d+ passed, [1-9]\d* failed/m.test(stderr);
-  return { failedTests, ...total(counts), stderr };
+  return { failedTests, ...countsIn(stdout, code === 0), stderr };
 }
 
 main().then((code) => (process.exitCode = code));

@@ -1,4 +1,4 @@
-// Run these tests with `npm run test:release gcp-boot`.
+// Run these tests with `npm run test:soak gcp-boot`.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";

@@ -38,7 +38,7 @@ export function rigFolder(): string {
   const { GCP_RIG_FOLDER: folder } = process.env;
   const devices = Object.keys(networkInterfaces()).filter((name) => !/^(?:lo|vpc\d+)$/.test(name));
   const isolated = devices.length === 0 && run("ip", "route", "show", "default") === "";
-  assert.ok(folder !== undefined && isolated, "these tests run only through npm run test:release gcp");
+  assert.ok(folder !== undefined && isolated, "these tests run only through npm run test:soak gcp");
   for (const address of Object.values(addresses)) run("ip", "addr", "replace", `${address}/32`, "dev", "lo");
   return folder;
 }

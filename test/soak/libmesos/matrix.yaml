@@ -1,4 +1,4 @@
-# Tests every native method in the Mesos jar with each release's driver. Run it with: npm run test:release libmesos
+# Tests every native method in the Mesos jar with each release's driver. Run it with: npm run test:soak libmesos
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: libmesos

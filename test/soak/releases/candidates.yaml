@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
 # Tests every release candidate that has the same commit as a release available from `image: apache`. Run it
-# with `npm run test:release candidates`.
+# with `npm run test:soak candidates`.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: candidates

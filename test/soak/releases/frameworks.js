@@ -1,5 +1,5 @@
 // @ts-check
-// The release suites that run the frameworks of examples/frameworks. Each prints a table of verdicts, and checks it
+// The soak suites that run the frameworks of examples/frameworks. Each prints a table of verdicts, and checks it
 // against what docs/frameworks.md says.
 // Usage: node test/soak/releases/frameworks.js SUITE [--only CELLS] [--concurrency N] [--out DIR] [FRAMEWORK ...]
 // The suite frameworks-twice also takes --mesos VERSION.

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
 # Tests every release available from `image: apache` on a cluster of the usual size. Run it with
-# `npm run test:release releases`.
+# `npm run test:soak releases`.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: releases

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# Runs the sample framework with TLS and authentication on every release. `npm run test:release secured` runs it.
+# Runs the sample framework with TLS and authentication on every release. `npm run test:soak secured` runs it.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: secured

@@ -9,10 +9,11 @@ import {
   RunFolder,
 } from "../../helpers/sweep-example";
 import { keepFailedRuns } from "./kept-runs";
+import { needsClusters } from "../../helpers/needs";
 
 const runs = 20;
 
-describe("scheduler-dies after an ACCEPT", function () {
+needsClusters(Infinity).describe("scheduler-dies after an ACCEPT", function () {
   this.timeout(3_600_000);
   const out = keepFailedRuns(this);
 

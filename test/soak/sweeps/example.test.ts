@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { patient } from "../../helpers/harness";
 import { assertWholeSweepPassed, sweepFile, RunFolder } from "../../helpers/sweep-example";
 import { keepFailedRuns } from "./kept-runs";
+import { needsClusters } from "../../helpers/needs";
 
 const every = { when: "every", recovery: "45s" };
 const threeMasters = { masters: { count: 3, flags: { agent_ping_timeout: patient.agent_ping_timeout } } };
@@ -9,7 +10,7 @@ const secured = { tls: true, authentication: true };
 /** Other files run beside this one. With twelve cells at once on two cores, a task took 26 seconds to start. */
 const several = ["--concurrency", "2"];
 
-describe("the example scheduler", function () {
+needsClusters(2).describe("the example scheduler", function () {
   this.timeout(7_200_000);
   const out = keepFailedRuns(this);
 

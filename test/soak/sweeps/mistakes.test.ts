@@ -3,13 +3,14 @@ import { clusterDrills } from "../../../config/drills/drill-spec";
 import { patient } from "../../helpers/harness";
 import { failuresIn, sweepFile, RunFolder } from "../../helpers/sweep-example";
 import { keepFailedRuns } from "./kept-runs";
+import { needsClusters } from "../../helpers/needs";
 
 const every = { when: "every", recovery: "45s" };
 const secured = { tls: true, authentication: true };
 /** Other files run beside this one. With twelve cells at once on two cores, a task took 26 seconds to start. */
 const several = ["--concurrency", "2"];
 
-describe("the example scheduler", function () {
+needsClusters(2).describe("the example scheduler", function () {
   this.timeout(7_200_000);
   const out = keepFailedRuns(this);
 

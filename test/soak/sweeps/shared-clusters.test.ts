@@ -11,6 +11,7 @@ import { failuresIn } from "../../helpers/sweep-example";
 import { until } from "../../helpers/until";
 import { fullCluster, messyTest, Project } from "../../helpers/warm-project";
 import { keepFailedRuns } from "./kept-runs";
+import { needsClusters } from "../../helpers/needs";
 
 const framework = `node "${path.join(root, "examples/node-framework/main.js")}" 1`;
 const oneStep = ["--only", "when=before ACCEPT"];
@@ -62,7 +63,7 @@ async function reportOf({ ended }: Running): Promise<RunReport & { readonly stde
   return { ...(JSON.parse(stdout) as RunReport), stderr };
 }
 
-describe("a sweep without --reuse", function () {
+needsClusters(2).describe("a sweep without --reuse", function () {
   this.timeout(900_000);
   const out = keepFailedRuns(this);
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { assertWholeSweepPassed, messagesOf, RunFolder } from "../../helpers/sweep-example";
 import { keepFailedRuns } from "./kept-runs";
 import { trialFile, trialSchedulers } from "./trial-schedulers";
+import { needsClusters } from "../../helpers/needs";
 
 const seconds = 30;
 
@@ -13,7 +14,7 @@ describe(`a sweep of a scheduler whose restart takes ${seconds} seconds`, functi
   const out = keepFailedRuns(this);
 
   for (const scheduler of trialSchedulers.filter(({ correct }) => correct))
-    it(`passes every step of ${scheduler.file}`, async () => {
+    needsClusters(4).it(`passes every step of ${scheduler.file}`, async () => {
       await using runs = new RunFolder(false, out());
       const drills = ["scheduler-dies", ...(crashOnly.includes(scheduler.file) ? ["message-lost"] : [])];
       // These cells spend most of their time waiting for the restart.

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { assertWholeSweepPassed, RunFolder } from "../../helpers/sweep-example";
 import { keepFailedRuns } from "./kept-runs";
 import { trialFile, trialSchedulers } from "./trial-schedulers";
+import { needsClusters } from "../../helpers/needs";
 
 /** This bug changes only the order of a kill and a launch, which docs/drills.md lists as a limit. */
 const missed = "bugs/larch.py";
@@ -25,7 +26,7 @@ describe("a sweep of a scheduler that was written blind", function () {
   const out = keepFailedRuns(this);
 
   for (const scheduler of trialSchedulers.filter(({ correct }) => correct))
-    it(`passes every step of ${scheduler.file}`, async () => {
+    needsClusters(3).it(`passes every step of ${scheduler.file}`, async () => {
       await using runs = new RunFolder(false, out());
       const drills = ["scheduler-dies", "message-lost"];
       assertWholeSweepPassed(await runs.run(trialFile(scheduler, drills), "--concurrency", "3"), drills);

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { runProgram } from "../../../engine/program";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
-import { needsLab } from "../../helpers/needs";
+import { needsClusters, needsLab } from "../../helpers/needs";
 import { assertPassed, callsOf, debian, runMatrix } from "../../helpers/containers-example";
 import { patient, root, Scratch } from "../../helpers/harness";
 import { messagesOf } from "../../helpers/sweep-example";
@@ -35,15 +35,21 @@ describe("leader.mesos", function () {
     };
   }
 
-  it("takes a Go scheduler that drops its login at a redirect through leader-dies, ten times in a row", async () => {
-    using scratch = new Scratch();
-    const axes = { "masters.env.ROUND": Array.from({ length: 10 }, (_, i) => `round-${i + 1}`) };
-    const ran = await runMatrix(scratch, { ...(await goMatrix(scratch, "leader.mesos:5050")), axes });
-    assertPassed(ran);
-    assert.equal(ran.report.cells.length, 10);
-    for (const cell of ran.report.cells)
-      assert.equal(messagesOf(ran.report, cell, true).filter(({ type }) => type === "SUBSCRIBED").length, 2);
-  });
+  needsClusters(2).it(
+    "takes a Go scheduler that drops its login at a redirect through leader-dies, ten times in a row",
+    async () => {
+      using scratch = new Scratch();
+      const axes = { "masters.env.ROUND": Array.from({ length: 10 }, (_, i) => `round-${i + 1}`) };
+      const ran = await runMatrix(scratch, { ...(await goMatrix(scratch, "leader.mesos:5050")), axes });
+      assertPassed(ran);
+      assert.equal(ran.report.cells.length, 10);
+      for (const cell of ran.report.cells)
+        assert.equal(
+          messagesOf(ran.report, cell, true).filter(({ type }) => type === "SUBSCRIBED").length,
+          2,
+        );
+    },
+  );
 
   it("is what that scheduler needs: with a master's address it fails", async () => {
     using scratch = new Scratch();

@@ -5,11 +5,12 @@ import type { Message } from "../../../automation/observation/exchange/message";
 import { assertPassed, runMatrix } from "../../helpers/containers-example";
 import { cli, patient, root, Scratch } from "../../helpers/harness";
 import { messagesOf } from "../../helpers/sweep-example";
+import { needsClusters } from "../../helpers/needs";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js"), "1"];
 const cluster = { timings: "fast", masters: { flags: patient } };
 
-describe("the record of a cluster with TLS", function () {
+needsClusters(2).describe("the record of a cluster with TLS", function () {
   this.timeout(900_000);
 
   it("has the same messages as that of a plain one, those to an agent too", async () => {

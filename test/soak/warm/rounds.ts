@@ -1,4 +1,4 @@
-// `npm run test:release -- warm [-- ROUNDS]` runs messy-test.ts repeatedly on the same two reused clusters. It fails if
+// `npm run test:soak -- warm [-- ROUNDS]` runs messy-test.ts repeatedly on the same two reused clusters. It fails if
 // a round finds leftovers from the previous round, if a cluster had to be replaced, or if memory or disk use
 // has grown.
 import assert from "node:assert/strict";

@@ -3,11 +3,12 @@ import * as path from "node:path";
 import { WorkerPool } from "../../../automation/worker/pool";
 import { sample } from "../../../bench/soak-sample";
 import { Scratch, uniqueName } from "../../helpers/harness";
+import { needsLinux } from "../../helpers/needs";
 
 describe("the soak benchmark", function () {
   this.timeout(120_000);
 
-  it("counts a worker as a cell only while it has one", async () => {
+  needsLinux.it("counts a worker as a cell only while it has one", async () => {
     using scratch = new Scratch();
     const pool = new WorkerPool({ program: path.join(__dirname, "../worker/scripted-main.js") });
     const log = scratch.file("log", "");

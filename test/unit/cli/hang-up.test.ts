@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { Scratch } from "../../helpers/harness";
+import { needsProgram } from "../../helpers/needs";
 
 /** Starts a program in a terminal, closes that once the program has printed something, and prints its exit code. */
 const closingTerminal = `
@@ -13,12 +14,14 @@ os.close(terminal)
 print(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))`;
 
 describe("a command whose terminal is closed", () => {
-  it("finishes its cleanup, although it can no longer print and SIGHUP comes again", () => {
-    using scratch = new Scratch();
-    const result = scratch.file("result", "");
-    const cli = (name: string): string =>
-      `require(${JSON.stringify(require.resolve(`../../../automation/cli/${name}`))})`;
-    const command = `
+  needsProgram("python3").it(
+    "finishes its cleanup, although it can no longer print and SIGHUP comes again",
+    () => {
+      using scratch = new Scratch();
+      const result = scratch.file("result", "");
+      const cli = (name: string): string =>
+        `require(${JSON.stringify(require.resolve(`../../../automation/cli/${name}`))})`;
+      const command = `
       const { ignoreBrokenPipes, print, warn } = ${cli("messages")};
       const { setTimeout: pause } = require("node:timers/promises");
       ignoreBrokenPipes();
@@ -36,8 +39,9 @@ describe("a command whose terminal is closed", () => {
         process.exitCode = 130;
       };
       print("ready");`;
-    const args = ["-c", closingTerminal, process.execPath, "-e", command, result];
-    const { stdout, stderr } = spawnSync("python3", args, { encoding: "utf8", timeout: 25_000 });
-    assert.deepEqual([stdout, readFileSync(result, "utf8")], ["130\n", "cleaned"], stderr);
-  });
+      const args = ["-c", closingTerminal, process.execPath, "-e", command, result];
+      const { stdout, stderr } = spawnSync("python3", args, { encoding: "utf8", timeout: 25_000 });
+      assert.deepEqual([stdout, readFileSync(result, "utf8")], ["130\n", "cleaned"], stderr);
+    },
+  );
 });

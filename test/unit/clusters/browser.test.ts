@@ -12,6 +12,7 @@ import { httpGet } from "../../../engine/http-get";
 import { runProgram } from "../../../engine/program";
 import type { ClusterPlan } from "../../../plan/types";
 import { Scratch } from "../../helpers/harness";
+import { needsProgram } from "../../helpers/needs";
 
 describe("the choice of a browser", () => {
   it("says what to do on a machine without one", () => {
@@ -57,27 +58,30 @@ describe("a browser's gateway", () => {
     );
   });
 
-  it("takes a virtual host to the load balancer, and refuses what is outside the cluster", async () => {
-    await using server = createServer(({ headers }, response) => response.end(headers.host));
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    using gateway = await openGateway(routesWith(address, { unrouted: true }), () => "");
-    const hop = { address: `127.0.0.1:${gateway.port}`, isProxy: true };
-    using chained = await openGateway({ hosts: [], to: () => hop }, () => "");
-    for (const { port } of [gateway, chained]) {
-      const curl = async (url: string): Promise<string> =>
-        (
-          await runProgram("curl", ["--noproxy", "", "-x", `socks5h://127.0.0.1:${port}`, url], {
-            timeout: 30,
-          })
-        ).stdout;
-      assert.deepEqual(await Promise.all(["web.example", "web.example:443", address].map(curl)), [
-        "web.example",
-        "",
-        "",
-      ]);
-    }
-  });
+  needsProgram("curl").it(
+    "takes a virtual host to the load balancer, and refuses what is outside the cluster",
+    async () => {
+      await using server = createServer(({ headers }, response) => response.end(headers.host));
+      await once(server.listen(0, "127.0.0.1"), "listening");
+      const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+      using gateway = await openGateway(routesWith(address, { unrouted: true }), () => "");
+      const hop = { address: `127.0.0.1:${gateway.port}`, isProxy: true };
+      using chained = await openGateway({ hosts: [], to: () => hop }, () => "");
+      for (const { port } of [gateway, chained]) {
+        const curl = async (url: string): Promise<string> =>
+          (
+            await runProgram("curl", ["--noproxy", "", "-x", `socks5h://127.0.0.1:${port}`, url], {
+              timeout: 30,
+            })
+          ).stdout;
+        assert.deepEqual(await Promise.all(["web.example", "web.example:443", address].map(curl)), [
+          "web.example",
+          "",
+          "",
+        ]);
+      }
+    },
+  );
 
   it("names itself as the proxy for the cluster only, also at a forwarded port", async () => {
     using gateway = await openGateway(routesWith("", {}), () => "");

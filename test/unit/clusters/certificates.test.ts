@@ -9,6 +9,7 @@ import { preparedCluster } from "../../../plan/prepared-cluster";
 import { Scratch } from "../../helpers/harness";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { ownCertificate } from "../own-certificates";
+import { needsProgram } from "../../helpers/needs";
 
 describe("a cluster's generated keys and passwords", function () {
   this.timeout(120_000);
@@ -23,21 +24,24 @@ describe("a cluster's generated keys and passwords", function () {
       planInputs(),
     );
 
-  it("stay the same when an agent is added, whose certificate comes from the same authority", async () => {
-    const before = await generate(cluster(1, "first"), {});
-    const after = await generate(cluster(2, "second"), before.values);
-    const [[name, pem] = ["", ""], ...others] = Object.entries(after.secrets).filter(
-      ([key, text]) => before.secrets[key] !== text,
-    );
-    assert.deepEqual(others, []);
-    assert.match(after.secrets["generated credentials"] ?? "", /"test","secret":"first"/);
-    const added = new X509Certificate(pem);
-    assert.ok(added.verify(new X509Certificate(before.secrets["generated authority"] ?? "").publicKey));
-    assert.ok(added.checkIP(name.split(" ").at(-1) ?? "") !== undefined);
-  });
+  needsProgram("openssl").it(
+    "stay the same when an agent is added, whose certificate comes from the same authority",
+    async () => {
+      const before = await generate(cluster(1, "first"), {});
+      const after = await generate(cluster(2, "second"), before.values);
+      const [[name, pem] = ["", ""], ...others] = Object.entries(after.secrets).filter(
+        ([key, text]) => before.secrets[key] !== text,
+      );
+      assert.deepEqual(others, []);
+      assert.match(after.secrets["generated credentials"] ?? "", /"test","secret":"first"/);
+      const added = new X509Certificate(pem);
+      assert.ok(added.verify(new X509Certificate(before.secrets["generated authority"] ?? "").publicKey));
+      assert.ok(added.checkIP(name.split(" ").at(-1) ?? "") !== undefined);
+    },
+  );
 });
 
-describe("the check of the user's own certificates", function () {
+needsProgram("openssl").describe("the check of the user's own certificates", function () {
   this.timeout(120_000);
   let scratch: Scratch;
   before(() => {

@@ -25,6 +25,7 @@ import { locksFolder, stateDir } from "../../../automation/system/paths";
 import { ownProcess } from "../../../automation/system/process-name";
 import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";
+import { needsLinux } from "../../helpers/needs";
 
 const holdModule = JSON.stringify(require.resolve("../../../automation/clusters/inventory/holds/hold"));
 const purposes: readonly Purpose[] = ["update", "test", "reset", "fault", "removal", "extension"];
@@ -130,7 +131,7 @@ describe("holding a cluster", () => {
     assert.ok(canHold("removal", { nested: true }));
   });
 
-  it("ends when its process is killed, even if no parent reaps that process", async () => {
+  needsLinux.it("ends when its process is killed, even if no parent reaps that process", async () => {
     await inChild('holdCluster("a", "update")', '"$@" & exec sleep 60');
     const [holder] = holdersOf("a");
     assert.ok(holder !== undefined && !canHold("update"));

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { datagrams } from "../../../engine/ssh/datagrams";
+import { needsProgram } from "../../helpers/needs";
 
 type Link = Parameters<typeof datagrams>[0];
 
@@ -20,7 +21,7 @@ const here: Link = {
     }),
 };
 
-describe("UDP messaging through a remote host", () => {
+needsProgram("timeout").describe("UDP messaging through a remote host", () => {
   it("delivers all byte values intact in both directions", async () => {
     const server = createSocket("udp4");
     server.bind(0, "127.0.0.1");

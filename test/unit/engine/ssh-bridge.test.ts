@@ -7,8 +7,9 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { runProgram, startProgram } from "../../../engine/program";
 import { bridgeOptions } from "../../../engine/ssh/helpers";
+import { needsProgram } from "../../helpers/needs";
 
-describe("the bridge between the Docker provider's ssh and a socket", function () {
+needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a socket", function () {
   this.timeout(60_000);
   let folder: string;
   let echo: Server;

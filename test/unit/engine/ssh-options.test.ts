@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { pathOption, sshOptions } from "../../../engine/ssh/login";
+import { needsProgram } from "../../helpers/needs";
 
 describe("ssh options", () => {
-  it("pass a path with special characters to ssh unchanged", () => {
+  needsProgram("ssh").it("pass a path with special characters to ssh unchanged", () => {
     for (const file of ["/job/fw%2Flogin/c", "/My Files/c#", '/a "b" 100%/it\'s']) {
       const settings = execFileSync("ssh", ["-G", "-F", "none", pathOption("ControlPath", file), "host"], {
         encoding: "utf8",

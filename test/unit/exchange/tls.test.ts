@@ -12,6 +12,7 @@ import { http, TcpPackets } from "../../../bench/packets";
 import { ownServerName } from "../../../plan/own-requests";
 import { Scratch } from "../../helpers/harness";
 import { ownCertificate } from "../own-certificates";
+import { needsProgram } from "../../helpers/needs";
 
 // Both ends are Node's OpenSSL, and only the packets around their bytes are stand-ins.
 const [master, client] = ["10.0.0.2:5050", "10.0.0.1:40000"];
@@ -113,7 +114,7 @@ const linesOf = async (sent: readonly Sent[]): Promise<string[]> => (await decod
 const isKey = (one: Sent): boolean => "key" in one;
 const because = (why: string): string => `a TLS connection of master-1 cannot be decrypted, because ${why}`;
 
-describe("the record of a TLS connection", function () {
+needsProgram("openssl").describe("the record of a TLS connection", function () {
   this.timeout(30_000);
 
   before(() => {

@@ -1,4 +1,4 @@
-// The conversion of real images is tested separately, by `npm run test:release old-images`.
+// The conversion of real images is tested separately, by `npm run test:soak old-images`.
 import assert from "node:assert/strict";
 import { proxySettings } from "../../../automation/clusters/images/proxy/settings";
 import { unavailable } from "../../../automation/clusters/images/registry/failures";

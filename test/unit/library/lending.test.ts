@@ -6,6 +6,7 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { packageRoot } from "../../../automation/system/paths";
 import { loadClusterFile, loadMatrixFile } from "../../../config/load";
+import { needsLinux, needsNothing } from "../../helpers/needs";
 
 const watcher = `
   const borrower = require(${JSON.stringify(require.resolve("../../../automation/cli/cluster/borrower"))}).watchBorrower();
@@ -60,9 +61,12 @@ describe("the end of a loan", function () {
     ["directly", 'exec "$0" -e "$WATCHER"'],
     ["through a wrapper", '"$0" -e "$WATCHER"; exit'],
   ] as const) {
-    it(`comes when a caller that started lend ${how} dies, even if the pipe stays open`, async () => {
-      assert.deepEqual(await endAfter(caller(command), (child) => child.kill("SIGKILL")), ["died"]);
-    });
+    (how === "directly" ? needsNothing : needsLinux).it(
+      `comes when a caller that started lend ${how} dies, even if the pipe stays open`,
+      async () => {
+        assert.deepEqual(await endAfter(caller(command), (child) => child.kill("SIGKILL")), ["died"]);
+      },
+    );
   }
 });
 

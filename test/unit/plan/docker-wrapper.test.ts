@@ -1,4 +1,4 @@
-// A fake client stands in for Docker here. The release suite `docker-29` runs the wrapper on the real engine.
+// A fake client stands in for Docker here. The soak suite `docker-29` runs the wrapper on the real engine.
 import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

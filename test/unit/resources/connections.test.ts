@@ -13,27 +13,34 @@ import { Scratch } from "../../helpers/harness";
 import { run } from "../../lab/run";
 import { clusterSpec, sshTarget } from "../fixtures";
 import { graphOf, promiseOf } from "../../helpers/resource-graph";
+import { needsProgram } from "../../helpers/needs";
 
 describe("a program's connections to its hosts", () => {
-  it("store a key only if it needs no passphrase, and otherwise keep the stored one", async () => {
-    using scratch = new Scratch();
-    const login = sshTarget().hosts[0]!.login;
-    const host = { kind: "ssh", key: "h1", ip: "192.0.2.10", login } as const;
-    const [open, locked] = ["", "words"].map((passphrase, i) => {
-      const identity = path.join(scratch.path, `key-${i}`);
-      run("ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-f", identity);
-      return identity;
-    });
-    const stored = portableLogin({ ...login, identity: open }, { stack: "o/p/s", cluster: "locked" });
-    const keyFor = async (identity: string | undefined): Promise<string | undefined> =>
-      (await filesToStore({ ...host, login: { ...login, identity } }, stored)).privateKey;
-    await graphOf(async () => {
-      assert.equal(await keyFor(locked), undefined);
-      const outputs = { host: { ...host, login: stored }, files: '{"privateKey":"earlier"}' };
-      hostsInState([{ type: sshHostType, urn: "urn::locked/h1", outputs }], "locked");
-      assert.deepEqual([await keyFor(locked), await keyFor(open)], ["earlier", readFileSync(open!, "utf8")]);
-    });
-  });
+  needsProgram("ssh-keygen").it(
+    "store a key only if it needs no passphrase, and otherwise keep the stored one",
+    async () => {
+      using scratch = new Scratch();
+      const login = sshTarget().hosts[0]!.login;
+      const host = { kind: "ssh", key: "h1", ip: "192.0.2.10", login } as const;
+      const [open, locked] = ["", "words"].map((passphrase, i) => {
+        const identity = path.join(scratch.path, `key-${i}`);
+        run("ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-f", identity);
+        return identity;
+      });
+      const stored = portableLogin({ ...login, identity: open }, { stack: "o/p/s", cluster: "locked" });
+      const keyFor = async (identity: string | undefined): Promise<string | undefined> =>
+        (await filesToStore({ ...host, login: { ...login, identity } }, stored)).privateKey;
+      await graphOf(async () => {
+        assert.equal(await keyFor(locked), undefined);
+        const outputs = { host: { ...host, login: stored }, files: '{"privateKey":"earlier"}' };
+        hostsInState([{ type: sshHostType, urn: "urn::locked/h1", outputs }], "locked");
+        assert.deepEqual(
+          [await keyFor(locked), await keyFor(open)],
+          ["earlier", readFileSync(open!, "utf8")],
+        );
+      });
+    },
+  );
 
   it("are used for an update's first step only once the hosts can be reached", async () => {
     const spec = clusterSpec({ target: sshTarget() });

@@ -6,6 +6,7 @@ import { hasMoreFilesThan, isInScope, planScope } from "../../../automation/runs
 import { inspectPath } from "../../../config/load";
 import { until } from "../../helpers/until";
 import { WatchedFolder } from "./watched-folder";
+import { needsLinux } from "../../helpers/needs";
 
 describe("project file watcher", () => {
   let scratch: WatchedFolder;
@@ -147,7 +148,7 @@ describe("project file watcher", () => {
     assert.deepEqual(seen, ["modified matrix.yaml"]);
   });
 
-  it("finds a change whose event the system dropped from a full queue", async () => {
+  needsLinux.it("finds a change whose event the system dropped from a full queue", async () => {
     for (const name of ["busy/0", "busy/1", "src/a"]) write(name);
     await watch();
     // Alternate between two files, because the system merges identical events.

@@ -3,6 +3,7 @@ import * as path from "node:path";
 import { nodeIdentity } from "../../../automation/clusters/images/node-base";
 import { read } from "../../helpers/docs/pages";
 import { load, Machine, run } from "./machine";
+import { needsLinux } from "../../helpers/needs";
 
 const { version, checksums } = load("launch/pinned-node.js") as {
   version: string;
@@ -20,10 +21,9 @@ describe("the Node of the npm package", () => {
     }
   });
 
-  if (process.platform === "linux")
-    it("gives images the tags that they had in 0.6.0", () => {
-      assert.equal(nodeIdentity(process.arch), read(`node_modules/node-linux-${process.arch}/package.json`));
-    });
+  needsLinux.it("gives images the tags that they had in 0.6.0", () => {
+    assert.equal(nodeIdentity(process.arch), read(`node_modules/node-linux-${process.arch}/package.json`));
+  });
 
   it("is the project's from 22.12 on, and otherwise the cached one", async () => {
     using machine = new Machine();

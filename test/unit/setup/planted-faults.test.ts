@@ -1,4 +1,4 @@
-// The suite `faults` runs only before a release, so this notices sooner when a change has outdated a fault.
+// The suite `faults` runs only weekly, so this notices sooner when a change has outdated a fault.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
@@ -21,8 +21,7 @@ describe("the planted faults", () => {
   });
 
   it("each name a test file that CI runs", () => {
-    const inCi = (file: string) =>
-      /^test\/(unit|components|quick|e2e|integration)\//.test(file) && read(file) !== "";
+    const inCi = (file: string) => /^test\/(unit|e2e|integration)\//.test(file) && read(file) !== "";
     assert.deepEqual(
       faults.filter(({ noticedBy }) => !inCi(noticedBy)),
       [],

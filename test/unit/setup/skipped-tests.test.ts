@@ -22,12 +22,20 @@ const { total, countsLine, skippedLines } = load("packages/toolchain/test-counts
  * Runs the test code in `tests` under mocha with this project's reporter, pretending to be the user `uid`. Returns
  * the test counts.
  */
-function countsOf(uid: number, tests: string): Counts {
+function countsOf(uid: number, tests: string, ...flags: string[]): Counts {
   using scratch = new Scratch();
   const head = `process.getuid = () => ${uid};
-    const { needsRoot } = require(${JSON.stringify(path.join(root, "dist/test/helpers/needs.js"))});`;
+    Object.defineProperty(process, "platform", { value: "linux" });
+    const { existsSync } = require("node:fs");
+    require("node:fs").existsSync = (file) => !file.startsWith("/sys/fs/cgroup/") && existsSync(file);
+    const { needsRoot, needsProgram, needsCgroupV1 } = require(${JSON.stringify(path.join(root, "dist/test/helpers/needs.js"))});`;
   const counts = path.join(scratch.path, "counts.json");
-  const args = ["--reporter", "packages/toolchain/mocha-reporter.js", scratch.file("a.js", head + tests)];
+  const args = [
+    ...flags,
+    "--reporter",
+    "packages/toolchain/mocha-reporter.js",
+    scratch.file("a.js", head + tests),
+  ];
   const env = { ...process.env, MESOS_MATRIX_COUNTS: counts };
   spawnSync(process.execPath, ["node_modules/mocha/bin/mocha.js", ...args], { cwd: root, env });
   return JSON.parse(readFileSync(counts, "utf8")) as Counts;
@@ -55,6 +63,15 @@ describe("needsRoot", () => {
     assert.deepEqual(skippedLines(counts), ["2 tests: needs root to boot", "1 test: needs root to mount"]);
   });
 
+  it("combines with other needs, whose reasons are listed in Mocha's parallel mode too", () => {
+    const more = `needsRoot("mount").and(needsCgroupV1).describe("a launcher", () => it("isolates", () => {}));
+      needsProgram("sh").it("has a shell", () => {});
+      needsProgram("no-such-tool").it("has a tool", () => {});`;
+    const counts = countsOf(0, more, "--parallel", "--jobs", "2");
+    assert.equal(countsLine(counts), "1 passed, 0 failed, 2 skipped");
+    assert.deepEqual(counts.skipped, ["needs no-such-tool", "needs cgroup v1"]);
+  });
+
   it("can be imported before mocha's globals exist", () => {
     const code = 'process.getuid = () => 0; require("./dist/test/helpers/needs.js")';
     const { status, stderr } = spawnSync(process.execPath, ["-e", code], { cwd: root, encoding: "utf8" });
@@ -64,6 +81,6 @@ describe("needsRoot", () => {
   it("fails any test that is skipped without using needsRoot", () => {
     const counts = countsOf(1000, `it.skip("a", () => {}); it("b", function () { this.skip(); }); it("c");`);
     assert.equal(countsLine(counts), "0 passed, 3 failed");
-    assert.equal(counts.reasons?.[0], "a\nonly needsRoot() may skip a test");
+    assert.equal(counts.reasons?.[0], "a\nonly test/helpers/needs.ts may skip a test");
   });
 });

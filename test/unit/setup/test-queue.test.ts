@@ -1,125 +1,97 @@
 import assert from "node:assert/strict";
-import { setTimeout as pause } from "node:timers/promises";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import { setImmediate as tick } from "node:timers/promises";
+import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
-interface Counts {
-  readonly passed: number;
-  readonly failed: number;
-}
-interface Job {
-  readonly suite: string;
-  readonly name: string;
-  readonly cores: number;
-  readonly filler?: boolean;
-  readonly compiled?: boolean;
-  readonly setUp?: boolean;
-  readonly needsSetUp?: boolean;
-  readonly work: () => Promise<Counts>;
-}
+type Run = (argv: string[], options: { env: object }) => Promise<unknown>;
+
 const { runJobs } = load("packages/toolchain/test-queue.js") as {
-  runJobs: (
-    jobs: readonly Job[],
-    options: {
-      cores: number;
-      most?: number;
-      compile: Promise<boolean>;
-      ended: (job: Job, counts: Counts) => void;
-      signal: AbortSignal;
-      print: () => void;
-    },
-  ) => Promise<void>;
+  runJobs: (jobs: object[], options: object) => Promise<{ name: string; passed: number }[]>;
 };
+const { isGranted, mostClusters } = load("packages/toolchain/test-clusters.js") as {
+  isGranted: (log: object[], pid: number, limit: number, isAlive: (pid: number) => boolean) => boolean;
+  mostClusters: number;
+};
+const { fileByFile } = load("packages/toolchain/test-jobs.js") as {
+  fileByFile: (context: { run: Run; files: string[] }) => object[];
+};
+const { run } = load("launch/run.js") as { run: Run };
+
+const runAll = (jobs: object[], most: number, { signal } = new AbortController()) =>
+  runJobs(jobs, { most, signal, print: () => undefined });
 
 describe("test job queue", () => {
-  let running: Set<string>;
-  /** Maps each job to the jobs that ran at the same time. The keys are in the order in which the jobs started. */
-  let overlaps: Map<string, string[]>;
-  let ended: string[];
-  let interruption: AbortController;
+  let events: string[];
+  beforeEach(() => (events = []));
 
-  beforeEach(() => {
-    running = new Set();
-    overlaps = new Map();
-    ended = [];
-    interruption = new AbortController();
-  });
-
-  const job = (name: string, settings: Partial<Job> = {}): Job => ({
-    ...{ suite: "s", name, cores: 0.5 },
-    ...settings,
+  const job = (name: string, alone = false) => ({
+    name,
+    alone,
     work: async () => {
-      overlaps.set(name, [...running]);
-      for (const other of running) overlaps.get(other)?.push(name);
-      running.add(name);
-      await pause(20);
-      running.delete(name);
+      events.push(`+${name}`);
+      await tick();
+      events.push(`-${name}`);
       return { passed: 1, failed: 0 };
     },
   });
-  const run = (jobs: readonly Job[], compile = Promise.resolve(true), most = 4): Promise<void> =>
-    runJobs(jobs, {
-      ...{ cores: 2, most, compile, signal: interruption.signal },
-      ended: ({ name }) => ended.push(name),
-      print: () => undefined,
-    });
 
-  it("respects the limit on concurrent jobs, however little CPU they need", async () => {
-    await run(
-      ["a", "b", "c", "d"].map((name) => job(name)),
-      undefined,
-      3,
-    );
-    assert.deepEqual(overlaps.get("a")?.slice(0, 2), ["b", "c"]);
-    assert.equal(overlaps.get("a")?.includes("d"), false);
+  it("starts the next job as soon as the limit allows", async () => {
+    await runAll([job("a"), job("b"), job("c")], 2);
+    assert.equal(events.join(" "), "+a +b -a +c -b -c");
   });
 
-  it("starts one filler on busy cores, once only fillers wait", async () => {
-    const filler = (name: string): Job => job(name, { cores: 1, filler: true });
-    await run([filler("a"), job("b"), filler("c"), filler("d"), job("e")]);
-    assert.deepEqual(overlaps.get("a"), ["b", "e", "c"]);
-  });
-
-  it("starts no filler beside a job that has the machine to itself", async () => {
-    await run([job("a", { cores: 2 }), job("b", { cores: 1, filler: true })]);
-    assert.deepEqual(overlaps.get("a"), []);
-  });
-
-  it("runs two lightweight jobs per core at a time", async () => {
-    await run(["a", "b", "c", "d", "e"].map((name) => job(name)));
-    assert.deepEqual([...overlaps.keys()], ["a", "b", "c", "d", "e"]);
-    assert.deepEqual(overlaps.get("a")?.slice(0, 3), ["b", "c", "d"]);
-    assert.equal(ended.length, 5);
-  });
-
-  it("lets lightweight jobs start while a CPU-bound job is waiting for a whole core", async () => {
-    await run([job("lint", { cores: 1 }), job("a"), job("unit", { cores: 1 }), job("b")]);
-    assert.deepEqual([...overlaps.keys()], ["lint", "a", "b", "unit"]);
+  it("starts nothing beside a job that has the machine to itself", async () => {
+    await runAll([job("a", true), job("b"), job("c", true)], 3);
+    assert.equal(events.join(" "), "+b -b +a -a +c -c");
   });
 
   it("waits for the running job after an interruption, and neither reports it nor starts another", async () => {
-    const finished = run([job("a"), job("b")], undefined, 1);
+    const interruption = new AbortController();
+    const finished = runAll([job("a"), job("b")], 1, interruption);
     interruption.abort();
-    await finished;
-    assert.deepEqual([[...overlaps.keys()], [...running], ended], [["a"], [], []]);
+    assert.deepEqual([await finished, events], [[], ["+a", "-a"]]);
   });
+});
 
-  it("starts the tests that depend on the setup job only after that job has succeeded", async () => {
-    const setUp = (failed: number): Job => {
-      const made = job("set-up", { cores: 1, setUp: true });
-      return { ...made, work: async () => ({ ...(await made.work()), failed }) };
-    };
-    const others = [job("cluster", { needsSetUp: true }), job("unit", { cores: 1 })];
-    await run([setUp(0), ...others]);
-    assert.deepEqual([overlaps.get("set-up"), ended.at(-1)], [["unit"], "cluster"]);
-    ended = [];
-    await run([setUp(1), ...others]);
-    assert.deepEqual(ended.toSorted(), ["set-up", "unit"]);
-  });
+describe("the limit on a run's clusters", () => {
+  // Each booking is "process:clusters". The limit is 4, and process 9 has died.
+  for (const [rule, bookings, granted] of [
+    ["admits tests until their clusters reach it", "1:2 2:2 3:1", [1, 2]],
+    ["lets no small test overtake a large one", "1:2 2:3 3:1", [1]],
+    ["puts a process's next test behind those that wait", "1:2 2:3 1:2", [2]],
+    ["runs a test alone that exceeds it", "1:7 2:1", [1]],
+    ["ignores the booking of a dead process", "9:4 1:4", [1]],
+  ] as const)
+    it(rule, () => {
+      const log = bookings.split(" ").map((one) => ({ pid: Number(one[0]), clusters: Number(one[2]) }));
+      const pids = [1, 2, 3].filter((pid) => log.some((one) => one.pid === pid));
+      assert.deepEqual(
+        pids.filter((pid) => isGranted(log, pid, 4, (other) => other !== 9)),
+        granted,
+      );
+    });
 
-  it("runs jobs that need compiled code only after compilation has succeeded", async () => {
-    await run([job("a", { compiled: true }), job("format", { cores: 1 })], pause(40, false));
-    assert.deepEqual(ended, ["format"]);
-    await run([job("b", { compiled: true })], pause(40, true));
-    assert.deepEqual(ended, ["format", "b"]);
+  it("holds across Mocha processes, for tests and for a suite's hooks", async () => {
+    using scratch = new Scratch();
+    const log = scratch.file("log", "");
+    const file = scratch.file(
+      "a.js",
+      `const fs = require("node:fs");
+       const all = require(${JSON.stringify(path.join(root, "dist/test/helpers/needs.js"))}).needsClusters(${mostClusters});
+       const use = async () => {
+         fs.appendFileSync(${JSON.stringify(log)}, "(");
+         await require("node:timers/promises").setTimeout(400);
+         fs.appendFileSync(${JSON.stringify(log)}, ")");
+       };
+       all.describe("a suite", () => { before(use); it("inherits", use); });
+       describe("another", () => all.it("declares", use));`,
+    );
+    const runOurFile: Run = (argv, options) =>
+      run(argv.with(-1, file), { ...options, env: { ...options.env, MM_TEST_RUN: scratch.path } });
+    const own = "test/unit/setup/test-queue.test.ts";
+    await runAll(fileByFile({ run: runOurFile, files: [own, own] }), 2);
+    assert.equal(readFileSync(log, "utf8"), "()".repeat(6));
   });
 });

@@ -5,20 +5,12 @@ import * as path from "node:path";
 import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
-const { commands } = load("packages/toolchain/test-suites.js") as {
-  commands: Record<
-    string,
-    Record<
-      string,
-      {
-        mocha?: boolean;
-        minutes?: number;
-        subject?: string;
-        jobs: (context: object) => { work(): unknown }[];
-      }
-    >
-  >;
+const { commands } = load("packages/toolchain/test-suites.js") as { commands: Record<string, object> };
+const { jobsOf, minutesFor } = load("packages/toolchain/test-selection.js") as {
+  jobsOf: (choice: { name: string }, context?: object) => { name: string; work(): unknown }[];
+  minutesFor: (choices: { name: string }[]) => number;
 };
+const suitesOf = (command: string) => Object.keys(commands[command]!).map((name) => ({ name }));
 const { countsIn } = load("packages/toolchain/test-counts.js") as {
   countsIn: (output: string, succeeded: boolean) => { passed: number; failed: number };
 };
@@ -33,9 +25,8 @@ describe("the test suites", () => {
       commandLines.push(argv.join(" "));
       return Promise.resolve({ code: 1, stdout: "", stderr: "" });
     };
-    const suites = Object.values(commands).flatMap((of) => Object.values(of));
-    for (const job of suites.flatMap(({ jobs }) => jobs({ run, runIsolated: run, args: [] })))
-      await job.work();
+    const suites = Object.keys(commands).flatMap(suitesOf);
+    for (const job of suites.flatMap((suite) => jobsOf(suite, { run }))) await job.work();
     const all = commandLines.join("\n");
     const files = globSync(["test/**/*.test.ts", "packages/simulator/test/**/*.test.ts"], { cwd: root });
     assert.ok(files.length > 200);
@@ -45,11 +36,36 @@ describe("the test suites", () => {
     );
   });
 
-  it("are all described in test/README.md", () => {
+  it("give each test of a file with tags to exactly one tier", async () => {
+    const titles = ["a b", "a b @long", "a @long b", "a b @soak", "a @long b @soak", "a @soak b @long"];
+    const selected: string[][] = [];
+    const run = (argv: string[]) => {
+      selected.push(titles.filter((title) => new RegExp(argv[argv.indexOf("--grep") + 1]!).test(title)));
+      return Promise.resolve({ code: 1, stdout: "", stderr: "" });
+    };
+    for (const name of ["e2e", "long", "variations"])
+      await jobsOf({ name }, { run })
+        .find((job) => job.name.startsWith("test/e2e/reuse."))
+        ?.work();
+    assert.deepEqual(selected, [titles.slice(0, 1), titles.slice(1, 3), titles.slice(3)]);
+  });
+
+  it("are in folders that test/README.md explains, in at most 1,000 words", () => {
     const page = readFileSync(path.join(root, "test/README.md"), "utf8");
-    const names = Object.values(commands).flatMap((suites) => Object.keys(suites));
+    const folders = globSync("*/", { cwd: path.join(root, "test") });
     assert.deepEqual(
-      names.filter((name) => !page.includes(`\`${name}\``)),
+      folders.filter((name) => !page.includes(`\`${name}/\``)),
+      [],
+    );
+    const words = page.trim().split(/\s+/).length;
+    assert.ok(words <= 1000, `it has ${words} words`);
+  });
+
+  it("are all described in the contributors' manual", () => {
+    const page = readFileSync(path.join(root, "docs/contributing/test-suites.md"), "utf8");
+    const suites = Object.keys(commands).flatMap(suitesOf);
+    assert.deepEqual(
+      suites.filter(({ name }) => !page.includes(`\`${name}\``)),
       [],
     );
   });
@@ -59,24 +75,39 @@ describe("the test suites", () => {
     assert.deepEqual([status, stdout], [0, ""]);
     assert.match(
       stderr,
-      /^in the gate .*: (\d+) min\n +images +\1 min .*\n\nto run by name .*\n +gcp +\d+ min {2}Google Cloud.*\n +subject: .+\n$/,
+      /^test:release: about \d+ min on two cores\n +images +\d+ min .*\n +gcp +\d+ min {2}Google Cloud.*\n$/,
     );
   });
 
-  it("in the gate of a release take at most 210 minutes", () => {
-    const suites = Object.entries(commands["test:release"] ?? {});
-    const gate = suites.reduce((sum, [, { minutes = 0, subject }]) => sum + (subject ? 0 : minutes), 0);
-    assert.ok(gate > 0 && gate <= 210, `the gate takes ${gate} minutes`);
-    assert.match(
-      runner("test:release", "--list").stderr,
-      new RegExp(`^in the gate .*: ${gate} min\n[^]* gcp `),
-    );
+  for (const [what, scripts, limit] of [
+    ["CI", ["test", "test:full"], 35],
+    ["the gate", ["test:release"], 60],
+  ] as const)
+    it(`of ${what} take at most ${limit} minutes, by their saved times`, () => {
+      const minutes = scripts.reduce((sum, script) => sum + minutesFor(suitesOf(script)), 0);
+      assert.ok(minutes > 0 && minutes <= limit, `${minutes} minutes; move variations to a later tier`);
+    });
+
+  it("of the soak tier each run in one job of the weekly workflow, within half of its time limit", () => {
+    const workflow = readFileSync(path.join(root, ".github/workflows/weekly.yml"), "utf8");
+    const limit = Number(/timeout-minutes: (\d+)/.exec(workflow)?.[1]);
+    const names = [...workflow.matchAll(/--shard (\S+)/g)].flatMap(([, shard]) => {
+      const { stderr } = runner("test:soak", "--list", "--shard", shard!);
+      assert.ok(Number(/about (\d+) min/.exec(stderr)?.[1]) <= limit / 2, stderr);
+      return stderr.match(/(?<=^ {2})\S+/gm) ?? [];
+    });
+    assert.deepEqual(names.sort(), Object.keys(commands["test:soak"]!).sort());
   });
 
   it("are explained by --help", () => {
     const { status, stdout } = runner("test", "--help");
     assert.equal(status, 0);
     assert.match(stdout, /^Usage: [^]*test:changed[^]*--grep/);
+  });
+
+  it("are refused for a shard that does not exist", () => {
+    for (const shard of ["0/5", "6/5", "2"])
+      assert.equal(runner("test:soak", "--list", "--shard", shard).status, 2);
   });
 
   it("are refused, with the valid names, if a name is unknown", () => {
@@ -103,23 +134,30 @@ describe("the counts of a suite that is a script", () => {
 
 describe(".ci/run", () => {
   /** Runs it with an `npm` whose two scripts are the given shell commands. */
-  function ci(quick: string, full: string): [number | null, string | undefined] {
+  function ci(quick: string, full: string, ...args: string[]): [number | null, string | undefined] {
     using scratch = new Scratch();
     chmodSync(
       scratch.file("npm", `#!/bin/sh\ncase $3 in test) ${quick} ;; test:full) ${full} ;; esac\n`),
       0o755,
     );
     const env = { PATH: `${scratch.path}:${process.env.PATH}` };
-    const { status, stdout } = spawnSync(path.join(root, ".ci/run"), { env, encoding: "utf8" });
+    const { status, stdout } = spawnSync(path.join(root, ".ci/run"), args, { env, encoding: "utf8" });
     return [status, stdout.trimEnd().split("\n").at(-1)];
   }
 
   it("ends with the sum of both commands' counts", () => {
-    assert.deepEqual(ci("echo 5 passed, 0 failed", "echo 7 passed, 0 failed, 2 skipped"), [
+    assert.deepEqual(ci("echo 5 passed, 0 failed", "echo 7 passed, 0 failed, 2 skipped", "--allow-skips"), [
       0,
       "12 passed, 0 failed",
     ]);
     assert.deepEqual(ci("echo 5 passed, 2 failed; exit 1", "echo 7 passed, 0 failed"), [
+      1,
+      "12 passed, 2 failed",
+    ]);
+  });
+
+  it("counts skipped tests as failed, unless skips are allowed", () => {
+    assert.deepEqual(ci("echo 5 passed, 0 failed", "echo 7 passed, 0 failed, 2 skipped"), [
       1,
       "12 passed, 2 failed",
     ]);

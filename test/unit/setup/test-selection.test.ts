@@ -5,34 +5,34 @@ import { load } from "./machine";
 
 interface Choice {
   name: string;
-  paths?: string[];
+  files?: string[];
 }
 
-const { suitesAt, suitesFor, changedFiles, filesAt } = load("packages/toolchain/test-selection.js") as Record<
-  "suitesAt" | "suitesFor" | "changedFiles" | "filesAt",
+const { testsFor, filesOf, jobsOf, changedFiles, filesAt } = load(
+  "packages/toolchain/test-selection.js",
+) as Record<
+  "testsFor" | "filesOf" | "changedFiles" | "filesAt",
   (first?: string, second?: string) => string[]
->;
+> & { jobsOf: (choice: Choice) => { name: string }[] };
 const { readRequest } = load("packages/toolchain/test-request.js") as {
-  readRequest: (args: string[]) => { choices: Choice[] };
+  readRequest: (args: string[]) => { choices: Choice[]; later: Choice[] };
 };
-const { subjects } = load("packages/toolchain/test-subjects.js") as { subjects: Record<string, string[]> };
-const { allSuites } = load("packages/toolchain/test-suites.js") as {
-  allSuites: Record<string, { jobs: (context: object) => { name: string }[] }>;
+const { subjects } = load("packages/toolchain/test-subjects.js") as {
+  subjects: Record<string, (string | RegExp)[]>;
 };
+const { allSuites } = load("packages/toolchain/test-suites.js") as { allSuites: object };
 const faults = load("test/soak/faults/faults.json") as { file: string; noticedBy: string }[];
 
 const checks = ["format", "types", "lint", "unit"];
 const chosen = (...args: string[]) => readRequest(args).choices.map(({ name }) => name);
+const chosenFiles = (...args: string[]) =>
+  readRequest(args).choices.flatMap(({ name, files }) => files ?? filesOf(name));
 
 describe("the suites that a change needs", () => {
   it("are known for every source file", () => {
     const sources = filesAt("").filter((file) => /\/.*(\.(m?[jt]s|py|go|c|cpp|sh)|Dockerfile)$/.test(file));
     assert.ok(sources.length > 1000);
-    const orphans = sources.filter(
-      (file) =>
-        [...suitesAt(file), ...suitesFor(file)].every((name) => name === "faults") &&
-        !file.startsWith("test/soak/faults/"),
-    );
+    const orphans = sources.filter((file) => testsFor(file).length === 0);
     assert.deepEqual(orphans, [], "add their folders to packages/toolchain/test-subjects.js");
   });
 
@@ -42,19 +42,31 @@ describe("the suites that a change needs", () => {
       Object.keys(subjects).filter((start) => !files.some((file) => file.startsWith(start))),
       [],
     );
+    const exists = (wanted: string | RegExp) =>
+      typeof wanted === "string" ? wanted in allSuites : files.some((file) => wanted.test(file));
     assert.deepEqual(
       Object.values(subjects)
         .flat()
-        .filter((name) => !(name in allSuites)),
+        .filter((wanted) => !exists(wanted)),
       [],
     );
-    assert.deepEqual(chosen("test:changed", root), Object.keys(allSuites));
+    assert.deepEqual(chosen("test:changed", "--all", root), Object.keys(allSuites));
+  });
+
+  it("can include every test file, without the rest of its tier", () => {
+    const selectable = new Set(Object.keys(subjects).flatMap((start) => testsFor(start)));
+    const files = filesAt("test").filter((file) => /^test\/(?!unit)\w+\/[^/]+\.test\.ts$/.test(file));
+    assert.ok(files.length > 100);
+    assert.deepEqual(
+      files.filter((file) => !selectable.has(file)),
+      [],
+      "name them in packages/toolchain/test-subjects.js",
+    );
   });
 
   it("include the test that catches each fault in faults.json", () => {
     const missed = faults.filter(
-      ({ file, noticedBy }) =>
-        !chosen("test:changed", file).some((name) => suitesAt(noticedBy).includes(name)),
+      ({ file, noticedBy }) => !chosenFiles("test:changed", file).includes(noticedBy),
     );
     assert.deepEqual(missed, []);
   });
@@ -63,26 +75,39 @@ describe("the suites that a change needs", () => {
     assert.deepEqual(chosen("test:changed", "docs/hosts.md", "images/mesos/README.md"), checks);
   });
 
+  it("are CI's files on the subject of a source file, and the later tiers are only named", () => {
+    const { choices, later } = readRequest(["test:changed", "automation/clusters/warm/reset.ts"]);
+    assert.deepEqual(
+      choices.slice(checks.length).map(({ name, files }) => files ?? name),
+      ["pulumi", "mesos", ["test/e2e/reuse.test.ts"]],
+    );
+    assert.deepEqual(
+      later.map(({ name }) => name),
+      ["long", "variations", "pairs", "warm"],
+    );
+  });
+
   it("run a changed test file alone, unless its suite is needed anyway", () => {
     const test = "test/e2e/reuse.test.ts";
-    const paths = (...changed: string[]) =>
+    const files = (...changed: string[]) =>
       readRequest(["test:changed", ...changed])
         .choices.slice(checks.length)
-        .map((one) => [one.name, one.paths]);
-    assert.deepEqual(paths(test), [
+        .map((one) => [one.name, one.files]);
+    assert.deepEqual(files(test), [
       ["e2e", [test]],
       ["long", [test]],
     ]);
-    assert.deepEqual(paths(test, "docs/getting-started.md"), [
-      ["e2e", undefined],
-      ["long", [test]],
-    ]);
+    assert.deepEqual(files("test/e2e/quick/run.test.ts", "Pulumi.dev.yaml"), [["mesos", undefined]]);
   });
 
-  it("include the tests of other suites that import a changed helper", () => {
-    const { choices } = readRequest(["test:changed", "test/helpers/sweep-example.ts"]);
+  it("include the tests that import a changed helper, or start a changed program", () => {
     assert.ok(
-      choices.find(({ name }) => name === "sweeps")?.paths?.includes("test/soak/sweeps/example.test.ts"),
+      chosenFiles("test:changed", "--all", "test/helpers/sweep-example.ts").includes(
+        "test/soak/sweeps/example.test.ts",
+      ),
+    );
+    assert.ok(
+      chosenFiles("test:changed", "test/fixtures/programs/log-argv.ts").includes("test/e2e/secrets.test.ts"),
     );
   });
 
@@ -108,7 +133,7 @@ describe("the suites that a change needs", () => {
 describe("a path given to npm test", () => {
   it("runs only that file, in the suite that has it", () => {
     const { choices } = readRequest(["test", "./test/e2e/run.test.ts"]);
-    const jobs = choices.flatMap(({ name, paths }) => allSuites[name]!.jobs({ paths }));
+    const jobs = choices.flatMap((choice) => jobsOf(choice));
     assert.deepEqual(
       jobs.map(({ name }) => name),
       ["test/e2e/run.test.ts"],

@@ -9,7 +9,7 @@ interface Job {
 
 const { run } = load("launch/run.js") as { run: Run };
 const { fileByFile } = load("packages/toolchain/test-jobs.js") as {
-  fileByFile: (context: { run: Run }, places: string[]) => Job[];
+  fileByFile: (context: { run: Run; files: string[] }) => Job[];
 };
 
 describe("a test file that ends before its last test", () => {
@@ -22,7 +22,7 @@ describe("a test file that ends before its last test", () => {
        it("ends the process", () => process.exit(0));`,
     );
     const runOurFile: Run = (argv, options) => run(argv.with(-1, file), options);
-    const [job] = fileByFile({ run: runOurFile }, ["test/unit/setup/unfinished-file.test.ts"]);
+    const [job] = fileByFile({ run: runOurFile, files: ["test/unit/setup/unfinished-file.test.ts"] });
     const { passed, failed, reasons } = await job!.work();
     assert.match(reasons.join("\n"), /^fails\nError: the cause\n[^]*before its last test$/);
     assert.deepEqual([passed, failed], [1, 2]);

@@ -9,6 +9,7 @@ import {
   workerProgram,
 } from "../../../automation/system/leftover-processes";
 import { Scratch, uniqueName } from "../../helpers/harness";
+import { needsLinux } from "../../helpers/needs";
 
 /** Answers each line, and exits when its input closes. */
 const echo = 'process.stdin.pipe(process.stdout); console.log("ready");';
@@ -62,7 +63,7 @@ async function answers(child: ChildProcess): Promise<boolean> {
   return Promise.race([once(child.stdout, "data").then(() => true), once(child, "exit").then(() => false)]);
 }
 
-describe("the processes that a test leaves behind", () => {
+needsLinux.describe("the processes that a test leaves behind", () => {
   it("are spared while another test of the run is running, and killed after it", async () => {
     using run = new Run();
     const [cluster, kept] = [uniqueName("cell"), uniqueName("kept")];

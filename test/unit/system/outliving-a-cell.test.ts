@@ -7,8 +7,9 @@ import { lockHolderOf } from "../../../automation/system/lock-file";
 import { Scratch, uniqueName } from "../../helpers/harness";
 import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";
+import { needsLinux } from "../../helpers/needs";
 
-describe("the leftover processes of a cell", function () {
+needsLinux.describe("the leftover processes of a cell", function () {
   this.timeout(120_000);
 
   it("do not include the caretaker of a warm cluster that its test borrowed", async () => {

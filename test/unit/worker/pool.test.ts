@@ -16,6 +16,7 @@ import type { Worker, WorkerOverrides } from "../../../automation/worker/spawn";
 import { runProgram } from "../../../engine/program";
 import { Scratch, uniqueName } from "../../helpers/harness";
 import { eventually } from "../../helpers/mesos";
+import { needsLinux } from "../../helpers/needs";
 
 const program = path.join(__dirname, "scripted-main.js");
 const ours = (file: string): string => `require(${JSON.stringify(path.join(__dirname, "../../..", file))})`;
@@ -96,21 +97,24 @@ describe("a pool of workers", function () {
     assert.equal(livenessOf(name), "dead");
   });
 
-  it("counts a worker among a cluster's processes only while it works on that cluster", async () => {
-    await using workers = new Workers();
-    const first = workers.start("");
-    const { pid } = await answerOf(first);
-    assert.deepEqual(leftoverProcessesOf(first.name), []);
-    const second = workers.start(untilAborted);
-    await second.begun;
-    assert.equal(workerOf(second.name), pid);
-    // None of these may reach the second job.
-    endLeftoverProcesses(first.name);
-    first.kill();
-    second.abort();
-    assert.equal((await answerOf(second)).pid, pid);
-    assert.notEqual((await workers.run()).pid, pid, "an aborted worker is retired");
-  });
+  needsLinux.it(
+    "counts a worker among a cluster's processes only while it works on that cluster",
+    async () => {
+      await using workers = new Workers();
+      const first = workers.start("");
+      const { pid } = await answerOf(first);
+      assert.deepEqual(leftoverProcessesOf(first.name), []);
+      const second = workers.start(untilAborted);
+      await second.begun;
+      assert.equal(workerOf(second.name), pid);
+      // None of these may reach the second job.
+      endLeftoverProcesses(first.name);
+      first.kill();
+      second.abort();
+      assert.equal((await answerOf(second)).pid, pid);
+      assert.notEqual((await workers.run()).pid, pid, "an aborted worker is retired");
+    },
+  );
 
   const leaks = {
     "an unusual end": 'return "unusual"',

@@ -1,5 +1,5 @@
 // Command bridge serves Google's Terraform provider, or the TLS one, as the Pulumi plugin that its file name says. It is for
-// `npm run test:release gcp` only. The provider's own binary, next to this one, does the work.
+// `npm run test:soak gcp` only. The provider's own binary, next to this one, does the work.
 //
 // The module's path is below the bridge's `dynamic` folder, because only such modules may import its client for the protocol.
 package main

@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
+import * as path from "node:path";
+import { read } from "../helpers/docs/pages";
+import { root, Scratch, uniqueName } from "../helpers/harness";
+import { outside } from "../helpers/outside";
+
+/** Turns the page into a shell script that saves its files and runs its commands, in the reader's order. */
+function scriptOf(page: string): string {
+  const blocks = page.matchAll(/(?:Save\sthis\sas\s`(\S+)`:\n\n```\w+|```sh)\n([^]*?)^```$/gm);
+  return [...blocks]
+    .map(([, file, code = ""]) => (file === undefined ? code : `cat > ${file} <<'END'\n${code}END\n`))
+    .join("");
+}
+
+describe("docs/walkthrough.md", () => {
+  it("deploys the full cluster, fails its script with a test, and previews and applies an upgrade", async () => {
+    using scratch = new Scratch();
+    const project = path.join(scratch.path, "project");
+    mkdirSync(project);
+    // A tarball is quicker than the git URL, which test/soak/install covers.
+    const packed = await outside(root, ["npm", "pack", "--silent", "--pack-destination", scratch.path]);
+    assert.equal(packed.code, 0, packed.stderr);
+    const stack = uniqueName("full");
+    const steps = scriptOf(read("docs/walkthrough.md"))
+      .replaceAll(/\bfull\b/g, stack)
+      .replace(`/Pulumi.${stack}.yaml .`, `/Pulumi.full.yaml Pulumi.${stack}.yaml`)
+      .replace("git+<repository>#<commit>", path.join(scratch.path, packed.stdout.trim()))
+      .replace("$HOME", scratch.path)
+      // Fail on one version, so that a single run shows both verdicts.
+      .replace(
+        "node matrix.mjs",
+        `echo '[ "$MESOS_MATRIX_MESOS_VERSION" = 1.7.3 ]' >> test.sh\n$& || echo "exit code $?"`,
+      );
+    const script = `trap 'pulumi destroy --yes --skip-preview --stack ${stack}' ERR
+      git init --quiet
+      git config user.name t && git config user.email t@localhost && git config commit.gpgsign false
+      ${steps}`;
+
+    const env = { PULUMI_HOME: process.env.PULUMI_HOME ?? "", PULUMI_SKIP_UPDATE_CHECK: "true" };
+    const { code, stdout, stderr } = await outside(project, ["bash", "-ec", script], env, 1800);
+    assert.equal(code, 0, stdout + stderr);
+    for (const expected of [
+      /^Hello from web\./m,
+      /mesos=1\.7\.1 +failed/,
+      /mesos=1\.7\.3 +passed/,
+      /^exit code 5$[^]*1\.7\.1 -> 1\.7\.3[^]*Previewing update/m,
+      /version *: "1\.7\.1" => "1\.7\.3"/,
+    ])
+      assert.match(stdout, expected, `${String(expected)} is not in:\n${stdout}${stderr}`);
+  }).timeout(2_100_000);
+});
