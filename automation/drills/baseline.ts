@@ -3,6 +3,7 @@ import type { DrillSpec } from "../../config/drills/drill-spec";
 import { lingerSeconds } from "../../plan/drills/linger";
 import { type BaselineFacts, stepsIn } from "../observation/claims/baseline-facts";
 import { launchedIn } from "../observation/claims/fields";
+import type { Footprint } from "../observation/claims/outcome/footprint";
 import { activityOf } from "../observation/claims/outcome/rest";
 import type { Observer } from "../observation/claims/outcome/observer";
 import { overdueAt } from "../observation/claims/outcome/work";
@@ -65,6 +66,15 @@ export async function observeBaseline(
   );
   // A test that does not wait for the file "drilled" has shut down by now.
   const drilled = stopped.aborted ? atRest : await observer.footprint();
+  return finishBaseline(observer, drilled, finish);
+}
+
+/** Lets the test end, and summarises the run. */
+export async function finishBaseline(
+  observer: Observer,
+  drilled: Footprint | undefined,
+  finish: BaselineContext["finish"],
+): Promise<BaselineFacts> {
   const told = drilled?.taken ?? Date.now();
   await finish();
   const ended = await observer.footprint(told);

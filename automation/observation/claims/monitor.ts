@@ -111,10 +111,7 @@ export async function monitorCluster(
     );
   }
   const before = history;
-  const ignored = (known: History): Earlier => {
-    const isGone = (id: string): boolean => !hasResubscribed(id, before, known);
-    return { ...earlier, frameworks: [...earlier.frameworks, ...unsaved.filter(isGone)] };
-  };
+  const ignored = (known: History): Earlier => ignoredByClaims({ earlier, before, history: known }, unsaved);
 
   return {
     hasFramework:
@@ -150,6 +147,15 @@ export async function monitorCluster(
       await loops;
     },
   };
+}
+
+/** Adds to the earlier frameworks those whose id may not have been saved, unless they have subscribed again. */
+export function ignoredByClaims(
+  { earlier, before, history }: Pick<Facts, "earlier" | "before" | "history">,
+  unsaved: readonly string[],
+): Earlier {
+  const isGone = (id: string): boolean => !hasResubscribed(id, before, history);
+  return { ...earlier, frameworks: [...earlier.frameworks, ...unsaved.filter(isGone)] };
 }
 
 async function settle(

@@ -73,7 +73,10 @@ export function drillDuringTest(cell: Cell, drill: DrillSpec, { say }: TestStatu
   };
 }
 
-function aboutMessage(job: CellJob, drill: DrillSpec): Pick<DrillOutcome, "when" | "coverage"> {
+export function aboutMessage(
+  job: Pick<CellJob, "isBaseline" | "expected">,
+  drill: DrillSpec,
+): Pick<DrillOutcome, "when" | "coverage"> {
   if (!isAtMessage(drill.when) || job.isBaseline === true) return {};
   const when = momentYaml(drill.when);
   if (drill.waivesCoverage) return { when, coverage: "waived" };
