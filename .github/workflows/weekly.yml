@@ -13,11 +13,12 @@ jobs:
           - .ci/docker-hub
           - .ci/on-debian .ci/run --allow-skips
           - .ci/on-debian npm run test:release
-          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 1/5
-          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 2/5
-          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 3/5
-          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 4/5
-          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 5/5
+          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 1/6
+          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 2/6
+          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 3/6
+          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 4/6
+          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 5/6
+          - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 6/6
     runs-on: ubuntu-latest
     timeout-minutes: 350
     steps:

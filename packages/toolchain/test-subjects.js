@@ -195,6 +195,7 @@ const subjects = {
   "test/fixtures/stored/": ["components", ...stored],
   "test/helpers/clean-up.ts": [named("test-runner")],
   "test/helpers/docs/": ["unit"],
+  "test/helpers/sweeps/": ["unit"],
   "test/lab/": [named("lab hosts\\. pool")],
   "test/lab/podman": ["podman"],
   "test/soak/releases/secured.yaml": ["secured"],

@@ -145,7 +145,7 @@ const full = {
   simulator: unitSuite("the simulator's unit tests", `${simulator}/unit`),
 };
 
-const forSlowTests = [...forTests, ...only("lab-stable,browser")];
+const forSlowTests = [...forTests, ...only("browser")];
 
 /** @type {Record<string, Suite>} */
 const release = {
@@ -176,7 +176,7 @@ const soak = {
   variations: dockerSuite(
     "further variations of the earlier tiers' tests",
     "test/soak",
-    [...forSlowTests, ...only("gradle")],
+    [...forSlowTests, ...only("lab-stable,gradle")],
     { tag: "@soak" },
   ),
   pairs: {

@@ -171,7 +171,7 @@ describe("up after an accident", function () {
     assert.match(await scene.assertContinues(), /restoring its last intact copy/);
   });
 
-  it("continues after a second Ctrl-C, which leaves no plugin running @long", async () => {
+  it("continues after a second Ctrl-C, which leaves no plugin running @soak", async () => {
     const up = scene.next();
     await scene.createsMaster();
     up.child.kill("SIGINT");
@@ -192,7 +192,7 @@ describe("up after an accident", function () {
   });
 });
 
-needsLab.describe("up after an ssh host lost its power during an update @long", function () {
+needsLab.describe("up after an ssh host lost its power during an update @soak", function () {
   this.timeout(900_000);
 
   it("finishes the update, and keeps the data and the firewall", async () => {

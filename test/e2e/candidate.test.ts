@@ -81,13 +81,13 @@ needsClusters(2).describe(
       assert.doesNotMatch(stderr, /: create$/m);
     });
 
-    it("fails the readiness check under another version's name, with both in the message @long", async () => {
+    it("fails the readiness check under another version's name, with both in the message @soak", async () => {
       const { code, stdout, stderr } = await run([{ ...candidate, version: "1.11.1" }]);
       assert.equal(code, 1, stdout + stderr);
       assert.match(stdout, /(?:master|agent)-1 runs Mesos 1\.12\.0, but 1\.11\.1 was requested/);
     });
 
-    it("is quoted if it exits on a value or an isolator @long", async () => {
+    it("is quoted if it exits on a value or an isolator @soak", async () => {
       const value = await run([candidate], { masters: { flags: { offer_timeout: "soon" } } });
       assert.match(value.stdout, /Mesos says: .*'soon'/);
       const isolator = await run([candidate], { agents: [{ flags: { isolation: "posix/cpu,brand/new" } }] });
@@ -140,7 +140,7 @@ needsClusters(2).describe(
       );
     });
 
-    describe("in a Pulumi stack @long", function () {
+    describe("in a Pulumi stack @soak", function () {
       inOrder(this);
       const stack = new TestStack();
       after(async () => {

@@ -7,7 +7,7 @@ const npx = "npx --no -- mesos-matrix";
 // The docs also describe installing mesos-matrix as an npm package. That takes twice as long, and is tested
 // in test/soak/install/npm-package.test.ts.
 describe("mesos-matrix installed in CI as a git clone", () => {
-  it("works with the documented install commands and the full GitLab example @long", async () => {
+  it("works with the documented install commands and the full GitLab example @soak", async () => {
     using runner = new CiRunner();
     const [, program = ""] = new RegExp(`replace \`${npx}\` with \`(.+?)\``).exec(read("docs/ci.md")) ?? [];
     // Install only once, because all jobs share one folder in this test.

@@ -144,7 +144,7 @@ needsClusters(2).describe("a team's Compose file, in two cells at once", functio
   });
 });
 
-describe("a team's Compose file @long", function () {
+describe("a team's Compose file @soak", function () {
   this.timeout(1_200_000);
   const command = ["node", "test.js"];
 

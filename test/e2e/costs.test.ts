@@ -200,7 +200,7 @@ describe("mesos-matrix resource usage", () => {
     );
   });
 
-  needsLab.it("opens only a few connections for a cluster on an SSH host @long", async () => {
+  needsLab.it("opens only a few connections for a cluster on an SSH host @soak", async () => {
     await using lab = await Lab.start([{ images }]);
     const { address, hostKey } = lab.host(1);
     const name = uniqueName("costs");

@@ -94,7 +94,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("mounts the local docker client into the agents of matrix cells @long", async () => {
+  it("mounts the local docker client into the agents of matrix cells @soak", async () => {
     using scratch = new Scratch();
     const format = "{{range .Mounts}}{{.Destination}} {{end}}";
     const look = `docker inspect --format "${format}" "$MESOS_MATRIX_CLUSTER-agent-1" | tee /dev/stderr | grep -q /usr/bin/docker`;
@@ -114,7 +114,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
     assert.equal(run.code, 0, `${run.stdout}${run.stderr}`);
   });
 
-  it("removes task containers on pulumi destroy @long", async () => {
+  it("removes task containers on pulumi destroy @soak", async () => {
     await using stack = new TestStack();
     stack.configure({
       mesos: { version: "1.7.3", image: "apache" },

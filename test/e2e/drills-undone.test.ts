@@ -16,11 +16,11 @@ describe("a fault in a running cluster", function () {
   after(() => cli(["down", name]));
 
   it("is undone after Ctrl-C (agent-lost)", () => assertUndone(name, "agent-lost", "SIGINT"));
-  it("is undone after Ctrl-C (leader-dies) @long", () => assertUndone(name, "leader-dies", "SIGINT"));
+  it("is undone after Ctrl-C (leader-dies) @soak", () => assertUndone(name, "leader-dies", "SIGINT"));
   it("is undone after kill -9 (agent-restarts) @soak", () => assertUndone(name, "agent-restarts", "SIGKILL"));
   it("is undone after kill -9 (leader-freezes)", () => assertUndone(name, "leader-freezes", "SIGKILL"));
 
-  it("is undone after kill -9 (connection-cut) @long", async () => {
+  it("is undone after kill -9 (connection-cut) @soak", async () => {
     const { containers } = await deployedPlan(name);
     await using framework = new SteadyFramework(
       containers.filter(({ role }) => role === "master").map(serviceAddress),

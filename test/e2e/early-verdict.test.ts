@@ -42,7 +42,7 @@ describe("the verdict of a failed test", () => {
     assert.ok(cell.events.some(({ text }) => text.includes("ended unexpectedly (SIGKILL)")));
   });
 
-  needsRoot("mount a small file system").it("stays if the removal ends with an error @long", async () => {
+  needsRoot("mount a small file system").it("stays if the removal ends with an error @soak", async () => {
     await using cleanUp = new AsyncDisposableStack();
     const cell = await disturbRemoval((cluster) => {
       const busy = path.join(stackFolder(cluster), "busy");

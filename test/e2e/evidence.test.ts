@@ -17,7 +17,7 @@ case $MESOS_MATRIX_MESOS_VERSION in
   *) exit 0 ;;
 esac`;
 
-needsClusters(2).describe("a failed matrix cell", function () {
+needsClusters(3).describe("a failed matrix cell", function () {
   const scratch = new Scratch();
   let report: RunReport;
   let table = "";

@@ -223,7 +223,7 @@ describe("the record of a cell's exchange", function () {
     });
   });
 
-  it("is absent with test.record: false, and on a warm cluster has only the current test", async () => {
+  it("is absent with test.record: false, and on a warm cluster has only the current test @long", async () => {
     using scratch = new Scratch();
     const name = uniqueName("record");
     const run = (query: string, test: object): Promise<Recorded> => {

@@ -31,7 +31,7 @@ describe("a cell with another Mesos master among its containers", () => {
     assert.deepEqual(await outcome("mesos-master --quiet", "brain:5050"), untested);
   });
 
-  it("is untested if only a log shows that master @long", async () => {
+  it("is untested if only a log shows that master @soak", async () => {
     using scratch = new Scratch();
     const brain = await shellContainer("grep -m1 'started on' <(mesos-master --work_dir=/tmp/master 2>&1)", {
       job: true,
@@ -56,7 +56,7 @@ describe("the summary of a first failure", () => {
     });`;
 
   for (const record of [true, false])
-    it(`quotes why Mesos failed a task that the test does not mention${record ? "" : ", without a record @long"}`, async () => {
+    it(`quotes why Mesos failed a task that the test does not mention${record ? "" : ", without a record @soak"}`, async () => {
       using scratch = new Scratch();
       const { report } = await runMatrix(scratch, {
         command: ["node", scratch.file("test.js", launch)],
@@ -71,7 +71,7 @@ describe("the summary of a first failure", () => {
         );
     });
 
-  it("names the variable of a container whose address for the master leads nowhere @long", async () => {
+  it("names the variable of a container whose address for the master leads nowhere @soak", async () => {
     using scratch = new Scratch();
     const scheduler = await shellContainer(subscribe, {
       environment: { MASTER: "127.0.0.1:5050" },

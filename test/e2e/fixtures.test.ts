@@ -84,7 +84,7 @@ describe("the example fixtures, sharing one warm cluster", function () {
   after(() => project[Symbol.asyncDispose]());
 
   for (const name of names) {
-    // CI runs all three on a cell's cluster, below.
+    // The gate runs all three on a cell's cluster, below.
     const tag = name === "pytest" ? "" : " @soak";
     it(`runs a task on real Mesos, and saves no evidence after a pass (${name})${tag}`, async () => {
       const { code, output } = await runExample(project, name);
@@ -107,7 +107,7 @@ describe("the example fixtures, sharing one warm cluster", function () {
     assert.ok(existsSync(path.join(evidence, `${cluster}-agent-1.log`)));
   });
 
-  it("resets the cluster after kill -9 of the test, although its child keeps the pipe open @long", async () => {
+  it("resets the cluster after kill -9 of the test, although its child keeps the pipe open @soak", async () => {
     const folder = path.join(project.scratch.path, "forking");
     cpSync(path.join(project.scratch.path, "pytest", "conftest.py"), path.join(folder, "conftest.py"));
     const body =
@@ -140,7 +140,7 @@ describe("the example fixtures, sharing one warm cluster", function () {
 describe("the example fixtures", function () {
   this.timeout(900_000);
 
-  it("use the cell's cluster under mesos-matrix run, and start none", async () => {
+  it("use the cell's cluster under mesos-matrix run, and start none @long", async () => {
     await using project = withExamples(new Project());
     // Without this file, a fixture that tried to start a cluster would fail.
     rmSync(path.join(project.scratch.path, "cluster.yaml"));
@@ -208,7 +208,7 @@ describe("the example fixtures, with a script in place of lend", function () {
     assert.deepEqual(log(), ["lent", "passed", "lent", "passed"]);
   });
 
-  it("gives a live cluster to nested classes, subclasses and instance fields in JUnit @long", async () => {
+  it("gives a live cluster to nested classes, subclasses and instance fields in JUnit @soak", async () => {
     const { project, log } = withScript();
     await using _ = project;
     project.scratch.file(

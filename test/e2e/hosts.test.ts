@@ -77,7 +77,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     );
   });
 
-  it('changes nothing on a second "up" @long', async () => {
+  it('changes nothing on a second "up" @soak', async () => {
     const before = await ids();
     const up = await cli(["up", cluster(`${three}\n  ${agents("a")}`)], { seconds: 600 });
     assert.equal(up.code, 0, up.stderr);
@@ -176,7 +176,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     assert.ok(stderr.includes(`mesos-matrix connect ${name} -- CMD`), stderr);
   });
 
-  it('succeeds on a second "up" if a Docker engine died during the first attempt @long', async () => {
+  it('succeeds on a second "up" if a Docker engine died during the first attempt @soak', async () => {
     const file = cluster(`${three}\n  agents: [{ count: 10, resources: "cpus:1;mem:128" }]`);
     const up = start(["bin/mesos-matrix", "up", "--yes", file], { seconds: 600 });
     await up.sees(/\d\/\d+ containers/);

@@ -60,7 +60,7 @@ describe("an interrupted mesos-matrix run", function () {
     assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
   });
 
-  it("cleans up and exits with 130 if Ctrl-C also closes its output pipe @long", async () => {
+  it("cleans up and exits with 130 if Ctrl-C also closes its output pipe @soak", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
     const out = path.join(scratch.path, "out");
@@ -80,7 +80,7 @@ describe("an interrupted mesos-matrix run", function () {
   });
 
   needsClusters(2).it(
-    "keeps the other cells' results when one cell's process is killed during its test @long",
+    "keeps the other cells' results when one cell's process is killed during its test @soak",
     async () => {
       using scratch = new Scratch();
       const script = 'test "$MESOS_MATRIX_MESOS_VERSION" = 1.8.1 && exec sleep 100; exit 0';

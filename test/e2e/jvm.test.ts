@@ -75,7 +75,7 @@ describe("a matrix run that uses libmesos", () => {
   });
 });
 
-describe("a JVM framework @long", function () {
+describe("a JVM framework @soak", function () {
   this.timeout(900_000);
 
   before(async () => {

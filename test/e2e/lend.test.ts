@@ -63,7 +63,7 @@ describe("a lent cluster", function () {
     assert.throws(() => readdirSync(out), /ENOENT/);
   });
 
-  it("reports that it did not become ready, saves the evidence, and is not kept warm @long", async () => {
+  it("reports that it did not become ready, saves the evidence, and is not kept warm @soak", async () => {
     await using project = new Project();
     const file = clusterFile(project, { mesos, masters: { env: { MESOS_LOGGING_LEVEL: "LOUD" } } });
     using lend = new Borrower(project, ["mesos-matrix", "lend", file, "--reuse", "--evidence", "why"]);
@@ -96,7 +96,7 @@ describe("the lifetime of a cluster from up", function () {
   const hoursLeft = async (project: Project, name: string): Promise<number> =>
     Math.round((Date.parse((await project.listed(name))?.expires ?? "") - Date.now()) / 3_600_000);
 
-  it("follows --ttl, whether up replaces a killed command's cluster or extends an existing one", async () => {
+  it("follows --ttl, whether up replaces a killed command's cluster or extends an existing one @long", async () => {
     await using project = new Project();
     const name = uniqueName("ttl");
     const file = clusterFile(project, { mesos, ttl: "1h" }, name);
@@ -127,7 +127,7 @@ describe("the lifetime of a cluster from up", function () {
     }
   });
 
-  it("cannot be limited later if the cluster has no ttl @long", async () => {
+  it("cannot be limited later if the cluster has no ttl @soak", async () => {
     await using project = new Project();
     const name = uniqueName("ttl");
     const file = clusterFile(project, { mesos }, name);

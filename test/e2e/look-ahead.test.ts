@@ -125,7 +125,7 @@ needsClusters(2).describe("a run that looks ahead", function () {
     assert.deepEqual(run.log, inTurn.slice(0, 2));
   });
 
-  it("removes the waiting cluster on Ctrl-C, and has not started its user's containers @long", async () => {
+  it("removes the waiting cluster on Ctrl-C, and has not started its user's containers @soak", async () => {
     const containers = { sleeper: { image: localBase, command: ["sleep", "600"] } };
     await using run = new TwoCells([], { containers });
     const states = (await run.untilWaiting()).map(async (cluster) => {
@@ -176,7 +176,7 @@ needsClusters(2).describe("a run that looks ahead", function () {
     }
   });
 
-  it("replaces a cluster that broke while it waited, without counting that as an attempt @long", async () => {
+  it("replaces a cluster that broke while it waited, without counting that as an attempt @soak", async () => {
     await using run = new TwoCells();
     const [, waiting] = await run.untilWaiting();
     await docker(["kill", `${waiting}-master-1`]);

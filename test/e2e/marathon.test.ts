@@ -176,7 +176,7 @@ describe("a cluster with two Marathon instances and apps", function () {
   });
 });
 
-describe("a cluster with Marathon @long", () => {
+describe("a cluster with Marathon @soak", () => {
   it("is not ready while its config includes an unhealthy app", async () => {
     using scratch = new Scratch();
     const other = uniqueName("ma");
@@ -217,7 +217,7 @@ describe("a cluster with Marathon @long", () => {
   });
 });
 
-describe('an app whose first deployment with "pulumi up" failed @long', function () {
+describe('an app whose first deployment with "pulumi up" failed @soak', function () {
   it("is deleted from Marathon when it is removed from the stack config", async () => {
     await using stack = new TestStack();
     await stack.init();

@@ -71,7 +71,7 @@ describe("a drill at a message", function () {
     },
   );
 
-  it("loses a call over TLS, and records it and the one that replaces it", async () => {
+  it("loses a call over TLS, and records it and the one that replaces it @long", async () => {
     await using folder = new RunFolder(false);
     const drill = { name: "message-lost", when: { call: "ACCEPT" }, waive: ["outcome"] };
     const test = { drill, timeout: "3m" };
@@ -87,7 +87,7 @@ describe("a drill at a message", function () {
   });
 
   needsClusters(2).it(
-    "fails a sweep in every shard whose baseline fails, with that run's evidence and cluster",
+    "fails a sweep in every shard whose baseline fails, with that run's evidence and cluster @long",
     async () => {
       await using folder = new RunFolder(false);
       const command = ["sh", "-c", "echo cannot open the fixture; exit 1"];
@@ -119,7 +119,7 @@ describe("a drill at a message", function () {
     assert.equal(cells[0]!.testTail.filter((line) => line.startsWith("again")).join(), "again after 137");
   });
 
-  it("is survived by the sample framework if its ACCEPT is lost @long", async () => {
+  it("is survived by the sample framework if its ACCEPT is lost @soak", async () => {
     await using folder = new RunFolder();
     const drill = { name: "message-lost", when: { call: "ACCEPT", delivery: "before" }, waive: ["outcome"] };
     const report = await folder.run(
@@ -128,7 +128,7 @@ describe("a drill at a message", function () {
     assert.equal(report.cells[0]?.verdict, "passed", failuresIn(report).join("\n"));
   });
 
-  it("does not run beside the resets of its baselines' clusters @long", async () => {
+  it("does not run beside the resets of its baselines' clusters @soak", async () => {
     await using folder = new RunFolder();
     const list = `${path.join(root, "bin/mesos-matrix")} ls --json > listed.json; exec ${framework.join(" ")}`;
     const drill = { name: "message-lost", when: { call: "ACCEPT" } };
@@ -147,7 +147,7 @@ describe("a drill at a message", function () {
     );
   });
 
-  it("fails if its message never comes, and lists those that did @long", async () => {
+  it("fails if its message never comes, and lists those that did @soak", async () => {
     await using folder = new RunFolder();
     const drill = { name: "message-lost", when: { call: "SUPPRESS" }, recovery: "15s" };
     const { cells } = await folder.run(matrixFile({ command: framework, cluster, test: { drill } }));
@@ -162,7 +162,7 @@ describe("a drill at a message", function () {
     ["SIGINT", "Ctrl-C"],
     ["SIGKILL", "kill -9"],
   ] as const)
-    it(`leaves nothing in front of the master after ${how} @long`, async () => {
+    it(`leaves nothing in front of the master after ${how} @soak`, async () => {
       using scratch = new Scratch();
       const drill = { name: "message-lost", when: { call: "SUPPRESS" }, waive: ["outcome"] };
       const tell = `echo "$MESOS_MATRIX_CLUSTER $MESOS_MATRIX_MASTER" > where.tmp; mv where.tmp where; exec ${framework.join(" ")}`;

@@ -125,7 +125,7 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
     }
   });
 
-  it("runs it on each cell's Mesos after init", () => assertRunsOn(["1.4.3", "1.11.0"]));
+  it("runs it on each cell's Mesos after init @long", () => assertRunsOn(["1.4.3", "1.11.0"]));
 
   it("reaches the leader of three masters, and an agent with Docker tasks @soak", () =>
     assertRunsOn(["1.11.0"], {
@@ -136,6 +136,6 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
   it("finds the services' names in the nodes' certificates @soak", () =>
     assertRunsOn(["1.4.3"], { "cluster.tls": true }));
 
-  it("works with both three masters and TLS @long", () =>
+  it("works with both three masters and TLS @soak", () =>
     assertRunsOn(["1.11.0"], { "cluster.masters.count": 3, "cluster.tls": true }));
 });

@@ -28,7 +28,7 @@ function writeCluster(project: Project, file: string, name: string, agents: numb
 }
 
 describe("a test in a cell", () => {
-  it("may kill, start, drill and upgrade its own cluster, but not remove it", async () => {
+  it("may kill, start, drill and upgrade its own cluster, but not remove it @long", async () => {
     await using project = new Project();
     writeCluster(project, "cluster.yaml", "replaced-by-the-name", 1);
     const script = `set -e; c=$MESOS_MATRIX_CLUSTER
@@ -210,7 +210,7 @@ describe("random pairs of commands, some of them killed", () => {
     });
 });
 
-describe("up after kill -9 of up -- CMD @long", () => {
+describe("up after kill -9 of up -- CMD @soak", () => {
   it("replaces the leftover with a permanent cluster", async () => {
     await using race = new Race();
     const { name, project } = race;

@@ -85,7 +85,7 @@ describe("the npm package installed in an empty project", function () {
     assert.equal(stdout, `${pinned["@pulumi/gcp"]} ${pinned["@pulumi/tls"]}\n`, stderr);
   });
 
-  it("runs a matrix with the commands from the earlier GitHub Actions example", async () => {
+  it("runs a matrix with the commands from the earlier GitHub Actions example @soak", async () => {
     writeFileSync(
       path.join(project, "matrix.yaml"),
       matrixFile({ command: ["env"], versions: ["1.4.3", "1.11.0"], test: { framework: false } }),
@@ -176,7 +176,7 @@ describe("the npm package installed in an empty project", function () {
     for (const name of clusters) assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("runs the example Pulumi program from release 0.2.0 (24683eb)", async () => {
+  it("runs the example Pulumi program from release 0.2.0 (24683eb) @long", async () => {
     const folder = path.join(project, "released");
     cpSync(userProgram("released.js"), path.join(folder, "index.js"));
     writeFileSync(path.join(folder, "Pulumi.yaml"), "name: foreign\nruntime: nodejs\nmain: index.js\n");
@@ -203,12 +203,12 @@ describe("the npm package installed in an empty project", function () {
     return stdout;
   }
 
-  needsClusters(2).it("runs the example of a scripted matrix", async () => {
+  needsClusters(2).it("runs the example of a scripted matrix @long", async () => {
     assert.match(await runExample("matrix.mjs"), /mesos=1\.4\.3 +passed[^]*mesos=1\.11\.0 +passed/);
     assert.match(readFileSync(path.join(project, "summary.md"), "utf8"), /2 of 2 cells passed/);
   });
 
-  it("runs the Mocha example, which starts a cluster for each of two versions", async () => {
+  it("runs the Mocha example, which starts a cluster for each of two versions @soak", async () => {
     assert.match(await runExample("cluster.test.mjs", mocha), /4 passing/);
   });
 
@@ -252,7 +252,7 @@ describe("the npm package installed in an empty project", function () {
     await compileLikeTemplate("--module", "commonjs", "--moduleResolution", "node", "--skipLibCheck");
   });
 
-  it("runs a script with the options of every release, and prints nothing of its own @long", async () => {
+  it("runs a script with the options of every release, and prints nothing of its own @soak", async () => {
     const { stdout, stderr } = await outside(await compileLikeTemplate("--skipLibCheck"), [
       "node",
       "bin/released.js",
@@ -260,7 +260,7 @@ describe("the npm package installed in an empty project", function () {
     assert.equal(stdout, "passed true 1.11.0\n", stderr);
   });
 
-  it("provides a temporary cluster for the released Mocha example @long", async () => {
+  it("provides a temporary cluster for the released Mocha example @soak", async () => {
     cpSync(userProgram("released-mocha.js"), path.join(project, "cluster.test.js"));
     const { code, stdout, stderr } = await outside(project, ["node", mocha, "cluster.test.js"]);
     assert.equal(code, 0, stderr + stdout);

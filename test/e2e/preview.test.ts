@@ -165,7 +165,7 @@ describe("mesos-matrix preview", function () {
   });
 });
 
-describe("a stack that pulumi up created @long", function () {
+describe("a stack that pulumi up created @soak", function () {
   inOrder(this);
   const stack = new TestStack();
   const cluster = async (rack: string): Promise<Record<string, unknown>> => ({

@@ -42,7 +42,7 @@ describe("a framework's mistake in the record of its cell", function () {
       assert.doesNotMatch(log, /HTTP GET|Processing call GET_|srvr command/);
   });
 
-  it("fails the updates claim for a single TASK_RUNNING, in a cell and in the drill command", async () => {
+  it("fails the updates claim for a single TASK_RUNNING, in a cell and in the drill command @long", async () => {
     using scratch = new Scratch();
     const test = { timeout: "6m", drill: { name: "agent-restarts", recovery: "30s" } };
     // Before Mesos 1.5, TASK_RUNNING is a task's first update, so it holds up no other.

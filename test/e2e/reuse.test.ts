@@ -84,7 +84,7 @@ describe("a warm cluster with Marathon and Docker tasks", function () {
     shared().write({ ...quiet, cluster: fullCluster, ...change });
   beforeEach(() => write());
 
-  it("is replaced if a scheduler left over from an earlier test reconnects to it @long", async () => {
+  it("is replaced if a scheduler left over from an earlier test reconnects to it @soak", async () => {
     const project = shared();
     const cluster = await warmCluster(project);
     const { stdout: env } = await project.cli("env", cluster);
@@ -136,7 +136,7 @@ describe("a warm cluster with Marathon and Docker tasks", function () {
   });
 });
 
-describe("a warm cluster with three masters and three ZooKeeper servers @long", () => {
+describe("a warm cluster with three masters and three ZooKeeper servers @soak", () => {
   it("gets its original container settings back in a reset", async () => {
     await using project = new Project();
     const { agents } = fullCluster;
@@ -187,7 +187,7 @@ describe("a small warm cluster", function () {
   beforeEach(() => write());
 
   // This test comes first, so that it compares the reset containers with those that Pulumi created.
-  it("stays warm after Ctrl-C, and its reset restores the containers' settings and ends a killed drill's fault", async () => {
+  it("stays warm after Ctrl-C, and its reset restores the containers' settings and ends a killed drill's fault @long", async () => {
     write({ command: wait });
     const interrupted = project.start("run", "matrix.yaml", "--reuse");
     await testStarts(project);
@@ -205,7 +205,7 @@ describe("a small warm cluster", function () {
     assert.doesNotMatch((await project.cli("gc", "--dry-run", cluster)).stdout, /undone/);
   });
 
-  it("is reset again if it was used or its mounted files changed while it was idle", async () => {
+  it("is reset again if it was used or its mounted files changed while it was idle @long", async () => {
     const cluster = await warmCluster(project);
     const script =
       'docker exec "$MESOS_MATRIX_CLUSTER-agent-1" cat /built/executor; curl -s "$MESOS_MATRIX_MASTER/frameworks"';
@@ -222,7 +222,7 @@ describe("a small warm cluster", function () {
     assert.match(visited.testTail[1] ?? "", /"frameworks":\[\]/);
   });
 
-  it("gets its original Mesos release back after a test has upgraded it @long", async () => {
+  it("gets its original Mesos release back after a test has upgraded it @soak", async () => {
     const upgraded = 'until [ -e "$MESOS_MATRIX_OUT/upgraded" ]; do sleep 0.1; done';
     const test = { ...quiet.test, upgrade: { to: "1.11.0", after: "1s" }, timeout: "3m" };
     write({ command: ["sh", "-c", upgraded], test });
@@ -259,7 +259,7 @@ describe("a small warm cluster", function () {
     assert.deepEqual(project.clusters(), [third.cluster]);
   });
 
-  it("is discarded if the run and its caretaker were both killed @long", async () => {
+  it("is discarded if the run and its caretaker were both killed @soak", async () => {
     write({ command: wait });
     const killed = project.start("run", "matrix.yaml", "--reuse");
     await testStarts(project);
@@ -330,7 +330,7 @@ describe("a small warm cluster", function () {
     assert.deepEqual(await partsOf(cluster), []);
   });
 
-  it("is evicted if target.subnet has no room for another cluster @long", async () => {
+  it("is evicted if target.subnet has no room for another cluster @soak", async () => {
     await project.cli("down", "--warm");
     write({
       cluster: { target: { kind: "local", subnet: "10.199.32.0/20" } },
@@ -342,7 +342,7 @@ describe("a small warm cluster", function () {
     assert.equal((await project.run("--only", left?.displayName ?? ""))[0].reused, true);
   });
 
-  it("is set aside instead of being reused if its test fails and --keep is given @long", async () => {
+  it("is set aside instead of being reused if its test fails and --keep is given @soak", async () => {
     const cluster = await warmCluster(project);
     write({ command: ["sh", "-c", 'docker kill "$MESOS_MATRIX_CLUSTER-agent-1"; exit 1'] });
     try {

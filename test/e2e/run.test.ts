@@ -25,7 +25,7 @@ const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const framework = ["node", "examples/node-framework/main.js"];
 
 describe("mesos-matrix run", function () {
-  it("fails a cell whose agents cannot launch tasks @long", async () => {
+  it("fails a cell whose agents cannot launch tasks @soak", async () => {
     using scratch = new Scratch();
     // Use the simulator, because a real agent cannot be made to fail this way.
     const agents = [{ count: 1, resources: "cpus:1;mem:512", env: { SIMULATED_FAULT: "task-launch" } }];

@@ -49,7 +49,7 @@ describe("the manual's script for a matrix", () => {
     assert.match(stdout, /mesos=1\.11\.0 +failed/);
   });
 
-  it("removes its cluster on Ctrl-C, and then exits with 130 @long", async () => {
+  it("removes its cluster on Ctrl-C, and then exits with 130 @soak", async () => {
     using project = new Scratch();
     project.file("matrix.yaml", matrixFile({ command: ["sh", "-c", "touch began; sleep 300"] }));
     const out = path.join(project.path, ".mesos-matrix", "runs");
@@ -97,7 +97,7 @@ describe("startCluster", () => {
     assert.ok(existsSync(path.join(await cluster.saveEvidence(project.path), "cluster.json")));
   });
 
-  it("keeps a secured cluster's secrets out of its evidence, also those that the test wrote @long", async () => {
+  it("keeps a secured cluster's secrets out of its evidence, also those that the test wrote @soak", async () => {
     using project = new Scratch();
     const user = uniqueName("planted");
     const acls = JSON.stringify({ run_tasks: [{ principals: { values: [user] }, users: { type: "NONE" } }] });
@@ -142,7 +142,7 @@ describe("startCluster", () => {
     assert.notEqual(first, second, "each call has its own folder");
   });
 
-  it("lets a script exit that never stops its cluster, and then removes the cluster @long", async () => {
+  it("lets a script exit that never stops its cluster, and then removes the cluster @soak", async () => {
     using project = new Scratch();
     const script = `import { startCluster } from "mesos-matrix/automation";
       const cluster = await startCluster(${JSON.stringify({ ...settings, name: uniqueName("left") })}, { evidence: "evidence" });

@@ -207,7 +207,7 @@ describe("a secret in the config", function () {
     }
   });
 
-  it("is redacted when a master prints it in a parse error", async () => {
+  it("is redacted when a master prints it in a parse error @long", async () => {
     using scratch = new Scratch();
     // Mesos logs the rest of the line after the first JSON error, which includes the secret.
     const broken = `{\n  "limits": [\n    ${secret}\n  ]\n}\n`;

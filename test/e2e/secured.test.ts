@@ -77,7 +77,7 @@ describe("a cluster with TLS and authentication", function () {
     assert.ok(!existsSync(noted("key-file")));
   });
 
-  describe("that is warm", function () {
+  describe("that is warm @long", function () {
     inOrder(this);
     let scratch: Scratch;
     const clusters = new Set<string | undefined>();

@@ -60,7 +60,7 @@ describe("a cluster with Marathon, Mesos-DNS and a load balancer", () => {
 
   // The outage must exceed the sum of Marathon's 5 s response timeout, the 2 s poll interval and a 10 s
   // ZooKeeper session.
-  const outage = { milliseconds: 25_000, tag: " @long" };
+  const outage = { milliseconds: 25_000, tag: " @soak" };
   serviceSteps(
     () => ({
       endpoints,

@@ -150,7 +150,7 @@ needsLab.describe("a cluster whose stack is in a team's backend", function () {
     assert.deepEqual(await objects(), before);
   });
 
-  describe("and then @long", function () {
+  describe("and then @soak", function () {
     inOrder(this);
 
     it("is never called absent or unchanged with a wrong passphrase", async () => {

@@ -81,7 +81,7 @@ needsRoot("mount a file system").describe("a warm cluster on a small disk", func
     );
   });
 
-  it("still has the lines for a cell's evidence when a log has dropped its oldest @long", async () => {
+  it("still has the lines for a cell's evidence when a log has dropped its oldest @soak", async () => {
     const master = `${name}-master-1`;
     await docker(["exec", master, "sh", "-c", "seq -f 'n%02000.0f' 60000 >/proc/1/fd/1"], { timeout: 120 });
     const lines = await lastLines(master, 60_000);

@@ -56,7 +56,7 @@ describe("the test command in a matrix", function () {
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
-  it("is killed along with its child processes if it times out in a test container @long", async () => {
+  it("is killed along with its child processes if it times out in a test container @soak", async () => {
     using scratch = new Scratch();
     const marker = uniqueName("marker");
     const script = `trap "" TERM; setsid bash -c 'exec -a ${marker} sleep 94' & (exec -a ${marker} sleep 93)`;
@@ -125,7 +125,7 @@ describe("the test command in a matrix", function () {
     assert.doesNotMatch(stderr, /: create/);
   });
 
-  it("can print 200 MB of invalid UTF-8 and escape codes without breaking the reports @long", async () => {
+  it("can print 200 MB of invalid UTF-8 and escape codes without breaking the reports @soak", async () => {
     using scratch = new Scratch();
     const script = `head -c 100000000 /dev/zero | tr '\\0' x
       yes "a line of the test" | head -c 100000000

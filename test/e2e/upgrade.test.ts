@@ -15,7 +15,7 @@ import { SteadyFramework } from "../helpers/steady-framework";
 import { ZookeeperWriter } from "../helpers/zookeeper-writer";
 import { inOrder } from "../helpers/in-order";
 
-describe("a real Mesos cluster with running tasks", function () {
+describe("a real Mesos cluster with running tasks @long", function () {
   this.timeout(900_000);
   inOrder(this);
   const name = uniqueName("upgrade");
@@ -177,7 +177,7 @@ describe("a real Mesos cluster with running tasks", function () {
     await refusesQuota();
   });
 
-  describe("after that upgrade @long", function () {
+  describe("after that upgrade", function () {
     inOrder(this);
 
     it("keeps all tasks and containers when it is downgraded again", async () => {
@@ -220,7 +220,7 @@ describe("a real Mesos cluster with running tasks", function () {
   });
 });
 
-describe("a node that never started @long", () => {
+describe("a node that never started @soak", () => {
   const name = uniqueName("mended");
   const scratch = new Scratch();
   after(async () => {

@@ -113,7 +113,7 @@ describe("mesos-matrix in a corporate environment", function () {
   });
 
   needsClusters(2).it(
-    "lets a test container reach the cluster directly even if Docker is configured with a proxy @long",
+    "lets a test container reach the cluster directly even if Docker is configured with a proxy @soak",
     async () => {
       using scratch = new Scratch();
       // Give the docker client a proxy address at which nothing listens, so that any proxied request from the
@@ -145,7 +145,7 @@ urllib.request.urlopen("http://" + os.environ["MESOS_MATRIX_MASTER"] + "/version
   );
 
   needsRoot("start an engine with routes of its own").it(
-    "names the container that failed, even if Docker's logging is disabled @long",
+    "names the container that failed, even if Docker's logging is disabled @soak",
     async () => {
       using scratch = new Scratch();
       await using engine = await OwnEngine.start({ flags: ["--log-driver=none"] });

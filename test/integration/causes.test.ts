@@ -311,7 +311,7 @@ describe("likelyCause with faults injected into real containers", function () {
     );
   });
 
-  it("warns of a running agent that does not answer @long", async () => {
+  it("warns of a running agent that does not answer @soak", async () => {
     const agent = `${cluster.spec.name}-agent-1`;
     await docker(["kill", "--signal", "STOP", agent]);
     try {

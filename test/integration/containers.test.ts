@@ -60,7 +60,7 @@ describe("the user's containers in a Pulumi stack", function () {
     assert.match(await docker(["logs", `${stack.name}-scheduler`]), new RegExp(`subscribed as ${framework}`));
   });
 
-  describe("later @long", function () {
+  describe("later @soak", function () {
     inOrder(this);
 
     it("take a secret variable, keep it encrypted, and show no change after a refresh", async () => {

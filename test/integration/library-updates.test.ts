@@ -95,7 +95,7 @@ describe("the updates of a Cluster", function () {
   });
 });
 
-describe("a Cluster whose containers differ from its plan @long", function () {
+describe("a Cluster whose containers differ from its plan @soak", function () {
   inOrder(this);
   this.timeout(600_000);
   const on = (version: string, more = agents(2)): object => ({

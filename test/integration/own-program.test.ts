@@ -70,17 +70,17 @@ describe("a user's own program", function () {
     assert.doesNotMatch(stdout, /incomplete information/);
   });
 
-  it("gets a preview without a change @long", async () => {
+  it("gets a preview without a change @soak", async () => {
     assert.match((await preview(cluster(), 0)).stdout, /against what is deployed: no change$/m);
   });
 
-  it("gets a danger for a cluster that it no longer declares @long", async () => {
+  it("gets a danger for a cluster that it no longer declares @soak", async () => {
     const { stdout } = await preview("", 11);
     assert.match(stdout, /the cluster is removed or renamed[^]*tasks-lost/);
     assert.doesNotMatch(stdout, /incomplete information/);
   });
 
-  it("gets a message that a cluster with an unknown setting could not be planned @long", async () => {
+  it("gets a message that a cluster with an unknown setting could not be planned @soak", async () => {
     const timings =
       'new (require("@pulumi/command").local.Command)("source", { create: "printf fast" }).stdout';
     const { stdout } = await preview(
@@ -90,7 +90,7 @@ describe("a user's own program", function () {
     assert.match(stdout, /^incomplete information: the program reported no plan for 1 cluster/m);
   });
 
-  it("gets its wrong arguments as problems, and from Pulumi without a stack trace @long", async () => {
+  it("gets its wrong arguments as problems, and from Pulumi without a stack trace @soak", async () => {
     const problem = /Cluster "ci": masters\.count: /;
     assert.match((await preview(cluster({ masters: { count: 0 } }), 2)).stdout, problem);
     const { stdout, stderr } = await project.start("preview").ended;

@@ -142,7 +142,7 @@ function describeComparison(
     }
 
     if (applied.length > 0)
-      it("reports no pending changes after a change has been applied @long", async () => {
+      it("reports no pending changes after a change has been applied @soak", async () => {
         using scratch = new Scratch();
         let cluster = base;
         for (const one of applied) {
@@ -171,7 +171,7 @@ describeComparison(
 );
 
 describeComparison(
-  "preview compared with pulumi preview for a cluster with services @long",
+  "preview compared with pulumi preview for a cluster with services @soak",
   services,
   servicesScenes,
 );

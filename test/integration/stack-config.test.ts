@@ -38,7 +38,7 @@ describe("the config of a stack", () => {
     assert.ok(!preview.includes(secret));
   });
 
-  it("may be JSON text, as the config-map of pulumi/actions sets it @long", async () => {
+  it("may be JSON text, as the config-map of pulumi/actions sets it @soak", async () => {
     await stack.must("config", "set-all", "--plaintext", `${key}=${JSON.stringify(await cluster(3))}`);
     assert.match(await stack.must("preview"), /agent-3/);
   });

@@ -29,7 +29,7 @@ for (const [source, target, tag] of [
   ["classic", "classic", ""],
   ["classic", "containerd", " @soak"],
   ["containerd", "classic", " @soak"],
-  ["containerd", "containerd", " @long"],
+  ["containerd", "containerd", " @soak"],
 ] as const) {
   needsLab.describe(`uploads from the ${source} image store to the ${target} one${tag}`, () => {
     let lab: Lab;
@@ -158,7 +158,7 @@ for (const [source, target, tag] of [
     });
 
     // BuildKit compresses the layers, and wraps the manifest in an index.
-    it("sends only the new layer of an image that the engine has built @long", async () => {
+    it("sends only the new layer of an image that the engine has built @soak", async () => {
       const script = `mkdir -p /context && cd /context
         [ -e base ] || head -c ${layerBytes} /dev/urandom >base
         echo "$0" >top
@@ -176,7 +176,7 @@ for (const [source, target, tag] of [
     });
 
     if (source === "containerd") return;
-    it("sends a second Mesos version in at most a third of the bytes of the saved image @long", async () => {
+    it("sends a second Mesos version in at most a third of the bytes of the saved image @soak", async () => {
       const [first, second] = [await mesosImage("1.8.1"), await mesosImage("1.11.0")];
       await send(first, { from: undefined });
       const now = await bytesOf(() => send(second, { from: undefined }));

@@ -12,7 +12,7 @@ describe("an example framework", function () {
   this.timeout(900_000);
 
   for (const name of ["mesos-go", "avmesos", "java"]) {
-    it(`passes its tests on real Mesos (${name})${name === "mesos-go" ? "" : " @soak"}`, async () => {
+    it(`passes its tests on real Mesos (${name})${name === "java" ? "" : " @soak"}`, async () => {
       using scratch = new Scratch();
       const args = ["run", "matrix.yaml", "--only", "mesos=1.11.0", "--out", scratch.path];
       const { code, stdout, stderr } = await cli(args, { cwd: path.join(folder, name), seconds: 800 });

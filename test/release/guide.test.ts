@@ -52,7 +52,7 @@ describe("docs/getting-started.md", () => {
 });
 
 describe("the last steps of docs/getting-started.md", () => {
-  it("pass with the sample's Compose file, and then with TLS and authentication", async () => {
+  it("pass with the sample's Compose file, and then with TLS and authentication @soak", async () => {
     const [, steps = ""] = read("docs/getting-started.md").split("Add your Compose file\n");
     const [matrix = "", securedCluster = ""] = codeBlocks(steps, "yaml");
     assert.match(securedCluster, /^cluster:\n {2}tls: true$/m);

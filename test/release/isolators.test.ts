@@ -82,7 +82,7 @@ needsRoot("read the host's cgroups and mounts")
       },
     );
 
-    it("reports an upgrade as failed if a restarted agent kills another agent's tasks", async () => {
+    it("reports an upgrade as failed if a restarted agent kills another agent's tasks @soak", async () => {
       await using cluster = new AgentCluster();
       const agents = [
         {
@@ -109,7 +109,7 @@ needsRoot("read the host's cgroups and mounts")
       }
     });
 
-    it("leaves nothing behind after pulumi destroy", async () => {
+    it("leaves nothing behind after pulumi destroy @soak", async () => {
       await using stack = new TestStack();
       stack.configure({
         mesos: { version: "1.11.0", image: "apache" },
@@ -131,7 +131,7 @@ needsRoot("read the host's cgroups and mounts")
       assert.deepEqual(leftOnHost(stack.name), []);
     });
 
-    it('leaves nothing behind after "down", even if the agent container was removed manually', async () => {
+    it('leaves nothing behind after "down", even if the agent container was removed manually @soak', async () => {
       await using cluster = new AgentCluster();
       await succeeds(cluster.up({ agents: [{ resources, containerizers: "docker,mesos", flags: linux }] }));
       using framework = await cluster.framework(volumeOwner);
@@ -228,7 +228,7 @@ needsRoot("read the host's cgroups and mounts")
       assert.deepEqual(leftOnHost(cluster.name), []);
     });
 
-    it("runs a task from a container image without the Docker containerizer", async () => {
+    it("runs a task from a container image without the Docker containerizer @soak", async () => {
       await using cluster = new AgentCluster();
       const images = path.join(cluster.scratch.path, "images");
       mkdirSync(images);

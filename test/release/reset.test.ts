@@ -154,7 +154,7 @@ describe("the containers that outlast a reset", function () {
     "mounted its volume": () => beside("--network", "none", "--volumes-from", zookeeper),
   };
   for (const [what, action] of Object.entries(traces))
-    it(`do not include ZooKeeper if the test ${what}`, async () => {
+    it(`do not include ZooKeeper if the test ${what} @soak`, async () => {
       assert.equal((await during(action)).keptZookeeper, false);
     });
 });

@@ -70,7 +70,7 @@ describe("a secured cluster", function () {
     assert.ok(!existsSync(env.MESOS_MATRIX_CA_FILE ?? ""));
   });
 
-  it("comes from a running stack through pulumi up, and then stays as it is", async () => {
+  it("comes from a running stack through pulumi up, and then stays as it is @soak", async () => {
     await using stack = new TestStack();
     const cluster = {
       mesos: { version: "1.11.0", image: "apache" },
@@ -135,7 +135,7 @@ describe("a secured cluster", function () {
     });
   });
 
-  needsClusters(2).it("runs a task group with a health check, and a Docker task", async () => {
+  needsClusters(2).it("runs a task group with a health check, and a Docker task @soak", async () => {
     using scratch = new Scratch();
     const { reference } = await apacheImage("1.11.0", quietOptions);
     const agents = [{ resources, containerizers: "docker,mesos" }];
@@ -147,7 +147,7 @@ describe("a secured cluster", function () {
     });
   });
 
-  it("gives Mesos-DNS what it needs to query the masters", async () => {
+  it("gives Mesos-DNS what it needs to query the masters @soak", async () => {
     using scratch = new Scratch();
     const resolve = `const r = new dns.promises.Resolver(); r.setServers([process.env.MESOS_MATRIX_DNS]);
       r.resolve4("slave.mesos").then(console.log, () => process.exit(1))`;
@@ -158,7 +158,7 @@ describe("a secured cluster", function () {
     });
   });
 
-  it("is upgraded from 1.8.1 with the user's plain-text credentials", async () => {
+  it("is upgraded from 1.8.1 with the user's plain-text credentials @soak", async () => {
     using scratch = new Scratch();
     const credentials = { secret: { file: scratch.file("credentials", "someone some-test-word\n") } };
     const script = 'until [ -e "$MESOS_MATRIX_OUT/upgraded" ]; do sleep 1; done; exec "$@"';
@@ -173,7 +173,7 @@ describe("a secured cluster", function () {
     });
   });
 
-  needsLab.it("runs the sample framework on an ssh host", async () => {
+  needsLab.it("runs the sample framework on an ssh host @soak", async () => {
     using scratch = new Scratch();
     await using lab = await Lab.start([{ images: await clusterImages() }]);
     const { address, hostKey } = lab.host(1);

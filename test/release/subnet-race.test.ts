@@ -52,7 +52,7 @@ fi`;
     assertMoved();
   });
 
-  it("gets another subnet in a cell, which passes at its first attempt", async () => {
+  it("gets another subnet in a cell, which passes at its first attempt @soak", async () => {
     const file = scratch.file("matrix.yaml", matrixFile({ command: command() }));
     const { code, stdout, stderr } = await cli(["run", file, "--out", noted("runs"), "--json"], { env });
     assert.equal(code, 0, stderr);

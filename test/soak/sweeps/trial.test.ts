@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { assertWholeSweepPassed, RunFolder } from "../../helpers/sweep-example";
 import { keepFailedRuns } from "./kept-runs";
-import { trialFile, trialSchedulers } from "./trial-schedulers";
+import { trialFile, trialSchedulers } from "../../helpers/sweeps/trial-schedulers";
 import { needsClusters } from "../../helpers/needs";
 
 /** This bug changes only the order of a kill and a launch, which docs/drills.md lists as a limit. */

@@ -17,6 +17,7 @@ import type { JsonObject } from "../../src/wire/json";
 import { v1Messages } from "../../src/wire/message-set";
 import { framework, NOW, taskInfo } from "./fixtures";
 import { acknowledge, TestAgent, updates } from "./test-agent";
+import { needsLinux } from "../../../../test/helpers/needs";
 
 const CUSTOM = { executor_id: { value: "e1" }, name: "mine", resources: [] };
 
@@ -136,7 +137,7 @@ describe("the operator API of a simulated agent", () => {
     assert.match(idle("1.10.0"), /"frameworks":\[\],"completed_frameworks":\[\]/);
   });
 
-  it("shows itself, its containers and nothing where it has none, in JSON and protobuf", () => {
+  needsLinux.it("shows itself, its containers and nothing where it has none, in JSON and protobuf", () => {
     const agent = busyAgent();
     const { get_agent } = asked(agent, { type: "GET_AGENT" });
     assert.match(JSON.stringify(get_agent), /"hostname":"agent1".*"id":{"value":"S0"}/);

@@ -7,6 +7,7 @@ import { sightOf } from "../../src/security/sight";
 import type { JsonObject } from "../../src/wire/json";
 import { framework, NOW, taskInfo } from "./fixtures";
 import { TestAgent } from "./test-agent";
+import { needsLinux } from "../../../../test/helpers/needs";
 
 const ANY = { type: "ANY" };
 const NONE = { type: "NONE" };
@@ -89,7 +90,7 @@ describe("ACLs about containers of simulated agents", () => {
     );
   });
 
-  it("hide containers, with those that are below them", () => {
+  needsLinux.it("hide containers, with those that are below them", () => {
     const { state } = agent("1.11.0");
     const nested = new NestedContainers(state);
     for (const executor of state.executors.values()) {

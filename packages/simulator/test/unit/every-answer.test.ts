@@ -14,6 +14,7 @@ import type { JsonObject } from "../../src/wire/json";
 import { ask } from "./operator";
 import { withRunningTask } from "./scenes";
 import { TestAgent } from "./test-agent";
+import { needsLinux } from "../../../../test/helpers/needs";
 
 const range = parseRange(">=0.20 latest-patch");
 assert.ok("bounds" in range);
@@ -48,7 +49,7 @@ function memberOf(role: MesosRole, type: string, agentId: string): JsonObject {
 
 describe("every simulated program", () => {
   for (const role of ["master", "agent"] as const) {
-    it(`answers at each endpoint that the version's ${role} has`, async () => {
+    needsLinux.it(`answers at each endpoint that the version's ${role} has`, async () => {
       const silent = new Set<string>();
       for (const tag of versions) {
         const paths = everyEndpoint().filter((row) => row.role === role || row.role === "both");
@@ -60,7 +61,7 @@ describe("every simulated program", () => {
       assert.deepEqual([...silent], []);
     });
 
-    it(`carries out each call of the operator API that the version's ${role} knows`, async () => {
+    needsLinux.it(`carries out each call of the operator API that the version's ${role} knows`, async () => {
       const silent = new Set<string>();
       const calls = everyCall().filter(({ api }) => api === role);
       for (const tag of versions) {

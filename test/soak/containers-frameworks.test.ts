@@ -99,7 +99,7 @@ describe("a scheduler in a container", function () {
   });
 });
 
-describe("a request to a container on an ssh host @soak", function () {
+describe("a request to a container on an ssh host", function () {
   this.timeout(1_200_000);
 
   needsLab.it("counts as contact if the test sends it, but not if another container does", async () => {

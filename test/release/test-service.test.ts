@@ -61,7 +61,7 @@ describe("a service as the test", () => {
     },
   );
 
-  it("is stopped at its timeout, and starts afresh on a retry @long", async () => {
+  it("is stopped at its timeout, and starts afresh on a retry @soak", async () => {
     using scratch = new Scratch();
     const script =
       'ls "$MESOS_MATRIX_OUT"; trap \'echo bye >"$MESOS_MATRIX_OUT/last.txt"\' TERM; echo waiting; while :; do sleep 0.2; done';
@@ -77,7 +77,7 @@ describe("a service as the test", () => {
     );
   });
 
-  it("says so if its image lacks its program @long", async () => {
+  it("says so if its image lacks its program @soak", async () => {
     using scratch = new Scratch();
     const cluster = { containers: { sut: { image: debian, command: ["pytest"] } } };
     const { code, report } = await runMatrix(scratch, { cluster, test: { service } });

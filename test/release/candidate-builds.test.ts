@@ -124,7 +124,7 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
     );
   });
 
-  it("is named before a cluster starts if it cannot be used @long", async () => {
+  it("is named before a cluster starts if it cannot be used", async () => {
     const empty = path.join(scratch.path, "empty");
     const foreign = brokenTree("foreign");
     // A program that was linked against a library of another system.
@@ -159,7 +159,7 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
     );
   });
 
-  it("ends the tasks in an upgrade to another image, after a warning @long", async () => {
+  it("ends the tasks in an upgrade to another image, after a warning @soak", async () => {
     const { code, stdout, stderr, folder, cells } = await run(["1.11.0"], {
       command: [...steady, "--latecomer"],
       upgrade: { to: custom },
@@ -179,7 +179,7 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
       assert.match(record, /^(?!.*"minor":true).*master-1 was not recorded for a moment after its restart/m);
   });
 
-  describe("as the target of upgrade --to, with three masters @long", function () {
+  describe("as the target of upgrade --to, with three masters @soak", function () {
     inOrder(this);
     const cluster = new AgentCluster();
     const keys = { masters: { count: 3 }, agents: [{ resources: "cpus:1;mem:512" }], timings: "fast" };

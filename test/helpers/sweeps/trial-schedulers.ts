@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { patient, root } from "../../helpers/harness";
+import { patient, root } from "../harness";
 
 export interface TrialScheduler {
   readonly file: string;
@@ -11,7 +11,7 @@ export interface TrialScheduler {
   readonly step?: string;
 }
 
-const folder = path.join(root, "test/soak/sweeps/trial");
+const folder = path.join(root, "test/fixtures/trial-schedulers");
 
 /** A model wrote and labelled these schedulers without seeing the claims' source or running a sweep. */
 export const trialSchedulers = JSON.parse(

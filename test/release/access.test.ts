@@ -8,6 +8,7 @@ import { Project } from "../helpers/warm-project";
 import { Borrower } from "../helpers/borrower";
 import { debian } from "../helpers/containers-example";
 import { labelled, quietOptions, uniqueName } from "../helpers/harness";
+import { needsClusters } from "../helpers/needs";
 
 type Variables = Record<string, string>;
 
@@ -57,7 +58,7 @@ function shapeOf(env: Variables): Variables {
   return Object.fromEntries(shapes) as Variables;
 }
 
-describe("the ways into a secured cluster with a user's container", function () {
+needsClusters(3).describe("the ways into a secured cluster with a user's container", function () {
   this.timeout(900_000);
   const given = new Map<string, Given>();
   const clusters: string[] = [];
@@ -205,7 +206,7 @@ describe("the ways into a secured cluster with a user's container", function () 
   });
 });
 
-describe("up -- CMD with a container that crashes @long", function () {
+describe("up -- CMD with a container that crashes @soak", function () {
   this.timeout(600_000);
 
   it("quotes the container, does not run the command, and removes the cluster", async () => {

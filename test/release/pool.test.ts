@@ -84,7 +84,7 @@ test: { command: [node, ${test}], timeout: 5m }
     assert.deepEqual(left, ["", ""]);
   });
 
-  needsClusters(2).describe("a run that creates its own machines @long", () => {
+  needsClusters(2).describe("a run that creates its own machines @soak", () => {
     const machines = path.join(__dirname, "..", "lab", "run-matrix.js");
     let log: string;
     let lastRun = "";

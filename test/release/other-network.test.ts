@@ -46,7 +46,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
-  describe("a run on Docker-in-Docker with TLS and no shared file system @long", () => {
+  describe("a run on Docker-in-Docker with TLS and no shared file system", () => {
     let scratch: Scratch;
     let engine: OwnEngine;
 

@@ -57,7 +57,7 @@ describe("ZooKeeper from Apache's jars", function () {
     });
   }
 
-  it("runs 3.4 as 3.4.14, carries a task, and keeps its data in an upgrade to 3.5 @long", async () => {
+  it("runs 3.4 as 3.4.14, carries a task, and keeps its data in an upgrade to 3.5 @soak", async () => {
     await using cluster = new AgentCluster();
     await up(cluster, "3.4", 3);
     assert.match(await reported(cluster, 1), /^3\.4\.14 (?:leader|follower)$/);

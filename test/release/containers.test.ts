@@ -102,7 +102,7 @@ needsClusters(2).describe(
   },
 );
 
-describe("the user's containers @long", function () {
+describe("the user's containers @soak", function () {
   this.timeout(900_000);
 
   for (const [what, containers, exitCode, message] of [
@@ -325,7 +325,7 @@ describe("the user's containers @long", function () {
   });
 });
 
-describe("a database, its migration and an application in a cluster from up @long", function () {
+describe("a database, its migration and an application in a cluster from up", function () {
   this.timeout(900_000);
   inOrder(this);
   let scratch: Scratch;

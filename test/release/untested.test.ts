@@ -69,7 +69,7 @@ const replay = `
 echo '<testsuite><testcase name="launches"/></testsuite>' >"$MESOS_MATRIX_OUT/junit.xml"
 echo "1 passed (from the cache)"`;
 
-describe("a strict run whose test command only replays an old result @long", function () {
+describe("a strict run whose test command only replays an old result @soak", function () {
   this.timeout(600_000);
   let scratch: Scratch;
   before(() => (scratch = new Scratch()));
