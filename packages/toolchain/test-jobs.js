@@ -75,7 +75,9 @@ function script({ run, args }, ...argv) {
  */
 function inParallel(context, name, settings = {}) {
   const { files } = context;
-  return files.length === 0 ? [] : [{ name, alone: true, work: () => mocha(context, files, settings, true) }];
+  return files.length === 0
+    ? []
+    : [{ name, alone: true, work: () => mocha({ ...context, stream: true }, files, settings, true) }];
 }
 
 /**

@@ -84,7 +84,7 @@ function readRequest(all) {
     .map((choice) => (file === undefined ? choice : narrowed(choice, (one) => new RegExp(file).test(one))));
   return {
     command,
-    choices,
+    choices: grep === undefined ? choices : eachFileOnce(choices),
     later,
     help,
     list,
@@ -101,7 +101,19 @@ const narrowed = (choice, fits) => ({
   files: (choice.files ?? filesOf(choice.name)).filter(fits),
 });
 
-/** Deals the suites out, slowest first, each to the shard that has least. @param {Choice[]} choices @param {string} shard */
+/**
+ * --grep ignores the tags, so a file with tests of several tiers would run for each of them. The last tier keeps it,
+ * because its set-up includes the others'.
+ * @param {Choice[]} choices
+ */
+function eachFileOnce(choices) {
+  return choices.map((choice, i) => {
+    const later = choices.slice(i + 1).flatMap(({ name, files = filesOf(name) }) => files);
+    return narrowed(choice, (file) => !later.includes(file));
+  });
+}
+
+/** Assigns each suite, slowest first, to the shard with the fewest minutes. @param {Choice[]} choices @param {string} shard */
 function shardOf(choices, shard) {
   const [own = 0, count = 0] = /^\d{1,2}\/\d{1,2}$/.test(shard) ? shard.split("/").map(Number) : [];
   if (own < 1 || own > count) throw new Error(`--shard ${shard} is not K/N with K from 1 to N, such as 2/5`);

@@ -80,6 +80,19 @@ function jobsOf({ name, files = filesOf(name) }, context) {
     .map((job) => ({ ...job, suite: name }));
 }
 
+/**
+ * Gives each soak suite a batch of its own. One of its tests can hold all clusters for many minutes, and another suite's
+ * file would reach its time limit while it waits.
+ * @param {import("./test-queue").Job[]} jobs
+ */
+function batchesOf(jobs) {
+  const soak = Object.keys(commands["test:soak"] ?? {});
+  return [
+    jobs.filter(({ suite }) => !soak.includes(suite)),
+    ...soak.map((name) => jobs.filter(({ suite }) => suite === name)),
+  ].filter((batch) => batch.length > 0);
+}
+
 /** Estimates how long these suites take on two cores, after their set-up. @param {Choice[]} choices */
 function minutesFor(choices) {
   const listed = choices.reduce((sum, { name }) => sum + (suiteNamed(name).minutes ?? 0), 0);
@@ -182,4 +195,15 @@ function filesAt(place) {
     .filter(exists);
 }
 
-module.exports = { isIn, filesOf, suitesAt, jobsOf, minutesFor, testsFor, choicesFor, changedFiles, filesAt };
+module.exports = {
+  isIn,
+  filesOf,
+  suitesAt,
+  jobsOf,
+  batchesOf,
+  minutesFor,
+  testsFor,
+  choicesFor,
+  changedFiles,
+  filesAt,
+};

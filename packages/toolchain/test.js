@@ -13,7 +13,7 @@ const { suiteList } = require("./test-list");
 const { runJobs } = require("./test-queue");
 const { readRequest, usage } = require("./test-request");
 const { openSandbox, countClusters } = require("./test-sandbox");
-const { jobsOf } = require("./test-selection");
+const { jobsOf, batchesOf } = require("./test-selection");
 const { allSuites, suiteNamed, setUpCalls } = require("./test-suites");
 const { printSummary } = require("./test-summary");
 const { secondsOf, saveTimes } = require("./test-times");
@@ -101,7 +101,7 @@ async function runSuites({ choices, grep, args, repeat }, signal) {
     const calls = setUpCalls(jobs.map(({ suite }) => suite));
     if (calls.length === 0 || hasFailed("set-up", await setUp(calls, signal))) return { results };
     counting = countClusters(sandbox.run, finished.signal);
-    await runAll(jobs.filter(needsSetUp));
+    for (const batch of batchesOf(jobs.filter(needsSetUp))) await runAll(batch);
   } finally {
     finished.abort();
     await counting;

@@ -24,7 +24,7 @@ export interface TappedCell extends Pick<CellJob, "isBaseline"> {
   readonly lines: (Message | Gap)[];
   readonly checkpoints: Checkpoint[];
   readonly polls: Poll[];
-  /** How many polls each history is built from, and how many lines each testimony. */
+  /** The number of polls in each `History`, and of lines in each `Testimony`. */
   readonly counts: Map<object, number>;
   fault?: Fault | undefined;
   monitored?: Pick<Parameters<typeof Monitor.monitorCluster>[2], "earlier" | "unsaved">;

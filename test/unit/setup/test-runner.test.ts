@@ -6,8 +6,9 @@ import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
 const { commands } = load("packages/toolchain/test-suites.js") as { commands: Record<string, object> };
-const { jobsOf, minutesFor } = load("packages/toolchain/test-selection.js") as {
+const { jobsOf, batchesOf, minutesFor } = load("packages/toolchain/test-selection.js") as {
   jobsOf: (choice: { name: string }, context?: object) => { name: string; work(): unknown }[];
+  batchesOf: (jobs: { suite: string }[]) => { suite: string }[][];
   minutesFor: (choices: { name: string }[]) => number;
 };
 const suitesOf = (command: string) => Object.keys(commands[command]!).map((name) => ({ name }));
@@ -97,6 +98,14 @@ describe("the test suites", () => {
       return stderr.match(/(?<=^ {2})\S+/gm) ?? [];
     });
     assert.deepEqual(names.sort(), Object.keys(commands["test:soak"]!).sort());
+  });
+
+  it("of the soak tier run one after another, while the others share the machine", () => {
+    const batches = batchesOf(["sweeps", "e2e", "tls", "long", "sweeps"].map((suite) => ({ suite })));
+    assert.deepEqual(
+      batches.map((batch) => batch.map(({ suite }) => suite).join()),
+      ["e2e,long", "tls", "sweeps,sweeps"],
+    );
   });
 
   it("are explained by --help", () => {

@@ -143,6 +143,12 @@ describe("a path given to npm test", () => {
     assert.deepEqual(chosen("test", "lint", "test/unit/plan/"), ["lint", "unit"]);
   });
 
+  it("runs once with --grep, even if it has tests of several tiers", () => {
+    assert.deepEqual(chosenFiles("test:release", "--file", "e2e/reuse", "--grep", "warm"), [
+      "test/e2e/reuse.test.ts",
+    ]);
+  });
+
   it("is refused if it has no tests", () => {
     assert.throws(
       () => chosen("test", "test/unit/no.test.ts", "plan/cluster.ts"),
