@@ -147,7 +147,9 @@ async function test(copy, faults, env = {}) {
   const argv = [nodeBinary(), "packages/toolchain/test.js", "test", ...files];
   // Only the tests that CI runs may catch a fault.
   const filter = grep === undefined ? [] : ["--grep", `^(?!.* @(long|soak)).*(${grep})`];
-  const { code, stdout, stderr } = await run([...argv, ...filter], { cwd: copy, env, timeout: 1800 });
+  // The runner resolves paths from INIT_CWD, which npm has set to the original tree.
+  const options = { cwd: copy, env: { ...env, INIT_CWD: copy }, timeout: 1800 };
+  const { code, stdout, stderr } = await run([...argv, ...filter], options);
   // The summary has a line for each suite, and for the runner's own steps, whose failures catch no fault.
   const failedTests = /^ {2}(?!types|set-up|clean-up)[\w-]+: \d+ passed, [1-9]\d* failed/m.test(stderr);
   return { failedTests, ...countsIn(stdout, code === 0), stderr };
