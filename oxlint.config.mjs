@@ -22,8 +22,8 @@ const planning = [
 const planningNextDoor = [{ ...planning[0], regex: "^\\./prepare(\\.js)?$" }];
 const reading = [
   {
-    regex: "/(backend|cluster-record|program-state|state-check)(\\.js)?$",
-    importNames: ["readStateFile", "recordedPlan", "ownState", "checkState"],
+    regex: "/(stack-state|cluster-record|program-state|state-check)(\\.js)?$",
+    importNames: ["privateState", "recordedPlan", "ownState", "checkState"],
     message: "Call readDeployed: only automation/clusters/inventory/deployed.ts reads what is deployed.",
   },
 ];
@@ -36,8 +36,8 @@ const processes = {
 
 // One module holds a cluster, and one function removes it.
 const removing = {
-  regex: "(^|/)(down|removal|engine-labels|stack-folder)(\\.js)?$",
-  importNames: ["takeDown", "forgetCluster", "removeEverywhere", "removeLeftovers", "forgetStack"],
+  regex: "(^|/)(down|removal|engine-labels|stack-state)(\\.js)?$",
+  importNames: ["takeDown", "forgetCluster", "removeEverywhere", "removeLeftovers", "removeStack"],
   message: "Call removeCluster: only automation/clusters/removal/remove.ts removes a cluster.",
 };
 const locking = {
@@ -52,7 +52,11 @@ const expiring = {
     "Call newOwnership: only automation/clusters/inventory/ownership.ts decides how long a temporary cluster lives.",
 };
 const owning = [removing, locking, expiring];
-const restricted = [...planning, ...reading, ...owning, processes];
+const stateFiles = {
+  regex: "/state-files(\\.js)?$",
+  message: "Call stack-state.ts or stack-lock.ts: nothing else knows Pulumi's files.",
+};
+const restricted = [...planning, ...reading, ...owning, processes, stateFiles];
 const allowing = (...patterns) => restricted.filter((pattern) => !patterns.includes(pattern));
 
 // A later override replaces the patterns of an earlier override, so each must list every pattern that applies.
@@ -223,7 +227,7 @@ export default defineConfig({
     within("clusters/warm", "{slots,caretaker-main}", allowing(locking)),
     // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
     within("clusters/inventory", "{deployed,find-stack,reconcile,resource-history}", allowing(...reading)),
-    within("clusters/pulumi", "read-stack", allowing(...reading)),
+    within("clusters/pulumi", "{stack-state,stack-lock}", allowing(stateFiles)),
     never(
       "packages/simulator/{src,bench}/**/*.ts",
       from("the simulator", [...rooms.slice(1), "bridge", "docker-proxy"]),

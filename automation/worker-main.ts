@@ -80,14 +80,15 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
     onProgress: progress,
     onReplanned: (instead) => (change = instead),
   });
-  if (outcome.up.kind === "ready")
-    return change === job.change ? outcome.up : { ...outcome.up, moved: change.after };
-  const keep = outcome.up.kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;
+  if (outcome.kind === "ready") return change === job.change ? outcome : { ...outcome, moved: change.after };
+  const keep = outcome.kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;
   if (!keep) progress("destroy", `removing ${stackOf(job)}`);
   const identity = identityOf(change.after.ownership);
-  const left = keep ? [] : await remove(stackOf(job), { stack: outcome.stack, identity }, context);
+  const left = keep
+    ? []
+    : await remove(stackOf(job), { identity, isTemporary: change.before === undefined }, context);
   for (const thing of left) warn("destroy", `could not be removed: ${thing}`);
-  return outcome.up;
+  return outcome;
 }
 
 /**
@@ -98,9 +99,9 @@ async function hosts(job: HostsJob, context: JobContext): Promise<UpOutcome> {
   const { signal, progress } = context;
   const { makeHostsStack } = await import("./clusters/hosts/gcp/machines-stack.js");
   const onProgress = (text: string): void => progress("create", text);
-  const { up, stack } = await makeHostsStack(job, { signal, onProgress });
+  const up = await makeHostsStack(job, { signal, onProgress });
   if (up.kind === "ready" || up.kind === "locked" || signal.reason === runnerDiedReason) return up;
-  const left = await remove(job.name, { stack }, context);
+  const left = await remove(job.name, {}, context);
   if (left.length === 0) return up;
   return { ...up, message: `${up.message}\ncould not be removed: ${left.join(", ")}` };
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { planned } from "../automation/cli/info/plan";
-import { readStateFile } from "../automation/clusters/pulumi/backend";
+import { privateState } from "../automation/clusters/pulumi/stack-state";
 import { cli, row, specOf, text } from "./common";
 
 /**
@@ -42,7 +42,7 @@ async function cluster(count: number): Promise<string> {
   const file = path.join(folder, "cluster.yaml");
   writeFileSync(file, text("Cluster", { name, cluster: content }));
   const up = await costs("up", file);
-  const state = kilobytes(JSON.stringify(readStateFile(name)));
+  const state = kilobytes(JSON.stringify(privateState(name)));
   const down = await costs("down", name);
   return row(`${count}`, paper, up.seconds, up.processor, state, down.seconds);
 }

@@ -159,7 +159,7 @@ function imagesOf({ masters }: ClusterSpec): string {
 
 async function remove(name: string, image: string, { say }: Work): Promise<void> {
   const { removeCluster } = await import("../clusters/removal/remove.js");
-  const left = await removeCluster(name, { onProgress: say }).catch((error: unknown) => [
+  const left = await removeCluster(name, { onProgress: say, isTemporary: true }).catch((error: unknown) => [
     failureMessage(error),
   ]);
   if (left.length > 0) say(`could not remove ${left.join(", ")}\nrun mesos-matrix down ${name}`);

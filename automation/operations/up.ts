@@ -12,7 +12,6 @@ import { isStillDeployed, localPlan } from "../clusters/inventory/deployed";
 import { same } from "../../plan/changes/same";
 import { clusterNotes } from "../../plan/notes";
 import { PreconditionError } from "../../engine/precondition";
-import { isKnown } from "../clusters/pulumi/backend";
 import { installPlugins } from "../clusters/pulumi/plugins";
 import { requireEndpoints } from "../clusters/access/connect";
 import { requireNeverWarm } from "../clusters/warm/blueprint";
@@ -103,9 +102,9 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const existing = change.before?.ownership;
   await installPlugins([spec.target.kind], { say, signal });
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
-  // Skip the worker process only if nothing changed and the Pulumi backend is local. With a remote backend, the
-  // worker is still needed to update the local cluster record, which `status` and `env` depend on.
-  const skip = change.unchanged && isKnown(spec.name) === true;
+  // Even if nothing changed, the worker must update a record that a colleague's change has outdated.
+  const recorded = localPlan(spec.name);
+  const skip = change.unchanged && (recorded === undefined || same(recorded, change.after.plan));
   const isFresh = existing === undefined && !skip;
   // As in a cell, a new cluster's own containers start with the test.
   const deferred = isFresh && request.hasTest === true ? { startsContainers: true as const } : {};

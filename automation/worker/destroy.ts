@@ -10,14 +10,15 @@ import {
   type FoundCluster,
   isOnAnotherMachine,
   requireChangeable,
+  stackOf,
 } from "../clusters/inventory/find-cluster";
-import { findStackOf } from "../clusters/inventory/find-stack";
+import { findStackOf, hasMachines } from "../clusters/inventory/find-stack";
 import { holdCluster, holdWhenIdle } from "../clusters/inventory/holds/hold";
 import { requireRemovableHere } from "../clusters/inventory/own-engine";
 import { namesakeText, withoutStateCommand } from "../clusters/inventory/sighting";
 import { readWarm } from "../clusters/inventory/warm-record";
-import { lockHolder } from "../clusters/pulumi/stack-lock";
-import { hasMachines, onlyContainers } from "../clusters/removal/down";
+import { shellWord } from "../../plan/hosts/shell";
+import { requireRemovable } from "../clusters/removal/facts";
 import { giveUpCluster } from "../clusters/removal/remove";
 import { workerOf } from "../system/leftover-processes";
 import type { DownJob, Removal } from "./protocol";
@@ -39,8 +40,6 @@ export interface DestroyOptions extends Work {
   readonly withoutState?: boolean | undefined;
   /** With `withoutState`, the settings that name the cluster's hosts. */
   readonly spec?: ClusterSpec | undefined;
-  /** Removes a cluster that needs no Pulumi, to save the start of a worker. If it returns undefined, one takes over. */
-  readonly removeHere?: (job: DownJob) => Promise<readonly string[] | undefined>;
 }
 
 export interface Destruction {
@@ -78,12 +77,11 @@ export async function destroyCluster(name: string, options: DestroyOptions): Pro
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
   if (mayGiveUp && cluster.kind === "found" && isOnAnotherMachine(cluster)) return await giveUp(name, signal);
   requireOwn(cluster);
+  await requireRemovable(name, cluster);
   const existed = cluster.kind === "found";
   if (existed) onProgress(`removing ${name}`);
-  const job: DownJob = { kind: "down", name, forget, removeAttached, backend: cluster.stored.backend };
-  const here = onlyContainers(name) ? await options.removeHere?.(job) : undefined;
-  const { left, others = cluster.others } =
-    here === undefined ? await removeInWorker(job, options) : { left: here };
+  const job: DownJob = { kind: "down", name, forget, removeAttached, found: stackOf(cluster) };
+  const { left, others = cluster.others } = await removeInWorker(job, options);
   return {
     existed,
     left,
@@ -96,7 +94,13 @@ export async function removeInWorker(job: DownJob, work: Work): Promise<Removal>
     if (text !== "") work.onProgress(text);
   });
   const end = await withSignalForwarding(worker, work);
-  return "answer" in end ? end.answer : { left: [`unknown (the removal ended with ${end.died})`] };
+  return "answer" in end
+    ? end.answer
+    : {
+        left: [
+          `unknown (the removal ended with ${end.died})\nto remove the rest: mesos-matrix down ${job.name}`,
+        ],
+      };
 }
 
 /** @throws PreconditionError if only the name suggests that the cluster is the user's */
@@ -109,9 +113,12 @@ function requireOwn(cluster: FoundCluster | AbsentCluster): void {
       `nothing changed: ${namesakeText(name, others)}\nremove it with that stack's --backend, or with pulumi destroy\n${ifLost}`,
     );
   }
+  const { program } = cluster;
+  const destroy =
+    program === undefined ? "pulumi destroy" : `pulumi destroy --stack ${shellWord(program.stack)}`;
   if (cluster.isOfProgram)
     throw new PreconditionError(
-      `nothing changed: ${name} belongs to the stack of a Pulumi program\nremove it with pulumi destroy\n${ifLost}`,
+      `nothing changed: ${name} belongs to the stack of a Pulumi program\nremove it with ${destroy}\n${ifLost}`,
     );
   requireChangeable(cluster);
 }
@@ -149,7 +156,7 @@ async function giveUp(name: string, signal: AbortSignal): Promise<Destruction> {
   if (stack.kind === "unknown") throw new PreconditionError(stack.why);
   if (stack.record === undefined && stack.stored.plan?.network === undefined)
     throw new PreconditionError(`${name} has no host ${localHost}\nrun this again without --forget-host`);
-  await giveUpCluster(name);
+  await giveUpCluster(name, stack);
   const note = [
     `only the record and the stack of ${name} were deleted`,
     `if its containers still exist, run on their engine: ${withoutStateCommand(name, false)}`,
@@ -158,12 +165,11 @@ async function giveUp(name: string, signal: AbortSignal): Promise<Destruction> {
 }
 
 /**
- * Fails if a process works on the cluster without a hold that we can see: `pulumi up`, or a worker that has another
- * state folder.
+ * Fails if a process works on the cluster without a hold that we can see: a worker that has another state folder.
  * @throws PreconditionError naming that process
  */
 function requireNotInUse(name: string): void {
-  const holder = workerOf(name) ?? lockHolder(name);
+  const holder = workerOf(name);
   if (holder === undefined) return;
   throw new PreconditionError(
     `${name} is in use by process ${holder}\nstop it first (kill ${holder}), then run this again`,

@@ -12,7 +12,7 @@ const stamp = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Versio
 
 /** @typedef {"docker" | "command"} Plugin */
 
-/** @type {Record<"pulumi" | "fullPulumi" | "language" | "clientV0" | "clientV0Executor" | "clientV1" | Plugin, import("./go-build").GoBinary>} */
+/** @type {Record<"pulumi" | "s3Pulumi" | "fullPulumi" | "language" | "clientV0" | "clientV0Executor" | "clientV1" | Plugin, import("./go-build").GoBinary>} */
 const binaries = {
   pulumi: {
     name: "pulumi",
@@ -20,6 +20,14 @@ const binaries = {
     package: ".",
     flags: ["-ldflags", stamp],
     slim: path.join(root, "packages/toolchain/slim-pulumi"),
+  },
+  s3Pulumi: {
+    name: "pulumi",
+    module: path.join(root, "packages/toolchain/slim-pulumi"),
+    package: ".",
+    flags: ["-modfile", "s3.mod", "-ldflags", stamp],
+    slim: path.join(root, "packages/toolchain/slim-pulumi"),
+    restored: ["blob/s3blob"],
   },
   fullPulumi: {
     name: "pulumi",

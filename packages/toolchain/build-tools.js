@@ -51,6 +51,7 @@ const allTools = {
   ...buildTools,
   act: fromConda("act", "0.2.87"),
   actionlint: fromConda("actionlint", "1.7.12"),
+  moto: fromPython("moto"),
 };
 
 /** Programs that the soak suite takes from PATH, and the Debian packages that provide them. */
@@ -77,7 +78,7 @@ async function installTools(tools, say) {
 
 /**
  * Checks for some tools and installs them, as a step of the set-up.
- * @param {("act" | "actionlint" | "compose" | "gradle" | "pytest")[]} names
+ * @param {("act" | "actionlint" | "compose" | "gradle" | "moto" | "pytest")[]} names
  */
 function toolStep(...names) {
   const tools = Object.fromEntries(
@@ -101,7 +102,7 @@ async function provideBuildTools(say) {
 /** Returns the folder of a tool's programs. @param {string} name */
 function toolPrograms(name) {
   const folder = allTools[name]?.folder;
-  const step = name in buildTools ? "build-tools" : "act";
+  const step = name in buildTools ? "build-tools" : name.replace("actionlint", "act");
   if (folder === undefined || !fs.existsSync(path.join(folder, "whole")))
     throw new Error(`${name} is not installed; run: node packages/toolchain/setup.js --only ${step}`);
   return path.join(folder, "bin");

@@ -17,6 +17,7 @@ const { writeOverlay } = require("./overlay");
  * @property {string[]} flags flags for `go build`
  * @property {NodeJS.Platform} [system] the target OS, for a binary that runs in a container
  * @property {string} [slim] folder with our replacements for parts of large modules: see overlay.js
+ * @property {string[]} [restored] the packages for which to ignore those replacements
  */
 
 /**
@@ -83,7 +84,7 @@ async function buildGoBinary(binary) {
   // The overlay contains absolute paths, so it is not part of the cache key.
   const list = `${draft}.overlay.json`;
   try {
-    if (binary.slim !== undefined) await writeOverlay(list, binary.slim);
+    if (binary.slim !== undefined) await writeOverlay(list, binary.slim, binary.restored);
     const overlay = binary.slim === undefined ? [] : ["-overlay", list];
     await must(
       ["go", "build", ...goSettings.words, ...overlay, ...binary.flags, "-o", draft, binary.package],

@@ -19,8 +19,9 @@ const leftOut = [
  * Writes the overlay file that tells `go build` which upstream sources to replace.
  * @param {string} file the overlay file to write
  * @param {string} folder the folder that contains parts/ and originals/; its go.mod pins the modules
+ * @param {string[]} [restored] the packages to take from upstream although parts/ replaces them
  */
-async function writeOverlay(file, folder) {
+async function writeOverlay(file, folder, restored = []) {
   const { stdout } = await must(["go", "mod", "download", "-json"], {
     cwd: path.join(folder, "originals"),
     env: { GOFLAGS: "-mod=readonly", GOWORK: "off" },
@@ -36,6 +37,11 @@ async function writeOverlay(file, folder) {
     const original = originals.find(({ Path }) => Path === module);
     if (original === undefined) throw new Error(`${folder}/originals/go.mod does not name ${module}`);
     add(Replace, original.Dir, ours, "");
+    for (const one of restored.filter((inside) => fs.existsSync(path.join(ours, inside))))
+      for (const source of fs
+        .readdirSync(path.join(original.Dir, one))
+        .filter((n) => /(?<!_test)\.go$/.test(n)))
+        Replace[path.join(ours, one, source)] = path.join(original.Dir, one, source);
   }
   fs.writeFileSync(file, JSON.stringify({ Replace }));
 }

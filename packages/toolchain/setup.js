@@ -3,6 +3,7 @@
 // Usage: node packages/toolchain/setup.js [--only STEP,STEP] [--tests] [--full-pulumi] [--pinned-pulumi]
 // Exit codes: 0 ready, 1 failed, 2 usage, 3 the user must act
 "use strict";
+const fs = require("node:fs");
 const timers = require("node:timers");
 const { parseArgs } = require("node:util");
 const { versions } = require("../../launch/layout");
@@ -23,6 +24,8 @@ const gcpRig = require("./gcp-rig");
 const { foreignClientsPresent, provideForeignClients } = require("./foreign-clients");
 const { testToolsPresent, installTestTools, browserPresent, installBrowser } = require("./test-tools");
 const buildTools = require("./build-tools");
+const { binaries } = require("./binaries");
+const { buildGoBinary, goBinaryPath } = require("./go-build");
 const { toilPresent, provideToil } = require("./toil");
 
 /**
@@ -132,6 +135,20 @@ const steps = [
     name: "act",
     why: "act and actionlint, to run and check the GitHub workflows",
     ...buildTools.toolStep("act", "actionlint"),
+    byNameOnly: true,
+  },
+  {
+    name: "moto",
+    why: "moto, an S3 server for the test of a remote backend",
+    ...buildTools.toolStep("moto"),
+    byNameOnly: true,
+  },
+  {
+    name: "s3-pulumi",
+    group: "builds",
+    why: "the slim Pulumi CLI with its S3 driver, for that test",
+    present: () => fs.existsSync(goBinaryPath(binaries.s3Pulumi)),
+    provide: () => buildGoBinary(binaries.s3Pulumi).then(() => undefined),
     byNameOnly: true,
   },
   {

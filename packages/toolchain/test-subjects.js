@@ -83,10 +83,12 @@ const subjects = {
   ],
   "automation/clusters/pulumi/": [
     ...stored,
-    named("accidents locked-stack moved-helpers plugin-downloads pulumi- shared-backend storage"),
+    named(
+      "accidents locked-stack moved-helpers plugin-downloads protected pulumi- shared-backend stack-state storage",
+    ),
   ],
   "automation/clusters/removal/": [
-    named("removal robust down- housekeeping namesakes storage gcp-away forgotten-processes"),
+    named("protected removal robust down- housekeeping namesakes storage gcp-away forgotten-processes"),
     "released-stacks",
   ],
   "automation/clusters/security/": [named("secured"), "secured", "released-stacks"],
@@ -187,6 +189,7 @@ const subjects = {
   "plan/containers/security": [named("secured"), "secured"],
   "plan/containers/user-containers": [containers],
   "plan/drills/": drills,
+  "plan/guards/": [named("accidents namesakes protected stack-state")],
   "plan/hidden/": [named("secrets"), "pairs"],
   "plan/hosts/": hosts,
   "readiness/": [...quick, named("agents closed-endpoints failover services shrink up\\."), "releases"],

@@ -145,7 +145,7 @@ const full = {
   simulator: unitSuite("the simulator's unit tests", `${simulator}/unit`),
 };
 
-const forSlowTests = [...forTests, ...only("browser")];
+const forSlowTests = [...forTests, ...only("browser,moto,s3-pulumi")];
 
 /** @type {Record<string, Suite>} */
 const release = {

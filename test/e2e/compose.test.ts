@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { readStateFile } from "../../automation/clusters/pulumi/backend";
+import { privateState } from "../../automation/clusters/pulumi/stack-state";
 import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
 import { docker } from "../../engine/docker";
 import { inOrder } from "../helpers/in-order";
@@ -164,7 +164,7 @@ describe("a team's Compose file @soak", function () {
       assert.equal(report.cells[0]?.reused, true);
       assert.doesNotMatch(stderr, /building/);
       const [name = ""] = clusters;
-      const stored = JSON.stringify(readStateFile(name)) + textsBelow(stackFolder(name));
+      const stored = JSON.stringify(privateState(name)) + textsBelow(stackFolder(name));
       assert.match(stored, /store\.pl/);
       assert.ok(!stored.includes(password));
     } finally {

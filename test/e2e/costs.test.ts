@@ -97,7 +97,7 @@ describe("mesos-matrix resource usage", () => {
     client.on("error", () => upstream.destroy()).pipe(upstream);
     upstream.on("error", () => client.destroy()).pipe(client);
   });
-  const stacks = folder("state", ".pulumi", "stacks", "mesos-matrix");
+  const stacks = folder("state", "mesos-matrix", "pulumi", ".pulumi", "stacks", "mesos-matrix");
   let states: ReturnType<typeof watch>;
   let env: Readonly<Record<string, string>>;
   let images: readonly string[];
@@ -116,7 +116,8 @@ describe("mesos-matrix resource usage", () => {
       PATH: `${bin}:${process.env.PATH ?? ""}`,
       DOCKER_HOST: `unix://${socket}`,
       ...beforeEachPulumi(folder("pulumi"), logCall("pulumi")),
-      PULUMI_BACKEND_URL: `file://${folder("state")}?metadata=skip`,
+      XDG_STATE_HOME: folder("state"),
+      PULUMI_BACKEND_URL: "",
     };
   });
   after(() => {
@@ -165,9 +166,8 @@ describe("mesos-matrix resource usage", () => {
       session: 0,
       state: 0,
     });
-    // A local `down` deliberately bypasses Pulumi. docs/contributing/outside-services.md explains why.
     await costs(["down", name], {
-      pulumi: 0,
+      pulumi: 1,
       docker: 5,
       question: 14,
       engine: 0,

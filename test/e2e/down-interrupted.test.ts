@@ -7,10 +7,9 @@ import { docker } from "../../engine/docker";
 import { run } from "../lab/run";
 import { type Ended, labelled, Scratch, start, uniqueName } from "../helpers/harness";
 
-/**
- * For a local cluster, `down` runs in the CLI process itself. The docker commands that it starts therefore
- * also receive Ctrl-C from the terminal.
- */
+/** The docker client is the child of a worker, whose parent is the command. */
+const command = "$(ps -o ppid= -p $PPID)";
+
 describe("an interrupted mesos-matrix down command", () => {
   const name = uniqueName("down");
   const label = `mesos-matrix.cluster=${name}`;
@@ -42,14 +41,16 @@ describe("an interrupted mesos-matrix down command", () => {
   afterEach(() => removeLeftovers(name));
 
   it("finishes the removal after one Ctrl-C", async () => {
-    const { code, stderr, recorded } = await down("kill -INT $PPID $$");
+    const { code, stderr, recorded } = await down(`kill -INT ${command}`);
     assert.match(stderr, /interrupted: still removing/);
     assert.deepEqual([code, recorded, await labelled(label)], [0, false, []]);
   });
 
   it("stops on a second Ctrl-C even if Docker hangs", async () => {
-    const { code, stderr, recorded } = await down("while kill -INT $PPID; do sleep 0.4; done; exit 1");
+    const { code, stderr, recorded } = await down(
+      `pid=${command}; while kill -INT $pid; do sleep 0.4; done; exit 1`,
+    );
     assert.match(stderr, new RegExp(`to remove the rest: \\S+ down ${name}`));
-    assert.deepEqual([code, recorded, (await labelled(label)).length], [null, true, 1]);
+    assert.deepEqual([code, recorded, (await labelled(label)).length], [130, true, 1]);
   });
 });

@@ -82,6 +82,21 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
     assert.deepEqual(await withTask(), anns);
   });
 
+  it("is found through its stack on a colleague's machine, which has never run pulumi up", async () => {
+    await using cat = new Workstation({
+      PULUMI_BACKEND_URL: `file://${ann.home}/state/mesos-matrix/pulumi?metadata=skip`,
+      PULUMI_CONFIG_PASSPHRASE_FILE: `${ann.home}/config/mesos-matrix/passphrase`,
+    });
+    assert.match(await succeeds(cat.cli(["status", name])), /agent-2 +running/);
+    assert.match(await succeeds(cat.cli(["logs", name, "master-1"])), /Elected as the leading master/);
+    assert.match(await succeeds(cat.cli(["env", name])), /MESOS_MATRIX_MASTER=/);
+    assert.match(await succeeds(cat.cli(["connect", name, "--", "printenv"])), /MESOS_VERSION=1\.11\.0/);
+    const { code, stderr } = await cat.cli(["down", name]);
+    assert.equal(code, 3);
+    assert.match(stderr, /remove it with pulumi destroy --stack dev/);
+    assert.deepEqual(await withTask(), anns);
+  });
+
   it("lets pulumi up say how to start a stopped node, and restores lost firewall rules", async () => {
     const iptables = (flag: string): Promise<string> => lab.host(1).must("iptables", "-t", "mangle", flag);
     const rules = await iptables("-S");
@@ -101,7 +116,7 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
   it("removes a cluster without its state, firewall included, only if asked for exactly that", async () => {
     const refused = await ann.cli(["down", name]);
     assert.equal(refused.code, 3);
-    assert.match(refused.stderr, /pulumi destroy\nif its state is lost: .* --without-state/);
+    assert.match(refused.stderr, /pulumi destroy --stack dev\nif its state is lost: .* --without-state/);
     rmSync(path.join(ann.home, "state"), { recursive: true });
     await succeeds(ann.cli(["down", name, "--without-state", "--file", clusterFile(ann, settings(1))]));
     assert.deepEqual(await everythingIn(lab), []);

@@ -7,19 +7,26 @@ import * as path from "node:path";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
-import { isKnown, readStateFile } from "../../automation/clusters/pulumi/backend";
+import { backendOf, localBackend } from "../../automation/clusters/pulumi/backend-choice";
+import { StateFiles } from "../../automation/clusters/pulumi/state-files";
 import { ownState } from "../../automation/clusters/pulumi/program-state";
 import { openStack, skipOutputs } from "../../automation/clusters/pulumi/stack";
-import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
-import { lockHolder } from "../../automation/clusters/pulumi/stack-lock";
+import { forgetStack } from "../helpers/forget-stack";
 import type { StackState } from "../../automation/clusters/pulumi/state";
 import { ImageDelivery } from "../../components/hosts/image-delivery";
+import { withEnv } from "../helpers/with-env";
 import { Scratch, uniqueName } from "../helpers/harness";
+
+const filesOf = (name: string): StateFiles =>
+  StateFiles.of(backendOf(name), name) ?? assert.fail("not a folder");
+const lockHolder = (name: string): number | undefined => filesOf(name).locks()[0]?.holder?.pid;
+const readStateFile = (name: string): StackState | undefined =>
+  filesOf(name).read() as StackState | undefined;
 
 describe("Pulumi (internals that mesos-matrix relies on)", () => {
   const name = uniqueName("internals");
   const [imageHere, imageThere] = ["a", "b"].map((digit) => `sha256:${digit.repeat(64)}`) as [string, string];
-  const usualBackend = process.env.PULUMI_BACKEND_URL;
+  let environment: Disposable;
   let scratch: Scratch;
   let stack: Stack;
   /** What the program observed in each of its three runs: a preview, an update and another preview. */
@@ -56,17 +63,17 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
 
   before(async () => {
     scratch = new Scratch();
-    process.env.PULUMI_BACKEND_URL = `file://${scratch.path}?metadata=skip`;
-    assert.equal(isKnown(name), false);
+    environment = withEnv({ XDG_STATE_HOME: scratch.path, PULUMI_BACKEND_URL: undefined });
+    process.env.PULUMI_BACKEND_URL = localBackend();
+    assert.equal(filesOf(name).read(), "absent");
     ({ stack } = await openStack(name, program));
     await stack.preview();
     await stack.up({ showSecrets: false });
     await stack.preview();
   });
   after(async () => {
-    await forgetStack(name, undefined);
-    if (usualBackend === undefined) delete process.env.PULUMI_BACKEND_URL;
-    else process.env.PULUMI_BACKEND_URL = usualBackend;
+    await forgetStack(name);
+    environment[Symbol.dispose]();
     scratch[Symbol.dispose]();
   });
 
@@ -92,7 +99,6 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
   it("keeps a state file whose resources match the output of `pulumi stack export`", async () => {
     const { resources = [] } = (await stack.exportStack()).deployment as StackState;
     assert.ok(resources.length > 2);
-    assert.equal(isKnown(name), true);
     assert.deepEqual(readStateFile(name)?.resources, resources);
   });
 
@@ -103,7 +109,7 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
     const { outputs, summary } = await quiet.up();
     assert.deepEqual({ outputs, summary }, { outputs: {}, summary: undefined });
     assert.deepEqual(readStateFile(other)?.resources?.[0]?.outputs, { word: "kept" });
-    await forgetStack(other, quiet);
+    await forgetStack(other);
   });
 
   it("runs every command through `PulumiCommand.run`", async () => {
@@ -112,7 +118,7 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
 
   it("leaves no files behind after mesos-matrix removes a stack", async () => {
     const traces = (): string[] =>
-      readdirSync(path.join(scratch.path, ".pulumi"), { recursive: true, encoding: "utf8" }).filter((file) =>
+      readdirSync(filesOf(name).root, { recursive: true, encoding: "utf8" }).filter((file) =>
         file.includes(name),
       );
     const workspaces = path.join(process.env.PULUMI_HOME ?? path.join(os.homedir(), ".pulumi"), "workspaces");
@@ -121,7 +127,7 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
       .filter((file) => mentions(file, name));
     assert.notDeepEqual(traces(), []);
     assert.equal(selections.length, 1);
-    await forgetStack(name, undefined);
+    await forgetStack(name);
     assert.deepEqual([...traces(), ...selections.filter((file) => existsSync(file))], []);
   });
 });
@@ -161,7 +167,7 @@ describe("the Pulumi update event stream", () => {
       );
     } finally {
       await stack.destroy();
-      await forgetStack(name, stack);
+      await forgetStack(name);
     }
   });
 });

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { local } from "@pulumi/command";
 import { openStack } from "../../automation/clusters/pulumi/stack";
-import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
+import { forgetStack } from "../helpers/forget-stack";
 import { Scratch, uniqueName } from "../helpers/harness";
 
 /**
@@ -40,7 +40,7 @@ describe("replacing a machine in Pulumi", () => {
       assert.equal(readFileSync(log, "utf8"), "made\nmade\n");
     } finally {
       await stack.destroy({ suppressOutputs: true });
-      await forgetStack(name, stack);
+      await forgetStack(name);
     }
     assert.equal(readFileSync(log, "utf8"), "made\nmade\n");
   });

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { withCluster } from "../../automation/library/cluster";
 import { clusterSpec } from "../../automation/library/specs";
-import { readStateFile } from "../../automation/clusters/pulumi/backend";
+import { privateState } from "../../automation/clusters/pulumi/stack-state";
 import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
@@ -92,7 +92,7 @@ needsClusters(2).describe(
         report.cells.map(({ reused }) => reused),
         [true, true],
       );
-      const states = JSON.stringify([...clusters].map((name) => readStateFile(name)));
+      const states = JSON.stringify([...clusters].map((name) => privateState(name)));
       const files = [...[...clusters].map(stackFolder), report.out].map(textsBelow).join("\n");
       for (const stored of [states, files]) {
         assert.ok(stored.includes("pg_isready"));

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { openStack } from "../../automation/clusters/pulumi/stack";
-import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
+import { forgetStack } from "../helpers/forget-stack";
 import { clusterImages, labReleases as versions } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { eventually } from "../helpers/mesos";
@@ -31,7 +31,7 @@ needsLab.describe("a matrix on hosts from another stack", () => {
     await stack.up();
   });
   after(async () => {
-    await forgetStack(pool, undefined);
+    await forgetStack(pool);
     await lab[Symbol.asyncDispose]();
     scratch[Symbol.dispose]();
   });

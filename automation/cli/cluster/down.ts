@@ -4,7 +4,6 @@ import type { DownOptions } from "../../clusters/removal/down";
 import { destroyCluster, removeInWorker } from "../../worker/destroy";
 import type { Interruption } from "../interruption";
 import { print, rest, say, warn, working } from "../messages";
-import { removeHere } from "./remove-here";
 import { avoidFullTmpdir } from "../../system/temp-folders";
 
 export interface DownCommandOptions {
@@ -30,7 +29,6 @@ export async function downCommand(
     removeAttached: options.removeAttached,
     withoutState: options.withoutState,
     spec: await specOf(name, options),
-    removeHere: (job) => removeHere(job, interruption),
   });
   if (!isGone(left)) return signal.aborted ? 130 : 1;
   const removed = existed && forgotten === undefined;

@@ -13,8 +13,10 @@ import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
 import { identityOf } from "../../../plan/identity";
 import { type Confirmed, confirmGarbage } from "../../clusters/inventory/confirm-garbage";
+import { storedFacts } from "../../clusters/removal/facts";
+import { removalRefusal } from "../../../plan/guards/removal";
 import { findCluster } from "../../clusters/inventory/find-cluster";
-import type { Unknown } from "../../clusters/pulumi/read-stack";
+import type { Unknown } from "../../clusters/pulumi/stack-state";
 
 export interface GcCommandOptions extends StorageOptions {
   /** Only consider the clusters of the run with this id. */
@@ -98,7 +100,14 @@ async function judge(cluster: KnownCluster, isNamed: boolean): Promise<Outcome> 
   const { remove: garbage, why } = judgeGarbage(cluster, new Date());
   const isInReach = (cluster.worker ?? cluster.otherEngine ?? cluster.mayRunElsewhere) === undefined;
   if (!garbage && !(isNamed && isInReach)) return { ...about, outcome: "stays", why };
-  return outcomeOf(cluster, await confirmGarbage(cluster));
+  const answer = await confirmGarbage(cluster);
+  if (answer.kind === "unknown" || !answer.remove) return outcomeOf(cluster, answer);
+  const identity = identityOf(cluster) || undefined;
+  const refusal = removalRefusal(await storedFacts(cluster.name, answer.found, { identity }));
+  return outcomeOf(
+    cluster,
+    refusal === undefined ? answer : { kind: "unknown", why: `${answer.why}, but ${refusal}` },
+  );
 }
 
 function outcomeOf({ name }: KnownCluster, answer: Confirmed | Unknown): Outcome {
@@ -121,7 +130,7 @@ async function collect(listed: KnownCluster, interruption: Interruption): Promis
     const answer = await confirmGarbage(withoutHolders(cluster));
     if (answer.kind === "unknown" || !answer.remove) return outcomeOf(cluster, answer);
     const isGone = await remove(name, interruption, {
-      backend: answer.backend,
+      found: answer.found,
       identity: identity || undefined,
     });
     return { ...about, outcome: isGone ? "removed" : "could not be removed", why: answer.why };

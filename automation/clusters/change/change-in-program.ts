@@ -9,7 +9,8 @@ import { contentsOf } from "../../../plan/contents";
 import { billingNotes, buildNotes } from "../../../plan/notes";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { readDeployed, readIdentity, readRemains } from "../inventory/deployed";
-import { recordProgramPlan } from "../inventory/program-record";
+import { recordProgramPlace, recordProgramPlan } from "../inventory/program-record";
+import { pointerTo } from "../pulumi/backend-choice";
 import { refuseDeadAgent } from "../pulumi/ssh-agent";
 import { readContents } from "../../system/secrets";
 import { type ChangeOptions, planChange } from "./change";
@@ -85,6 +86,13 @@ export async function changeInProgram(
   if (drift !== undefined) await pulumi.log.warn(drift);
   const update = await programUpdate(change, say);
   if (!pulumi.runtime.isDryRun()) {
+    const { PULUMI_BACKEND_URL: url = "" } = process.env;
+    const stack = ownStack().replace(/^organization\/[^/]+\//, "");
+    recordProgramPlace(spec.name, {
+      folder: process.cwd(),
+      stack,
+      backend: url === "" ? undefined : pointerTo(url),
+    });
     await restoreFirewalls(change.after.plan, change.before?.applied, say);
     // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
     if (change.before !== undefined && update.begin === undefined) await killForgottenProcesses(spec.name);

@@ -8,8 +8,7 @@ import type { NotReady } from "../../../readiness/prove";
 import { unreachableMachinesHint } from "../hosts/gcp/ssh-access";
 import { onHosts } from "../inventory/all-engines";
 import { UncaughtError } from "../pulumi/lost-program";
-import { isLocked } from "../pulumi/stack";
-import { lockHolder, lockRemedy, otherHolder } from "../pulumi/stack-lock";
+import { StackLockedError } from "../pulumi/stack-lock";
 import type { UpOutcome } from "../pulumi/up-outcome";
 import { notReady } from "./prove-again";
 
@@ -22,7 +21,7 @@ export async function unreachableHostsOutcome(
   plan: ClusterPlan,
   error: unknown,
 ): Promise<UpOutcome | undefined> {
-  if (isPrecondition(error) || isLocked(error)) return undefined;
+  if (isPrecondition(error)) return undefined;
   const reasons = await unreachableHostLines(plan);
   if (reasons.length === 0) return undefined;
   const cure = target.kind === "gcp" ? [unreachableMachinesHint(name, target)] : [];
@@ -48,17 +47,10 @@ export function failure(error: unknown, name: string, errors: readonly string[],
   if (existsSync(report)) {
     return notReady(JSON.parse(readFileSync(report, "utf8")) as NotReady, name);
   }
+  if (error instanceof StackLockedError) return { kind: "locked", message: error.message };
   if (isPrecondition(error)) {
     return { kind: "precondition", message: error.message };
   }
-  if (isLocked(error)) return { kind: "locked", message: lockedMessage(error, name) };
   const own = errors.length === 0 || error instanceof UncaughtError ? [errorMessage(error)] : [];
   return { kind: "error", message: [...new Set([...own, ...errors])].join("\n") };
-}
-
-function lockedMessage(error: unknown, name: string): string {
-  const pid = lockHolder(name);
-  return pid === undefined
-    ? `${otherHolder(error) ?? "another update"} is working on the stack ${name}\n${lockRemedy(name)}`
-    : `process ${pid} is working on the stack ${name}\nwait until it finishes`;
 }

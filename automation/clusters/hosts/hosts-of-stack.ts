@@ -17,7 +17,7 @@ const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loos
 export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
   const place = await findStackOf(stack);
   if (place.kind === "unknown") throw new PreconditionError(place.why);
-  const found = await (await import("../pulumi/stack.js")).findStack(stack);
+  const found = await (await import("../pulumi/stack.js")).findStack(stack, place);
   if (found === undefined) {
     throw new PreconditionError(
       `there is no stack ${stack} to take hosts from\nset hostsFrom: to a stack of this project that has a hosts output`,

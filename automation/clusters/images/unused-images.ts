@@ -61,8 +61,12 @@ async function neededImages(): Promise<(image: DockerImage) => boolean> {
     .filter(({ cluster, hosts }) => clusters.has(cluster) || hosts.some(({ kind }) => kind !== "local"));
   const planned = JSON.stringify([stackNames().map((name) => localPlan(name)), ofPrograms]);
   const ids = new Set([...containers.map(({ imageId }) => imageId), ...(planned.match(/sha256:\w+/g) ?? [])]);
+  // Only its plan shows that a cluster's apps use the task image, and we have no plan of another stack's cluster.
+  const hasOthers = [...clusters].some((name) => (localPlan(name) ?? programPlan(name)) === undefined);
   const isNeededName = (tag: string): boolean =>
-    debianBase.test(tag) || (clusters.size > 0 && tag.startsWith(`${relayRepository}:`));
+    debianBase.test(tag) ||
+    (clusters.size > 0 && tag.startsWith(`${relayRepository}:`)) ||
+    (hasOthers && tag.startsWith(`${buildPrefix}task:`));
   return ({ Id, RepoTags }) => ids.has(Id) || (RepoTags ?? []).some(isNeededName);
 }
 

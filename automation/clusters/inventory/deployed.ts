@@ -9,12 +9,13 @@ import { ownershipIn, withIdentity } from "../../../plan/identity";
 import { logicalName, ownerOf } from "../../../plan/logical-names";
 import type { Remains } from "../../../plan/recovered-plan";
 import type { ClusterPlan } from "../../../plan/types";
-import { readStateFile } from "../pulumi/backend";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
-import type { StackState, StateResource } from "../pulumi/state";
+import { privateState } from "../pulumi/stack-state";
+import type { StackState } from "../pulumi/state";
 import { isPool, recordedPlan } from "./cluster-record";
 import { findCluster, type FoundCluster, requireChangeable, usable } from "./find-cluster";
 import { type FindOptions, findStackOf, type StackOfCluster } from "./find-stack";
+import { requireRestorable } from "./damaged-state";
 import { located } from "./host-addresses";
 import { noteStoredHosts } from "./host-record";
 import { remainsIn } from "./remains";
@@ -59,8 +60,9 @@ export async function readDeployed(
 }
 
 async function ofCli(name: string, toCreate: boolean): Promise<Deployed | undefined> {
-  const cluster = await findCluster(name, { toCreate });
+  const cluster = await findCluster(name, { toCreate, inPrograms: false });
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
+  await requireRestorable(cluster);
   const isOwn = cluster.kind === "found" && !cluster.isOfProgram;
   if (isOwn) requireChangeable(cluster);
   const local = { kind: "local", key: localHost } as const;
@@ -171,7 +173,7 @@ export function lastUpdateFailed(name: string): boolean {
 
 /** Returns the newest plan of a cluster that the CLI created, reading only local files. */
 export function localPlan(name: string): ClusterPlan | undefined {
-  return reconcile(readStateFile(name), recordedPlan(name)).plan;
+  return reconcile(privateState(name), recordedPlan(name)).plan;
 }
 
 /**
@@ -210,11 +212,6 @@ function planOf(cluster: FoundCluster): ClusterPlan {
       ? `${name} is a set of machines, not a cluster\nsee mesos-matrix ls for the clusters on it`
       : `${name} never became ready, so its stack has no outputs\nsee mesos-matrix logs ${name}, or remove it with mesos-matrix down ${name}`,
   );
-}
-
-/** Returns the resources in a stack's state, for callers that do not need the plan. */
-export async function resourcesOf(stack: Stack): Promise<readonly StateResource[]> {
-  return (await exported(stack)).resources ?? [];
 }
 
 /**

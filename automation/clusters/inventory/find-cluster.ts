@@ -5,7 +5,8 @@ import { identityIn } from "../../../plan/identity";
 import { backendAt, backendText, defaultBackend, localBackend } from "../pulumi/backend-choice";
 import { withoutPassword } from "../pulumi/backend-url";
 import { shellWord } from "../../../plan/hosts/shell";
-import { type Unknown, warnOf } from "../pulumi/read-stack";
+import { warnOf } from "../pulumi/backend-search";
+import type { Unknown } from "../pulumi/stack-state";
 import { wasOpened } from "../pulumi/stack-folder";
 import { type FindOptions, findStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
 import { type RecordedHost, recordedHosts } from "./host-record";
@@ -24,7 +25,7 @@ interface Facts extends Omit<StackOfCluster, "kind">, Sighting {
 
 export interface FoundCluster extends Facts {
   readonly kind: "found";
-  /** Whether it belongs to a user's own Pulumi program, whose stack the CLI cannot read. */
+  /** Whether it belongs to a user's own Pulumi program, whose stack the CLI never changes. */
   readonly isOfProgram: boolean;
   /** Whether its stack existed, but is not in the backend any more. */
   readonly isStateLost: boolean;
@@ -53,7 +54,7 @@ export async function findCluster(
   name: string,
   options: ClusterOptions = {},
 ): Promise<FoundCluster | AbsentCluster | UnknownCluster> {
-  const stack = await findStackOf(name, options);
+  const stack = await findStackOf(name, { inPrograms: true, ...options });
   const isRecorded = stack.kind === "unknown" || stack.record !== undefined;
   const problem = isRecorded ? await otherEngineProblem(name) : undefined;
   if (problem !== undefined) return { kind: "unknown", why: problem };
@@ -70,7 +71,10 @@ async function onItsEngines(
   { skipHosts = false }: ClusterOptions = {},
 ): Promise<FoundCluster | AbsentCluster> {
   const { record, state } = stack;
-  const plan = hasCluster(stack) || record !== undefined ? undefined : programPlan(name);
+  // A program's stack has no plan until an update has finished.
+  const hasOwnPlan =
+    stack.program === undefined ? hasCluster(stack) || record !== undefined : stack.stored.plan !== undefined;
+  const plan = hasOwnPlan ? undefined : programPlan(name);
   const stored = { ...stack.stored, ...(plan && { plan, proof: { identities: [identityIn(plan.labels)] } }) };
   const { hosts, here } = enginesOf({ ...stack, stored });
   const seen = await lookFor(stack.cluster, stored.proof, skipHosts && hasCluster(stack) ? [] : hosts, here);
@@ -83,7 +87,7 @@ async function onItsEngines(
   const isStateLost = record !== undefined && state === undefined && wasOpened(name) && (mayRun || mayCost);
   const isUnfinished = record !== undefined && (stored.attempted !== undefined || stored.plan === undefined);
   return hasCluster(stack) || mayRun || isStateLost || isUnfinished || namesNoEngine(name)
-    ? { ...facts, kind: "found", isOfProgram: plan !== undefined, isStateLost }
+    ? { ...facts, kind: "found", isOfProgram: (plan ?? stack.program) !== undefined, isStateLost }
     : { ...facts, kind: "absent" };
 }
 
@@ -104,6 +108,11 @@ function enginesOf({ cluster, record, stored: { plan, applied } }: StackOfCluste
   return { hosts, here: isLocal || applied?.network !== undefined || hosts.length === 0 };
 }
 
+/** The part of an answer that `findStackOf` gave. */
+export function stackOf({ cluster, state, copy, program, record, stored }: Facts): StackOfCluster {
+  return { kind: "read", cluster, state, copy, record, stored, ...(program && { program }) };
+}
+
 /** Whether a host that may still exist did not answer. */
 export function hasSilentHost({ unreachable }: Sighting): boolean {
   return unreachable.some(({ host }) => !isOver((host as RecordedHost).until));
@@ -121,7 +130,7 @@ function isOver(time: string | undefined): boolean {
 export async function usable(cluster: FoundCluster | AbsentCluster | UnknownCluster): Promise<FoundCluster> {
   if (cluster.kind === "unknown") {
     if (cluster.cached === undefined) throw new PreconditionError(cluster.why);
-    if (!cluster.cached.isOfProgram) warnOf(cluster, "using this machine's record, which may be out of date");
+    warnOf(cluster, "using this machine's record, which may be out of date");
     return usable(cluster.cached);
   }
   const { name, others } = cluster;

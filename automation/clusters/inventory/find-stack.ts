@@ -1,30 +1,20 @@
 // The first half of `findCluster`: which backend has a cluster's stack, and what that stack and the record say.
-import { existsSync } from "node:fs";
 import { identityOf, type Proof, proofWith } from "../../../plan/identity";
-import { backendFolder } from "../pulumi/backend";
 import {
-  backendAt,
   defaultBackend,
   isSameBackend,
   localBackend,
   pointerTo,
-  projectBackend,
   requestedBackend,
-  searchedBackends,
   useBackend,
 } from "../pulumi/backend-choice";
-import {
-  readStack,
-  searchBackends,
-  type StackRead,
-  type Unknown,
-  unreadable,
-  warnOf,
-} from "../pulumi/read-stack";
-import { wasOpened } from "../pulumi/stack-folder";
+import { backendWithPassword, projectAround, searchBackends, warnOf } from "../pulumi/backend-search";
+import { type ProgramStack, wasOpened } from "../pulumi/stack-folder";
+import { readStack, type StackRead, type Unknown } from "../pulumi/stack-state";
 import type { StackState, StateResource } from "../pulumi/state";
 import { type ClusterRecord, readRecord, recordedPlan } from "./cluster-record";
-import { noteStoredHosts } from "./host-record";
+import { noteStoredHosts, recordedHosts } from "./host-record";
+import { findInPrograms } from "./program-stack";
 import { reconcile, type Stored } from "./reconcile";
 import { clusterIn, storedIdentity, type StoredIdentity } from "./stored-identity";
 import { plansIn } from "./stored-plans";
@@ -35,6 +25,8 @@ export interface FindOptions {
   readonly toCreate?: boolean;
   /** The only backend to read, from `pointerTo`. */
   readonly backend?: string | undefined;
+  /** Whether to search the stacks of the user's Pulumi project too, if the CLI has no such cluster. */
+  readonly inPrograms?: boolean;
 }
 
 export interface StackOfCluster {
@@ -43,8 +35,10 @@ export interface StackOfCluster {
   readonly cluster: string;
   /** Undefined if the backend has no such stack. */
   readonly state: StackState | undefined;
-  /** Whether the state is damaged, and `state` is its last intact copy. */
-  readonly isCopy: boolean;
+  /** Set if the state is damaged, and `state` is its newest intact copy. */
+  readonly copy?: { readonly file: string | undefined } | undefined;
+  /** Set if it is the stack of a user's program. `state` then has only this cluster's resources. */
+  readonly program?: ProgramStack;
   /** This machine's record, unless it describes another cluster than the stack. */
   readonly record: ClusterRecord | undefined;
   readonly stored: Stored & StoredIdentity & { readonly backend: string };
@@ -57,9 +51,27 @@ export async function findStackOf(
   name: string,
   options: FindOptions = {},
 ): Promise<StackOfCluster | Unknown> {
-  const found = await chooseStack(name, options);
-  if (found.kind === "unknown") return found;
-  for (const one of [name, found.cluster]) useBackend(one, backendAt(found.stored.backend));
+  let found = await chooseStack(name, options);
+  if (
+    found.kind === "read" &&
+    options.inPrograms === true &&
+    !hasCluster(found) &&
+    found.record === undefined
+  ) {
+    const answer = await findInPrograms(name);
+    if (answer.kind === "unknown") return answer;
+    if (answer.kind === "found") {
+      const { url, state, program } = answer.stack;
+      found = { ...merged(name, url, { kind: "found", state }), program };
+    }
+  }
+  return found.kind === "read" ? useStack(name, found) : found;
+}
+
+/** Makes this process use the backend and the hosts of a stack, which another process may have read. */
+export async function useStack(name: string, found: StackOfCluster): Promise<StackOfCluster> {
+  const url = await backendWithPassword(found.stored.backend);
+  for (const one of [name, found.cluster]) useBackend(one, url);
   if ((found.state ?? found.record) !== undefined)
     noteStoredHosts(found.cluster, found.state?.resources ?? []);
   return found;
@@ -75,7 +87,7 @@ async function chooseStack(
   { toCreate = false, backend }: FindOptions,
 ): Promise<StackOfCluster | Unknown> {
   const read = (url: string): Promise<StackOfCluster | Unknown> => readIn(name, url, toCreate);
-  if (backend !== undefined) return read(backendAt(backend));
+  if (backend !== undefined) return read(await backendWithPassword(backend));
   const [recorded, requested] = [await recordedBackend(name), requestedBackend()];
   if (recorded === undefined) return search(name, toCreate);
   if (requested === undefined || isSameBackend(requested, recorded)) return read(recorded);
@@ -93,8 +105,8 @@ async function chooseStack(
 async function recordedBackend(name: string): Promise<string | undefined> {
   const record = readRecord(name);
   if (record === undefined) return undefined;
-  if (record.backend !== undefined) return backendAt(record.backend);
-  return (await readStack(name, localBackend(), true)).kind === "found" ? localBackend() : undefined;
+  if (record.backend !== undefined) return backendWithPassword(record.backend);
+  return (await readStack(name, localBackend())).kind === "found" ? localBackend() : undefined;
 }
 
 async function search(name: string, toCreate: boolean): Promise<StackOfCluster | Unknown> {
@@ -108,7 +120,7 @@ async function search(name: string, toCreate: boolean): Promise<StackOfCluster |
   if (answer.kind === "found") return unlessAmbiguous(name, answer.stack);
   if (answer.kind === "absent") return fromRecord(name);
   // A login that serves the user's other projects must not keep them from creating a cluster in our backend.
-  if (!toCreate || searchedBackends().length === 1 || projectBackend() !== undefined) return answer;
+  if (!toCreate || requestedBackend() !== undefined || projectAround()?.hasBackend === true) return answer;
   warnOf(answer, "using the local backend");
   return readIn(name, defaultBackend(), toCreate);
 }
@@ -127,16 +139,16 @@ async function unlessAmbiguous(name: string, stack: StackOfCluster): Promise<Sta
 
 async function readIn(name: string, url: string, toCreate: boolean): Promise<StackOfCluster | Unknown> {
   const isRecorded = readRecord(name)?.backend === pointerTo(url);
-  const folder = backendFolder(url);
-  // Pulumi never deletes its own folder in a backend, so this is a drive that is not mounted.
-  if (isRecorded && wasOpened(name) && folder !== undefined && !existsSync(folder) && url !== localBackend())
-    return unreadable(`the stack ${name}`, url, new Error("its folder is missing or empty"));
-  const read = await readStack(name, url, toCreate || isRecorded);
+  const read = await readStack(name, url, {
+    mayBeNew: toCreate || isRecorded,
+    wasUsed: isRecorded && wasOpened(name),
+  });
   return read.kind === "unknown" ? read : merged(name, url, read);
 }
 
 function merged(name: string, url: string, read: Exclude<StackRead, Unknown>): StackOfCluster {
-  const { state, isCopy = false } = read.kind === "found" ? read : {};
+  const { state, copy } = read.kind === "found" ? read : {};
+  const isCopy = copy !== undefined;
   const pending = (state?.pending_operations ?? []).flatMap(({ resource }) => resource ?? []);
   const resources = [...(state?.resources ?? []), ...pending];
   const plan = plansIn(resources)[0]?.plan;
@@ -146,14 +158,14 @@ function merged(name: string, url: string, read: Exclude<StackRead, Unknown>): S
   const stored = reconcile(state, record && recordedPlan(name));
   const byRecord = inState.proof.identities.length === 0 ? record?.ownership : undefined;
   return {
-    ...{ kind: "read", cluster, state, isCopy, record },
+    ...{ kind: "read", cluster, state, copy, record },
     stored: {
       ...stored,
       ...(byRecord === undefined
         ? inState
         : { identity: byRecord, proof: proofWith(inState.proof, byRecord) }),
       ...(isCopy
-        ? { interrupted: true, doubts: ["the stack's state is damaged; `up` restores its last copy"] }
+        ? { interrupted: true, doubts: ["the stack's state is damaged; `up` restores its newest copy"] }
         : {}),
       backend: pointerTo(url),
     },
@@ -168,9 +180,21 @@ function recordFor(name: string, { identities }: Proof): ClusterRecord | undefin
 }
 
 /** Whether a stack has anything besides what `pulumi destroy` or a refused update leaves. */
-export function hasCluster({ state, isCopy }: StackOfCluster): boolean {
+export function hasCluster({ state, copy }: StackOfCluster): boolean {
   // A stack for `hostsFrom` may consist of nothing but its output.
   const counts = ({ type, outputs }: StateResource): boolean =>
     !/^(?:pulumi|mesos):/.test(type) || (outputs?.plan ?? outputs?.hosts) !== undefined;
-  return isCopy || (state?.resources ?? []).some(counts);
+  return copy !== undefined || (state?.resources ?? []).some(counts);
+}
+
+/** A cloud network or service account may exist before the first machine is recorded, so the target counts too. */
+export function hasMachines(
+  name: string,
+  { record, state }: Pick<StackOfCluster, "record" | "state">,
+): boolean {
+  return (
+    record?.target === "gcp" ||
+    recordedHosts(name).some(({ made }) => made === true) ||
+    (state?.resources ?? []).some(({ type }) => type.startsWith("gcp:"))
+  );
 }

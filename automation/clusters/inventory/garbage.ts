@@ -1,6 +1,8 @@
 import { nameRule } from "../../../config/fields/name";
 import type { KnownCluster } from "./known-clusters";
 import { purposeText, type Holder } from "./holds/purpose";
+import type { Unknown } from "../pulumi/stack-state";
+import { withoutStateCommand } from "./sighting";
 import { isBusy } from "./warm-record";
 import { holderText } from "../../system/lock-file";
 import { livenessOf, pidOf, type Liveness } from "../../system/process-name";
@@ -63,6 +65,49 @@ export function judgeGarbage(
       ? `its containers are gone; \`mesos-matrix down ${name}\` removes its record`
       : "it has no expiry date",
   };
+}
+
+/** What a cluster's stack and engines say. */
+export interface ConfirmedFacts {
+  /** Whether the stack of that name has this cluster. */
+  readonly isOfStack: boolean;
+  /** Whether colleagues may use its backend. */
+  readonly isShared: boolean;
+  readonly found:
+    | undefined
+    | {
+        readonly isOfProgram: boolean;
+        readonly isStateLost: boolean;
+        readonly hasSilentHost: boolean;
+        /** Undefined if no engine shows it. */
+        readonly seen: KnownCluster | undefined;
+      };
+}
+
+/** Like `judgeGarbage`, with more facts. `removalRefusal` still has the last word. */
+export function judgeConfirmed(
+  listed: KnownCluster,
+  { isOfStack, isShared, found }: ConfirmedFacts,
+  now: Date,
+  life: (process: string) => Liveness = livenessOf,
+): Decision | Unknown {
+  const { name, worker, warm, target, owner, stack } = listed;
+  const judged = judgeGarbage(listed, now, life);
+  if (!isOfStack) return judged;
+  if (found === undefined)
+    return judged.remove
+      ? judged
+      : { ...judged, why: `it was removed elsewhere; \`mesos-matrix down ${name}\` removes its record` };
+  if (found.isOfProgram && target === "gcp")
+    return { remove: false, why: "only `pulumi destroy` can delete its machines" };
+  if (found.isStateLost && target === "gcp") {
+    const why = `its stack was not found; pass its --backend, or run \`${withoutStateCommand(name, false)}\``;
+    return { kind: "unknown", why };
+  }
+  if (found.seen !== undefined) return judgeGarbage({ ...found.seen, stack, worker, warm }, now, life);
+  if (!(judged.remove && isShared && owner === undefined && found.hasSilentHost)) return judged;
+  const why = `no host answers, and a colleague may have extended it; to remove it: mesos-matrix down ${name}`;
+  return { kind: "unknown", why };
 }
 
 /** Explains that a cluster stays because a process holds it. */

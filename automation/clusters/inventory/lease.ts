@@ -9,7 +9,7 @@ import { findCluster, usable } from "./find-cluster";
 import { inventory, type KnownCluster, knownOf } from "./known-clusters";
 import { changeRecord, isPool, readRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
-import { warnOf } from "../pulumi/read-stack";
+import { warnOf } from "../pulumi/backend-search";
 
 /**
  * Records a new expiry as a lease, which is an empty volume with the cluster's labels. A volume is used

@@ -3,8 +3,9 @@ import { containerStates } from "../../../engine/container-state";
 import { identityOf } from "../../../plan/identity";
 import type { ReadinessNode } from "../../../plan/types";
 import { hasFinished } from "../../../readiness/judge-user";
-import { localBackend, pointerTo, searchedBackends } from "../pulumi/backend-choice";
-import { listStacks } from "../pulumi/read-stack";
+import { localBackend, pointerTo } from "../pulumi/backend-choice";
+import { searchedBackends } from "../pulumi/backend-search";
+import { listStacks } from "../pulumi/stack-state";
 import { onEngines } from "./all-engines";
 import { readRecord } from "./cluster-record";
 import { findCluster, type FoundCluster } from "./find-cluster";
@@ -26,17 +27,22 @@ export async function listClusters(): Promise<{ readonly clusters: Listed[]; rea
   const known = await inventory();
   const problems: string[] = [];
   const backends = new Map<string, string>();
-  for (const url of searchedBackends().toReversed()) {
-    const names = await listStacks(url);
+  for (const url of (await searchedBackends()).toReversed()) {
+    const names = typeof url === "string" ? await listStacks(url) : url;
     if ("why" in names) problems.push(names.why);
-    else for (const name of names) backends.set(name, url);
+    else if (typeof url === "string") for (const name of names) backends.set(name, url);
   }
+  for (const name of [...backends.keys()].filter((one) => one.includes("/")))
+    problems.push(
+      `the stack ${name} is in another organization\nto list it: pulumi org set-default ${name.split("/")[0]}`,
+    );
+  const ofPrograms = programClusterNames();
   const describe = async (name: string): Promise<Listed[]> => {
     const local = known.filter((one) => one.name === name);
     const visible = local.filter(({ here, pool, worker }) => here || pool || worker !== undefined);
     if (nameRule(name) !== undefined || local[0]?.otherEngine !== undefined) return visible;
     const backend = readRecord(name)?.backend ?? pointerTo(backends.get(name) ?? localBackend());
-    const cluster = await findCluster(name, { backend });
+    const cluster = await findCluster(name, { backend, inPrograms: ofPrograms.includes(name) });
     if (cluster.kind === "unknown") {
       problems.push(cluster.why);
       return local.map((one) => ({ ...one, running: one.here ? one.running : undefined, unconfirmed: true }));
@@ -47,9 +53,7 @@ export async function listClusters(): Promise<{ readonly clusters: Listed[]; rea
     const own = await listed(cluster);
     return [own, ...visible.filter((one) => one.here && identityOf(one) !== identityOf(own))];
   };
-  const names = [
-    ...new Set([...known.map(({ name }) => name), ...backends.keys(), ...programClusterNames()]),
-  ].sort();
+  const names = [...new Set([...known.map(({ name }) => name), ...backends.keys(), ...ofPrograms])].sort();
   const clusters: Listed[] = [];
   for (let at = 0; at < names.length; at += batch)
     clusters.push(...(await Promise.all(names.slice(at, at + batch).map(describe))).flat());

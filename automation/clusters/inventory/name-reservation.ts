@@ -2,7 +2,8 @@
 // with a reservation: an empty volume. Creating a volume that exists returns the first one, so only one stack gets its reservation.
 import { docker } from "../../../engine/docker";
 import { PreconditionError } from "../../../engine/precondition";
-import { byOwner, type Proof } from "../../../plan/identity";
+import { judgeName, type NameDecision, reserverLabel, untilLabel } from "../../../plan/guards/reservation";
+import type { Proof } from "../../../plan/identity";
 import type { ClusterPlan, HostPlan, SshHostPlan } from "../../../plan/types";
 import { livenessOf, ownProcess } from "../../system/process-name";
 import { type Engine, onHosts } from "./all-engines";
@@ -12,11 +13,6 @@ import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { after } from "./expiry";
 import type { ClusterChange } from "../../../plan/cluster-change";
 
-/** The label that names the process which made a reservation. */
-const reserverLabel = "mesos-matrix.reserved-by";
-
-/** A failed `pulumi up` may leave its reservation, and another machine cannot see that its process has ended. */
-const untilLabel = "mesos-matrix.reserved-until";
 const reservationSeconds = 3600;
 
 /** Thrown if another stack has a cluster's name on one of its engines. */
@@ -41,11 +37,7 @@ export function hasUniqueName({ spec, ownership }: PreparedCluster): boolean {
 /** @throws NameTakenError */
 export async function requireFreeName(name: string, proof: Proof, hosts: readonly HostPlan[]): Promise<void> {
   const others = await onEach(hosts, async ({ engine, host }) => {
-    const { others } = byOwner(await listObjects(name, engine), proof);
-    return namesakesAmong(
-      others.filter((one) => !isAbandoned(one)),
-      host,
-    );
+    return namesakesAmong(judged(await listObjects(name, engine), proof).takenBy, host);
   });
   if (others.length > 0) throw new NameTakenError(name, others);
 }
@@ -64,9 +56,9 @@ export async function reserveName({ before, after: { plan }, proof }: ClusterCha
   // Let one host decide first. Otherwise, two stacks that start together could each win some hosts, and both give up.
   for (const hosts of [sorted.slice(0, 1), sorted.slice(1)]) {
     const others = await onEach(hosts, async ({ engine, host }) => {
-      const { own, others } = await reserveOn(plan, proof, engine);
-      if (own.some(isReservation)) reserved.push(...(host === undefined ? hosts : [host]));
-      return namesakesAmong(others, host);
+      const { isReservedForUs, takenBy } = await reserveOn(plan, proof, engine);
+      if (isReservedForUs) reserved.push(...(host === undefined ? hosts : [host]));
+      return namesakesAmong(takenBy, host);
     });
     if (others.length === 0) continue;
     await releaseName(plan.cluster, reserved);
@@ -83,7 +75,7 @@ async function reserveOn(
   plan: ClusterPlan,
   proof: Proof,
   engine: string | undefined,
-): Promise<Record<"own" | "others", ClusterObject[]>> {
+): Promise<NameDecision<ClusterObject>> {
   const { cluster, labels } = plan;
   const all = Object.entries({
     ...labels,
@@ -96,8 +88,8 @@ async function reserveOn(
     ignoreError: /already exists/,
   });
   // Pulumi creates a cluster's volumes before its containers, so they show a stack that got here since the planning.
-  const found = byOwner(await listClusterVolumes(cluster, engine), proof);
-  if (!found.others.some(isAbandoned)) return found;
+  const found = judged(await listClusterVolumes(cluster, engine), proof);
+  if (!found.takesOver) return found;
   await removeReservation(cluster, engine);
   return reserveOn(plan, proof, engine);
 }
@@ -106,16 +98,8 @@ async function removeReservation(cluster: string, engine: string | undefined): P
   await docker(["volume", "rm", "--force", `${cluster}-reservation`], { engine });
 }
 
-function isReservation({ labels }: ClusterObject): boolean {
-  return reserverLabel in labels;
-}
-
-function isAbandoned(object: ClusterObject): boolean {
-  if (!isReservation(object)) return false;
-  const life = livenessOf(object.labels[reserverLabel] ?? "");
-  return (
-    life === "dead" || (life === "elsewhere" && Date.parse(object.labels[untilLabel] ?? "") < Date.now())
-  );
+function judged(seen: readonly ClusterObject[], proof: Proof): NameDecision<ClusterObject> {
+  return judgeName({ seen, proof, isPast: (time) => Date.parse(time) < Date.now(), life: livenessOf });
 }
 
 /**

@@ -1,4 +1,4 @@
-// The CLI cannot read the stack of a user's Pulumi program, so the program leaves a copy of each cluster's plan.
+// A user's Pulumi program leaves the place of its stack, and a copy of each cluster's plan for when that cannot be read.
 // A copy can outlive its cluster (see hosts/key-removal.ts), so it does not prove that the cluster still exists.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
@@ -12,6 +12,28 @@ import { replaceFile } from "../../system/replace-file";
 export function recordProgramPlan(plan: ClusterPlan): void {
   mkdirSync(programFolder(plan.cluster), { recursive: true });
   replaceFile(fileOf(plan.cluster), JSON.stringify(plan));
+}
+
+/** Where a cluster's stack was last seen. */
+export interface ProgramPlace {
+  /** The project's folder, or one inside it. */
+  readonly folder: string;
+  readonly stack: string;
+  /** From `pointerTo`. Undefined if Pulumi chose it by the project or the login. */
+  readonly backend: string | undefined;
+}
+
+export function recordProgramPlace(name: string, place: ProgramPlace): void {
+  mkdirSync(programFolder(name), { recursive: true });
+  replaceFile(path.join(programFolder(name), "stack.json"), JSON.stringify(place));
+}
+
+export function programPlace(name: string): ProgramPlace | undefined {
+  try {
+    return JSON.parse(readFileSync(path.join(programFolder(name), "stack.json"), "utf8")) as ProgramPlace;
+  } catch {
+    return undefined;
+  }
 }
 
 export function forgetProgramPlan(name: string): void {

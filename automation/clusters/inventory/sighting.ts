@@ -1,4 +1,5 @@
 import { printable } from "../../../config/problems/wording";
+import { someOf } from "../../../plan/guards/recovery";
 import { byOwner, type Proof } from "../../../plan/identity";
 import type { SshHostPlan } from "../../../plan/types";
 import { type AllEnginesResult, onHosts } from "./all-engines";
@@ -18,6 +19,8 @@ export interface Sighting extends Pick<AllEnginesResult<unknown>, "unreachable">
   readonly others: readonly Namesake[];
   /** All of their objects on the local engine. */
   readonly local: readonly ClusterObject[];
+  /** The stack's own objects on all those engines. */
+  readonly objects: readonly ClusterObject[];
 }
 
 /** Looks for a cluster on these hosts, and on the local engine if `here` is set. */
@@ -37,6 +40,7 @@ export async function lookFor(
     own: own.length === 0 ? undefined : describeCluster(own),
     others: found.flatMap(({ others, host }) => namesakesAmong(others, host)),
     local: found.flatMap((one) => (one.host === undefined ? [...one.own, ...one.others] : [])),
+    objects: own,
     unreachable,
   };
 }
@@ -48,8 +52,7 @@ export function namesakesAmong(objects: readonly ClusterObject[], host: SshHostP
 /** Says where another stack has a cluster of this name, and whose it is. */
 export function namesakeText(name: string, others: readonly Namesake[]): string {
   const keys = [...new Set(others.flatMap(({ host }) => host?.key ?? []))];
-  const more = keys.length > 3 ? ` and ${keys.length - 3} more` : "";
-  const where = keys.length === 0 ? "this Docker engine" : `${keys.slice(0, 3).join(", ")}${more}`;
+  const where = keys.length === 0 ? "this Docker engine" : someOf(keys);
   const { creator, run = "", created = "" } = others[0] ?? {};
   const by = creator ?? (run === "" ? "an unknown program" : `the run ${run}`);
   const when = created === "" ? "" : ` on ${created.slice(0, 10)}`;

@@ -1,9 +1,7 @@
-// Decides which backends may have a stack, and remembers in which one it was found.
-import { existsSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
+// Names backends, and remembers in which one a stack was found.
+import { existsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type * as Yaml from "yaml";
 import { backendVariables } from "../../../engine/pulumi-cli";
 import { ownVariables } from "../../system/child-process";
 import { launchScript } from "../../system/launch";
@@ -12,6 +10,14 @@ import { withoutPassword } from "./backend-url";
 
 /** How a record names our own backend, whose folder moves with the record. */
 const local = "local";
+
+/** Keeps the files of our own backend as state-files.ts expects them, whatever the user's shell has set. */
+const privateSettings = Object.fromEntries(
+  ["GZIP", "ZSTD", "LEGACY_LAYOUT", "RETAIN_CHECKPOINTS", "DISABLE_CHECKPOINT_BACKUPS"].map((name) => [
+    `PULUMI_DIY_BACKEND_${name}`,
+    "false",
+  ]),
+);
 
 /** Our own backend, in the state folder. */
 export function localBackend(): string {
@@ -33,46 +39,18 @@ export function defaultBackend(): string {
   return requestedBackend() ?? localBackend();
 }
 
-/** The backends in which to look for a stack that has no record, in order: first where Pulumi would, then in ours. */
-export function searchedBackends(): string[] {
-  const requested = requestedBackend();
-  if (requested !== undefined) return [requested];
-  const own = projectBackend() ?? loginBackend();
-  return own === undefined || isSameBackend(own, localBackend()) ? [localBackend()] : [own, localBackend()];
+export function isPrivate(url: string): boolean {
+  return isSameBackend(url, localBackend());
 }
 
-/** The `backend.url` of the Pulumi project that the working directory is in. */
-export function projectBackend(folder = process.cwd()): string | undefined {
-  const file = ["yaml", "yml", "json"].map((type) => path.join(folder, `Pulumi.${type}`)).find(existsSync);
-  if (file === undefined)
-    return path.dirname(folder) === folder ? undefined : projectBackend(path.dirname(folder));
-  const text = readFileSync(file, "utf8");
-  if (!text.includes("backend")) return undefined;
-  // Most commands and workers have no other use for the parser, which is slow to load.
-  const { parseDocument } = createRequire(__filename)("yaml") as typeof Yaml;
-  const url = parseDocument(text).getIn(["backend", "url"]);
-  return typeof url === "string" && url !== "" ? absoluteBackend(url, folder) : undefined;
-}
-
-/** The backend of the user's last `pulumi login`. */
-function loginBackend(): string | undefined {
-  try {
-    const text = readFileSync(path.join(credentialsFolder(), "credentials.json"), "utf8");
-    const { current = "" } = JSON.parse(text) as { readonly current?: string };
-    return current === "" ? undefined : absoluteBackend(current, process.cwd());
-  } catch {
-    return undefined;
-  }
-}
-
-function credentialsFolder(): string {
+export function credentialsFolder(): string {
   const { PULUMI_CREDENTIALS_PATH: given = "", PULUMI_HOME: home = "" } = process.env;
   if (given !== "") return given;
   return home === "" || isOurs("PULUMI_HOME") ? path.join(os.homedir(), ".pulumi") : home;
 }
 
 /** Makes a `file://` URL absolute, because we run Pulumi in other folders than the user does. */
-function absoluteBackend(url: string, base: string): string {
+export function absoluteBackend(url: string, base: string): string {
   const [, folder, query = ""] = /^file:\/\/(?!\/)([^?]*)(.*)$/.exec(url) ?? [];
   if (folder === undefined) return url;
   const start = (folder.startsWith("~") ? os.homedir() : base).replaceAll(/[%#?]/g, encodeURIComponent);
@@ -89,13 +67,14 @@ export function isSameBackend(one: string, other: string): boolean {
 
 /** Returns what a record or a job stores of a backend. */
 export function pointerTo(url: string): string {
-  return isSameBackend(url, localBackend()) ? local : withoutPassword(url);
+  return isPrivate(url) ? local : withoutPassword(url);
 }
 
-/** Undoes `pointerTo`. The password comes from the user's current settings, if they name the same backend. */
+/** Undoes `pointerTo`. The password comes from the requested backend, if that is the same. */
 export function backendAt(pointer: string): string {
   if (pointer === local) return localBackend();
-  return searchedBackends().find((url) => isSameBackend(url, pointer)) ?? pointer;
+  const requested = requestedBackend();
+  return requested !== undefined && isSameBackend(requested, pointer) ? requested : pointer;
 }
 
 /** Names a backend in a message. */
@@ -107,7 +86,7 @@ export function backendText(url: string): string {
 export function variablesFor(url: string): Record<string, string> {
   // Our PULUMI_HOME, which has the plugins, would hide the user's login to Pulumi Cloud.
   const login = /^https?:/.test(url) ? { PULUMI_CREDENTIALS_PATH: credentialsFolder() } : {};
-  return { PULUMI_BACKEND_URL: url, ...login };
+  return { PULUMI_BACKEND_URL: url, ...login, ...(isPrivate(url) && privateSettings) };
 }
 
 /** Makes this process use a backend for a stack. With undefined, it uses the default one again. */

@@ -27,7 +27,8 @@ const remedies: readonly (readonly [RegExp, string])[] = [
  * Replaces a CommandError's message with just Pulumi's error lines, without changing the error's class. The
  * original message is too long: it includes the exit code, the command line and two copies of the output.
  */
-export function shortened(error: unknown, verb: string): unknown {
+export function shortened<Failure>(error: Failure, args: readonly string[]): Failure {
+  const verb = args.slice(0, args[0] === "stack" ? 2 : 1).join(" ");
   const result = resultOf(error);
   if (result !== undefined) (error as Error).message = withoutPassword(failureText(verb, result));
   return error;
@@ -36,6 +37,15 @@ export function shortened(error: unknown, verb: string): unknown {
 /** Whether Pulumi failed because it cannot decrypt the stack's secrets. */
 export function isWrongPassphrase(message: string): boolean {
   return message.includes("incorrect passphrase");
+}
+
+export function isPulumiFailure(error: unknown): error is Error {
+  return resultOf(error) !== undefined;
+}
+
+/** The first error that Pulumi printed, or an empty string. */
+export function reasonOf(error: unknown): string {
+  return /^error: (.*(?:\n\s+\S.*)?)/m.exec(resultOf(error)?.stderr ?? "")?.[1] ?? "";
 }
 
 /** Everything that Pulumi printed before it failed. */

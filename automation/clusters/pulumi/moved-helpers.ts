@@ -1,10 +1,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import type { Stack } from "@pulumi/pulumi/automation";
 import { packageRoot } from "../../system/paths";
-// eslint-disable-next-line no-restricted-imports -- this reads only paths from the state, not a plan
-import { readStateFile } from "./backend";
-import { encryptedState } from "./encrypted-state";
+import { editState, type KnownStack } from "./stack-state";
 import type { StackState, StateResource } from "./state";
 
 type Properties = NonNullable<StateResource["inputs"]>;
@@ -13,12 +10,8 @@ type Properties = NonNullable<StateResource["inputs"]>;
  * Points a stack's commands at this installation, if the Node or the helper program that they name is gone. Pulumi
  * deletes a command with the paths in the state, so it could not otherwise remove what an earlier installation created.
  */
-export async function followMovedHelpers(stack: Stack): Promise<void> {
-  const onDisk = readStateFile(stack.name);
-  if (onDisk !== undefined && withPresentHelpers(onDisk) === undefined) return;
-  const state = await encryptedState(stack);
-  const deployment = withPresentHelpers((state.deployment ?? {}) as StackState);
-  if (deployment !== undefined) await stack.importStack({ ...state, deployment });
+export async function followMovedHelpers(stack: KnownStack): Promise<void> {
+  if (withPresentHelpers(stack.state) !== undefined) await editState(stack, withPresentHelpers);
 }
 
 /** Returns the state with the paths of this installation for those that are gone, or undefined if none is. */

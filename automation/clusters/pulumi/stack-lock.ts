@@ -1,123 +1,118 @@
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import type { ChildProcess } from "node:child_process";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { lockFolder, project } from "./backend";
-import { fullOutput } from "./failure";
-import { processExists } from "../../system/process-name";
-import { pulumiProgram } from "../../../engine/pulumi-cli";
-import { shellWord } from "../../../plan/hosts/shell";
+import { setTimeout as pause } from "node:timers/promises";
+import { printable } from "../../../config/problems/wording";
+import { PreconditionError } from "../../../engine/precondition";
+import { judgeLocks, type StackLock, type StartedPulumi } from "../../../plan/guards/locks";
+import type { LockFacts } from "../../../plan/guards/removal";
+import { unlessDiskFull } from "../../system/full-disk";
+import { livenessOf, pidOf, processName } from "../../system/process-name";
+import { replaceFile } from "../../system/replace-file";
 import { backendOf } from "./backend-choice";
-import { withoutPassword } from "./backend-url";
-import { stackFolder } from "./stack-folder";
+import { fullOutput } from "./failure";
+import { type ProgramStack, pulumiCommandLine, stackFolder } from "./stack-folder";
+import { StateFiles } from "./state-files";
 
-interface LockFile {
-  readonly pid?: number;
-  readonly hostname?: string;
+/** Thrown if a process that may be alive has locked a stack. */
+export class StackLockedError extends PreconditionError {}
+
+interface Note extends Pick<StartedPulumi, "hostname" | "started"> {
+  readonly process: string;
 }
 
-/**
- * Returns the pid of the local Pulumi process that holds a stack's lock in a file backend. Returns undefined if
- * the stack is unlocked, or if the lock was left behind by a process that has died.
- */
-export function lockHolder(stack: string): number | undefined {
-  const folder = lockFolder(stack);
-  if (folder === undefined) return undefined;
-  for (const file of filesIn(folder)) {
-    const lock = readLock(path.join(folder, file));
-    if (lock?.pid !== undefined && lock.hostname === os.hostname() && isLivePulumi(lock.pid)) return lock.pid;
-  }
-  return undefined;
-}
-
-/**
- * Releases the locks that dead processes of this machine hold in a file backend. Unlike `pulumi cancel`, this spares a
- * lock that was taken meanwhile, and works if the stack was never created.
- */
-export function releaseDeadLocks(stack: string): void {
-  const folder = lockFolder(stack);
-  if (folder === undefined) return;
-  for (const name of filesIn(folder).filter((one) => one.endsWith(".json"))) {
-    const lock = readLock(path.join(folder, name));
-    // Pulumi renames a lock into place, so an incomplete one means that its process failed to write it.
-    if (lock === undefined ? isCutOff(path.join(folder, name)) : isDead(lock))
-      rmSync(path.join(folder, name), { force: true });
+/** Checks the locks of a stack in a folder without taking one, and releases those of our own dead processes. */
+export async function clearLocks(name: string, program?: ProgramStack): Promise<LockFacts> {
+  const files = StateFiles.of(backendOf(name), program?.stack.split("/").at(-1) ?? name, program?.project);
+  if (files === undefined) return "unseen";
+  // A process that has just been killed takes a moment to end.
+  for (let tries = 20; ; tries--) {
+    const decision = judgeLocks(files.locks(), startedHere(name));
+    if ("release" in decision) {
+      for (const file of decision.release) rmSync(file, { force: true });
+      return "free";
+    }
+    if (!decision.isOurs || tries === 0) return { refusal: lockedText(name, decision.holder, program) };
+    await pause(100);
   }
 }
 
-/** Whether any process, on any machine, has locked a stack in a file backend. */
-export function hasLock(stack: string): boolean {
-  return filesIn(lockFolder(stack) ?? "").some((name) => name.endsWith(".json"));
+/**
+ * Runs a Pulumi command that locks a stack. If our own dead process is in the way, it releases that lock and tries again.
+ * @param run starts Pulumi before it returns
+ * @throws StackLockedError
+ */
+export async function withStackLock<T>(
+  name: string,
+  run: () => Promise<T>,
+  cancel: (() => Promise<unknown>) | undefined,
+): Promise<T> {
+  try {
+    return await noted(name, run);
+  } catch (error) {
+    const locks = locksNamedIn(error);
+    if (locks === undefined) throw error;
+    const decision = judgeLocks(locks, startedHere(name));
+    if ("holder" in decision) throw new StackLockedError(lockedText(name, decision.holder), { cause: error });
+    if (cancel === undefined) throw error;
+    await cancel();
+    return withStackLock(name, run, undefined);
+  }
 }
 
-/** Tells the user what to do about a lock whose holder may be alive. The command works in any folder. */
-export function lockRemedy(stack: string): string {
-  const url = backendOf(stack);
-  const isCloud = /^https?:/.test(url);
-  const backend = withoutPassword(url) === url ? `PULUMI_BACKEND_URL=${shellWord(url)} ` : "";
-  const where = isCloud
-    ? `--cwd ${shellWord(stackFolder(stack))} ${stack}`
-    : `organization/${project}/${stack}`;
+/** Keeps a note of Pulumi's process until it exits by itself. The SDK does not reveal that process, but Node does. */
+async function noted<T>(name: string, run: () => Promise<T>): Promise<T> {
+  const children: ChildProcess[] = [];
+  const onChild = (message: unknown): void =>
+    void children.push((message as { process: ChildProcess }).process);
+  const started = Date.now();
+  subscribe("child_process", onChild);
+  const running = run();
+  unsubscribe("child_process", onChild);
+  const [child] = children;
+  if (child?.pid === undefined || !existsSync(stackFolder(name))) return running;
+  const file = path.join(stackFolder(name), `pulumi-${child.pid}.json`);
+  const note: Note = { process: processName(child.pid), hostname: os.hostname(), started };
+  unlessDiskFull(() => replaceFile(file, JSON.stringify(note)));
+  return running.finally(() => child.signalCode === null && rmSync(file, { force: true }));
+}
+
+function startedHere(name: string): StartedPulumi[] {
+  const folder = stackFolder(name);
+  const files = (existsSync(folder) ? readdirSync(folder) : []).filter((file) =>
+    /^pulumi-\d+\.json$/.test(file),
+  );
+  return files.flatMap((file) => {
+    try {
+      const { process, ...note } = JSON.parse(readFileSync(path.join(folder, file), "utf8")) as Note;
+      return [{ ...note, pid: pidOf(process), life: livenessOf(process) }];
+    } catch {
+      return [];
+    }
+  });
+}
+
+/** Returns undefined for other errors. Format: pulumi/pulumi pkg/backend/diy/lock.go. Pulumi Cloud names no holder. */
+function locksNamedIn(error: unknown): StackLock[] | undefined {
+  const text = error instanceof Error ? fullOutput(error) : "";
+  const [refusal, count = "1"] =
+    /currently locked by (\d+) lock|\[409\] Conflict: Another update/.exec(text) ?? [];
+  if (refusal === undefined) return undefined;
+  const named = [...text.matchAll(/(\S+): created by (.+)@(\S+) \(pid (\d+)\) at (\S+)/g)].map(
+    ([, id = "", username = "", hostname = "", pid, timestamp = ""]) => ({
+      id,
+      holder: { username, hostname, pid: Number(pid), timestamp, time: Date.parse(timestamp) },
+    }),
+  );
+  return named.length < Number(count) ? [...named, { id: "" }] : named;
+}
+
+function lockedText(name: string, holder: string, program?: ProgramStack): string {
   return [
-    `wait until it finishes, or if that process has died, run${backend === "" ? ", with PULUMI_BACKEND_URL set" : ""}:`,
-    `  ${backend}${shellWord(pulumiProgram())} cancel --yes ${where}`,
+    `${printable(holder)} is working on the stack ${program?.stack ?? name}`,
+    "wait until it finishes, or if that process has died, run:",
+    `  ${pulumiCommandLine(name, "cancel --yes", program)}`,
   ].join("\n");
-}
-
-function isDead({ pid, hostname }: LockFile): boolean {
-  return pid !== undefined && hostname === os.hostname() && !isLivePulumi(pid);
-}
-
-function isCutOff(file: string): boolean {
-  try {
-    return !readFileSync(file, "utf8").trimEnd().endsWith("}");
-  } catch {
-    return false;
-  }
-}
-
-/**
- * Extracts the lock holder from Pulumi's error. Undefined for other errors, or if all holders are dead local
- * processes. Format: pulumi/pulumi pkg/backend/diy/lock.go.
- */
-export function otherHolder(error: unknown): string | undefined {
-  // Check the error by name, because importing its class would load Pulumi's SDK for every `down`.
-  if (!(error instanceof Error) || error.name !== "ConcurrentUpdateError") return undefined;
-  const locks = [...fullOutput(error).matchAll(/created by (.+)@(\S+) \(pid (\d+)\) at (\S+)/g)];
-  // An error from Pulumi Cloud does not say who holds the lock. Assume that the lock is in use, because Pulumi
-  // Cloud expires stale locks itself.
-  if (locks.length === 0) return "another update";
-  const held = locks.find(([, , hostname = "", pid]) => !isDead({ hostname, pid: Number(pid) }));
-  if (held === undefined) return undefined;
-  const [, user = "", host = "", pid = "", since = ""] = held;
-  return `${user} on ${host} (process ${pid}, since ${since})`;
-}
-
-function filesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
-
-/** Reads a lock file. Returns undefined if the file has just been deleted or is only partly written. */
-function readLock(file: string): LockFile | undefined {
-  try {
-    return JSON.parse(readFileSync(file, "utf8")) as LockFile;
-  } catch {
-    return undefined;
-  }
-}
-
-function isLivePulumi(pid: number): boolean {
-  return processExists(pid) && mayBePulumi(pid);
-}
-
-/** Whether the process could be Pulumi. This check is needed because pids are reused. */
-function mayBePulumi(pid: number): boolean {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("pulumi");
-  } catch {
-    return true; // no /proc: trust the lock
-  }
 }

@@ -1,13 +1,10 @@
 // This module loads Pulumi's SDK, which is slow. Code that only sometimes needs Pulumi should
 // therefore load this module lazily, with `import()`.
-import { existsSync, mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import {
-  ConcurrentUpdateError,
   type EngineEvent,
   LocalWorkspace,
   PulumiCommand,
-  type LocalWorkspaceOptions,
   type PulumiFn,
   Stack,
   StackAlreadyExistsError,
@@ -15,7 +12,6 @@ import {
 } from "@pulumi/pulumi/automation";
 import type { Ownership } from "../../../plan/inputs";
 import { typeAndName } from "../../../plan/logical-names";
-import { isAbsent, isKnown, project } from "./backend";
 import { silenceDebugLog } from "./debug-log";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
@@ -25,11 +21,23 @@ import { helperVariables } from "../../../engine/helper-command";
 import { catchRefusal, takeRefusal } from "./program-refusal";
 import { omitSourcePositions } from "./source-positions";
 import { withoutDeadAgent } from "./ssh-agent";
-import { hasProject, stackFolder } from "./stack-folder";
-import { backendOf, backendText, defaultBackend, searchedBackends, variablesFor } from "./backend-choice";
-import type { Runner } from "./encrypted-state";
-import { searchBackends, unreadable, warnOf } from "./read-stack";
-import { otherHolder, releaseDeadLocks } from "./stack-lock";
+import { prepareStackFolder } from "./stack-folder";
+import { backendOf, backendText, defaultBackend, isPrivate, variablesFor } from "./backend-choice";
+import { searchBackends, warnOf } from "./backend-search";
+import { clearLocks, StackLockedError, withStackLock } from "./stack-lock";
+import { readStack, unreadable } from "./stack-state";
+import { concurrentChangeText } from "./up-outcome";
+import { project, type StackState } from "./state";
+
+/** The `run` method of PulumiCommand, which the SDK's type declarations omit. */
+interface Runner {
+  run: (args: readonly string[], cwd: string, env: object, ...rest: unknown[]) => Promise<unknown>;
+}
+
+/** What the caller has read of a stack. `state` is undefined if there is none. */
+interface Read {
+  readonly state: StackState | undefined;
+}
 
 let command: Promise<PulumiCommand> | undefined;
 
@@ -48,36 +56,44 @@ function pulumiCommand(): Promise<PulumiCommand> {
 
 /**
  * Wraps `run`, which every Pulumi call goes through, so that callers get short errors instead of the SDK's
- * full dump, and never fail on the lock of a process that has died.
+ * full dump, and never fail on the lock of our own dead process.
  */
 function withShortErrors(found: PulumiCommand): PulumiCommand {
   const cli = found as PulumiCommand & Runner;
   const run = cli.run.bind(cli);
-  const unlocking: Runner["run"] = (args, cwd, env, ...rest) =>
-    run(args, cwd, env, ...rest).catch(async (error: unknown) => {
-      if (!isLocked(error) || otherHolder(error) !== undefined) throw error;
-      const stack = args[1] === "init" ? args[2] : args[args.lastIndexOf("--stack") + 1];
-      await run(["cancel", "--yes", "--stack", stack ?? ""], cwd, env);
-      return run(args, cwd, env, ...rest);
+  cli.run = (args, cwd, env, ...rest) => {
+    const start = (): Promise<unknown> => run(args, cwd, env, ...rest);
+    const name = path.basename(cwd);
+    const cancel = (): Promise<unknown> => run(["cancel", "--yes", "--stack", name], cwd, env);
+    const locks = /^(?:up|refresh|destroy|stack init)\b/.test(args.join(" "));
+    return (locks ? withStackLock(name, start, cancel) : start()).catch((error: unknown) => {
+      throw takeRefusal(args) ?? shortened(error, args);
     });
-  cli.run = (args, ...rest) =>
-    unlocking(args, ...rest).catch((error: unknown) => {
-      throw takeRefusal(args) ?? shortened(error, args.slice(0, args[0] === "stack" ? 2 : 1).join(" "));
-    });
+  };
   return cli;
 }
 
-async function options(name: string, env: Readonly<Record<string, string>>): Promise<LocalWorkspaceOptions> {
-  const cli = await pulumiCommand();
-  const workDir = stackFolder(name);
-  mkdirSync(workDir, { recursive: true });
-  return {
-    workDir,
-    pulumiCommand: cli,
+async function workspaceOf(
+  name: string,
+  { state }: Read,
+  program: PulumiFn,
+  env: object,
+): Promise<LocalWorkspace> {
+  const workspace = await LocalWorkspace.create({
+    pulumiCommand: await pulumiCommand(),
+    workDir: prepareStackFolder(name, state),
     envVars: { ...helperVariables(), ...variablesFor(backendOf(name)), ...env },
-    // The SDK would write the file again, which on a full disk leaves it empty.
-    ...(hasProject(workDir) ? {} : { projectSettings: { name: project, runtime: "nodejs" } }),
-  };
+    program,
+  });
+  // This saves a start of the CLI. The stack is known to exist, and every command names it.
+  workspace.selectStack = () => Promise.resolve();
+  return workspace;
+}
+
+async function read(name: string): Promise<Read> {
+  const answer = await readStack(name, backendOf(name), { mayBeNew: true });
+  if (answer.kind === "unknown") throw new PreconditionError(answer.why);
+  return { state: answer.kind === "found" ? answer.state : undefined };
 }
 
 /** Saves the start of the CLI with which every update reads its `summary`, which is then undefined. */
@@ -91,46 +107,37 @@ export function skipOutputs(stack: Stack): void {
   stack.outputs = () => Promise.resolve({});
 }
 
-/** Creates the stack, or selects the existing one of that name. */
+/**
+ * Creates the stack, or selects the existing one of that name.
+ * @throws StackLockedError
+ */
 export async function openStack(
   name: string,
   program: PulumiFn,
   env: Readonly<Record<string, string>> = {},
+  known?: Read,
 ): Promise<{ readonly stack: Stack; readonly existed: boolean }> {
   silenceDebugLog();
   omitSourcePositions();
-  releaseDeadLocks(name);
-  const workspace = await LocalWorkspace.create({
-    ...(await options(name, env)),
-    program: catchRefusal(program),
-  });
+  const lock = await clearLocks(name);
+  if (typeof lock === "object") throw new StackLockedError(lock.refusal);
+  const found = known ?? (await read(name));
+  const workspace = await workspaceOf(name, found, catchRefusal(program), env);
+  if (found.state !== undefined)
+    return { stack: skipHistory(await Stack.select(name, workspace)), existed: true };
   try {
-    if (isKnown(name) !== true)
-      return { stack: skipHistory(await Stack.create(name, workspace)), existed: false };
+    return { stack: skipHistory(await Stack.create(name, workspace)), existed: false };
   } catch (error) {
-    if (!(error instanceof StackAlreadyExistsError)) throw error;
+    throw error instanceof StackAlreadyExistsError ? new StackLockedError(concurrentChangeText(name)) : error;
   }
-  return { stack: skipHistory(await Stack.select(name, workspace)), existed: true };
 }
 
 /** The existing stack of that name, or undefined. */
-export async function findStack(name: string): Promise<Stack | undefined> {
-  await pulumiCommand();
-  // Avoid the lookup if possible. Its project folder would outlive a killed process, or be removed from under an `up`.
-  if (isAbsent(name)) return undefined;
-  const known = existsSync(stackFolder(name));
-  try {
-    const place = await options(name, await withoutDeadAgent());
-    const workspace = await LocalWorkspace.create({ ...place, program: () => Promise.resolve() });
-    return skipHistory(await Stack.select(name, workspace));
-  } catch (error) {
-    if (error instanceof StackNotFoundError) {
-      // The lookup needs a project folder. Remove the folder if it was created only for this lookup.
-      if (!known) rmSync(stackFolder(name), { recursive: true, force: true });
-      return undefined;
-    }
-    throw error;
-  }
+export async function findStack(name: string, known?: Read): Promise<Stack | undefined> {
+  const found = known ?? (await read(name));
+  if (found.state === undefined) return undefined;
+  const workspace = await workspaceOf(name, found, () => Promise.resolve(), await withoutDeadAgent());
+  return skipHistory(await Stack.select(name, workspace));
 }
 
 /**
@@ -149,11 +156,11 @@ export async function projectStack(name: string): Promise<Stack | undefined> {
   };
   const answer = await searchBackends<Stack>(async (url) => {
     // Only Pulumi Cloud has organizations.
-    if (url !== searchedBackends()[0] && /^(?!organization\/).*\//.test(name)) return { kind: "absent" };
+    if (isPrivate(url) && /^(?!organization\/).*\//.test(name)) return { kind: "absent" };
     try {
       const options = { ...place, envVars: { ...variables, ...variablesFor(url) } };
       const stack = await LocalWorkspace.selectStack({ stackName: name, workDir: place.workDir }, options);
-      if (url !== defaultBackend() && !isAbsent(name, defaultBackend()))
+      if (url !== defaultBackend() && (await readStack(name, defaultBackend())).kind === "found")
         warnOf(
           { why: `the local backend has a stack ${name} too` },
           `using ${backendText(url)}, as Pulumi would`,
@@ -181,11 +188,6 @@ export async function configuredOwnership(stack: Stack, otherwise: Ownership): P
     cell: kept("cell") ?? otherwise.cell,
     expires: kept("expires") ?? otherwise.expires,
   };
-}
-
-/** Whether another process holds the stack's lock. */
-export function isLocked(error: unknown): boolean {
-  return error instanceof ConcurrentUpdateError;
 }
 
 /** The text of an engine error event, prefixed with its resource's name. Undefined for other events. */

@@ -10,7 +10,7 @@ export type UpOutcome =
       readonly moved?: PreparedCluster;
     }
   | {
-      /** `locked` means that another process is working on the stack, so it must not be touched. */
+      /** `locked` means that the stack must not be touched: another process is working on it, or Pulumi refuses to. */
       readonly kind: "not-ready" | "wrong-version" | "precondition" | "locked" | "error";
       readonly message: string;
     };

@@ -1,9 +1,11 @@
-import type { Stack } from "@pulumi/pulumi/automation";
+import { failureMessage } from "../../../engine/failure";
+import { PreconditionError } from "../../../engine/precondition";
 import { COMMAND, typeAndName } from "../../../plan/logical-names";
-import { machineUrns } from "../hosts/gcp/leftovers";
-import { resourcesOf } from "../inventory/deployed";
-import { recordedHosts } from "../inventory/host-record";
-import { forgetHosts } from "./removal";
+import { gcpLeftoversMessage, machineUrns } from "../hosts/gcp/leftovers";
+import { forgetHosts, recordedHosts } from "../inventory/host-record";
+import { isWrongPassphrase } from "../pulumi/failure";
+import { destroyStack, exportState, type KnownStack, refreshStack } from "../pulumi/stack-state";
+import { dropHosts } from "./removal";
 
 /**
  * Queries Google Cloud for the cluster's machines. Deleted machines and their resources are dropped from the
@@ -11,16 +13,42 @@ import { forgetHosts } from "./removal";
  * reach their Docker engines.
  * @returns the keys of the deleted machines
  */
-export async function forgetDeletedMachines(
-  cluster: string,
-  stack: Stack,
-  signal: AbortSignal,
+export async function forgetDeletedMachines(stack: KnownStack): Promise<string[]> {
+  await refreshStack(stack, machineUrns);
+  const { resources = [] } = (await exportState(stack.name)).deployment;
+  const names = new Set(resources.map(({ urn }) => typeAndName(urn)[1]));
+  const deleted = recordedHosts(stack.name).filter(
+    ({ key }) => !names.has(key) && names.has(COMMAND.machine(key)),
+  );
+  const keys = deleted.map(({ key }) => key);
+  await dropHosts(stack, deleted);
+  if (keys.length > 0) forgetHosts(stack.name, keys);
+  return keys;
+}
+
+/**
+ * Destroys a stack that has machines, and tries twice, because they cannot be removed by label afterwards.
+ * @returns a description of what is left, if anything
+ */
+export async function deleteMachines(
+  stack: KnownStack,
+  onProgress: (text: string) => void,
+  pulumi = { refreshStack, destroyStack },
 ): Promise<string[]> {
-  await stack.refresh({ suppressOutputs: true, showSecrets: false, target: [machineUrns], signal });
-  const names = new Set((await resourcesOf(stack)).map(({ urn }) => typeAndName(urn)[1]));
-  const deleted = recordedHosts(cluster)
-    .map(({ key }) => key)
-    .filter((key) => !names.has(key) && names.has(COMMAND.machine(key)));
-  if (deleted.length > 0) await forgetHosts(cluster, deleted, stack);
-  return deleted;
+  // Refresh the machines first. The cloud may already have deleted them, and the provider fails to delete a
+  // missing instance (hashicorp/terraform-provider-google
+  // google/services/compute/resource_compute_instance.go). Any other problem with the stack is reported by
+  // the destroy below.
+  await pulumi.refreshStack(stack, machineUrns).catch(() => undefined);
+  for (let tries = 2; ; tries--) {
+    try {
+      await pulumi.destroyStack(stack);
+      return [];
+    } catch (error) {
+      const failure = failureMessage(error);
+      if (error instanceof PreconditionError || isWrongPassphrase(failure)) throw error;
+      if (tries === 1) return [await gcpLeftoversMessage(stack.name, failure)];
+      onProgress("the removal failed; trying once more");
+    }
+  }
 }

@@ -1,232 +1,239 @@
-import type { Stack } from "@pulumi/pulumi/automation";
+import { failureMessage } from "../../../engine/failure";
+import { removeNodes } from "../../../engine/orphans";
+import { PreconditionError } from "../../../engine/precondition";
+import { planRemoval, type RemovalStep, type StoredFacts } from "../../../plan/guards/removal";
 import { hostTag, identityOf, type Proof } from "../../../plan/identity";
-import { closeBridges, openBridges } from "../hosts/provider-connections";
-import { isPool, readRecord } from "../inventory/cluster-record";
-import { onEngines } from "../inventory/all-engines";
+import type { SshHostPlan } from "../../../plan/types";
 import { stopUserContainers } from "../../../readiness/stop-user-containers";
+import { endLeftoverProcesses } from "../../system/leftover-processes";
+import { releaseSubnet } from "../checks/subnet";
+import { closeBridges, openBridges } from "../hosts/provider-connections";
+import { onHosts } from "../inventory/all-engines";
+import { isPool, readRecord } from "../inventory/cluster-record";
 import { lastUpdateFailed } from "../inventory/deployed";
+import { type ClusterObject, removeLeftovers } from "../inventory/engine-labels";
+import { findStackOf, type StackOfCluster, useStack } from "../inventory/find-stack";
 import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
 import { removeUnusedLoginFiles } from "../inventory/login-files";
-import { forgetWarm } from "../inventory/warm-record";
 import { forgetProgramPlan } from "../inventory/program-record";
-import { dropHosts, forgetHosts, removeEverywhere } from "./removal";
-import { backendFolder, isAbsent, isKnown, lockFolder } from "../pulumi/backend";
+import { lookFor, type Namesake, type Sighting, withoutStateCommand } from "../inventory/sighting";
+import { forgetWarm } from "../inventory/warm-record";
+import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import { isWrongPassphrase } from "../pulumi/failure";
 import { followMovedHelpers } from "../pulumi/moved-helpers";
-import { hasLock, lockHolder, lockRemedy, releaseDeadLocks } from "../pulumi/stack-lock";
-import { detachOthers } from "./attached";
+import { removeStackFolder, stackNames } from "../pulumi/stack-folder";
+import {
+  claimStack,
+  destroyStack,
+  type KnownStack,
+  lacksRoom,
+  removeStack,
+  restoreState,
+} from "../pulumi/stack-state";
+import { dockerIdsIn } from "../pulumi/state";
+import { attachedTo, detachOthers } from "./attached";
+import { deleteMachines } from "./deleted-machines";
+import { type RemovalRequest, requireRemovable, storedFacts } from "./facts";
 import { killForgottenProcesses } from "./forgotten-processes";
-import { releaseSubnet } from "../checks/subnet";
-import { forgetStack, removeStackFolder, stackNames } from "../pulumi/stack-folder";
-import { endLeftoverProcesses } from "../../system/leftover-processes";
-import { type Leftover, removeLeftovers } from "../inventory/engine-labels";
-import { findStackOf, type StackOfCluster } from "../inventory/find-stack";
-import { lookFor, type Namesake } from "../inventory/sighting";
-import { backendOf, defaultBackend, pointerTo } from "../pulumi/backend-choice";
-import { restoreState } from "../pulumi/restore-state";
-import type { Destroyed } from "./destroy-stack";
 import { undoHostSetup } from "./host-setup";
-import { isNearlyFull } from "../../system/full-disk";
-import { stateDir } from "../../system/paths";
+import { dropHosts, hostsCalled, removeEverywhere, unreachableText } from "./removal";
 
 /** Reports unexpected events during teardown. */
 export type OnProgress = (text: string) => void;
 
-export interface DownOptions {
+export interface DownOptions extends Omit<RemovalRequest, "request"> {
   /** The keys of hosts that no longer exist, so the removal should skip them. */
   readonly forget?: readonly string[];
   /** Whether to also remove the user's containers that are attached to the cluster's network. */
   readonly removeAttached?: boolean | undefined;
-  /** The backend in which `findCluster` found the stack. Default: the recorded one, or else that of new clusters. */
-  readonly backend?: string | undefined;
-  /**
-   * The `identityOf` the cluster to remove. If the stack of that name has another one, the stack stays, and the objects
-   * are removed by their labels.
-   */
-  readonly identity?: string | undefined;
+  /** The stack, if the caller has read it while holding the cluster. Default: the one in the recorded backend. */
+  readonly found?: StackOfCluster | undefined;
   /** Receives the clusters of other stacks that have the same name, and stay. */
   readonly onNamesakes?: (others: readonly Namesake[]) => void;
 }
 
+interface Removal extends DownOptions {
+  readonly stack: KnownStack;
+  readonly found: StackOfCluster;
+  readonly place: StoredFacts["place"];
+  readonly steps: readonly RemovalStep[];
+  readonly proof: Proof;
+  readonly seen: Sighting;
+  /** The hosts to clean, those that are gone for good, and those on which another stack has the name too. */
+  readonly hosts: Record<"own" | "gone" | "shared", readonly SshHostPlan[]>;
+  /** The local containers that Pulumi does not know, and that would keep it from deleting the network or a volume. */
+  readonly unrecorded: readonly ClusterObject[];
+  readonly onProgress: OnProgress;
+  /** What Pulumi has removed so far. */
+  destroyed?: "resources" | "stack";
+}
+
+/** Returns descriptions of what could not be removed, which end the removal. */
+type Step = (removal: Removal) => Promise<readonly string[] | undefined>;
+
 /**
- * Removes a cluster. Stops any processes that are still working on it, destroys its stack, removes any resources
- * that still have its identity, and finally deletes its record. Removal by label is needed because Pulumi reports
- * success even for an interrupted destroy. A purely local cluster is removed directly through Docker, which is
- * five times faster than Pulumi. Only `removeCluster` may call this.
- * @param known the stack, if the caller has already opened it
+ * Removes a cluster by the steps of `planRemoval`. Only `removeCluster` may call this.
  * @returns descriptions of what could not be removed
+ * @throws PreconditionError if the removal is refused
  */
 export async function takeDown(
   name: string,
   onProgress: OnProgress,
-  known?: Stack,
   options: DownOptions = {},
-): Promise<string[]> {
-  const { identity, backend = readRecord(name)?.backend ?? pointerTo(defaultBackend()) } = options;
-  const found = await findStackOf(name, { backend, toCreate: true });
-  if (found.kind === "unknown") return [`all of ${name}: ${found.why}`];
-  const { identities } = found.stored.proof;
-  const isOfStack = identity === undefined || identities.includes(identity);
-  if (!isOfStack && identities.length > 0) return removeNamesake(name, identity);
+): Promise<readonly string[]> {
+  const backend = readRecord(name)?.backend ?? pointerTo(defaultBackend());
+  const found = await (options.found
+    ? useStack(name, options.found)
+    : findStackOf(name, { backend, toCreate: true }));
+  if (found.kind === "unknown") throw new PreconditionError(found.why);
+  const { cluster, stored, state = {} } = found;
+  const { identity, forget = [] } = options;
+  const isOfStack = identity === undefined || stored.proof.identities.includes(identity);
+  if (isOfStack || stored.proof.identities.length === 0) endLeftoverProcesses(name);
+  const facts = await storedFacts(name, found, options);
 
-  endLeftoverProcesses(name);
-  const holder = lockHolder(name);
-  if (holder !== undefined) return [`all of ${name}, which process ${holder} is using`];
-  releaseDeadLocks(name);
-  const stack = needsPulumi(name, found) ? (known ?? (await openedStack(name))) : undefined;
-  if (stack !== undefined && found.isCopy) await restoreState(stack, found.state ?? {});
-  if (options.forget !== undefined && options.forget.length > 0)
-    await forgetHosts(found.cluster, options.forget, stack);
-  const proof = isOfStack ? found.stored.proof : { identities: [identity] };
-  const removal = { ...options, name: found.cluster, found, proof, stack, onProgress };
-  const left = await (hasMachines(name, found) ? deleteMachines(removal) : removeContainers(removal));
-  if (left.length > 0) return left;
-  if (found.cluster !== name) forgetLocally(found.cluster);
-  await forgetCluster(name, stack);
-  if (isPool(found.record)) await forgetGuests(name);
-  return [];
-}
-
-function needsPulumi(name: string, found: StackOfCluster): boolean {
-  if (found.state === undefined) return false;
-  const folder = backendFolder(backendOf(name));
-  // Pulumi names the holder of a lock, and only Pulumi can delete machines.
-  if (folder === undefined || hasLock(name) || hasMachines(name, found)) return true;
-  return !(found.record !== undefined && onlyContainers(name)) && ![folder, stateDir()].some(isNearlyFull);
-}
-
-/** Removes a cluster from the local engine, and its record, while the stack of that name has another cluster. */
-async function removeNamesake(name: string, identity: string): Promise<string[]> {
-  const left = await removeLeftovers(name, undefined, { proof: { identities: [identity] } });
-  const recorded = readRecord(name)?.ownership;
-  if (left.length === 0 && recorded !== undefined && identityOf(recorded) === identity)
-    removeStackFolder(name);
-  return left;
-}
-
-interface Removal extends DownOptions {
-  readonly name: string;
-  readonly found: StackOfCluster;
-  readonly proof: Proof;
-  /** Undefined if there is none, or Pulumi is not needed. */
-  readonly stack: Stack | undefined;
-  readonly onProgress: OnProgress;
-}
-
-/** A cloud network or service account may exist before the first machine is recorded, so the target counts too. */
-export function hasMachines(
-  name: string,
-  { record, state }: Pick<StackOfCluster, "record" | "state">,
-): boolean {
-  return (
-    record?.target === "gcp" ||
-    recordedHosts(name).some(({ made }) => made === true) ||
-    (state?.resources ?? []).some(({ type }) => type.startsWith("gcp:"))
-  );
-}
-
-/** Deletes a stack's machines, and with them everything on them. */
-async function deleteMachines({ name, found, stack, proof, onProgress }: Removal): Promise<string[]> {
-  const { holder, failure } = await destroy(stack, onProgress, true);
-  if (holder !== undefined) return [lockedText(stack?.name ?? name, holder)];
-  if (stack !== undefined && failure !== undefined) {
-    if (isWrongPassphrase(failure)) return [`all of ${name}: ${failure}`];
-    return [await (await import("../hosts/gcp/leftovers.js")).gcpLeftoversMessage(name, stack, failure)];
-  }
-  if (found.isCopy)
-    return [
-      `any machine of ${name} that is newer than the last intact copy of its damaged state\n  delete what has the label mesos-matrix-cluster=${name} in Google Cloud, then run this again`,
-    ];
-  return removeLeftovers(name, undefined, { proof });
-}
-
-async function removeContainers(removal: Removal): Promise<string[]> {
-  const { name, found, proof, stack, onProgress } = removal;
-  const hosts = recordedHosts(name);
+  const proof = isOfStack ? stored.proof : { identities: [identity] };
+  const gone = hostsCalled(cluster, forget);
+  const isOnHosts = facts.place === "hosts" && facts.stack.kind !== "another";
+  const own = isOnHosts ? recordedHosts(cluster).filter(({ key }) => !forget.includes(key)) : [];
   // This also reads the keys that only the state has, which the removal by label needs after the destroy.
-  const { own, others, unreachable, local } = await lookFor(name, proof, hosts, true);
-  removal.onNamesakes?.(others);
-  const isSharedHere = others.some(({ host }) => host === undefined);
-  const shared = hosts.filter(({ ip }) => others.some(({ host }) => host?.ip === ip));
-  // Pulumi deletes volumes by their names, so it must stay away from the engines on which another stack has those.
-  if (stack !== undefined && shared.length > 0) await dropHosts(stack, shared);
-  if (stack !== undefined) openBridges(name, hosts);
-  await using _bridges = { [Symbol.asyncDispose]: () => closeBridges(name, hosts) };
-  if (own !== undefined && others.length === 0) await quiesce(removal, local);
-  // The containers that proved a cluster without an id to be ours will be gone before its volumes are.
-  const proven = others.length + unreachable.length === 0 ? { identities: proof.identities } : proof;
-  if (stack === undefined && hosts.length === 0)
-    return await removeLeftovers(name, undefined, { proof: proven, listed: local });
-  const { holder, failure } = await destroy(
-    isSharedHere && hosts.length === 0 ? undefined : stack,
-    onProgress,
-    false,
+  const seen = await lookFor(cluster, proof, own, true);
+  const shared = own.filter(({ ip }) => seen.others.some(({ host }) => host?.ip === ip));
+  const recorded = dockerIdsIn(state);
+  const unrecorded = seen.objects.filter(
+    (one) => one.kind === "container" && seen.local.includes(one) && !recorded.includes(one.id),
   );
-  if (holder !== undefined) return [lockedText(stack?.name ?? name, holder)];
-  // Another machine cannot take the hosts from the stack of an early release, so it has only Pulumi to reach them.
-  const hasUnknownHosts = found.record === undefined && found.stored.plan?.hosts[0]?.kind === "ssh";
-  if (failure !== undefined && (hosts.length > 0 ? isWrongPassphrase(failure) : hasUnknownHosts))
-    return [`all of ${name}: ${failure}`];
-  const left = await removeEverywhere(name, proven);
-  if (left.length > 0 || proof.identities.length === 0) return left;
-  const id = found.stored.identity?.id ?? own?.id;
-  const isUndone = stack !== undefined && failure === undefined && !found.stored.interrupted;
-  // Two clusters without an id have the same firewall chain.
-  const rest = (isUndone ? shared : hosts).filter(
-    ({ ip }) => !others.some((one) => one.host?.ip === ip && one.id === id),
-  );
-  await undoHostSetup(hostTag(name, id), rest, onProgress);
+  const plan = planRemoval({
+    ...facts,
+    isDiskFull: !(facts.isTemporary && facts.place === "local") && lacksRoom(name),
+    hasObjects: seen.own !== undefined,
+    hasLocalNamesake: seen.others.some(({ host }) => host === undefined),
+    needsPreparing:
+      gone.length + shared.length + unrecorded.length + userNodes(found).length > 0 ||
+      (facts.place !== "machines" && lastUpdateFailed(cluster)) ||
+      (!facts.isTemporary && (await attachedTo(cluster, seen.local)).length > 0),
+  });
+  if ("refusal" in plan) throw new PreconditionError(plan.refusal);
+
+  if (facts.stack.kind !== "another") options.onNamesakes?.(seen.others);
+  const [stack, hosts, { place }] = [{ name, state }, { own, gone, shared }, facts];
+  const removal = { ...options, ...plan, stack, found, place, proof, seen, hosts, unrecorded, onProgress };
+  for (const step of plan.steps) {
+    const left = (await steps[step](removal)) ?? [];
+    if (left.length > 0) return left;
+  }
   return [];
 }
+
+const steps: Readonly<Record<RemovalStep, Step>> = {
+  "restore-state": ({ stack }) => restoreState(stack).then(() => undefined),
+  claim: ({ stack }) => claimStack(stack).then(() => undefined),
+  prepare,
+  destroy,
+  "try-destroy": (removal) =>
+    destroy(removal).catch((error: unknown) => {
+      if (error instanceof PreconditionError || isWrongPassphrase(failureMessage(error))) throw error;
+      removal.onProgress("the stack's state is not clean; removing by label");
+      return undefined;
+    }),
+  "remove-by-label": removeByLabel,
+  async "remove-stack"({ stack, found, destroyed }) {
+    if (destroyed !== "stack") await removeStack(stack, found.copy !== undefined && destroyed === undefined);
+    return undefined;
+  },
+  async "forget-here"({ stack: { name }, found }) {
+    if (found.cluster !== name) forgetLocally(found.cluster);
+    forgetHere(name);
+    if (isPool(found.record)) await forgetGuests(name);
+    return undefined;
+  },
+  async "remove-namesake"({ stack: { name }, proof }) {
+    const left = await removeLeftovers(name, undefined, { proof });
+    const recorded = readRecord(name)?.ownership;
+    if (left.length === 0 && recorded !== undefined && proof.identities.includes(identityOf(recorded)))
+      removeStackFolder(name);
+    return left;
+  },
+};
 
 /** Stops the user's containers in order, and frees the cluster of whatever would block its removal. */
-async function quiesce(
-  { name, found, removeAttached = false, onProgress }: Removal,
-  local: readonly Leftover[],
-): Promise<void> {
-  const nodes = found.stored.plan?.readiness.nodes.filter(({ user }) => user !== undefined) ?? [];
-  if (nodes.length > 0) await onEngines(name, ({ engine }) => stopUserContainers(nodes, engine));
-  await detachOthers(name, removeAttached, onProgress, local);
-  if (lastUpdateFailed(name)) await killForgottenProcesses(name);
+async function prepare(removal: Removal): Promise<undefined> {
+  const { stack, found, hosts, seen, removeAttached = false, onProgress } = removal;
+  const { cluster } = found;
+  const usesPulumi = removal.steps.some((step) => step.endsWith("destroy"));
+  // Pulumi deletes volumes by their names, so it must stay away from the engines on which another stack has those.
+  if (usesPulumi) await dropHosts(stack, [...hosts.gone, ...hosts.shared]);
+  if (hosts.gone.length > 0) forgetRecord(cluster, removal.forget);
+  if (seen.own === undefined || seen.others.length > 0) return;
+  const nodes = userNodes(found);
+  if (nodes.length > 0) await onHosts(hosts.own, ({ engine }) => stopUserContainers(nodes, engine), true);
+  await detachOthers(cluster, removeAttached, onProgress, seen.local);
+  if (lastUpdateFailed(cluster)) await killForgottenProcesses(cluster);
+  if (usesPulumi) await removeNodes(removal.unrecorded, undefined);
 }
 
-async function destroy(
-  stack: Stack | undefined,
-  onProgress: OnProgress,
-  machines: boolean,
-): Promise<Destroyed> {
-  if (stack === undefined) return {};
-  // If this fails, so does the destroy below, which reports the reason.
-  await followMovedHelpers(stack).catch(() => undefined);
-  return (await import("./destroy-stack.js")).destroyStack(stack, onProgress, machines);
+function userNodes({ stored }: StackOfCluster): Parameters<typeof stopUserContainers>[0] {
+  return stored.plan?.readiness.nodes.filter(({ user }) => user !== undefined) ?? [];
 }
 
-function lockedText(name: string, holder: string): string {
-  return `all of ${name}, which ${holder} is using\n${lockRemedy(name)}`;
+async function destroy(removal: Removal): Promise<readonly string[] | undefined> {
+  const { stack, found, place, hosts, seen, onProgress } = removal;
+  await followMovedHelpers(stack);
+  if (place === "machines") return deleteMachines(stack, onProgress);
+  openBridges(found.cluster, hosts.own);
+  await using _bridges = { [Symbol.asyncDispose]: () => closeBridges(found.cluster, hosts.own) };
+  try {
+    removal.destroyed = (await destroyStack(stack, place === "local")) ? "stack" : "resources";
+    return undefined;
+  } catch (error) {
+    const isOfHosts = !(error instanceof PreconditionError) && !isWrongPassphrase(failureMessage(error));
+    if (!isOfHosts || removal.steps.includes("try-destroy")) throw error;
+    if (seen.unreachable.length > 0) return seen.unreachable.map(unreachableText);
+    const next = `fix that and run this again, or remove it by label: ${withoutStateCommand(stack.name, false)}`;
+    throw new PreconditionError(`${failureMessage(error)}\n${next}`, { cause: error });
+  }
+}
+
+/** Pulumi reports success even for an interrupted destroy, and does not know leases or a killed update's containers. */
+async function removeByLabel(removal: Removal): Promise<readonly string[]> {
+  const { found, proof, hosts, seen, destroyed, onProgress } = removal;
+  const { cluster, stored } = found;
+  // The containers that proved a cluster without an id to be ours will be gone before its volumes are.
+  const proven =
+    seen.others.length + seen.unreachable.length === 0 ? { identities: proof.identities } : proof;
+  if (hosts.own.length === 0) {
+    const isUntouched = !removal.steps.some((step) => step.endsWith("destroy"));
+    return removeLeftovers(cluster, undefined, { proof: proven, ...(isUntouched && { listed: seen.local }) });
+  }
+  const left = await removeEverywhere(cluster, proven, hosts.own);
+  if (left.length > 0 || proof.identities.length === 0) return left;
+  const id = stored.identity?.id ?? seen.own?.id;
+  // Two clusters without an id have the same firewall chain.
+  const rest = (destroyed !== undefined && !stored.interrupted ? hosts.shared : hosts.own).filter(
+    ({ ip }) => !seen.others.some((one) => one.host?.ip === ip && one.id === id),
+  );
+  await undoHostSetup(hostTag(cluster, id), rest, onProgress);
+  return [];
 }
 
 /**
- * Whether the cluster can be removed without Pulumi. The stack must contain only a local cluster, and its state
- * must be in a local folder that we can delete. Other Pulumi backends do not qualify, because they keep their own
- * history and locks.
+ * Deletes a cluster's stack and everything that this machine stores about it, but none of its objects.
+ * @throws PreconditionError if the stack is locked or has protected resources
  */
-export function onlyContainers(name: string): boolean {
-  return (
-    readRecord(name)?.target === "local" && recordedHosts(name).length === 0 && lockFolder(name) !== undefined
-  );
+export async function forgetCluster(name: string, found: StackOfCluster): Promise<void> {
+  await requireRemovable(name, found, { request: "forget" });
+  if (found.state !== undefined) await removeStack({ name, state: found.state }, found.copy !== undefined);
+  forgetHere(name);
 }
 
-/** Deletes a cluster's stack, and everything that this machine stores about it. */
-export async function forgetCluster(name: string, known: Stack | undefined): Promise<void> {
-  // A stack that is not a plain file can be deleted only through Pulumi.
-  const stack = known ?? (isKnown(name) === true || isAbsent(name) ? undefined : await openedStack(name));
+/** Deletes everything that this machine stores about a cluster. */
+export function forgetHere(name: string): void {
   forgetLocally(name);
-  await forgetStack(name, stack);
+  removeStackFolder(name);
   forgetWarm(name);
 }
 
-/** Deletes what this machine stores about a cluster outside the folder of its stack. */
-export function forgetLocally(name: string): void {
+function forgetLocally(name: string): void {
   forgetRecord(name);
   forgetProgramPlan(name);
   releaseSubnet(name);
@@ -238,10 +245,6 @@ async function forgetGuests(pool: string): Promise<void> {
   for (const name of stackNames().filter((guest) => readRecord(guest)?.hostsFrom === pool)) {
     endLeftoverProcesses(name);
     const found = await findStackOf(name, { backend: readRecord(name)?.backend });
-    if (found.kind === "read" && found.record !== undefined) await forgetCluster(name, undefined);
+    if (found.kind === "read" && found.record !== undefined) await forgetCluster(name, found);
   }
-}
-
-async function openedStack(name: string): Promise<Stack | undefined> {
-  return (await import("../pulumi/stack.js")).findStack(name);
 }

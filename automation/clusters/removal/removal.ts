@@ -1,9 +1,8 @@
-import type { Stack } from "@pulumi/pulumi/automation";
 import { removeLeftovers } from "../inventory/engine-labels";
 import { PreconditionError } from "../../../engine/precondition";
 import { onHosts } from "../inventory/all-engines";
-import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
-import { encryptedState } from "../pulumi/encrypted-state";
+import { recordedHosts } from "../inventory/host-record";
+import { editState, type KnownStack } from "../pulumi/stack-state";
 import type { StackState, StateResource } from "../pulumi/state";
 import { COMMAND, typeAndName } from "../../../plan/logical-names";
 import type { Proof } from "../../../plan/identity";
@@ -27,48 +26,32 @@ export async function removeEverywhere(
       ),
     here,
   );
-  return [
-    ...found.flat(),
-    ...unreachable.map(
-      ({ host: { key }, why }) =>
-        `everything on host ${key}: ${why}\n  run this again when the host is back, or pass --forget-host ${key} if it is gone for good`,
-    ),
-  ];
+  return [...found.flat(), ...unreachable.map(unreachableText)];
 }
 
-/**
- * Drops the resources on the given hosts from the stack's state and the cluster's record, so that no later
- * command tries to connect to those hosts.
- * @throws PreconditionError if the cluster has no such host
- */
-export async function forgetHosts(
-  cluster: string,
-  keys: readonly string[],
-  stack: Stack | undefined,
-): Promise<void> {
+export function unreachableText({ host: { key }, why }: { host: SshHostPlan; why: string }): string {
+  return `everything on host ${key}: ${why}\n  run this again when the host is back, or pass --forget-host ${key} if it is gone for good`;
+}
+
+/** @throws PreconditionError if the cluster has no such host */
+export function hostsCalled(cluster: string, keys: readonly string[]): SshHostPlan[] {
   const hosts = recordedHosts(cluster);
   const unknown = keys.filter((key) => hosts.every((host) => host.key !== key));
-  if (unknown.length > 0) {
-    const known = hosts.map(({ key }) => key).join(", ") || "none";
-    throw new PreconditionError(`${cluster} has no host ${unknown.join(", ")}\nits hosts are ${known}`);
-  }
-  if (stack !== undefined)
-    await dropHosts(
-      stack,
-      hosts.filter(({ key }) => keys.includes(key)),
-    );
-  forgetRecord(cluster, keys);
+  if (unknown.length === 0) return hosts.filter(({ key }) => keys.includes(key));
+  const known = hosts.map(({ key }) => key).join(", ") || "none";
+  throw new PreconditionError(`${cluster} has no host ${unknown.join(", ")}\nits hosts are ${known}`);
 }
 
 /** Drops the resources on some hosts from a stack's state, so that Pulumi leaves those hosts alone. */
-export async function dropHosts(stack: Stack, hosts: readonly SshHostPlan[]): Promise<void> {
-  const state = await encryptedState(stack);
+export async function dropHosts(stack: KnownStack, hosts: readonly SshHostPlan[]): Promise<void> {
+  if (hosts.length === 0) return;
   const waits = hosts.flatMap(({ key }) => [COMMAND.reachable(key), COMMAND.machine(key)]);
-  const deployment = without(
-    (state.deployment ?? {}) as StackState,
-    ({ urn }) => hosts.some(({ ip }) => isOnHost(ip, urn)) || waits.includes(typeAndName(urn)[1]),
+  await editState(stack, (state) =>
+    without(
+      state,
+      ({ urn }) => hosts.some(({ ip }) => isOnHost(ip, urn)) || waits.includes(typeAndName(urn)[1]),
+    ),
   );
-  await stack.importStack({ ...state, deployment });
 }
 
 /**

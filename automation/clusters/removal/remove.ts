@@ -1,4 +1,4 @@
-import type { Stack } from "@pulumi/pulumi/automation";
+import type { StackOfCluster } from "../inventory/find-stack";
 import { PreconditionError } from "../../../engine/precondition";
 import { withSharedLogins } from "../../../engine/ssh/link";
 import { unlessDiskFull } from "../../system/full-disk";
@@ -6,12 +6,11 @@ import { changeRecord } from "../inventory/cluster-record";
 import { holdCluster, removeStaleHolds } from "../inventory/holds/hold";
 import { namesNoEngine, requireRemovableHere, selectedEngine } from "../inventory/own-engine";
 import { changeWarm } from "../inventory/warm-record";
+import { isPulumiFailure } from "../pulumi/failure";
 import { forgetCluster, takeDown, type DownOptions, type OnProgress } from "./down";
 
 export interface RemoveOptions extends DownOptions {
   readonly onProgress?: OnProgress;
-  /** The cluster's stack, if the caller has already opened it. */
-  readonly stack?: Stack | undefined;
 }
 
 /**
@@ -20,12 +19,13 @@ export interface RemoveOptions extends DownOptions {
  * @returns descriptions of what could not be removed, which is everything if another process holds the cluster or it
  * is on another Docker engine
  */
-export async function removeCluster(name: string, options: RemoveOptions = {}): Promise<string[]> {
+export async function removeCluster(name: string, options: RemoveOptions = {}): Promise<readonly string[]> {
   try {
     using _hold = holdCluster(name, "removal", { nested: true });
     return await removeHeld(name, options);
   } catch (error) {
-    if (error instanceof PreconditionError) return [`all of ${name}: ${error.message}`];
+    if (error instanceof PreconditionError || isPulumiFailure(error))
+      return [`all of ${name}: ${error.message}`];
     throw error;
   }
 }
@@ -34,15 +34,15 @@ export async function removeCluster(name: string, options: RemoveOptions = {}): 
  * Deletes the record and the stack of a local cluster whose engine is out of reach. Its containers, if any, stay. The
  * caller must hold the cluster for its removal.
  */
-export async function giveUpCluster(name: string): Promise<void> {
-  await forgetCluster(name, undefined);
+export async function giveUpCluster(name: string, found: StackOfCluster): Promise<void> {
+  await forgetCluster(name, found);
   removeStaleHolds(name);
 }
 
 async function removeHeld(
   name: string,
-  { onProgress = () => undefined, stack, ...options }: RemoveOptions,
-): Promise<string[]> {
+  { onProgress = () => undefined, ...options }: RemoveOptions,
+): Promise<readonly string[]> {
   await requireRemovableHere(name);
   // Record where the cluster was found, so that an interrupted removal can be finished after its last object is gone.
   if (namesNoEngine(name)) {
@@ -51,7 +51,7 @@ async function removeHeld(
   }
   // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
   unlessDiskFull(() => changeWarm(name, { state: "resetting" }));
-  const left = await withSharedLogins(() => takeDown(name, onProgress, stack, options));
+  const left = await withSharedLogins(() => takeDown(name, onProgress, options));
   removeStaleHolds(name);
   return left;
 }

@@ -7,10 +7,9 @@ import { logIn } from "../hosts/log-in";
 import { readRecord } from "../inventory/cluster-record";
 import { recordedHosts } from "../inventory/host-record";
 import { lookFor } from "../inventory/sighting";
-import { forgetWarm } from "../inventory/warm-record";
-import { removeStackFolder } from "../pulumi/stack-folder";
 import { detachOthers } from "./attached";
-import { type DownOptions, forgetLocally, type OnProgress } from "./down";
+import { type DownOptions, forgetHere, type OnProgress } from "./down";
+import { requireRemovable } from "./facts";
 import { undoHostSetup } from "./host-setup";
 import { removeEverywhere } from "./removal";
 import type { Identity } from "../../../plan/inputs";
@@ -29,7 +28,7 @@ export async function removeWithoutState(
   const all = spec === undefined ? recordedHosts(name) : await hostsOf(spec, forget, onProgress);
   const hosts = all.filter(({ key }) => !forget.includes(key));
   const here = all.length === 0 && forget.length === 0;
-  const stack = await findStackOf(name);
+  const stack = await findStackOf(name, { inPrograms: true });
   const proof = stack.kind === "read" && hasCluster(stack) ? stack.stored.proof : { identities: [] };
   const { own, others } = await lookFor(name, proof, hosts, here);
   // The user's own cluster has not lost its state. It is the other one that is in its way, for example on a new host.
@@ -39,15 +38,13 @@ export async function removeWithoutState(
     await undoSetups(name, others, shared, left, onProgress);
     return { existed: true, left, note: `only the other stack's ${name} was removed; your own stays` };
   }
+  if (own !== undefined && stack.kind === "read")
+    await requireRemovable(name, stack, { request: "without-state" });
   if (here) await detachOthers(name, removeAttached, onProgress);
   const left = await removeEverywhere(name, undefined, hosts, here);
   const owners = [own, ...others, readRecord(name)?.ownership].filter((one) => one !== undefined);
   await undoSetups(name, owners, hosts, left, onProgress);
-  if (left.length === 0) {
-    forgetLocally(name);
-    removeStackFolder(name);
-    forgetWarm(name);
-  }
+  if (left.length === 0) forgetHere(name);
   return { existed: own !== undefined || others.length > 0, left };
 }
 

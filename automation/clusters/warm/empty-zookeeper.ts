@@ -19,6 +19,11 @@ const maxRequests = 1500;
 /** ZooKeeper's error code for a znode that does not exist. */
 const noNode = -101;
 
+export interface Znode {
+  readonly children: readonly string[];
+  readonly stat: Pick<Stat, "version" | "aversion" | "czxid" | "pzxid">;
+}
+
 /** Returns the ZooKeeper server that a reset may keep. An ensemble is always replaced. */
 export function soleZookeeper({ containers }: ClusterPlan): ContainerPlan | undefined {
   const servers = containers.filter(({ role }) => role === "zookeeper");
@@ -35,10 +40,11 @@ export async function emptyZookeeper(plan: ClusterPlan, server: ContainerPlan): 
     listen: [port = 2181],
   } = server;
   try {
-    if (!(await isRouted(address, plan.network?.gateway ?? "")) || !(await isIdle(address, port)))
+    if (!(await isRouted(address, plan.network?.gateway ?? "")) || !isIdle(await statusOf(address, port)))
       return false;
     return await inZookeeper(`${address}:${port}`, timeoutSeconds, async (client) => {
-      if (!(await hasOnlyMesos(client))) return false;
+      const paths = ["/", "/zookeeper", "/zookeeper/quota", "/mesos"];
+      if (!hasOnlyMesos(await Promise.all(paths.map((one) => read(client, one))))) return false;
       await removeTree(client, "/mesos");
       replaceFile(timeFile(plan.cluster), new Date().toISOString());
       return true;
@@ -53,22 +59,19 @@ export function emptiedAt(cluster: string): string | undefined {
   return existsSync(timeFile(cluster)) ? readFileSync(timeFile(cluster), "utf8") : undefined;
 }
 
-/** A client that is still connected would keep its session and its watches. */
-async function isIdle(host: string, port: number): Promise<boolean> {
+function statusOf(host: string, port: number): Promise<string> {
   const socket = connect({ host, port, signal: AbortSignal.timeout(timeoutSeconds * 1000) });
   socket.write("srvr");
-  const status = await text(socket);
+  return text(socket);
+}
+
+/** A client that is still connected would keep its session and its watches. */
+export function isIdle(status: string): boolean {
   // The one connection is this query.
   return /^Connections: 1$/m.test(status) && Number(/^Received: (\d+)$/m.exec(status)?.[1]) < maxRequests;
 }
 
-async function hasOnlyMesos(client: Client): Promise<boolean> {
-  const [root, system, quota, mesos] = await Promise.all([
-    read(client, "/"),
-    read(client, "/zookeeper"),
-    read(client, "/zookeeper/quota"),
-    read(client, "/mesos"),
-  ]);
+export function hasOnlyMesos([root, system, quota, mesos]: readonly (Znode | undefined)[]): boolean {
   if (!root || !system || !quota || !mesos) return false;
   return (
     [root, system, quota].every(({ stat }) => stat.version === 0 && stat.aversion === 0) &&
@@ -89,7 +92,7 @@ async function removeTree(client: Client, znode: string): Promise<void> {
 }
 
 /** Resolves to undefined if the znode is missing or unreadable. */
-function read(client: Client, znode: string): Promise<{ children: string[]; stat: Stat } | undefined> {
+function read(client: Client, znode: string): Promise<Znode | undefined> {
   return new Promise((resolve) => {
     client.getChildren(znode, (_, children, stat) => resolve(children && stat && { children, stat }));
   });

@@ -1,6 +1,6 @@
 import { runsOnPodman } from "../../../engine/podman";
 import { LABEL } from "../../../plan/labels";
-import type { ClusterPlan } from "../../../plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
 import { proveReady } from "../../../readiness/prove";
 import { keepApps } from "../change/apps";
 import { detachOthers } from "../removal/attached";
@@ -117,13 +117,21 @@ async function removeUsed(
   await detachOthers(cluster, false, onProgress, objects);
   const standby = last.recorder && (await findStandby({ cluster, image: last.recorder, network: "host" }));
   const recorders = standby === undefined ? [] : [standby];
-  const server = last.isZookeeperUntouched ? soleZookeeper(plan) : undefined;
-  // A drill may also have run between the test and this reset.
-  const hadFault = intendedFaults(cluster).some(({ nodes }) => nodes.includes(server?.key ?? ""));
-  if (server === undefined || hadFault) return removeExcept(recorders, objects);
+  const server = zookeeperToEmpty(plan, last, intendedFaults(cluster));
+  if (server === undefined) return removeExcept(recorders, objects);
   const ofServer = objects.filter(({ labels }) => labels[LABEL.role] === server.role).map(({ name }) => name);
   const spared = await removeExcept([...recorders, ...ofServer], objects);
   return (await emptyZookeeper(plan, server)) ? spared : removeExcept(recorders, await listObjects(cluster));
+}
+
+/** Returns the server that a reset may empty instead of replacing it. A drill may also have run since the test. */
+export function zookeeperToEmpty(
+  plan: ClusterPlan,
+  last: LastTest,
+  faults: readonly { readonly nodes: readonly string[] }[],
+): ContainerPlan | undefined {
+  const server = last.isZookeeperUntouched ? soleZookeeper(plan) : undefined;
+  return faults.some(({ nodes }) => nodes.includes(server?.key ?? "")) ? undefined : server;
 }
 
 /** Decides in which network namespaces recorders wait for the next test. */
@@ -136,7 +144,7 @@ function standbyNetworks({ containers }: ClusterPlan, blueprint: Blueprint, isWa
 }
 
 /** A cluster that is reset while it is `ready` was changed when no test was being watched. */
-function lastTestOf(record: WarmRecord | undefined): LastTest {
+export function lastTestOf(record: WarmRecord | undefined): LastTest {
   const isZookeeperUntouched = record?.state === "used" && record.zookeeperUntouched === record.lastUsed;
   return { recorder: record?.recorder, isZookeeperUntouched };
 }

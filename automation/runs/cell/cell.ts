@@ -1,7 +1,7 @@
 import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { ClusterPlan } from "../../../plan/types";
-import type { BringUpResult } from "../../clusters/change/up";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { type IntendedFault, intendedFaults } from "../../clusters/inventory/fault-log";
 import type { UpFailure } from "../../clusters/pulumi/up-outcome";
 import type { AttemptFacts } from "../../observation/evidence/facts";
@@ -10,7 +10,8 @@ import type { CellJob } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 
 /** The context of every step after `getCluster`. */
-export interface Cell extends JobContext, Pick<BringUpResult, "up" | "stack"> {
+export interface Cell extends JobContext {
+  readonly up: UpOutcome;
   readonly job: CellJob;
   readonly plan: ClusterPlan;
   readonly secrets: SecretFilter;

@@ -58,11 +58,11 @@ export async function cleanUp(
 }
 
 /** Reports a failure as a leftover, so that it cannot replace the test's verdict. */
-async function remove({ plan, progress, stack }: Cell, knownStop: EngineStop | undefined): Promise<Cleanup> {
+async function remove({ plan, progress }: Cell, knownStop: EngineStop | undefined): Promise<Cleanup> {
   const name = plan.cluster;
   const findStop = async (): Promise<EngineStop | undefined> => knownStop ?? (await findEngineStop(plan));
   try {
-    const left = await removeCluster(name, { onProgress: (text) => progress("destroy", text), stack });
+    const left = await removeCluster(name, { onProgress: (text) => progress("destroy", text) });
     return { kept: false, left, engineStop: left.length > 0 ? await findStop() : undefined };
   } catch (error) {
     const engineStop = await findStop();

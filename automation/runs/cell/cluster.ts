@@ -1,5 +1,4 @@
 import { learnPlan } from "../../../plan/hidden/in-cluster";
-import type { BringUpResult } from "../../clusters/change/up";
 import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { awaitSignature } from "../../clusters/warm/signature";
 import { cellSecrets } from "../../system/secrets";
@@ -30,7 +29,6 @@ export async function getCluster(
     plan,
     secrets,
     up,
-    stack: created.stack,
     isTestable,
     isUnused: isAhead && !isTestable,
     recording: isTestable ? recorder.attach(plan) : undefined,
@@ -43,13 +41,12 @@ async function createOrReuse(
   { change: planned, warm }: CellJob,
   { filter, context: { signal, progress } }: CellFilter,
   recorder: CellRecorder,
-): Promise<BringUpResult & Pick<CellJob, "change">> {
+): Promise<Pick<Cell, "up"> & Pick<CellJob, "change">> {
   let change = planned;
-  if (warm?.leader !== undefined)
-    return { up: { kind: "ready", leader: warm.leader }, stack: undefined, change };
+  if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, change };
   progress("create", "");
   const { bringUp } = await import("../../clusters/change/up.js");
-  const created = await bringUp(change, {
+  const up = await bringUp(change, {
     signal,
     startsContainers: true,
     onProgress: (phase, text) => {
@@ -63,7 +60,7 @@ async function createOrReuse(
     },
   });
   const { plan } = change.after;
-  if (warm !== undefined && created.up.kind === "ready")
+  if (warm !== undefined && up.kind === "ready")
     await saveBlueprint(plan, (await awaitSignature(plan, undefined)).frameworks);
-  return { ...created, change };
+  return { up, change };
 }

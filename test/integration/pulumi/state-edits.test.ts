@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import type { Stack } from "@pulumi/pulumi/automation";
-import { forgetHosts } from "../../../automation/clusters/removal/removal";
-import { recordHosts } from "../../../automation/clusters/inventory/host-record";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { exportState, type KnownStack } from "../../../automation/clusters/pulumi/stack-state";
+import { pulumiProgram } from "../../../engine/pulumi-cli";
+import { dropHosts } from "../../../automation/clusters/removal/removal";
 import { followMovedHelpers } from "../../../automation/clusters/pulumi/moved-helpers";
 import { openStack } from "../../../automation/clusters/pulumi/stack";
 import type { StackState } from "../../../automation/clusters/pulumi/state";
@@ -14,12 +15,11 @@ const plaintext = JSON.stringify("planted-secret");
 const secret = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270", plaintext };
 const login = { address: "a", port: 22, user: "u", identity: undefined, hostKey: undefined };
 
-const edits: Record<string, (stack: Stack) => Promise<void>> = {
+const edits: Record<string, (stack: KnownStack) => Promise<void>> = {
   "following a helper that has moved": followMovedHelpers,
   "forgetting a host": (stack) => {
     const host = { kind: "ssh", key: "h1", ip: "192.0.2.1" } as const;
-    recordHosts({ cluster: name, hosts: [{ ...host, login: { ...login, knownHosts: undefined } }] });
-    return forgetHosts(name, ["h1"], stack);
+    return dropHosts(stack, [{ ...host, login: { ...login, knownHosts: undefined } }]);
   },
 };
 
@@ -27,7 +27,7 @@ describe("a stack's secrets", function () {
   this.timeout(120_000);
 
   for (const [what, edit] of Object.entries(edits)) {
-    it(`stay encrypted in the SDK's temporary file when ${what}`, async () => {
+    it(`stay encrypted on their way back to Pulumi when ${what}`, async () => {
       using scratch = new Scratch();
       using _ = withEnv({
         XDG_STATE_HOME: scratch.path,
@@ -47,19 +47,18 @@ describe("a stack's secrets", function () {
         ...empty,
         deployment: { ...(empty.deployment as object), resources: [command] },
       });
-      const importStack = stack.importStack.bind(stack);
-      const imported: string[] = [];
-      stack.importStack = (state) => {
-        imported.push(JSON.stringify(state));
-        return importStack(state);
-      };
+      const { deployment: state } = await exportState(name);
+      // This wrapper copies what Pulumi reads from its standard input.
+      const input = path.join(scratch.path, "input");
+      mkdirSync(path.join(scratch.path, "bin"));
+      const wrapper = `#!/bin/sh\ntee -a '${input}' | '${pulumiProgram()}' "$@"\n`;
+      writeFileSync(path.join(scratch.path, "bin", "pulumi"), wrapper, { mode: 0o755 });
+      using _wrapped = withEnv({ MESOS_MATRIX_PULUMI_ROOT: scratch.path });
 
-      await edit(stack);
+      await edit({ name, state });
 
-      assert.deepEqual(
-        imported.map((text) => text.includes("planted-secret")),
-        [false],
-      );
+      assert.match(readFileSync(input, "utf8"), /"ciphertext"/);
+      assert.doesNotMatch(readFileSync(input, "utf8"), /planted-secret/);
       const { resources = [] } = (await stack.exportStack()).deployment as StackState;
       assert.deepEqual(resources[0]?.inputs?.stdin, secret);
     });

@@ -3,10 +3,11 @@ import { execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import fc from "fast-check";
 import { downCommand } from "../../../automation/cli/cluster/down";
 import { Interruption } from "../../../automation/cli/interruption";
 import { cellExpiry, clusterExpiry, extendedExpiry } from "../../../automation/clusters/inventory/expiry";
-import { judgeGarbage } from "../../../automation/clusters/inventory/garbage";
+import { judgeConfirmed, judgeGarbage } from "../../../automation/clusters/inventory/garbage";
 import type { KnownCluster } from "../../../automation/clusters/inventory/known-clusters";
 import { LockedError, lockHolderOf, takeLock } from "../../../automation/system/lock-file";
 import { livenessOf, ownProcess, pidOf, type Liveness } from "../../../automation/system/process-name";
@@ -330,6 +331,47 @@ describe("abandonedTempFolders", () => {
     } finally {
       for (const folder of [mine, abandoned, foreign]) rmSync(folder, { recursive: true, force: true });
     }
+  });
+});
+
+describe("garbage collection of clusters, with what their stacks and engines say", () => {
+  const cluster = fc
+    .record({
+      target: fc.constantFrom("local", "ssh", "gcp"),
+      owner: fc.constantFrom(undefined, "1.1@x"),
+      expires: fc.constantFrom(undefined, past, future),
+      kept: fc.boolean(),
+      extended: fc.boolean(),
+      worker: fc.constantFrom(undefined, undefined, remoteHolder),
+    })
+    .map(known);
+  const flags = { isOfProgram: fc.boolean(), isStateLost: fc.boolean(), hasSilentHost: fc.boolean() };
+  const found = fc.option(fc.record({ ...flags, seen: fc.option(cluster, { nil: undefined }) }), {
+    nil: undefined,
+  });
+  const facts = fc.record({ isOfStack: fc.boolean(), isShared: fc.boolean(), found });
+
+  it("removes nothing that is in use, has time left, or may have been extended where it cannot look", () => {
+    let removals = 0;
+    const property = fc.property(
+      cluster,
+      facts,
+      fc.constantFrom("lives", "dead", "elsewhere"),
+      (listed, all, life) => {
+        const decision = judgeConfirmed(listed, all, now, () => life);
+        if ("kind" in decision || !decision.remove) return;
+        removals++;
+        const own = all.isOfStack ? all.found : undefined;
+        const { expires, owner, kept, extended } = own?.seen ?? listed;
+        assert.equal(listed.worker, undefined);
+        assert.ok(expires === past || (owner !== undefined && life === "dead" && !kept && !extended));
+        assert.ok(owner === undefined || life !== "lives" || kept);
+        if (listed.target === "gcp") assert.ok(own?.isOfProgram !== true && own?.isStateLost !== true);
+        if (all.isShared && owner === undefined && own?.hasSilentHost === true) assert.ok(own.seen);
+      },
+    );
+    fc.assert(property, { numRuns: 3000 });
+    assert.ok(removals > 100);
   });
 });
 

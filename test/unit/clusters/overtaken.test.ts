@@ -5,6 +5,7 @@ import { isStillDeployed, localPlan } from "../../../automation/clusters/invento
 import { reconcile } from "../../../automation/clusters/inventory/reconcile";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
+import { wasOpened } from "../../../automation/clusters/pulumi/stack-folder";
 import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
@@ -24,15 +25,15 @@ describe("concurrent change detection", () => {
   ] as const) {
     it(`refuses a change if another command ${what} the cluster while the change was being planned`, async () => {
       using scratch = new Scratch();
-      using _env = withEnv({ XDG_STATE_HOME: scratch.path, PULUMI_BACKEND_URL: `file://${scratch.path}` });
+      using _env = withEnv({ XDG_STATE_HOME: scratch.path, PULUMI_BACKEND_URL: undefined });
       if (before !== undefined) recordCluster(first);
       assert.equal(await isStillDeployed("raced", before), true);
 
       recordCluster(theirs);
       // Pass a signal that is already aborted, so that no container is created even if the check under test is broken.
       const options = { signal: AbortSignal.abort(), onProgress: () => undefined };
-      const { up, stack } = await bringUp({ before, after: ours } as ClusterChange, options);
-      assert.deepEqual([up.kind, stack], ["locked", undefined]);
+      const up = await bringUp({ before, after: ours } as ClusterChange, options);
+      assert.deepEqual([up.kind, wasOpened("raced")], ["locked", false]);
       assert.match(JSON.stringify(up), /another command changed raced .*run this command again/);
       assert.equal(localPlan("raced")?.containers.length, theirs.plan.containers.length);
     });

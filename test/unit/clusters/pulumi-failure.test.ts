@@ -11,7 +11,7 @@ function reported(err: object): string | undefined {
   const error = Object.assign(new Error("code: -2\n stdout: \n stderr: ..."), {
     commandResult: { stderr: "", err },
   });
-  return expectedFailure(shortened(error, "preview"))?.message;
+  return expectedFailure(shortened(error, ["preview"]))?.message;
 }
 
 describe("Pulumi error formatting", () => {

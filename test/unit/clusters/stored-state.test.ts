@@ -2,7 +2,7 @@
 // cluster. That of e4756e95 has a warm cluster, and in `locks` the hold of its test. Paths and the machine's name and
 // boot id were replaced. A fake docker client stands in for the engine that they ran on.
 import assert from "node:assert/strict";
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { readRecord } from "../../../automation/clusters/inventory/cluster-record";
 import type { KnownCluster } from "../../../automation/clusters/inventory/known-clusters";
@@ -56,7 +56,12 @@ describe("a cluster with a drill journal, written at commit 8f4ca927", () => {
     );
     assert.doesNotMatch((await docker.run("gc", drilled)).stdout, /undone/);
 
-    assert.match((await docker.run("down", drilled)).stderr, /stored-drilled is removed\n$/);
+    // Only Pulumi removes its containers; test/release/released-stacks has that.
+    writeFileSync(path.join(docker.folder, "docker.gone"), "");
+    assert.match(
+      (await docker.run("down", drilled, "--forget-host", "local")).stderr,
+      /stored-drilled were deleted/,
+    );
     assert.deepEqual(filesOf(docker, drilled), []);
     assert.notDeepEqual(filesOf(docker, warm), []);
   });

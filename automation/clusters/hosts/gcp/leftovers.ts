@@ -1,6 +1,5 @@
-import type { Stack } from "@pulumi/pulumi/automation";
 import { printable } from "../../../../config/problems/wording";
-import { resourcesOf } from "../../inventory/deployed";
+import { exportState } from "../../pulumi/stack-state";
 import { refusalsIn } from "./refusals";
 
 /** The `--target` pattern that selects a stack's machines. */
@@ -11,8 +10,9 @@ export const machineUrns = "**:Instance::*";
  * remain and how to remove them.
  * @param failure Pulumi's error message
  */
-export async function gcpLeftoversMessage(name: string, stack: Stack, failure: string): Promise<string> {
-  const left = (await resourcesOf(stack).catch(() => []))
+export async function gcpLeftoversMessage(name: string, failure: string): Promise<string> {
+  const exported = await exportState(name).catch(() => undefined);
+  const left = (exported?.deployment.resources ?? [])
     .filter(({ type }) => type.startsWith("gcp:"))
     .map(({ type, outputs }) => {
       const { name: id = "", email = id, project } = outputs as Record<string, string | undefined>;

@@ -1,35 +1,31 @@
 import { pathToFileURL } from "node:url";
-import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
+import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { errorMessage } from "../../../../engine/error-message";
 import type { MakeHosts } from "./machines";
 import { refusalOfUpdate } from "./refusals";
 import { recordPool } from "../../inventory/cluster-record";
 import { isPrecondition } from "../../../../engine/precondition";
 import { withoutDeadAgent } from "../../pulumi/ssh-agent";
-import { errorText, isLocked, openStack, skipOutputs } from "../../pulumi/stack";
+import { errorText, openStack, skipOutputs } from "../../pulumi/stack";
+import { StackLockedError } from "../../pulumi/stack-lock";
 import type { HostsOrder } from "./hosts-order";
 import type { UpOutcome } from "../../pulumi/up-outcome";
 import { subjectOf, typeAndName } from "../../../../plan/logical-names";
 
-/**
- * Creates machines in a separate stack. In the result, `stack` is undefined if the stack itself could not be
- * created.
- */
+/** Creates machines in a separate stack. */
 export async function makeHostsStack(
   job: HostsOrder & { readonly program: string },
   { signal, onProgress }: { signal: AbortSignal; onProgress: (text: string) => void },
-): Promise<{ readonly up: UpOutcome; readonly stack: Stack | undefined }> {
+): Promise<UpOutcome> {
   const errors: string[] = [];
-  let stack: Stack | undefined;
   try {
     const { makeHosts } = (await import(pathToFileURL(job.program).href)) as { makeHosts: MakeHosts };
     recordPool(job.name, job.ownership);
-    const opened = await openStack(
+    const { stack } = await openStack(
       job.name,
       async () => ({ ...(await makeHosts(job)) }),
       await withoutDeadAgent(),
     );
-    stack = opened.stack;
     skipOutputs(stack);
     signal.throwIfAborted();
     await stack.up({
@@ -43,16 +39,16 @@ export async function makeHostsStack(
         if (made !== undefined) onProgress(made);
       },
     });
-    return { up: { kind: "ready" }, stack };
+    return { kind: "ready" };
   } catch (error) {
-    if (isLocked(error))
-      return { up: { kind: "locked", message: `another process is creating ${job.name}` }, stack };
+    if (error instanceof StackLockedError)
+      return { kind: "locked", message: `another process is creating ${job.name}` };
     const refusal = refusalOfUpdate(job.target, errors);
-    if (refusal !== undefined) return { up: { kind: "precondition", message: refusal }, stack };
+    if (refusal !== undefined) return { kind: "precondition", message: refusal };
     const thrownMessage = errorMessage(error);
     const message =
       errors.length > 0 && !isPrecondition(error) ? [...new Set(errors)].join("\n") : thrownMessage;
-    return { up: { kind: isPrecondition(error) ? "precondition" : "error", message }, stack };
+    return { kind: isPrecondition(error) ? "precondition" : "error", message };
   }
 }
 

@@ -1,0 +1,144 @@
+// Runs Pulumi for `bringUp`.
+import { existsSync, rmSync } from "node:fs";
+import * as path from "node:path";
+import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
+import type { ClusterChange } from "../../../plan/cluster-change";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import { cellStartsVariable, newClusterVariable, reportVariable } from "../../../readiness/variables";
+import { updateSshRule } from "../hosts/gcp/ssh-access";
+import { located } from "../inventory/host-addresses";
+import { recordedHosts } from "../inventory/host-record";
+import { abortOnUncaughtError } from "../pulumi/lost-program";
+import { withoutDeadAgent } from "../pulumi/ssh-agent";
+import { errorText, openStack, skipOutputs } from "../pulumi/stack";
+import { stackFolder } from "../pulumi/stack-folder";
+import { claimStack } from "../pulumi/stack-state";
+import type { StackState } from "../pulumi/state";
+import { forgetDeletedMachines } from "../removal/deleted-machines";
+import { removeOrphanedContainers } from "../removal/forgotten-processes";
+import { declareCluster, machinesOf } from "./program";
+import { type Progress } from "./prove-again";
+import { unreachableHostLines } from "./up-failure";
+import { progressOf } from "./up-progress";
+import { type StackOfCluster } from "../inventory/find-stack";
+import { repeatGuards, requireGuardsKept } from "./guarded";
+import { recoverStack } from "./recover";
+
+export interface ClusterStack {
+  readonly stack: Stack;
+  /** Undefined if the stack is new. */
+  readonly state: StackState | undefined;
+  /** The leading master at the last readiness check, once an update has succeeded. */
+  readonly leader: () => string | undefined;
+}
+
+/** The most containers that a small cluster has. */
+const smallCluster = 20;
+
+/** The path of the file in which the readiness check records why the cluster is not ready. */
+export function reportFile(name: string): string {
+  return path.join(stackFolder(name), "readiness.json");
+}
+
+export async function open(
+  prepared: PreparedCluster,
+  state: StackState | undefined,
+  { startsContainers }: Progress,
+): Promise<ClusterStack> {
+  const { spec, plan } = prepared;
+  rmSync(reportFile(spec.name), { force: true });
+  const isNew = state === undefined;
+  let leader: string | undefined;
+  const program = async (): Promise<Record<string, unknown>> => {
+    repeatGuards(state);
+    const outputs = await declareCluster(prepared, isNew);
+    return { ...outputs, leader: outputs.leader.apply((key) => (leader = key)) };
+  };
+  // Check the ssh agent only for remote clusters, because it may take seconds to respond.
+  const needsSsh = spec.target.kind !== "local" || recordedHosts(spec.name).length > 0;
+  const { stack } = await openStack(
+    spec.name,
+    program,
+    {
+      ...(needsSsh ? await withoutDeadAgent() : {}),
+      [reportVariable]: reportFile(spec.name),
+      [cellStartsVariable]: String(startsContainers === true),
+      ...(isNew ? { [newClusterVariable]: plan.network?.name ?? "" } : {}),
+      // Turn off Pulumi's checkpoints, which save the whole state twice per resource as protection against a
+      // crash. A new local cluster does not need them, because `down` finds its resources by label.
+      ...(isNew && spec.target.kind === "local" ? { PULUMI_SKIP_CHECKPOINTS: "true" } : {}),
+      // Let Pulumi and its plugins collect garbage less often. With a small cluster, that costs only a few MiB.
+      ...(plan.containers.length <= smallCluster ? { GOGC: process.env.GOGC ?? "400" } : {}),
+    },
+    { state },
+  );
+  skipOutputs(stack);
+  return { stack, state, leader: () => leader };
+}
+
+/**
+ * Runs `pulumi up`.
+ * @param errors receives the errors that Pulumi reports
+ * @returns the leading master at the last readiness check
+ */
+export async function update(
+  { stack, state, leader }: ClusterStack,
+  { after, needsRefresh }: ClusterChange,
+  errors: string[],
+  { signal, onProgress }: Progress,
+): Promise<string | undefined> {
+  const { spec, plan } = after;
+  // Check the signal here, because Pulumi ignores a signal that is already aborted.
+  signal.throwIfAborted();
+  const existed = state !== undefined;
+  const silent = existed && spec.target.kind === "gcp" ? await unreachableHostLines(located(plan)) : [];
+  if (existed && silent.length > 0) {
+    const deleted = await forgetDeletedMachines({ name: spec.name, state });
+    for (const key of deleted)
+      onProgress("create", `Google has deleted ${key}; creating it again, without its data`);
+    signal.throwIfAborted();
+    if (deleted.length < silent.length) await updateSshRule(stack, () => machinesOf(after), signal);
+    signal.throwIfAborted();
+  }
+  const follow = progressOf(plan.containers.length, (phase, text) => {
+    // Hide the readiness check's output once the check has written its report, so that the failure reason is
+    // not shown twice.
+    if (phase !== "ready" || !existsSync(reportFile(spec.name))) onProgress(phase, text);
+  });
+  const onEvent = (event: EngineEvent): void => {
+    follow(event);
+    const text = errorText(event);
+    // Ignore "update canceled", which is only a consequence of an earlier error.
+    if (text !== undefined && text !== "update canceled") errors.push(text);
+  };
+  // Raise Pulumi's default of four operations per processor, because container operations mostly wait for the
+  // engine. Keep the default for remote hosts, because sshd accepts only a few new connections at once.
+  const parallel = spec.target.kind === "local" ? { parallel: 64 } : {};
+  const up = async (refresh: boolean): Promise<string | undefined> => {
+    const options = { suppressOutputs: true, showSecrets: false, refresh, ...parallel, onEvent };
+    await abortOnUncaughtError(signal, (signal) => stack.up({ ...options, signal }));
+    return leader();
+  };
+  try {
+    return await up(existed && needsRefresh);
+  } catch (error) {
+    if (!(await removeOrphanedContainers(located(plan), errors))) throw error;
+    errors.length = 0;
+    return up(true);
+  }
+}
+
+/** Makes sure that Pulumi will change an existing stack, before we record, stop or remove anything. */
+export async function claim(
+  { stack, state = {} }: ClusterStack,
+  found: StackOfCluster,
+  change: ClusterChange,
+  { signal, onProgress }: Progress,
+): Promise<void> {
+  const { before, after, needsRefresh } = change;
+  if (before !== undefined && (before.doubts.length > 0 || before.attempted !== undefined))
+    await recoverStack(found, change, (line) => onProgress("create", line));
+  // No colleague changes the cluster of a test, and checking a passphrase takes a second.
+  else if (after.ownership.owner === undefined) await claimStack({ name: stack.name, state });
+  await requireGuardsKept(stack, state, { refresh: needsRefresh, signal });
+}

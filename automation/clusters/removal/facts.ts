@@ -1,0 +1,69 @@
+import { removalRefusal, type StackFacts, type StoredFacts } from "../../../plan/guards/removal";
+import { restoreRefusal } from "../inventory/damaged-state";
+import { hasMachines, type StackOfCluster } from "../inventory/find-stack";
+import { recordedHosts } from "../inventory/host-record";
+import { readWarm } from "../inventory/warm-record";
+import { pulumiCommandLine } from "../pulumi/stack-folder";
+import { clearLocks } from "../pulumi/stack-lock";
+import { guardsIn } from "../pulumi/state";
+import { PreconditionError } from "../../../engine/precondition";
+
+export interface RemovalRequest {
+  /** Default: `remove`. */
+  readonly request?: StoredFacts["request"];
+  /**
+   * The `identityOf` the cluster to remove. If the stack of that name has another one, the stack stays, and the objects
+   * are removed by their labels.
+   */
+  readonly identity?: string | undefined;
+  /** Set by the command that has just created the cluster, for a trial or in vain. */
+  readonly isTemporary?: boolean | undefined;
+}
+
+type Found = Omit<StackOfCluster, "kind">;
+
+/** Gathers what a cluster's stack and record say about its removal. */
+export async function storedFacts(
+  name: string,
+  found: Found,
+  asked: RemovalRequest = {},
+): Promise<StoredFacts> {
+  const { record, stored, program, cluster } = found;
+  const stack = await stackFacts(found, asked);
+  const isRemote =
+    recordedHosts(cluster).length > 0 || stored.plan?.hosts[0]?.kind === "ssh" || record?.target === "ssh";
+  return {
+    name,
+    request: asked.request ?? "remove",
+    stack,
+    lock: stack.kind === "another" ? "unseen" : await clearLocks(name, program),
+    isTemporary: asked.isTemporary === true || (record?.ownership.owner ?? readWarm(name)) !== undefined,
+    place: hasMachines(name, found) ? "machines" : isRemote ? "hosts" : "local",
+    record: record === undefined ? "none" : record.backend === undefined ? "without-backend" : "complete",
+    pulumi: (args) => pulumiCommandLine(name, args, program),
+  };
+}
+
+/** @throws PreconditionError if nothing of the cluster may be stopped or removed */
+export async function requireRemovable(name: string, found: Found, asked?: RemovalRequest): Promise<void> {
+  const refusal = removalRefusal(await storedFacts(name, found, asked));
+  if (refusal !== undefined) throw new PreconditionError(`${name} was not removed: ${refusal}`);
+}
+
+async function stackFacts(
+  found: Found,
+  { identity, request = "remove" }: RemovalRequest,
+): Promise<StackFacts> {
+  const { state, stored, copy, program } = found;
+  const { identities } = stored.proof;
+  if (identity !== undefined && identities.length > 0 && !identities.includes(identity))
+    return { kind: "another" };
+  if (state === undefined) return { kind: "absent" };
+  return {
+    kind: "found",
+    guards: guardsIn(state.resources),
+    isOfProgram: program !== undefined,
+    isDamaged: copy !== undefined,
+    restoreRefusal: request === "remove" ? await restoreRefusal(found) : undefined,
+  };
+}

@@ -1,0 +1,317 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { backendShownAs } from "../../../automation/clusters/pulumi/backend-search";
+import { guardsIn } from "../../../automation/clusters/pulumi/state";
+import { judgeLocks, type StackLock, type StartedPulumi } from "../../../plan/guards/locks";
+import { newestCopy, orphansAmong, restoreObjection, type SeenObject } from "../../../plan/guards/recovery";
+import {
+  planRemoval,
+  type RemovalFacts,
+  removalRefusal,
+  type StackFacts,
+} from "../../../plan/guards/removal";
+import { judgeName, reserverLabel, untilLabel } from "../../../plan/guards/reservation";
+import { LABEL } from "../../../plan/labels";
+
+const many = { numRuns: 3000 };
+const lives = fc.constantFrom("lives", "dead", "elsewhere");
+const rarely = fc.nat(3).map((n) => n === 0);
+
+describe("the plan of a removal", () => {
+  const guard = fc.record({
+    name: fc.constant("volume data"),
+    option: fc.constantFrom("protect", "retainOnDelete"),
+  });
+  const found = fc
+    .record({
+      guards: fc.oneof(fc.constant([]), fc.array(guard, { maxLength: 2 })),
+      isOfProgram: rarely,
+      damage: fc.constantFrom("none", "none", "restorable", "beyond repair"),
+    })
+    .map(({ damage, ...rest }): StackFacts => {
+      const restoreRefusal = damage === "beyond repair" ? damage : undefined;
+      return { kind: "found", ...rest, isDamaged: damage !== "none", restoreRefusal };
+    });
+  const others = fc.constantFrom<StackFacts>(
+    { kind: "unknown", why: "no answer" },
+    { kind: "absent" },
+    { kind: "another" },
+  );
+  const anyFacts: fc.Arbitrary<RemovalFacts> = fc.record({
+    name: fc.constant("c"),
+    request: fc.constant("remove"),
+    stack: fc.oneof(found, found, others),
+    lock: fc.constantFrom<RemovalFacts["lock"]>("free", "free", "unseen", {
+      refusal: "jane is working on it",
+    }),
+    isTemporary: fc.boolean(),
+    place: fc.constantFrom("local", "hosts", "machines"),
+    record: fc.constantFrom("none", "without-backend", "complete"),
+    pulumi: fc.constant((args: string) => `pulumi ${args}`),
+    isDiskFull: rarely,
+    hasObjects: fc.boolean(),
+    hasLocalNamesake: rarely,
+    needsPreparing: fc.boolean(),
+  });
+  const forEachPlan = (check: (facts: RemovalFacts, steps: readonly string[]) => void): void => {
+    let plans = 0;
+    const property = fc.property(anyFacts, (facts) => {
+      const plan = planRemoval(facts);
+      if ("refusal" in plan) return;
+      plans++;
+      check(facts, plan.steps);
+    });
+    fc.assert(property, many);
+    assert.ok(plans > 500);
+  };
+
+  it("never touches a cluster whose stack is unknown, locked or has guarded resources, by any request", () => {
+    const requests = fc.constantFrom("remove", "without-state", "forget");
+    const property = fc.property(anyFacts, requests, (facts, request) => {
+      const { stack, lock } = facts;
+      const isUnknown = stack.kind === "unknown" && request !== "without-state";
+      const isLocked = typeof lock === "object" && (stack.kind === "found" || stack.kind === "absent");
+      const isGuarded = stack.kind === "found" && stack.guards.length > 0;
+      if (!(isUnknown || isLocked || isGuarded)) return;
+      assert.ok(removalRefusal({ ...facts, request }));
+      assert.ok("refusal" in planRemoval({ ...facts, request }));
+    });
+    fc.assert(property, many);
+  });
+
+  it("refuses nothing else of a plain cluster", () => {
+    const stack = { kind: "found", guards: [], isOfProgram: false, isDamaged: false } as const;
+    fc.assert(fc.property(anyFacts, (facts) => "steps" in planRemoval({ ...facts, stack, lock: "free" })));
+  });
+
+  it("leaves another cluster's stack, and a program's, as they are", () => {
+    forEachPlan(({ stack, hasLocalNamesake, place }, steps) => {
+      if (stack.kind === "another") assert.deepEqual(steps, ["remove-namesake"]);
+      if (stack.kind !== "found" || stack.isOfProgram)
+        assert.doesNotMatch(steps.join(), /destroy|stack|state|claim/);
+      if (hasLocalNamesake && place === "local") assert.doesNotMatch(steps.join(), /destroy/);
+    });
+  });
+
+  it("lets Pulumi refuse first, if it cannot see the lock or the cluster is a lasting one", () => {
+    forEachPlan(({ stack, lock, isTemporary, isDiskFull, hasObjects }, steps) => {
+      if (stack.kind !== "found") return;
+      if (lock === "unseen" || !(isTemporary || isDiskFull || !hasObjects || stack.isOfProgram))
+        assert.match(steps.join(), /^(?:restore-state,)?(?:claim|destroy|try-destroy)/);
+    });
+  });
+
+  it("removes a lasting cluster by label only after a destroy that succeeded, or on a full disk", () => {
+    forEachPlan((facts, steps) => {
+      const { stack, isTemporary, isDiskFull, hasObjects, hasLocalNamesake, place } = facts;
+      if (stack.kind !== "found" || stack.isOfProgram) return;
+      if (place === "machines" || !(isTemporary || isDiskFull || !hasObjects || hasLocalNamesake))
+        assert.match(steps.join(), /(?:^|,)destroy,remove-by-label/);
+    });
+  });
+
+  it("prepares a cluster that needs it, and forgets it last", () => {
+    forEachPlan(({ stack, needsPreparing }, steps) => {
+      if (stack.kind === "another") return;
+      assert.equal(steps.at(-1), "forget-here");
+      assert.ok(steps.includes("remove-by-label"));
+      assert.ok(!needsPreparing || steps.includes("prepare"));
+      assert.equal(steps.includes("remove-stack"), stack.kind === "found" && !stack.isOfProgram);
+    });
+  });
+
+  it("needs no Pulumi on a full disk, if the stack is in a folder and has no machines", () => {
+    forEachPlan(({ isDiskFull, lock, place }, steps) => {
+      if (isDiskFull && lock === "free" && place !== "machines")
+        assert.doesNotMatch(steps.join(), /destroy|state|claim/);
+    });
+  });
+
+  it("gives Pulumi no damaged state, and no copy that was refused", () => {
+    forEachPlan(({ stack }, steps) => {
+      if (stack.kind !== "found") return;
+      assert.equal(steps[0] === "restore-state", stack.isDamaged && /destroy|claim/.test(steps.join()));
+      if (stack.restoreRefusal !== undefined) assert.doesNotMatch(steps.join(), /state|destroy|claim/);
+    });
+  });
+
+  it("does not forget machines whose stack may be in another backend, or is a program's", () => {
+    forEachPlan(({ stack, place, record }) => {
+      if (place !== "machines") return;
+      assert.ok(stack.kind !== "absent" || record !== "without-backend");
+      assert.ok(stack.kind !== "found" || !stack.isOfProgram);
+    });
+  });
+
+  it("finds both options in a state, and names the volumes first", () => {
+    const resource = (type: string, name: string, options: object) => ({
+      type,
+      urn: `urn:pulumi:c::p::${type}::c/${name}`,
+      ...options,
+    });
+    const resources = [
+      resource("docker:index/container:Container", "agent-1", { protect: true }),
+      resource("docker:index/network:Network", "network", { protect: false }),
+      resource("docker:index/volume:Volume", "data", { retainOnDelete: true }),
+    ];
+    assert.deepEqual(guardsIn(resources), [
+      { name: "volume data", option: "retainOnDelete" },
+      { name: "container agent-1", option: "protect" },
+    ]);
+  });
+});
+
+describe("a stack's locks", () => {
+  const who = { hostname: fc.constantFrom("runner", "laptop"), pid: fc.constantFrom(57, 58) };
+  const started = fc.record({ ...who, started: fc.constantFrom(100_400, 900_000), life: lives });
+  const lock = fc.oneof(
+    fc.record({ ...who, time: fc.constantFrom(99_000, 100_000, 103_000, 500_000) }).map(lockOf),
+    fc.constantFrom<StackLock>({ id: "unreadable" }, { id: "empty", isCutOff: true }),
+  );
+  const ours: StartedPulumi = { hostname: "runner", pid: 57, started: 100_400, life: "dead" };
+
+  function lockOf(holder: { hostname: string; pid: number; time: number }): StackLock {
+    return { id: JSON.stringify(holder), holder: { ...holder, username: "jane", timestamp: "noon" } };
+  }
+
+  it("are released only if each was taken by a process that we started, and that has ended", () => {
+    const property = fc.property(fc.array(lock, { maxLength: 2 }), fc.array(started), (locks, all) => {
+      const decision = judgeLocks(locks, all);
+      if ("holder" in decision) return;
+      assert.deepEqual(
+        decision.release,
+        locks.map(({ id }) => id),
+      );
+      for (const { holder } of locks.filter(({ isCutOff }) => isCutOff !== true)) {
+        assert.ok(holder !== undefined && [100_000, 103_000].includes(holder.time));
+        const taker = { hostname: holder.hostname, pid: holder.pid, started: 100_400, life: "dead" };
+        assert.ok(
+          all.some((one) => Object.entries(taker).every(([key, value]) => Reflect.get(one, key) === value)),
+        );
+      }
+    });
+    fc.assert(property, many);
+  });
+
+  it("are released after our own Pulumi was killed", () => {
+    const left = lockOf({ ...ours, time: 100_000 });
+    assert.deepEqual(judgeLocks([left, { id: "empty", isCutOff: true }], [ours]), {
+      release: [left.id, "empty"],
+    });
+  });
+
+  for (const [what, holder, life] of [
+    ["another host with the same pid", { hostname: "laptop" }, "dead"],
+    ["another job with the same host name", { pid: 58 }, "dead"],
+    ["a later job with the same host name and pid", { time: 500_000 }, "dead"],
+    ["our process in another container or boot", {}, "elsewhere"],
+    ["our running process", {}, "lives"],
+  ] as const)
+    it(`stay if one is that of ${what}`, () => {
+      const locks = [lockOf({ ...ours, time: 100_000, ...holder })];
+      assert.match(
+        JSON.stringify(judgeLocks(locks, [{ ...ours, life }])),
+        /"holder":"jane on \w+ \(process 5\d, since noon\)/,
+      );
+    });
+});
+
+const [own, other] = ["0a1b2c3d", "ffffffff"];
+const proof = { identities: [own] };
+
+function object(kind: SeenObject["kind"], n: number, id: string, isHelper = false): SeenObject {
+  const planned = isHelper
+    ? {}
+    : { [LABEL.role]: "agent", ...(kind === "container" && { [LABEL.node]: "agent" }) };
+  return { kind, id: `id-${n}`, name: `c-${n}`, labels: { [LABEL.id]: id, ...planned } };
+}
+
+describe("a recovery", () => {
+  const seen = fc
+    .array(
+      fc.tuple(fc.constantFrom("container", "network", "volume"), fc.constantFrom(own, own, other), rarely),
+      { maxLength: 5 },
+    )
+    .map((all) =>
+      all.map(([kind, id, isHelper], n) => ({
+        ...object(kind, n, id, isHelper),
+        isHelper: isHelper && kind !== "network",
+      })),
+    );
+  const ids = fc.subarray(["id-0", "id-1", "id-2", "id-3", "id-4"]);
+
+  it("takes the newest copy of a state, wherever it is listed", () => {
+    const property = fc.property(fc.array(fc.record({ time: fc.nat(9) })), (copies) => {
+      const latest = Math.max(...copies.map(({ time }) => time));
+      assert.equal(
+        newestCopy(copies),
+        copies.find(({ time }) => time === latest),
+      );
+    });
+    fc.assert(property);
+  });
+
+  it("restores a copy exactly if it has a plan and everything that exists, and nothing is out of sight", () => {
+    const facts = fc.record({
+      copy: fc.record({ ids, hasPlan: fc.boolean() }),
+      seen,
+      unseen: fc.subarray(["h2"]),
+    });
+    const property = fc.property(facts, (all) => {
+      const accounts = all.seen.every(
+        ({ id, isHelper }) => isHelper || (all.copy.hasPlan && all.copy.ids.includes(id)),
+      );
+      assert.equal(restoreObjection(all) === undefined, accounts && all.unseen.length === 0);
+    });
+    fc.assert(property, many);
+  });
+
+  it("removes exactly the stack's own nodes and networks that its state lacks", () => {
+    const property = fc.property(seen, ids, (all, recorded) => {
+      const expected = all.filter(
+        ({ kind, id, labels, isHelper }) =>
+          kind !== "volume" && !isHelper && labels[LABEL.id] === own && !recorded.includes(id),
+      );
+      assert.deepEqual(orphansAmong(all, proof, recorded), expected);
+    });
+    fc.assert(property, many);
+  });
+});
+
+describe("a cluster's name", () => {
+  it("is taken over only from a reservation whose process has ended, or that has run out on another machine", () => {
+    const facts = fc.record({
+      id: fc.constantFrom(own, other),
+      life: lives,
+      isOver: fc.boolean(),
+      hasVolume: rarely,
+    });
+    const property = fc.property(facts, ({ id, life, isOver, hasVolume }) => {
+      const reservation = {
+        id: "c-reservation",
+        labels: { [LABEL.id]: id, [reserverLabel]: "7.1@x", [untilLabel]: "noon" },
+      };
+      const seen = [reservation, ...(hasVolume ? [object("volume", 1, other)] : [])];
+      const decision = judgeName({
+        seen,
+        proof,
+        life: () => life,
+        isPast: (time) => time === "noon" && isOver,
+      });
+      const isHeld = id === other && (life === "lives" || (life === "elsewhere" && !isOver));
+      assert.equal(decision.takenBy.length > 0, isHeld || hasVolume);
+      assert.equal(decision.takesOver, id === other && !isHeld && !hasVolume);
+      assert.equal(decision.isReservedForUs, id === own);
+    });
+    fc.assert(property, { numRuns: 500 });
+  });
+});
+
+describe("the backend that pulumi whoami shows", () => {
+  it("becomes an address that works in any folder", () => {
+    assert.equal(backendShownAs("https://app.pulumi.com/jane", "/infra"), "https://api.pulumi.com");
+    assert.equal(backendShownAs("file://./state", "/infra"), "file:///infra/state");
+    assert.equal(backendShownAs("s3://team?region=eu-west-1", "/infra"), "s3://team?region=eu-west-1");
+    assert.throws(() => backendShownAs("", "/infra"), /does not show the address/);
+  });
+});
