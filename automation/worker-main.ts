@@ -86,7 +86,7 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   const identity = identityOf(change.after.ownership);
   const left = keep
     ? []
-    : await remove(stackOf(job), { identity, isTemporary: change.before === undefined }, context);
+    : await remove(stackOf(job), { identity, isTemporary: job.change.before === undefined }, context);
   for (const thing of left) warn("destroy", `could not be removed: ${thing}`);
   return outcome;
 }

@@ -77,7 +77,7 @@ export async function destroyCluster(name: string, options: DestroyOptions): Pro
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
   if (mayGiveUp && cluster.kind === "found" && isOnAnotherMachine(cluster)) return await giveUp(name, signal);
   requireOwn(cluster);
-  await requireRemovable(name, cluster);
+  await requireRemovable(name, cluster, { forget });
   const existed = cluster.kind === "found";
   if (existed) onProgress(`removing ${name}`);
   const job: DownJob = { kind: "down", name, forget, removeAttached, found: stackOf(cluster) };

@@ -36,12 +36,12 @@ export interface StoredFacts {
   readonly place: "local" | "hosts" | "machines";
   /** Whether this machine created it, and if so, whether the record names its backend. */
   readonly record: "none" | "without-backend" | "complete";
+  readonly isDiskFull: boolean;
   /** How to run Pulumi on the stack, for a remedy. */
   readonly pulumi: (args: string) => string;
 }
 
 export interface RemovalFacts extends StoredFacts {
-  readonly isDiskFull: boolean;
   readonly hasObjects: boolean;
   /** Whether another stack has the name on the local engine. Pulumi deletes volumes by name, so it would take those. */
   readonly hasLocalNamesake: boolean;
@@ -56,7 +56,7 @@ export type RemovalStep =
   | "prepare"
   /** A failure ends the removal. */
   | "destroy"
-  /** Only a lock or a wrong passphrase ends the removal. */
+  /** Only a wrong passphrase, or a lock that may be held, ends the removal. */
   | "try-destroy"
   | "remove-by-label"
   | "remove-stack"
@@ -81,7 +81,8 @@ export function removalRefusal(facts: StoredFacts): string | undefined {
   if (request !== "remove") return undefined;
   if (stack.isOfProgram && (facts.place === "machines" || lock === "unseen"))
     return `it belongs to the stack of a Pulumi program\nto remove it, run:\n  ${pulumi("destroy")}`;
-  const needsNoState = facts.isTemporary && facts.place !== "machines" && lock === "free";
+  const needsNoState =
+    (facts.isTemporary || facts.isDiskFull) && facts.place !== "machines" && lock === "free";
   return needsNoState ? undefined : stack.restoreRefusal;
 }
 

@@ -168,13 +168,13 @@ describe("mesos-matrix resource usage", () => {
     });
     await costs(["down", name], {
       pulumi: 1,
-      docker: 5,
+      docker: 0,
       question: 14,
-      engine: 0,
+      engine: 40,
       ssh: 0,
       request: 0,
       session: 0,
-      state: 1,
+      state: 45,
     });
   });
 

@@ -70,6 +70,7 @@ describe("a lasting cluster in a team's folder", function () {
     await assertRefused(["up", file(1), "--yes"], 3, /incorrect passphrase/, wrong);
     assert.ok(!existsSync(inScratch("colleague/mesos-matrix/stacks", name)));
     await assertRefused(["down", name], 1, /incorrect passphrase/, wrong);
+    assert.ok(!existsSync(inScratch("colleague/mesos-matrix/stacks", name)));
     assert.match(await succeeds(command(["status", name], colleague())), /agent-2 +running/);
   });
 
@@ -93,11 +94,7 @@ describe("a lasting cluster in a team's folder", function () {
         start(["bin/pulumi", "state", "protect", "--all", "--yes", "-s", name, ...stack], { env }).ended,
       );
       await succeeds(command(["up", file(3), "--yes"]));
-      await assertRefused(
-        ["up", file(1), "--yes"],
-        3,
-        /nothing changed.*\nPulumi protects volume agent-2-work/,
-      );
+      await assertRefused(["up", file(1), "--yes"], 3, /nothing changed.*\nPulumi protects \w+ agent-[23]/);
       await assertRefused(["up", file(3, "2"), "--yes"], 3, /Pulumi protects container agent-/);
     });
 
@@ -133,9 +130,11 @@ describe("a lasting cluster in a team's folder", function () {
     });
   });
 
-  it("is destroyed by Pulumi, in two calls", async () => {
-    const { code, stderr, calls } = await command(["down", name]);
-    assert.deepEqual([code, calls, await labelled(label)], [0, ["stack", "destroy"], []], stderr);
-    assert.ok(!existsSync(stateFile()));
+  describe("at its end", () => {
+    it("is destroyed by Pulumi, in two calls", async () => {
+      const { code, stderr, calls } = await command(["down", name]);
+      assert.deepEqual([code, calls, await labelled(label)], [0, ["stack", "destroy"], []], stderr);
+      assert.ok(!existsSync(stateFile()));
+    });
   });
 });

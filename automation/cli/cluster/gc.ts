@@ -72,9 +72,13 @@ export async function gcCommand(
   for (const cluster of clusters) {
     if (interruption.signal.aborted) return 130;
     const { name } = cluster;
-    const judged = await judge(cluster, names.includes(name));
+    // `collect` asks the stack anyway.
+    const isDue = !dry && judgeGarbage(cluster, new Date()).remove;
+    const judged = isDue ? undefined : await judge(cluster, names.includes(name));
     const outcome =
-      judged.outcome === "would be removed" && !dry ? await collect(cluster, interruption) : judged;
+      judged === undefined || (judged.outcome === "would be removed" && !dry)
+        ? await collect(cluster, interruption)
+        : judged;
     tell(outcome);
     if (outcome.outcome === "stays" && cluster.stack && abandonedEntries(name).size > 0)
       tell(await undoDrills(name, dry));
@@ -100,14 +104,15 @@ async function judge(cluster: KnownCluster, isNamed: boolean): Promise<Outcome> 
   const { remove: garbage, why } = judgeGarbage(cluster, new Date());
   const isInReach = (cluster.worker ?? cluster.otherEngine ?? cluster.mayRunElsewhere) === undefined;
   if (!garbage && !(isNamed && isInReach)) return { ...about, outcome: "stays", why };
+  return outcomeOf(cluster, await confirmed(cluster));
+}
+
+async function confirmed(cluster: KnownCluster): Promise<Confirmed | Unknown> {
   const answer = await confirmGarbage(cluster);
-  if (answer.kind === "unknown" || !answer.remove) return outcomeOf(cluster, answer);
-  const identity = identityOf(cluster) || undefined;
-  const refusal = removalRefusal(await storedFacts(cluster.name, answer.found, { identity }));
-  return outcomeOf(
-    cluster,
-    refusal === undefined ? answer : { kind: "unknown", why: `${answer.why}, but ${refusal}` },
-  );
+  if (answer.kind === "unknown" || !answer.remove) return answer;
+  const asked = { identity: identityOf(cluster) || undefined, skipsLocks: true } as const;
+  const refusal = removalRefusal(await storedFacts(cluster.name, answer.found, asked));
+  return refusal === undefined ? answer : { kind: "unknown", why: `${answer.why}, but ${refusal}` };
 }
 
 function outcomeOf({ name }: KnownCluster, answer: Confirmed | Unknown): Outcome {
@@ -127,7 +132,7 @@ async function collect(listed: KnownCluster, interruption: Interruption): Promis
         ? (await inventory()).find((one) => one.name === name && identityOf(one) === identity)
         : listed;
     if (cluster === undefined) return { ...about, outcome: "removed", why: "it is already gone" };
-    const answer = await confirmGarbage(withoutHolders(cluster));
+    const answer = await confirmed(withoutHolders(cluster));
     if (answer.kind === "unknown" || !answer.remove) return outcomeOf(cluster, answer);
     const isGone = await remove(name, interruption, {
       found: answer.found,

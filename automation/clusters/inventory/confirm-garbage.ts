@@ -3,7 +3,7 @@ import { backendAt, defaultBackend, isPrivate, pointerTo } from "../pulumi/backe
 import type { Unknown } from "../pulumi/stack-state";
 import { readRecord } from "./cluster-record";
 import { findCluster, hasSilentHost, stackOf } from "./find-cluster";
-import type { StackOfCluster } from "./find-stack";
+import { hasCluster, type StackOfCluster } from "./find-stack";
 import { type Decision, judgeConfirmed } from "./garbage";
 import { type KnownCluster, knownOf } from "./known-clusters";
 
@@ -32,8 +32,9 @@ export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | 
     found: found && {
       isOfProgram: found.isOfProgram,
       isStateLost: found.isStateLost,
+      hasResources: hasCluster(stackOf(found)),
       hasSilentHost: hasSilentHost(found),
-      seen: found.own && knownOf(found),
+      seen: found.own && { ...knownOf(found), containers: found.own.containers },
     },
   };
   const decision = judgeConfirmed(listed, facts, new Date());

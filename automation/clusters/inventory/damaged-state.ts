@@ -3,18 +3,23 @@ import { restoreObjection } from "../../../plan/guards/recovery";
 import { shellWord } from "../../../plan/hosts/shell";
 import { pulumiCommandLine } from "../pulumi/stack-folder";
 import { dockerIdsIn } from "../pulumi/state";
-import { onEngines } from "./all-engines";
+import { onHosts } from "./all-engines";
 import { listObjects } from "./engine-labels";
 import { hasMachines, type StackOfCluster } from "./find-stack";
+import { recordedHosts } from "./host-record";
 import { withoutStateCommand } from "./sighting";
 
 type Found = Omit<StackOfCluster, "kind">;
 
 /** Returns why the copy of a damaged state must not replace it. Undefined if it may, or the state is intact. */
-export async function restoreRefusal(stack: Found): Promise<string | undefined> {
+export async function restoreRefusal(
+  stack: Found,
+  forget: readonly string[] = [],
+): Promise<string | undefined> {
   const { cluster, state, copy, record, stored } = stack;
   if (copy === undefined) return undefined;
-  const { found, unreachable } = await onEngines(cluster, ({ engine }) => listObjects(cluster, engine));
+  const hosts = recordedHosts(cluster).filter(({ key }) => !forget.includes(key));
+  const { found, unreachable } = await onHosts(hosts, ({ engine }) => listObjects(cluster, engine), true);
   const hasPlan = stored.applied !== undefined;
   const objection = restoreObjection({
     copy: { ids: dockerIdsIn(state), hasPlan },

@@ -139,7 +139,7 @@ interface LeftoverOptions {
   readonly spared?: readonly string[];
   readonly proof?: Proof | undefined;
   /** The result of `listObjects`, if the caller has it. Objects that are newer are still removed. */
-  readonly listed?: readonly ClusterObject[];
+  readonly listed?: readonly ClusterObject[] | undefined;
 }
 
 /** Removes what is left of the cluster, and returns descriptions of what could not be removed. */

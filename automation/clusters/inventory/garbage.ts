@@ -78,6 +78,8 @@ export interface ConfirmedFacts {
     | {
         readonly isOfProgram: boolean;
         readonly isStateLost: boolean;
+        /** Whether the stack that was read has any resources. */
+        readonly hasResources: boolean;
         readonly hasSilentHost: boolean;
         /** Undefined if no engine shows it. */
         readonly seen: KnownCluster | undefined;
@@ -100,10 +102,20 @@ export function judgeConfirmed(
       : { ...judged, why: `it was removed elsewhere; \`mesos-matrix down ${name}\` removes its record` };
   if (found.isOfProgram && target === "gcp")
     return { remove: false, why: "only `pulumi destroy` can delete its machines" };
+  if (judged.remove && found.isOfProgram && !found.hasResources)
+    return {
+      remove: false,
+      why: `${judged.why}, but its program's stack may protect it; run this in that project, or \`${withoutStateCommand(name, false)}\``,
+    };
   if (found.isStateLost && target === "gcp") {
     const why = `its stack was not found; pass its --backend, or run \`${withoutStateCommand(name, false)}\``;
     return { kind: "unknown", why };
   }
+  if (judged.remove && (owner ?? warm) === undefined && !found.hasResources && found.seen?.containers === 0)
+    return {
+      remove: false,
+      why: `its volumes may have been retained; \`mesos-matrix down ${name}\` removes them`,
+    };
   if (found.seen !== undefined) return judgeGarbage({ ...found.seen, stack, worker, warm }, now, life);
   if (!(judged.remove && isShared && owner === undefined && found.hasSilentHost)) return judged;
   const why = `no host answers, and a colleague may have extended it; to remove it: mesos-matrix down ${name}`;

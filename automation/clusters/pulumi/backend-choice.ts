@@ -53,8 +53,17 @@ export function credentialsFolder(): string {
 export function absoluteBackend(url: string, base: string): string {
   const [, folder, query = ""] = /^file:\/\/(?!\/)([^?]*)(.*)$/.exec(url) ?? [];
   if (folder === undefined) return url;
-  const start = (folder.startsWith("~") ? os.homedir() : base).replaceAll(/[%#?]/g, encodeURIComponent);
+  const start = (folder.startsWith("~") ? accountHome() : base).replaceAll(/[%#?]/g, encodeURIComponent);
   return `file://${path.join(start, folder.replace(/^~/, ""))}${query}`;
+}
+
+/** Pulumi takes `~` for the account's home folder, even if HOME names another. */
+function accountHome(): string {
+  try {
+    return os.userInfo().homedir;
+  } catch {
+    return os.homedir();
+  }
 }
 
 export function isSameBackend(one: string, other: string): boolean {

@@ -39,18 +39,18 @@ interface Read {
   readonly state: StackState | undefined;
 }
 
-let command: Promise<PulumiCommand> | undefined;
+const commands = new Map<string | undefined, Promise<PulumiCommand>>();
 
 /** Returns the Pulumi CLI that was chosen at installation, or else the one on PATH. */
 function pulumiCommand(): Promise<PulumiCommand> {
   const root = process.env.MESOS_MATRIX_PULUMI_ROOT;
   prepareState();
-  command ??= PulumiCommand.get(root === undefined ? {} : { root }).then(
-    withShortErrors,
-    (error: unknown) => {
+  const command =
+    commands.get(root) ??
+    PulumiCommand.get(root === undefined ? {} : { root }).then(withShortErrors, (error: unknown) => {
       throw new PreconditionError(noPulumi(), { cause: error });
-    },
-  );
+    });
+  commands.set(root, command);
   return command;
 }
 

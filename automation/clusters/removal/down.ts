@@ -22,14 +22,7 @@ import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import { isWrongPassphrase } from "../pulumi/failure";
 import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { removeStackFolder, stackNames } from "../pulumi/stack-folder";
-import {
-  claimStack,
-  destroyStack,
-  type KnownStack,
-  lacksRoom,
-  removeStack,
-  restoreState,
-} from "../pulumi/stack-state";
+import { claimStack, destroyStack, type KnownStack, removeStack, restoreState } from "../pulumi/stack-state";
 import { dockerIdsIn } from "../pulumi/state";
 import { attachedTo, detachOthers } from "./attached";
 import { deleteMachines } from "./deleted-machines";
@@ -41,9 +34,7 @@ import { dropHosts, hostsCalled, removeEverywhere, unreachableText } from "./rem
 /** Reports unexpected events during teardown. */
 export type OnProgress = (text: string) => void;
 
-export interface DownOptions extends Omit<RemovalRequest, "request"> {
-  /** The keys of hosts that no longer exist, so the removal should skip them. */
-  readonly forget?: readonly string[];
+export interface DownOptions extends Omit<RemovalRequest, "request" | "skipsLocks"> {
   /** Whether to also remove the user's containers that are attached to the cluster's network. */
   readonly removeAttached?: boolean | undefined;
   /** The stack, if the caller has read it while holding the cluster. Default: the one in the recorded backend. */
@@ -52,10 +43,9 @@ export interface DownOptions extends Omit<RemovalRequest, "request"> {
   readonly onNamesakes?: (others: readonly Namesake[]) => void;
 }
 
-interface Removal extends DownOptions {
+interface Removal extends DownOptions, Pick<StoredFacts, "place" | "lock"> {
   readonly stack: KnownStack;
   readonly found: StackOfCluster;
-  readonly place: StoredFacts["place"];
   readonly steps: readonly RemovalStep[];
   readonly proof: Proof;
   readonly seen: Sighting;
@@ -105,7 +95,6 @@ export async function takeDown(
   );
   const plan = planRemoval({
     ...facts,
-    isDiskFull: !(facts.isTemporary && facts.place === "local") && lacksRoom(name),
     hasObjects: seen.own !== undefined,
     hasLocalNamesake: seen.others.some(({ host }) => host === undefined),
     needsPreparing:
@@ -116,8 +105,20 @@ export async function takeDown(
   if ("refusal" in plan) throw new PreconditionError(plan.refusal);
 
   if (facts.stack.kind !== "another") options.onNamesakes?.(seen.others);
-  const [stack, hosts, { place }] = [{ name, state }, { own, gone, shared }, facts];
-  const removal = { ...options, ...plan, stack, found, place, proof, seen, hosts, unrecorded, onProgress };
+  const [stack, hosts, { place, lock }] = [{ name, state }, { own, gone, shared }, facts];
+  const removal = {
+    ...options,
+    ...plan,
+    stack,
+    found,
+    place,
+    lock,
+    proof,
+    seen,
+    hosts,
+    unrecorded,
+    onProgress,
+  };
   for (const step of plan.steps) {
     const left = (await steps[step](removal)) ?? [];
     if (left.length > 0) return left;
@@ -131,8 +132,10 @@ const steps: Readonly<Record<RemovalStep, Step>> = {
   prepare,
   destroy,
   "try-destroy": (removal) =>
-    destroy(removal).catch((error: unknown) => {
+    destroy(removal).catch(async (error: unknown) => {
       if (error instanceof PreconditionError || isWrongPassphrase(failureMessage(error))) throw error;
+      // The destroy may have failed before it got to the lock.
+      if (removal.lock === "unseen") await claimStack(removal.stack);
       removal.onProgress("the stack's state is not clean; removing by label");
       return undefined;
     }),
@@ -144,8 +147,7 @@ const steps: Readonly<Record<RemovalStep, Step>> = {
   async "forget-here"({ stack: { name }, found }) {
     if (found.cluster !== name) forgetLocally(found.cluster);
     forgetHere(name);
-    if (isPool(found.record)) await forgetGuests(name);
-    return undefined;
+    return isPool(found.record) ? forgetGuests(name) : undefined;
   },
   async "remove-namesake"({ stack: { name }, proof }) {
     const left = await removeLeftovers(name, undefined, { proof });
@@ -160,7 +162,7 @@ const steps: Readonly<Record<RemovalStep, Step>> = {
 async function prepare(removal: Removal): Promise<undefined> {
   const { stack, found, hosts, seen, removeAttached = false, onProgress } = removal;
   const { cluster } = found;
-  const usesPulumi = removal.steps.some((step) => step.endsWith("destroy"));
+  const usesPulumi = usesDestroy(removal);
   // Pulumi deletes volumes by their names, so it must stay away from the engines on which another stack has those.
   if (usesPulumi) await dropHosts(stack, [...hosts.gone, ...hosts.shared]);
   if (hosts.gone.length > 0) forgetRecord(cluster, removal.forget);
@@ -170,6 +172,10 @@ async function prepare(removal: Removal): Promise<undefined> {
   await detachOthers(cluster, removeAttached, onProgress, seen.local);
   if (lastUpdateFailed(cluster)) await killForgottenProcesses(cluster);
   if (usesPulumi) await removeNodes(removal.unrecorded, undefined);
+}
+
+function usesDestroy(removal: Removal): boolean {
+  return removal.steps.some((step) => step.endsWith("destroy"));
 }
 
 function userNodes({ stored }: StackOfCluster): Parameters<typeof stopUserContainers>[0] {
@@ -202,8 +208,10 @@ async function removeByLabel(removal: Removal): Promise<readonly string[]> {
   const proven =
     seen.others.length + seen.unreachable.length === 0 ? { identities: proof.identities } : proof;
   if (hosts.own.length === 0) {
-    const isUntouched = !removal.steps.some((step) => step.endsWith("destroy"));
-    return removeLeftovers(cluster, undefined, { proof: proven, ...(isUntouched && { listed: seen.local }) });
+    // Whatever the listing lacks is found and removed afterwards, one by one.
+    const isUntouched = !usesDestroy(removal);
+    const listed = isUntouched ? seen.local : destroyed && removal.place === "local" ? [] : undefined;
+    return removeLeftovers(cluster, undefined, { proof: proven, listed });
   }
   const left = await removeEverywhere(cluster, proven, hosts.own);
   if (left.length > 0 || proof.identities.length === 0) return left;
@@ -241,10 +249,15 @@ function forgetLocally(name: string): void {
 }
 
 /** Deletes the stacks and records of the clusters that ran on a deleted machine pool. */
-async function forgetGuests(pool: string): Promise<void> {
+async function forgetGuests(pool: string): Promise<string[]> {
+  const left: string[] = [];
   for (const name of stackNames().filter((guest) => readRecord(guest)?.hostsFrom === pool)) {
     endLeftoverProcesses(name);
     const found = await findStackOf(name, { backend: readRecord(name)?.backend });
-    if (found.kind === "read" && found.record !== undefined) await forgetCluster(name, found);
+    if (found.kind === "read" && found.record !== undefined)
+      await forgetCluster(name, found).catch((error: unknown) =>
+        left.push(`the stack ${name} (${failureMessage(error)})`),
+      );
   }
+  return left;
 }

@@ -5,6 +5,7 @@ import { recordedHosts } from "../inventory/host-record";
 import { readWarm } from "../inventory/warm-record";
 import { pulumiCommandLine } from "../pulumi/stack-folder";
 import { clearLocks } from "../pulumi/stack-lock";
+import { lacksRoom } from "../pulumi/stack-state";
 import { guardsIn } from "../pulumi/state";
 import { PreconditionError } from "../../../engine/precondition";
 
@@ -18,6 +19,10 @@ export interface RemovalRequest {
   readonly identity?: string | undefined;
   /** Set by the command that has just created the cluster, for a trial or in vain. */
   readonly isTemporary?: boolean | undefined;
+  /** The keys of hosts that no longer exist, so the removal should skip them. */
+  readonly forget?: readonly string[];
+  /** Leaves the locks to the removal itself, which first ends the processes that a dead command has left. */
+  readonly skipsLocks?: true;
 }
 
 type Found = Omit<StackOfCluster, "kind">;
@@ -32,12 +37,15 @@ export async function storedFacts(
   const stack = await stackFacts(found, asked);
   const isRemote =
     recordedHosts(cluster).length > 0 || stored.plan?.hosts[0]?.kind === "ssh" || record?.target === "ssh";
+  const isTemporary = asked.isTemporary === true || (record?.ownership.owner ?? readWarm(name)) !== undefined;
   return {
     name,
     request: asked.request ?? "remove",
     stack,
-    lock: stack.kind === "another" ? "unseen" : await clearLocks(name, program),
-    isTemporary: asked.isTemporary === true || (record?.ownership.owner ?? readWarm(name)) !== undefined,
+    lock: stack.kind === "another" || asked.skipsLocks ? "free" : await clearLocks(name, program),
+    isTemporary,
+    // A local cell needs no room anyway.
+    isDiskFull: (isRemote || !isTemporary) && lacksRoom(name),
     place: hasMachines(name, found) ? "machines" : isRemote ? "hosts" : "local",
     record: record === undefined ? "none" : record.backend === undefined ? "without-backend" : "complete",
     pulumi: (args) => pulumiCommandLine(name, args, program),
@@ -52,7 +60,7 @@ export async function requireRemovable(name: string, found: Found, asked?: Remov
 
 async function stackFacts(
   found: Found,
-  { identity, request = "remove" }: RemovalRequest,
+  { identity, forget, request = "remove" }: RemovalRequest,
 ): Promise<StackFacts> {
   const { state, stored, copy, program } = found;
   const { identities } = stored.proof;
@@ -64,6 +72,6 @@ async function stackFacts(
     guards: guardsIn(state.resources),
     isOfProgram: program !== undefined,
     isDamaged: copy !== undefined,
-    restoreRefusal: request === "remove" ? await restoreRefusal(found) : undefined,
+    restoreRefusal: request === "remove" ? await restoreRefusal(found, forget) : undefined,
   };
 }

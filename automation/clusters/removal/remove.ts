@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import type { StackOfCluster } from "../inventory/find-stack";
 import { PreconditionError } from "../../../engine/precondition";
 import { withSharedLogins } from "../../../engine/ssh/link";
@@ -6,6 +7,7 @@ import { changeRecord } from "../inventory/cluster-record";
 import { holdCluster, removeStaleHolds } from "../inventory/holds/hold";
 import { namesNoEngine, requireRemovableHere, selectedEngine } from "../inventory/own-engine";
 import { changeWarm } from "../inventory/warm-record";
+import { removeStackFolder, stackFolder } from "../pulumi/stack-folder";
 import { isPulumiFailure } from "../pulumi/failure";
 import { forgetCluster, takeDown, type DownOptions, type OnProgress } from "./down";
 
@@ -51,7 +53,12 @@ async function removeHeld(
   }
   // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
   unlessDiskFull(() => changeWarm(name, { state: "resetting" }));
-  const left = await withSharedLogins(() => takeDown(name, onProgress, options));
-  removeStaleHolds(name);
-  return left;
+  const isKnownHere = existsSync(stackFolder(name));
+  try {
+    return await withSharedLogins(() => takeDown(name, onProgress, options));
+  } finally {
+    // A removal that fails on a colleague's machine must not leave what looks like the remains of a cluster.
+    if (!isKnownHere) removeStackFolder(name);
+    removeStaleHolds(name);
+  }
 }

@@ -7,6 +7,7 @@ import { logIn } from "../hosts/log-in";
 import { readRecord } from "../inventory/cluster-record";
 import { recordedHosts } from "../inventory/host-record";
 import { lookFor } from "../inventory/sighting";
+import { removeStack } from "../pulumi/stack-state";
 import { detachOthers } from "./attached";
 import { type DownOptions, forgetHere, type OnProgress } from "./down";
 import { requireRemovable } from "./facts";
@@ -38,12 +39,21 @@ export async function removeWithoutState(
     await undoSetups(name, others, shared, left, onProgress);
     return { existed: true, left, note: `only the other stack's ${name} was removed; your own stays` };
   }
-  if (own !== undefined && stack.kind === "read")
-    await requireRemovable(name, stack, { request: "without-state" });
+  // A first update has a lock long before its state shows what is its own.
+  if (stack.kind === "read")
+    await requireRemovable(name, { ...stack, state: own && stack.state }, { request: "without-state" });
   if (here) await detachOthers(name, removeAttached, onProgress);
   const left = await removeEverywhere(name, undefined, hosts, here);
   const owners = [own, ...others, readRecord(name)?.ownership].filter((one) => one !== undefined);
   await undoSetups(name, owners, hosts, left, onProgress);
+  // A damaged state without a usable copy would keep the name from being used again.
+  if (
+    left.length === 0 &&
+    stack.kind === "read" &&
+    stack.copy !== undefined &&
+    stack.stored.applied === undefined
+  )
+    await removeStack({ name, state: {} }, true);
   if (left.length === 0) forgetHere(name);
   return { existed: own !== undefined || others.length > 0, left };
 }

@@ -1,6 +1,6 @@
 // These tests use real Pulumi and the stack of a released commit. A fake docker client stands in for its engine.
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { type Ended, start } from "../../helpers/harness";
@@ -13,6 +13,8 @@ const stored = (file: string): object =>
 
 class Machine extends FakeDocker {
   readonly team = `file://${this.folder}/team`;
+
+  variables: Record<string, string> = {};
 
   constructor() {
     super('case "$*" in *inspect*) echo [] ;; esac');
@@ -48,6 +50,7 @@ class Machine extends FakeDocker {
       XDG_CACHE_HOME: process.env.XDG_CACHE_HOME ?? path.join(os.homedir(), ".cache"),
       PATH: `${this.folder}:${process.env.PATH ?? ""}`,
       DOCKER_HOST: "unix:///nowhere",
+      ...this.variables,
     };
     return start([`bin/${program}`, ...args], { cwd: this.folder, env }).ended;
   }
@@ -68,17 +71,29 @@ describe("the backend of a named stack", function () {
     using machine = new Machine();
     machine.addStack("team");
     await machine.assertSays(["status"], 3, /there is no cluster/);
-    machine.write(".pulumi/credentials.json", { current: "file://~/team" });
+    machine.write(".pulumi/credentials.json", { current: machine.team });
     await machine.assertSays(["status"], 4, found);
   });
 
   it("is the project's backend.url rather than the login, and must be readable", async () => {
     using machine = new Machine();
-    machine.write(".pulumi/credentials.json", { current: "file://~" });
+    machine.write(".pulumi/credentials.json", { current: `file://${machine.folder}` });
     machine.write("Pulumi.yaml", project);
-    await machine.assertSays(["down"], 3, /cannot read the stack .* its folder does not exist/);
+    await machine.assertSays(["down"], 3, /cannot read the stacks .*team: no such file/);
     machine.addStack("team");
     await machine.assertSays(["status"], 4, found);
+  });
+
+  it("is unknown if Pulumi has a token, or credentials that we cannot read, but cannot reach it", async () => {
+    using machine = new Machine();
+    machine.write(".pulumi/credentials.json", { accessTokens: {} });
+    await machine.assertSays(["down"], 0, /there is no cluster/);
+    const env = { PULUMI_ACCESS_TOKEN: "made-up", PULUMI_API: "http://127.0.0.1:1" };
+    machine.variables = env;
+    await machine.assertSays(["down"], 3, /cannot read the stacks of your Pulumi backend/);
+    machine.variables = { PULUMI_API: env.PULUMI_API };
+    machine.write(".pulumi/credentials.json", { encrypted: "AAAA" });
+    await machine.assertSays(["down"], 3, /cannot read the stacks of your Pulumi backend/);
   });
 
   it("is ours if only that has the stack, even while the login does not work", async () => {
@@ -134,6 +149,8 @@ describe("the backend of a named stack", function () {
       ownership: { run: "0a1b2c3d", expires: "2020-01-01" },
     });
     await machine.assertSays(["down"], 3, /may still run, but its stack is not in the local backend/);
+    await machine.assertSays(["gc"], 1, /its stack was not found/);
+    rmSync(path.join(machine.folder, `mesos-matrix/stacks/${name}/Pulumi.${name}.yaml`));
     await machine.assertSays(["gc"], 1, /its stack was not found/);
     await machine.assertSays(["down", "--without-state"], 0, /only its stack can delete the machines/);
   });

@@ -340,12 +340,18 @@ describe("garbage collection of clusters, with what their stacks and engines say
       target: fc.constantFrom("local", "ssh", "gcp"),
       owner: fc.constantFrom(undefined, "1.1@x"),
       expires: fc.constantFrom(undefined, past, future),
+      containers: fc.constantFrom(0, 3),
       kept: fc.boolean(),
       extended: fc.boolean(),
       worker: fc.constantFrom(undefined, undefined, remoteHolder),
     })
     .map(known);
-  const flags = { isOfProgram: fc.boolean(), isStateLost: fc.boolean(), hasSilentHost: fc.boolean() };
+  const flags = {
+    isOfProgram: fc.boolean(),
+    isStateLost: fc.boolean(),
+    hasSilentHost: fc.boolean(),
+    hasResources: fc.boolean(),
+  };
   const found = fc.option(fc.record({ ...flags, seen: fc.option(cluster, { nil: undefined }) }), {
     nil: undefined,
   });
@@ -366,6 +372,8 @@ describe("garbage collection of clusters, with what their stacks and engines say
         assert.equal(listed.worker, undefined);
         assert.ok(expires === past || (owner !== undefined && life === "dead" && !kept && !extended));
         assert.ok(owner === undefined || life !== "lives" || kept);
+        if (own?.hasResources === false && judgeGarbage(listed, now, () => life).remove)
+          assert.ok(!own.isOfProgram && (listed.owner !== undefined || own.seen?.containers !== 0));
         if (listed.target === "gcp") assert.ok(own?.isOfProgram !== true && own?.isStateLost !== true);
         if (all.isShared && owner === undefined && own?.hasSilentHost === true) assert.ok(own.seen);
       },
