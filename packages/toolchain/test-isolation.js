@@ -4,7 +4,8 @@
 const fs = require("node:fs");
 const path = require("node:path");
 
-const usersSettings = /^(XDG_|PULUMI_|DOCKER_|MESOS_MATRIX_)/;
+// Under `npx mocha`, npm_command would make our messages suggest `npx mesos-matrix`.
+const usersSettings = /^(XDG_|PULUMI_|DOCKER_|MESOS_MATRIX_|npm_command$)/;
 
 /**
  * Returns the changes to the environment that hide the user's cache, config, state, Pulumi and Docker.
