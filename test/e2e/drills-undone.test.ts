@@ -15,7 +15,7 @@ describe("a fault in a running cluster", function () {
   before(() => bringUp(name, patientCluster(1)));
   after(() => cli(["down", name]));
 
-  it("is undone after Ctrl-C (agent-lost)", () => assertUndone(name, "agent-lost", "SIGINT"));
+  it("is undone after Ctrl-C (agent-lost) @soak", () => assertUndone(name, "agent-lost", "SIGINT"));
   it("is undone after Ctrl-C (leader-dies) @soak", () => assertUndone(name, "leader-dies", "SIGINT"));
   it("is undone after kill -9 (agent-restarts) @soak", () => assertUndone(name, "agent-restarts", "SIGKILL"));
   it("is undone after kill -9 (leader-freezes)", () => assertUndone(name, "leader-freezes", "SIGKILL"));

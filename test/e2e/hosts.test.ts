@@ -142,7 +142,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     await assert.rejects(fetch(`${page[1] ?? ""}/health`));
   });
 
-  it("leads from the start page of connect to a standby, and on to the leader's advertised address", async () => {
+  it("leads from the start page of connect to a standby, and on to the leader's advertised address @soak", async () => {
     const connected = start(["bin/mesos-matrix", "connect", name], { seconds: 300 });
     let printed = "";
     connected.child.stdout?.on("data", (chunk: string) => (printed += chunk));

@@ -165,7 +165,7 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
       for (const who of [ann, bob]) await succeeds(who.cli(["down", name]));
     });
 
-    it("lets one of two programs that start at once win, and keeps its cluster from the other's destroy", async () => {
+    it("lets one of two programs that start at once win, and keeps its cluster from the other's destroy @soak", async () => {
       for (const who of [ann, bob]) await succeeds(who.pulumi(["stack", "select", "--create"]));
       const [first, second] = await Promise.all([ann.pulumi(["up", ...now]), bob.pulumi(["up", ...now])]);
       assert.equal([first, second].filter(({ code }) => code === 0).length, 1, first.stdout + second.stdout);

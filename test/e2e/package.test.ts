@@ -149,34 +149,37 @@ describe("the npm package installed in an empty project", function () {
     }
   }
 
-  needsClusters(2).it("runs the TypeScript example that puts two real clusters in one stack", async () => {
-    const folder = path.join(project, "two-clusters");
-    cpSync(example("library"), folder, { recursive: true });
-    let clusters: string[] = [];
-    await deploy(folder, uniqueName("two"), async (outputs) => {
-      const { names, masters, zookeeper, leaderContainer } = outputs as Record<
-        "zookeeper" | "leaderContainer",
-        string
-      > & {
-        names: string[];
-        masters: Record<"oldest" | "newest", string>;
-      };
-      clusters = names;
-      const seen = [masters.oldest, masters.newest].map(async (url) => {
-        const state = (await (await fetch(`${url}/state`)).json()) as Record<string, unknown>;
-        return [state.cluster, state.version, state.activated_slaves];
+  needsClusters(2).it(
+    "runs the TypeScript example that puts two real clusters in one stack @long",
+    async () => {
+      const folder = path.join(project, "two-clusters");
+      cpSync(example("library"), folder, { recursive: true });
+      let clusters: string[] = [];
+      await deploy(folder, uniqueName("two"), async (outputs) => {
+        const { names, masters, zookeeper, leaderContainer } = outputs as Record<
+          "zookeeper" | "leaderContainer",
+          string
+        > & {
+          names: string[];
+          masters: Record<"oldest" | "newest", string>;
+        };
+        clusters = names;
+        const seen = [masters.oldest, masters.newest].map(async (url) => {
+          const state = (await (await fetch(`${url}/state`)).json()) as Record<string, unknown>;
+          return [state.cluster, state.version, state.activated_slaves];
+        });
+        assert.deepEqual(await Promise.all(seen), [
+          [names[0], "1.4.3", 1],
+          [names[1], "1.11.0", 2],
+        ]);
+        assert.match(zookeeper, /^zk:\/\/[\d.]+:2181\/mesos$/);
+        assert.equal(leaderContainer, `${names[1]}-master-1`);
       });
-      assert.deepEqual(await Promise.all(seen), [
-        [names[0], "1.4.3", 1],
-        [names[1], "1.11.0", 2],
-      ]);
-      assert.match(zookeeper, /^zk:\/\/[\d.]+:2181\/mesos$/);
-      assert.equal(leaderContainer, `${names[1]}-master-1`);
-    });
-    for (const name of clusters) assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
-  });
+      for (const name of clusters) assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
+    },
+  );
 
-  it("runs the example Pulumi program from release 0.2.0 (24683eb) @long", async () => {
+  it("runs the example Pulumi program from release 0.2.0 (24683eb) @soak", async () => {
     const folder = path.join(project, "released");
     cpSync(userProgram("released.js"), path.join(folder, "index.js"));
     writeFileSync(path.join(folder, "Pulumi.yaml"), "name: foreign\nruntime: nodejs\nmain: index.js\n");

@@ -53,7 +53,7 @@ describe("mesos-matrix preview", function () {
     assert.match(stdout, /against what is deployed: no change$/m);
   });
 
-  it("shows no changes when another user runs it with the same backend and Docker engine", async () => {
+  it("shows no changes when another user runs it with the same backend and Docker engine @soak", async () => {
     using colleague = new Scratch();
     const env = { XDG_STATE_HOME: colleague.path, PULUMI_BACKEND_URL: process.env.PULUMI_BACKEND_URL ?? "" };
     const { code, stdout, stderr } = await cli(["preview", write(agents("a")), "--detailed-exitcode"], {

@@ -138,7 +138,7 @@ needsLab.describe("a cluster whose stack is in a team's backend", function () {
     await assertAnswers("changed by a colleague");
   });
 
-  it("is never called absent or unchanged while its backend is away", async () => {
+  it("is never called absent or unchanged while its backend is away @soak", async () => {
     const before = await objects();
     const { TEAM_BACKEND_STOP = "mv team away", TEAM_BACKEND_START = "mv away team" } = process.env;
     run("sh", "-c", `cd "$0" && ${TEAM_BACKEND_STOP}`, scratch.path);

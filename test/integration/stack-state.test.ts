@@ -75,7 +75,7 @@ async function s3(scratch: Scratch): Promise<Backend> {
 
 const backends: Record<string, (scratch: Scratch) => Backend | Promise<Backend>> = {
   "a folder": (scratch) => folder(scratch, false),
-  "a compressed folder": (scratch) => folder(scratch, true),
+  "a compressed folder @long": (scratch) => folder(scratch, true),
   "S3 @long": s3,
 };
 

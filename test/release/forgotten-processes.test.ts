@@ -10,7 +10,7 @@ needsLab.describe("a process that a crashed engine has lost track of", function 
   this.timeout(600_000);
 
   for (const command of ["up", "down"]) {
-    it(`is killed when "${command}" removes its container after a failed update`, async () => {
+    it(`is killed when "${command}" removes its container after a failed update${command === "up" ? " @soak" : ""}`, async () => {
       using scratch = new Scratch();
       await using lab = await Lab.start([{ images: await clusterImages() }]);
       const [host, name] = [lab.host(1), uniqueName("forgot")];
@@ -43,7 +43,7 @@ needsLab.describe("a process that a crashed engine has lost track of", function 
     });
   }
 
-  it("is killed when a Pulumi program replaces its container", async () => {
+  it("is killed when a Pulumi program replaces its container @soak", async () => {
     await using lab = await Lab.start([{ images: await clusterImages() }]);
     const [host, name] = [lab.host(1), uniqueName("forgot")];
     const hosts = [{ address: host.address, hostKey: host.hostKey }];

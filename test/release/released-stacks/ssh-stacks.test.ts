@@ -15,7 +15,7 @@ import { checkOut, withOwnState } from "./released-tree";
 const releases = ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20", "459712c7", "ce47dd5c"];
 
 for (const release of releases) {
-  const tag = [releases[0], releases.at(-1)].includes(release) ? "" : " @soak";
+  const tag = release === releases.at(-1) ? "" : " @soak";
   needsLab.describe(`a stack on an ssh host that ${release} created${tag}`, function () {
     this.timeout(1_200_000);
     const name = uniqueName("ssh-old");

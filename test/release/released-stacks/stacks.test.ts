@@ -85,7 +85,7 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
     assert.deepEqual(await growWithCli(settings, { containerizers: "docker,mesos" }), []);
   });
 
-  needsLab.it("does not replace the existing resources on an SSH host", async () => {
+  needsLab.it("does not replace the existing resources on an SSH host @soak", async () => {
     using _state = withOwnState(scratch);
     await using lab = await Lab.start([{ images: await clusterImages() }]);
     const { address, hostKey } = lab.host(1);
