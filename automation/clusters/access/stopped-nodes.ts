@@ -4,6 +4,7 @@ import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../../../plan/ty
 import type { NodeObservation } from "../../../readiness/observation";
 import { observeContainers } from "../../../readiness/observe";
 import { hasFinished } from "../../../readiness/judge-user";
+import { readRecord } from "../inventory/cluster-record";
 import { programPlace } from "../inventory/program-record";
 
 /** A node that is down and will not restart automatically. */
@@ -47,7 +48,7 @@ export function downLines(cluster: string, down: readonly DownNode[]): string[] 
     ...(missing.length > 0
       ? [
           `the ${missing.length === 1 ? "container" : "containers"} of ${missing.join(", ")} ${missing.length === 1 ? "was" : "were"} removed`,
-          programPlace(cluster) === undefined
+          programPlace(cluster) === undefined || readRecord(cluster) !== undefined
             ? `run mesos-matrix up again with the file or options of ${cluster}`
             : "run pulumi up --refresh in its project",
         ]

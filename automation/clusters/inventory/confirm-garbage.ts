@@ -32,7 +32,7 @@ export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | 
     found: found && {
       isOfProgram: found.isOfProgram,
       isStateLost: found.isStateLost,
-      hasResources: hasCluster(stackOf(found)),
+      hasResources: hasCluster(found),
       hasSilentHost: hasSilentHost(found),
       seen: found.own && { ...knownOf(found), containers: found.own.containers },
     },

@@ -180,7 +180,7 @@ function recordFor(name: string, { identities }: Proof): ClusterRecord | undefin
 }
 
 /** Whether a stack has anything besides what `pulumi destroy` or a refused update leaves. */
-export function hasCluster({ state, copy }: StackOfCluster): boolean {
+export function hasCluster({ state, copy }: Pick<StackOfCluster, "state" | "copy">): boolean {
   // A stack for `hostsFrom` may consist of nothing but its output.
   const counts = ({ type, outputs }: StateResource): boolean =>
     !/^(?:pulumi|mesos):/.test(type) || (outputs?.plan ?? outputs?.hosts) !== undefined;

@@ -67,7 +67,7 @@ export function judgeGarbage(
   };
 }
 
-/** What a cluster's stack and engines say. */
+/** The facts from a cluster's stack and engines. */
 export interface ConfirmedFacts {
   /** Whether the stack of that name has this cluster. */
   readonly isOfStack: boolean;

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { PreconditionError } from "../../../engine/precondition";
 import { withoutPassword } from "./backend-url";
 
 /** The details of a failed Pulumi CLI run, as the SDK stores them in a CommandError's `commandResult`. */
@@ -34,9 +35,12 @@ export function shortened<Failure>(error: Failure, args: readonly string[]): Fai
   return error;
 }
 
-/** Whether Pulumi failed because it cannot decrypt the stack's secrets. */
-export function isWrongPassphrase(message: string): boolean {
-  return message.includes("incorrect passphrase");
+/** Whether Pulumi did not begin: it is missing, the stack is locked, or the passphrase is wrong. */
+export function isRefusal(error: unknown): boolean {
+  return (
+    error instanceof PreconditionError ||
+    (error instanceof Error && error.message.includes("incorrect passphrase"))
+  );
 }
 
 export function isPulumiFailure(error: unknown): error is Error {

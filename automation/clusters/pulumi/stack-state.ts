@@ -144,8 +144,9 @@ export async function restoreState(stack: KnownStack): Promise<void> {
  * @returns whether the stack is gone too
  */
 export async function destroyStack(stack: KnownStack, isLocal = false): Promise<boolean> {
-  // `--remove` saves a call, but leaves the backups, which we can delete only in a folder.
-  const files = isLocal ? StateFiles.of(backendOf(stack.name), stack.name) : undefined;
+  // `--remove` saves a call, but leaves the backups, which we can delete only in a folder. Ours needs no call anyway.
+  const url = backendOf(stack.name);
+  const files = isLocal && !isPrivate(url) ? StateFiles.of(url, stack.name) : undefined;
   // An unreachable host must not prevent the cleanup of the others.
   const how = isLocal ? ["--parallel", "64"] : ["--continue-on-error"];
   await change(stack, [

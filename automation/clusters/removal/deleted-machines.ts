@@ -1,9 +1,8 @@
 import { failureMessage } from "../../../engine/failure";
-import { PreconditionError } from "../../../engine/precondition";
 import { COMMAND, typeAndName } from "../../../plan/logical-names";
 import { gcpLeftoversMessage, machineUrns } from "../hosts/gcp/leftovers";
 import { forgetHosts, recordedHosts } from "../inventory/host-record";
-import { isWrongPassphrase } from "../pulumi/failure";
+import { isRefusal } from "../pulumi/failure";
 import { destroyStack, exportState, type KnownStack, refreshStack } from "../pulumi/stack-state";
 import { dropHosts } from "./removal";
 
@@ -45,9 +44,8 @@ export async function deleteMachines(
       await pulumi.destroyStack(stack);
       return [];
     } catch (error) {
-      const failure = failureMessage(error);
-      if (error instanceof PreconditionError || isWrongPassphrase(failure)) throw error;
-      if (tries === 1) return [await gcpLeftoversMessage(stack.name, failure)];
+      if (isRefusal(error)) throw error;
+      if (tries === 1) return [await gcpLeftoversMessage(stack.name, failureMessage(error))];
       onProgress("the removal failed; trying once more");
     }
   }

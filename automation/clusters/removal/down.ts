@@ -19,7 +19,7 @@ import { forgetProgramPlan } from "../inventory/program-record";
 import { lookFor, type Namesake, type Sighting, withoutStateCommand } from "../inventory/sighting";
 import { forgetWarm } from "../inventory/warm-record";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
-import { isWrongPassphrase } from "../pulumi/failure";
+import { isRefusal } from "../pulumi/failure";
 import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { removeStackFolder, stackNames } from "../pulumi/stack-folder";
 import { claimStack, destroyStack, type KnownStack, removeStack, restoreState } from "../pulumi/stack-state";
@@ -105,14 +105,13 @@ export async function takeDown(
   if ("refusal" in plan) throw new PreconditionError(plan.refusal);
 
   if (facts.stack.kind !== "another") options.onNamesakes?.(seen.others);
-  const [stack, hosts, { place, lock }] = [{ name, state }, { own, gone, shared }, facts];
+  const hosts = { own, gone, shared };
   const removal = {
     ...options,
+    ...facts,
     ...plan,
-    stack,
+    stack: { name, state },
     found,
-    place,
-    lock,
     proof,
     seen,
     hosts,
@@ -133,7 +132,7 @@ const steps: Readonly<Record<RemovalStep, Step>> = {
   destroy,
   "try-destroy": (removal) =>
     destroy(removal).catch(async (error: unknown) => {
-      if (error instanceof PreconditionError || isWrongPassphrase(failureMessage(error))) throw error;
+      if (isRefusal(error)) throw error;
       // The destroy may have failed before it got to the lock.
       if (removal.lock === "unseen") await claimStack(removal.stack);
       removal.onProgress("the stack's state is not clean; removing by label");
@@ -192,8 +191,7 @@ async function destroy(removal: Removal): Promise<readonly string[] | undefined>
     removal.destroyed = (await destroyStack(stack, place === "local")) ? "stack" : "resources";
     return undefined;
   } catch (error) {
-    const isOfHosts = !(error instanceof PreconditionError) && !isWrongPassphrase(failureMessage(error));
-    if (!isOfHosts || removal.steps.includes("try-destroy")) throw error;
+    if (isRefusal(error) || removal.steps.includes("try-destroy")) throw error;
     if (seen.unreachable.length > 0) return seen.unreachable.map(unreachableText);
     const next = `fix that and run this again, or remove it by label: ${withoutStateCommand(stack.name, false)}`;
     throw new PreconditionError(`${failureMessage(error)}\n${next}`, { cause: error });

@@ -1,6 +1,6 @@
 import { removalRefusal, type StackFacts, type StoredFacts } from "../../../plan/guards/removal";
 import { restoreRefusal } from "../inventory/damaged-state";
-import { hasMachines, type StackOfCluster } from "../inventory/find-stack";
+import { hasCluster, hasMachines, type StackOfCluster } from "../inventory/find-stack";
 import { recordedHosts } from "../inventory/host-record";
 import { readWarm } from "../inventory/warm-record";
 import { pulumiCommandLine } from "../pulumi/stack-folder";
@@ -64,8 +64,8 @@ async function stackFacts(
 ): Promise<StackFacts> {
   const { state, stored, copy, program } = found;
   const { identities } = stored.proof;
-  if (identity !== undefined && identities.length > 0 && !identities.includes(identity))
-    return { kind: "another" };
+  const isInUse = identities.length > 0 || hasCluster(found);
+  if (identity !== undefined && isInUse && !identities.includes(identity)) return { kind: "another" };
   if (state === undefined) return { kind: "absent" };
   return {
     kind: "found",
