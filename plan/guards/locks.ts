@@ -18,7 +18,7 @@ export interface LockHolder {
   readonly time: number;
 }
 
-/** A Pulumi process that was started from this state folder, and not seen to exit by itself. */
+/** A Pulumi process that we started from this state folder, and that is still running or was killed. */
 export interface StartedPulumi {
   readonly hostname: string;
   readonly pid: number;

@@ -16,7 +16,7 @@ export interface StateCopy {
 
 export interface RestoreFacts {
   readonly copy: StateCopy;
-  /** What the cluster's engines have. */
+  /** The objects on the cluster's engines. */
   readonly seen: readonly SeenObject[];
   /** The places that may have more: hosts that do not answer or are unknown, and a cloud. */
   readonly unseen: readonly string[];

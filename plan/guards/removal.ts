@@ -6,7 +6,7 @@ export interface Guard {
   readonly option: "protect" | "retainOnDelete";
 }
 
-/** What is known of the stack that has a cluster's name. */
+/** The result of looking up the stack with a cluster's name. */
 export type StackFacts =
   | { readonly kind: "unknown"; readonly why: string }
   | { readonly kind: "absent" }

@@ -8,7 +8,7 @@ export const reserverLabel = "mesos-matrix.reserved-by";
 export const untilLabel = "mesos-matrix.reserved-until";
 
 export interface NameFacts<Seen> {
-  /** What one engine has under the name. */
+  /** The objects with this cluster name on one engine. */
   readonly seen: readonly Seen[];
   readonly proof: Proof;
   /** Whether an ISO time has passed. */

@@ -14,7 +14,7 @@ export function recordProgramPlan(plan: ClusterPlan): void {
   replaceFile(fileOf(plan.cluster), JSON.stringify(plan));
 }
 
-/** Where a cluster's stack was last seen. */
+/** The last known location of a cluster's stack. */
 export interface ProgramPlace {
   /** The project's folder, or one inside it. */
   readonly folder: string;

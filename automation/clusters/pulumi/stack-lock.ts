@@ -62,7 +62,7 @@ export async function withStackLock<T>(
   }
 }
 
-/** Keeps a note of Pulumi's process until it exits by itself. The SDK does not reveal that process, but Node does. */
+/** Records Pulumi's process until it exits normally. The SDK hides its pid, so this uses Node's diagnostics channel. */
 async function noted<T>(name: string, run: () => Promise<T>): Promise<T> {
   const children: ChildProcess[] = [];
   const onChild = (message: unknown): void =>

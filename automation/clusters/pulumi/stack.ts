@@ -34,7 +34,7 @@ interface Runner {
   run: (args: readonly string[], cwd: string, env: object, ...rest: unknown[]) => Promise<unknown>;
 }
 
-/** What the caller has read of a stack. `state` is undefined if there is none. */
+/** A stack that the caller has already read. `state` is undefined if the stack does not exist. */
 interface Read {
   readonly state: StackState | undefined;
 }

@@ -54,7 +54,7 @@ interface Removal extends DownOptions, Pick<StoredFacts, "place" | "lock"> {
   /** The local containers that Pulumi does not know, and that would keep it from deleting the network or a volume. */
   readonly unrecorded: readonly ClusterObject[];
   readonly onProgress: OnProgress;
-  /** What Pulumi has removed so far. */
+  /** Set once a destroy has succeeded: `stack` if it also removed the stack. */
   destroyed?: "resources" | "stack";
 }
 
