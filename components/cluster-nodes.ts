@@ -1,8 +1,9 @@
 import type * as docker from "@pulumi/docker";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { zookeeperUrl } from "../plan/cluster";
 import { COMMAND } from "../plan/logical-names";
-import type { ClusterPlan, ContainerPlan, Role } from "../plan/types";
+import { type AppSecrets, needsPassword, secretNamesOf } from "../plan/containers/app-secrets";
+import type { AppPlan, ClusterPlan, ContainerPlan, Role } from "../plan/types";
 import { ChildNames } from "./child-names";
 import { clientAccess, type ClientAccess } from "./client-access";
 import { ClusterInfrastructure, type ClusterInfrastructureArgs } from "./infrastructure";
@@ -105,19 +106,28 @@ export function declareNodes(
     },
     child("readiness"),
   );
+  const access = clientAccess(plan, infrastructure);
   const marathon = marathons[0]?.node.container;
   if (marathon !== undefined) {
     const images = deliverTaskImage(plan, infrastructure);
     for (const app of plan.apps)
       new MarathonApp(
         names.name(app.key),
-        { plan: app, readiness: plan.readiness, hosts, marathon, ready, images },
+        {
+          plan: app,
+          readiness: plan.readiness,
+          hosts,
+          marathon,
+          ready,
+          images,
+          secrets: secretsOf(app, infrastructure, access),
+        },
         child(app.key),
       );
   }
 
   const outputs = {
-    ...clientAccess(plan, infrastructure),
+    ...access,
     masterUrls: urls(masters),
     agentUrls: urls(agents),
     marathonUrls: urls(marathons),
@@ -144,6 +154,18 @@ function deliverTaskImage(plan: ClusterPlan, infrastructure: ClusterInfrastructu
   return withRole(plan, "agent").flatMap(
     ({ host }) => infrastructure.host(host).image(image.id, image.reference) ?? [],
   );
+}
+
+function secretsOf(
+  app: AppPlan,
+  infrastructure: ClusterInfrastructure,
+  { login }: ClientAccess,
+): pulumi.Output<AppSecrets> | undefined {
+  if (app.secretEnv === undefined) return undefined;
+  return pulumi.output({
+    secrets: Object.fromEntries(secretNamesOf(app).map((name) => [name, infrastructure.secret(name)])),
+    password: (needsPassword(app) ? login?.secret : undefined) ?? "",
+  });
 }
 
 function withRole(plan: ClusterPlan, role: Role): ContainerPlan[] {

@@ -2,7 +2,8 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../engine/helper-command";
 import type { AppPlan, ReadinessPlan } from "../plan/types";
-import { appInput } from "./apps/input";
+import type { AppSecrets } from "../plan/containers/app-secrets";
+import { appInput, secretsVariable } from "./apps/input";
 import { aliasesFromParent } from "./child-names";
 import { withLogins } from "./hosts/logins";
 import type { ReadinessArgs } from "./readiness";
@@ -18,6 +19,8 @@ export interface MarathonAppArgs {
   readonly ready: pulumi.Resource;
   /** The uploads of images that the app's tasks may need. */
   readonly images?: readonly pulumi.Resource[];
+  /** The values for the placeholders in the plan, if it has any. A new value redeploys the app. */
+  readonly secrets?: pulumi.Input<AppSecrets> | undefined;
 }
 
 /** Manages a Marathon app or group. Deployments wait until the app is healthy, and updates are applied in place. */
@@ -33,6 +36,9 @@ export class MarathonApp extends pulumi.ComponentResource {
         delete: "delete",
         // Pass the whole definition, so that a preview shows what changes.
         stdin: pulumi.output(withLogins(appInput(args.plan, args.readiness), args.hosts)).apply(prettyJson),
+        ...(args.secrets && {
+          environment: { [secretsVariable]: pulumi.secret(pulumi.jsonStringify(args.secrets)) },
+        }),
         // Changing the id or the kind (app or group) replaces the resource.
         triggers: [args.plan.id, args.plan.kind],
       },
@@ -42,6 +48,7 @@ export class MarathonApp extends pulumi.ComponentResource {
         dependsOn: [args.ready, ...(args.images ?? [])],
         deletedWith: args.marathon,
         deleteBeforeReplace: true,
+        ...(args.secrets && { additionalSecretOutputs: ["environment"] }),
       },
     );
     this.registerOutputs({});

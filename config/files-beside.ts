@@ -1,5 +1,15 @@
 import { isAbsolute, join } from "node:path";
-import type { AppSpec, ClusterSpec, ContainerSpec, EnvValue, FlagValue, MountSpec, TestSpec } from "./spec";
+import { isAppSecret, mapVariables } from "./services/app-env";
+import type {
+  AppSpec,
+  ClusterSpec,
+  ContainerSpec,
+  EnvValue,
+  FlagValue,
+  JsonObject,
+  MountSpec,
+  TestSpec,
+} from "./spec";
 
 /**
  * Resolves a path that appears in a config file. It is taken relative to the config file's folder if it exists there,
@@ -53,7 +63,11 @@ export function withLocatedFiles(spec: ClusterSpec, locate: Locate): ClusterSpec
       return { ...node(group), resources: file === undefined ? resources : `file://${locate(file)}` };
     }),
     ...(spec.containers === undefined ? {} : { containers: spec.containers.map(container).map(ofCompose) }),
-    apps: spec.apps.map((app): AppSpec => ("definition" in app ? app : { file: locate(app.file) })),
+    apps: spec.apps.map((app): AppSpec =>
+      "definition" in app
+        ? { definition: locatedSecrets(app.definition, locate) }
+        : { file: locate(app.file) },
+    ),
     zookeeper: zookeeper.image === undefined ? zookeeper : { ...zookeeper, image: image(zookeeper.image) },
     marathon:
       marathon === undefined
@@ -86,6 +100,11 @@ export function locatedValues<T extends FlagValue | EnvValue>(
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => [name, locatedValue(value, locate)]),
   );
+}
+
+/** Resolves the paths of the secrets in an app or a group. */
+export function locatedSecrets(definition: JsonObject, locate: Locate): JsonObject {
+  return mapVariables(definition, ({ value }) => (isAppSecret(value) ? locatedValue(value, locate) : value));
 }
 
 /** Resolves the paths of a build that `test.upgrade` changes to. Returns the keys of the test that change. */

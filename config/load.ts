@@ -228,7 +228,7 @@ export function loadSettings(settings: Settings): ClusterSpec {
 /** Resolves the paths in a cluster, and inlines its app and resource files. */
 export function withFiles(spec: ClusterSpec, { locate, read, inspect }: Files, shown: string): ClusterSpec {
   const located = withLocatedFiles(spec, locate);
-  return withMountedPaths(withResourceFiles(withAppFiles(located, read), read), shown, inspect);
+  return withMountedPaths(withResourceFiles(withAppFiles(located, read, locate), read), shown, inspect);
 }
 
 /** Inspects a local path. Returns undefined if it is missing or inaccessible. */

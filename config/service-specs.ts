@@ -1,4 +1,5 @@
 import { absoluteId, duplicateIdFindings } from "./services/apps";
+import { mapVariables } from "./services/app-env";
 import { appSpecs } from "./services/exported-apps";
 import type { ClusterInput } from "./cluster-schema";
 import { parseDuration } from "./fields/duration";
@@ -24,9 +25,14 @@ export function buildServices(
     marathon: marathonOf(input.marathon, secretAt),
     mesosDns: mesosDnsOf(input.mesosDns),
     loadBalancer: loadBalancerOf(input.loadBalancer),
-    apps: (input.apps ?? []).flatMap((app): AppSpec[] =>
-      app.file === undefined ? appSpecs(app) : [{ file: app.file }],
-    ),
+    apps: (input.apps ?? []).flatMap((app, i): AppSpec[] => {
+      if (app.file !== undefined) return [{ file: app.file }];
+      const decrypted = mapVariables(app, ({ value, path }) => {
+        const known = secretAt(["apps", i, ...path]);
+        return known === undefined ? value : { secret: { value: known } };
+      });
+      return appSpecs(decrypted);
+    }),
     appsTimeout: parseDuration(input.appsTimeout ?? "") ?? APPS_TIMEOUT,
   };
 }

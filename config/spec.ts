@@ -352,6 +352,8 @@ export interface SshTarget {
    * Whether to block access to the cluster's ports from outside the cluster. If false, the user manages the firewall.
    */
   readonly firewall: boolean;
+  /** Set if the firewall also closes the apps' service ports. */
+  readonly strictFirewall?: true;
 }
 
 export interface ClusterSpec {
@@ -528,6 +530,8 @@ export interface GcpTargetSpec {
   readonly sshFrom: readonly string[] | undefined;
   /** Whether to run a firewall on each machine, in addition to the network firewall, to protect the cluster's ports. */
   readonly firewall: boolean;
+  /** Set if the firewall also closes the apps' service ports. */
+  readonly strictFirewall?: true;
   /** The machines' lifetime in seconds. Google deletes them after this time, even if mesos-matrix has crashed. */
   readonly ttl: number;
 }

@@ -36,3 +36,12 @@ export function withoutLogNoise(lines: readonly string[]): string[] {
     return !isAdvice && !stackFrame.test(line) && !javaFrame.test(line);
   });
 }
+
+/** Matches the lines that an executor (from mesos-matrix or from Mesos) adds to a task's output. */
+const executorLine =
+  /^\[mesos-[\w-]+\] |^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) |^Command (?:exited|terminated) with /;
+
+/** Whether a line of a sandbox's output came from the task itself rather than from its executor. */
+export function isTaskLine(line: string): boolean {
+  return !executorLine.test(line) && !glogPrefix.test(line);
+}

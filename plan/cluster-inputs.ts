@@ -69,6 +69,13 @@ function shownFlags(flags: Flags): Record<string, string> {
 
 function targetOf(target: TargetSpec): object {
   if (target.kind !== "ssh") return target;
-  const { kind, hosts, hostsFrom, prepare, firewall } = target;
-  return { kind, hosts: hosts.map(({ name, roles }) => ({ name, roles })), hostsFrom, prepare, firewall };
+  const { kind, hosts, hostsFrom, prepare, firewall, strictFirewall } = target;
+  return {
+    kind,
+    hosts: hosts.map(({ name, roles }) => ({ name, roles })),
+    hostsFrom,
+    prepare,
+    firewall,
+    ...(strictFirewall && { strictFirewall }),
+  };
 }

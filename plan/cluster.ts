@@ -84,7 +84,7 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
       hosts,
       nodes: [...nodes, ...users.nodes],
     },
-    apps: appPlans(spec, { ...tokens, ...users.addresses }, inputs.images.apps?.reference),
+    apps: appPlans(spec, users.variables, inputs.images.apps?.reference),
     ...(spec.libmesos === undefined ? {} : { libmesos: spec.libmesos }),
     ...(inputs.earlierDefaults === true ? {} : { mesosDefaults: true }),
   };

@@ -1,4 +1,5 @@
 import type { ClusterSpec, ContainerSpec, EnvValue, SecretValue } from "../config/spec";
+import { appSecretSources } from "./containers/app-secrets";
 import { secretName } from "./containers/environment";
 import { marathonFiles, type MarathonFile } from "./containers/marathon";
 import { flagFiles, type FlagFile } from "./containers/user-flags";
@@ -22,6 +23,9 @@ export function contentsOf(spec: ClusterSpec): Content[] {
     ...secretVariables(spec.masters.env, "masters"),
     ...spec.agents.flatMap((group, g) => secretVariables(group.env, `agents[${g}]`)),
     ...(spec.containers ?? []).flatMap(ofContainer),
+    ...spec.apps
+      .flatMap(appSecretSources)
+      .map((one): Content => ({ kind: "variable", ...one, secret: true })),
     ...flagFiles(spec).map((file): Content => ({ kind: "mesos-flag", ...file })),
     ...marathonFiles(spec.marathon).map((file): Content => ({ kind: "marathon-flag", ...file })),
   ];

@@ -3,6 +3,7 @@ import { portRanges, type Range } from "../config/compatibility/port-ranges";
 import { agentSetting } from "../config/compatibility/settings";
 import type { ClusterSpec } from "../config/spec";
 import { chainOf } from "./hosts/firewall";
+import { strictPorts } from "./hosts/service-ports";
 import { portsFrom } from "./ports";
 import { hostNeeds } from "./hosts/needs";
 import type { ContainerPlan, HostPlan, HostSetupPlan } from "./types";
@@ -25,6 +26,7 @@ export function hostSetups(
     // the container's label instead.
     return /\bports\b/.test(resources ?? "") ? portRanges(resources) : [];
   });
+  const balancer = containers.find(({ role }) => role === "load-balancer");
   return remote.map(({ key }) => ({
     host: key,
     // Google Cloud machines are prepared by their startup script. However, if the cluster needs cgroup v1, a machine
@@ -37,6 +39,7 @@ export function hostSetups(
           chain: chainOf(hostTag(spec.name, id)),
           peers: remote.map(({ ip }) => ip),
           ports: [...containers.filter(({ host }) => host === key).flatMap(portsOf), ...offered],
+          ...(target.strictFirewall && key === balancer?.host && { servicePorts: strictPorts(spec) }),
         }
       : undefined,
   }));

@@ -52,6 +52,8 @@ export interface AppPlan {
    * Absent if there are none.
    */
   readonly nested?: readonly string[];
+  /** The variables whose values are secret. `definition` has placeholders for them. Absent if there are none. */
+  readonly secretEnv?: readonly string[];
   /** How long the app may take to become healthy. */
   readonly timeoutSeconds: number;
 }

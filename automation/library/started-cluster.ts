@@ -194,7 +194,7 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
       whileRunning(async () => {
         if (node !== undefined) checkArgument("startNode", "node", node, text);
         const { startNodes } = await import("../operations/start.js");
-        const { problem } = await startNodes(located(cluster.plan), node, caller);
+        const { problem } = await startNodes({ plan: located(cluster.plan) }, node, caller);
         if (node === undefined) killed.clear();
         else killed.delete(node);
         caller.signal.throwIfAborted();

@@ -1,11 +1,12 @@
 import { docker, DockerError } from "../../engine/docker";
 import { linkOf, withHosts } from "../../engine/hosts";
 import { PreconditionError } from "../../engine/precondition";
-import type { ClusterPlan } from "../../plan/types";
 import { hasFinished } from "../../readiness/judge-user";
 import { proveReady } from "../../readiness/prove";
 import { observeContainers } from "../../readiness/observe";
 import { downLines, findDownNodes } from "../clusters/access/stopped-nodes";
+import { awaitApps } from "../clusters/change/app-readiness";
+import type { VisibleDeployment } from "../clusters/inventory/deployed";
 import { restoreFirewalls } from "../clusters/hosts/restore-firewalls";
 import { clearDrills } from "../drills/clear";
 import { holdCluster } from "../clusters/inventory/holds/hold";
@@ -23,14 +24,15 @@ export interface StartOutcome {
 }
 
 /**
- * Starts one node, or all that are down. Once every node is running, waits for the cluster to become ready.
+ * Starts one node, or all that are down. Once every node is running, waits for the cluster and its apps to become ready.
  * @throws PreconditionError if a node is unknown, or cannot be started
  */
 export async function startNodes(
-  plan: ClusterPlan,
+  deployment: VisibleDeployment,
   wanted: string | undefined,
   { signal, say, working, rest }: Caller,
 ): Promise<StartOutcome> {
+  const { plan } = deployment;
   const { cluster: name, readiness, containers } = plan;
   using hold = holdCluster(name, "fault", { work: "start" });
   const keys = readiness.nodes.map(({ key }) => key);
@@ -90,10 +92,9 @@ export async function startNodes(
     { ...readiness, task: undefined },
     { signal, onProgress: working, starts: "all" },
   ).finally(rest);
-  return {
-    started,
-    isDone,
-    stillDown: [],
-    ...("ready" in proof ? {} : { problem: `${name} is ${proof.message}` }),
-  };
+  const problem =
+    "ready" in proof
+      ? await awaitApps(deployment, { signal, say, working }).finally(rest)
+      : `${name} is ${proof.message}`;
+  return { started, isDone, stillDown: [], ...(problem === undefined ? {} : { problem }) };
 }

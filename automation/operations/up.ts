@@ -101,6 +101,7 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const { spec, request, change, keep } = planned;
   const existing = change.before?.ownership;
   await installPlugins([spec.target.kind], { say, signal });
+  if (request.refreshImages === true) await refreshApps(change, caller);
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
   // Even if nothing changed, the worker must update a record that a colleague's change has outdated.
   const recorded = localPlan(spec.name);
@@ -147,6 +148,13 @@ async function recordRequest(
   if (up.kind !== "ready" || request.ttl === undefined || change.before?.ownership === undefined) return;
   const expires = await extendCluster(spec.name, after(new Date(), request.ttl));
   if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
+}
+
+async function refreshApps(change: ClusterChange, { say, signal }: Caller): Promise<void> {
+  if (change.after.plan.apps.length === 0) return;
+  const { refreshAppImages } = await import("../clusters/change/app-images.js");
+  using _hold = holdCluster(change.after.spec.name, "update", { nested: true });
+  await refreshAppImages(change, { say, signal });
 }
 
 /** Checks whether an existing cluster is ready. Used if there are no changes to apply. */

@@ -185,6 +185,15 @@ function explanation(
       };
     }
   }
+  if (kind === "app" && operation === "update" && found.properties.includes("environment")) {
+    return {
+      ...about,
+      reasons: [{ what: "changed content of a secret", key: "apps" }],
+      consequences: [
+        { about: "tasks", text: "Marathon replaces the app's tasks, within its upgradeStrategy" },
+      ],
+    };
+  }
   if ((kind === "volume" || kind === "network") && operation === "create") {
     return {
       ...about,

@@ -17,6 +17,7 @@ import { enginePlatform, x86 } from "../clusters/images/platform";
 import { checkPlatform, resolveImages, type ResolveOptions } from "../clusters/images/resolve";
 import { errorMessage } from "../../engine/error-message";
 import { isPrecondition, PreconditionError } from "../../engine/precondition";
+import { appImages, pullAgain } from "../clusters/change/app-images";
 import { readContents } from "../system/secrets";
 import { maxPreparations } from "./scheduling/next-step";
 import type { ChosenCell } from "./selection";
@@ -90,6 +91,8 @@ export async function prepareCells(
   // Build this alongside the cells' images, which take much longer on a first run.
   const recorder =
     test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
+  if (given.refresh === true && clusters[0]?.target.kind === "local")
+    await pullAgain(clusters[0], [...new Set(clusters.flatMap(appImages))], options);
   const libmesosOf = libmesosOnce(test, testImage, options);
   const stopped = (): boolean => signal.aborted;
   const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {

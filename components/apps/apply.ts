@@ -1,12 +1,15 @@
 import type { JsonObject } from "../../config/spec";
+import { stringsOf } from "../../config/problems/scalars";
+import { variablesOf } from "../../config/services/app-env";
+import { redact } from "../../engine/redact";
 import type { AppPlan } from "../../plan/types";
 import { waitFor } from "../../readiness/wait";
 import { appDefinitions, appIds, requestBody } from "./definition";
 import { changedSettings, resetsFor } from "./drift";
-import { stateOf, Steadiness, type AppState, type ShownApp } from "./health";
-import type { QueueEntry } from "./queue";
+import { Steadiness, type AppState } from "./health";
+import { explanations, statesOf } from "./observe";
 import { removeStrays } from "./remove";
-import { AppError, pauseMilliseconds, refusal, request, tryRequest, type AppClient } from "./requests";
+import { AppError, pauseMilliseconds, refusal, request, type AppClient } from "./requests";
 
 /** Sends an app or a group to Marathon, and waits until all of its instances are healthy. */
 export async function applyApp(client: AppClient, app: AppPlan, say: (line: string) => void): Promise<void> {
@@ -34,14 +37,18 @@ export async function keepApp(client: AppClient, app: AppPlan, say: (line: strin
 
 async function send(
   client: AppClient,
-  { id, kind, definition }: AppPlan,
+  { id, kind, definition, secretEnv = [] }: AppPlan,
   resets: JsonObject = {},
 ): Promise<void> {
   // Since Marathon 1.4, a PUT merges into the existing app unless partialUpdate=false. Older releases always merge.
   const path =
     kind === "group" ? `/v2/groups${id}?force=true` : `/v2/apps${id}?force=true&partialUpdate=false`;
   const answer = await request(client, "PUT", path, { ...resets, ...requestBody(definition) });
-  if (answer.status >= 300) throw new AppError(`Marathon refuses ${id}: ${refusal(answer)}`);
+  if (answer.status < 300) return;
+  const secrets = variablesOf(definition).flatMap(({ name, value }) =>
+    secretEnv.includes(name) ? stringsOf(value) : [],
+  );
+  throw new AppError(`Marathon refuses ${id}: ${redact(refusal(answer), secrets)}`);
 }
 
 async function waitUntilHealthy(client: AppClient, app: AppPlan, say: (line: string) => void): Promise<void> {
@@ -53,7 +60,7 @@ async function waitUntilHealthy(client: AppClient, app: AppPlan, say: (line: str
     async () => {
       const states = await statesOf(client, ids);
       const now = performance.now();
-      const lagging = states.filter((state, i) => !steadiness.isSteady(ids[i] ?? "", state, now));
+      const lagging = states.filter((state) => !steadiness.isSteady(state.id, state, now));
       const line = summary(lagging);
       if (line !== progress && lagging.some(({ healthy }) => !healthy)) say((progress = line));
       return { state: lagging.length === 0 ? "ready" : "waiting", value: lagging };
@@ -65,36 +72,5 @@ async function waitUntilHealthy(client: AppClient, app: AppPlan, say: (line: str
     return;
   }
   const failure = `${app.id} is not healthy after ${outcome.seconds.toFixed(1)} s (deadline ${app.timeoutSeconds} s: appsTimeout): ${summary(outcome.value)}`;
-  throw new AppError([failure, ...new Set(outcome.value.flatMap(({ advice }) => advice ?? []))].join("\n"));
-}
-
-async function statesOf(client: AppClient, ids: readonly string[]): Promise<AppState[]> {
-  let queue: Promise<readonly QueueEntry[]> | undefined;
-  return Promise.all(
-    ids.map(async (id): Promise<AppState> => {
-      const answer = await tryRequest(client, "GET", `/v2/apps${id}`);
-      const unseen = { healthy: false, tasks: undefined };
-      // Leave the error out of the progress line, because its text keeps changing while Marathon restarts.
-      if (answer instanceof Error || answer.status >= 500) {
-        const advice = answer instanceof Error ? answer.message : refusal(answer);
-        return { ...unseen, text: `${id}: waiting for a leading Marathon`, advice };
-      }
-      if (answer.status !== 200) return { ...unseen, text: `${id}: Marathon answers ${answer.status}` };
-      const { app } = answer.body as { app: ShownApp };
-      const state = stateOf(id, app);
-      if (state.healthy) return state;
-      queue ??= launchQueue(client);
-      return stateOf(
-        id,
-        app,
-        (await queue).find((entry) => entry.app?.id === id),
-      );
-    }),
-  );
-}
-
-async function launchQueue(client: AppClient): Promise<readonly QueueEntry[]> {
-  const answer = await tryRequest(client, "GET", "/v2/queue");
-  if (answer instanceof Error || answer.status !== 200) return [];
-  return (answer.body as { queue?: QueueEntry[] }).queue ?? [];
+  throw new AppError([failure, ...(await explanations(client, outcome.value, app.secretEnv))].join("\n"));
 }

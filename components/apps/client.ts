@@ -1,9 +1,10 @@
 import { request } from "node:http";
 import { errorMessage } from "../../engine/error-message";
-import type { ReadinessNode } from "../../plan/types";
+import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import { containerStates } from "../../engine/container-state";
 import { type HostLinks, linkOf } from "../../engine/hosts";
 import { directAgent, type Route } from "../../engine/http-get";
+import { type FailedTask, readStderr } from "./stderr";
 
 export interface Answer {
   readonly status: number;
@@ -35,12 +36,26 @@ export class MarathonClient {
     throw new Error(`no Marathon answers (${refusals.join("; ")})`);
   }
 
+  /** Returns the end of the stderr of one of Marathon's tasks, if its sandbox can be read. */
+  async stderrOf(task: FailedTask): Promise<string | undefined> {
+    const [marathon] = this.nodes;
+    return marathon && readStderr(task, marathon, this.links);
+  }
+
   /** Looks up how to reach a Marathon container. This is not cached, because a restarted container gets a new port. */
   private async routeTo(node: ReadinessNode): Promise<Route | undefined> {
     const link = linkOf(this.links, node.host);
     const state = (await containerStates([node.container], { engine: link.engine })).get(node.container);
     return state?.status === "running" ? link.route(node, state) : undefined;
   }
+}
+
+/** Returns a client for the Marathons among a cluster's nodes. */
+export function marathonOf({ nodes }: Pick<ReadinessPlan, "nodes">, links: HostLinks): MarathonClient {
+  return new MarathonClient(
+    nodes.filter(({ role }) => role === "marathon"),
+    links,
+  );
 }
 
 function send(route: Route, method: string, path: string, body: unknown): Promise<Answer> {

@@ -1,4 +1,5 @@
 import { obstacleOf, type QueueEntry } from "./queue";
+import type { FailedTask } from "./stderr";
 
 interface ShownTask {
   readonly id?: string;
@@ -11,6 +12,7 @@ interface ShownTask {
 export interface ShownApp {
   readonly cmd?: string | null;
   readonly args?: readonly string[] | null;
+  readonly env?: Readonly<Record<string, unknown>>;
   readonly instances?: number;
   readonly tasksRunning?: number;
   readonly tasksHealthy?: number;
@@ -19,7 +21,13 @@ export interface ShownApp {
   readonly deployments?: readonly unknown[];
   readonly tasks?: readonly ShownTask[];
   readonly versionInfo?: { readonly lastConfigChangeAt?: string };
-  readonly lastTaskFailure?: { readonly message?: string; readonly state?: string } | null;
+  readonly lastTaskFailure?:
+    | (Partial<FailedTask> & {
+        readonly message?: string;
+        readonly state?: string;
+        readonly version?: string;
+      })
+    | null;
 }
 
 /** The observed state of one app. */
@@ -30,6 +38,13 @@ export interface AppState {
   readonly advice?: string | undefined;
   /** The app's task ids. Set only for apps without health checks, whose health is judged by task uptime. */
   readonly tasks: string | undefined;
+  /** Whether Marathon has no such app. */
+  readonly isMissing?: boolean;
+  /** How many instances Marathon wants, and how many of them are healthy. */
+  readonly instances?: number;
+  readonly good?: number;
+  /** The last failed task of the current definition, and the variables that it had. */
+  readonly failure?: (FailedTask & { readonly env: Readonly<Record<string, unknown>> }) | undefined;
 }
 
 /**
@@ -86,8 +101,12 @@ export function stateOf(id: string, app: ShownApp, queued?: QueueEntry): AppStat
   const unfinished =
     !healthy && good >= instances && old === 0 ? "its deployment has not finished" : undefined;
   const why = obstacle?.reason ?? unfinished;
+  const { taskId, host = "", version: failed = changed } = app.lastTaskFailure ?? {};
   return {
     healthy,
+    instances,
+    good,
+    failure: taskId === undefined || failed < changed ? undefined : { taskId, host, env: app.env ?? {} },
     text: `${id}: ${count}${lastFailure(app)}${why === undefined ? "" : `; ${why}`}`,
     advice: obstacle?.advice,
     tasks: isChecked

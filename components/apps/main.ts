@@ -3,7 +3,8 @@ import { text } from "node:stream/consumers";
 import { withHosts } from "../../engine/hosts";
 import { reportVariable } from "../../readiness/variables";
 import { applyApp } from "./apply";
-import type { AppInput } from "./input";
+import { type AppSecrets, withSecrets } from "../../plan/containers/app-secrets";
+import { type AppInput, secretsVariable } from "./input";
 import { MarathonClient } from "./client";
 import { deleteApp } from "./remove";
 import { AppError } from "./requests";
@@ -14,11 +15,13 @@ import { AppError } from "./requests";
  */
 async function main(verb: string): Promise<number> {
   const { app, hosts, marathons } = JSON.parse(await text(process.stdin)) as AppInput;
+  const given = process.env[secretsVariable];
+  const filled = given === undefined ? app : withSecrets(app, JSON.parse(given) as AppSecrets);
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
   try {
     await withHosts(hosts, async (links) => {
       const client = new MarathonClient(marathons, links);
-      await (verb === "delete" ? deleteApp(client, app, say) : applyApp(client, app, say));
+      await (verb === "delete" ? deleteApp(client, app, say) : applyApp(client, filled, say));
     });
     return 0;
   } catch (error) {

@@ -36,7 +36,7 @@ const REASONS: Readonly<Record<string, string>> = {
 export function obstacleOf({ delay, processedOffersSummary }: QueueEntry, isReplacing: boolean): Obstacle {
   if (delay?.overdue === false) {
     const time = delay.timeLeftSeconds === undefined ? "" : ` by ${delay.timeLeftSeconds} s`;
-    const advice = `Marathon delays the next launch${time} (backoffSeconds); the task's stderr may say why it failed`;
+    const advice = `Marathon delays the next launch${time} (backoffSeconds)`;
     return { reason: undefined, advice };
   }
   const declines = (processedOffersSummary?.rejectSummaryLastOffers ?? []).filter(

@@ -1,5 +1,6 @@
 import { absoluteId, appFindings } from "./apps";
 import { inexactTexts } from "./app-values";
+import { locatedSecrets, type Locate } from "../files-beside";
 import { appSpecs } from "./exported-apps";
 import type { Fault } from "../problems/fault";
 import { ConfigError } from "../problems/problem";
@@ -9,13 +10,20 @@ import { isMapping } from "../problems/document-part";
 import { show } from "../problems/wording";
 
 /** Inlines the files listed under `apps:`. Throws a ConfigError that lists the problems in all of them. */
-export function withAppFiles(spec: ClusterSpec, read: (file: string) => string): ClusterSpec {
+export function withAppFiles(
+  spec: ClusterSpec,
+  read: (file: string) => string,
+  locate: Locate = (path) => path,
+): ClusterSpec {
   if (spec.apps.every((app) => "definition" in app)) return spec;
   const seen = new Map<string, string>();
   const written = spec.apps.flatMap((app) =>
     "definition" in app
       ? [{ definition: app.definition, where: "the cluster" }]
-      : appsIn(app.file, read(app.file)).map((one) => ({ ...one, where: app.file })),
+      : appsIn(app.file, read(app.file)).map(({ definition }) => ({
+          definition: locatedSecrets(definition, locate),
+          where: app.file,
+        })),
   );
   const apps = written.map(({ definition, where }): AppSpec => {
     const id = absoluteId(typeof definition.id === "string" ? definition.id : "/");

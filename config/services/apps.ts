@@ -2,6 +2,9 @@ import type { Finding, Path } from "../problems/fault";
 import { isMapping } from "../problems/document-part";
 import { show } from "../problems/wording";
 import { tokenRemedy, unknownTokens } from "../fields/tokens";
+import { isAppSecret, isVariablePath, variablesOf } from "./app-env";
+import { envNameRule } from "../fields/env-names";
+import { filePathRule } from "../fields/field-rules";
 import { writtenApps } from "./exported-apps";
 
 /**
@@ -19,6 +22,14 @@ export const APP_TOKENS = [
   "MESOS_MATRIX_LB",
   "MESOS_MATRIX_HOST_IP",
   "MESOS_MATRIX_CLUSTER",
+] as const;
+
+/** The placeholders with which an app reaches a secured cluster. They have the values that containers get. */
+export const ACCESS_TOKENS = [
+  "MESOS_MATRIX_SCHEME",
+  "MESOS_MATRIX_CA_FILE",
+  "MESOS_MATRIX_PRINCIPAL",
+  "MESOS_MATRIX_SECRET",
 ] as const;
 
 /** The placeholder for a Docker image that we build and send to the agents' hosts. Only apps can use it. */
@@ -49,7 +60,10 @@ export function appFindings(app: Readonly<Record<string, unknown>>): AppFinding[
   }
   return writtenApps(app).flatMap(({ path, app: written }) => [
     ...idFindings(written, path),
-    ...tokenFindings(written, path),
+    ...[...tokenFindings(written, []), ...secretFindings(written)].map((one) => ({
+      ...one,
+      path: [...path, ...one.path],
+    })),
   ]);
 }
 
@@ -111,7 +125,12 @@ function tokenFindings(value: unknown, path: Path): AppFinding[] {
     return Object.entries(value).flatMap(([key, item]) => tokenFindings(item, [...path, key]));
   }
   if (typeof value !== "string") return [];
-  const known = [...APP_TOKENS, TASK_IMAGE];
+  if (value.includes("${MESOS_MATRIX_SECRET}") && !isVariablePath(path)) {
+    const message =
+      "${MESOS_MATRIX_SECRET} is replaced only in env, because anywhere else it would show in arguments and logs";
+    return [valueAt(path, message, "set a variable to it under env, and let the program read that")];
+  }
+  const known = [...APP_TOKENS, ...ACCESS_TOKENS, TASK_IMAGE];
   return unknownTokens(value, known).map((name) => {
     if (name === "MESOS_MATRIX_MASTER") {
       const message = `${show(`\${${name}}`)} is the leading master, which may change before the app runs`;
@@ -119,6 +138,32 @@ function tokenFindings(value: unknown, path: Path): AppFinding[] {
     }
     const cure = tokenRemedy(name, known, "tokens");
     return valueAt(path, `${show(`\${${name}}`)} is not a token of an app`, cure);
+  });
+}
+
+function secretFindings(app: Readonly<Record<string, unknown>>): AppFinding[] {
+  return variablesOf(app).flatMap(({ value, path }): AppFinding[] => {
+    if (!isAppSecret(value)) return [];
+    const [[key, source] = [], ...others] = Object.entries(value.secret);
+    const rule = key === "env" ? envNameRule : key === "file" ? filePathRule : undefined;
+    if (
+      rule === undefined ||
+      typeof source !== "string" ||
+      others.length > 0 ||
+      Object.keys(value).length > 1
+    )
+      return [
+        {
+          path: [...path],
+          at: "key",
+          finding: {
+            message: "the secret does not name exactly one place to read it from",
+            cure: "write { secret: { env: NAME } } or { secret: { file: PATH } }",
+          },
+        },
+      ];
+    const finding = rule(source);
+    return finding === undefined ? [] : [{ path: [...path, "secret", key ?? ""], at: "value", finding }];
   });
 }
 

@@ -2,6 +2,7 @@ import type { Fault, Path } from "../problems/fault";
 import { formatPath } from "../problems/fault";
 import { isMapping, valueAt } from "../problems/document-part";
 import { show } from "../problems/wording";
+import { isVariablePath } from "../services/app-env";
 
 /**
  * The placeholder for a value that has not been decrypted. A cluster that contains it can be
@@ -20,7 +21,7 @@ export function encryptedPaths(value: unknown, path: Path = []): Path[] {
 
 /**
  * Whether the value at `path` may be encrypted. Encryption is allowed for flags, the registry password, and the
- * environment variables of masters, agents and containers. It is not allowed for Marathon's variables: Marathon cannot read them
+ * environment variables of masters, agents, containers and apps. It is not allowed for Marathon's variables: Marathon cannot read them
  * from a file, so `docker inspect` would reveal their values.
  */
 export function mayBeEncrypted(path: Path): boolean {
@@ -29,6 +30,7 @@ export function mayBeEncrypted(path: Path): boolean {
   if (role === "flags") return path.length === 2;
   if (role === "containers")
     return path.length === 4 && path[2] === "environment" && typeof path[3] === "string";
+  if (role === "apps") return typeof second === "number" && isVariablePath(path.slice(2));
   if (role === "marathon") return path.length === 3 && second === "flags";
   const rest =
     role === "masters" ? path.slice(1) : role === "agents" && typeof second === "number" ? path.slice(2) : [];

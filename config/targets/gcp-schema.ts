@@ -108,6 +108,7 @@ export function buildGcp(input: GcpInput & { firewall?: string | undefined }, ne
     labels: input.labels ?? {},
     sshFrom: input.sshFrom,
     firewall: input.firewall !== "unmanaged",
+    ...(input.firewall === "strict" && { strictFirewall: true }),
     ttl: parseDuration(input.ttl ?? "") ?? 8 * HOURS,
   };
 }

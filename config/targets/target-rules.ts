@@ -28,11 +28,11 @@ export const bareTargetRule: Rule<string> = (kind) => targetRule(kind) ?? locati
 
 /** Checks the `firewall` setting, which says whether mesos-matrix or the user manages the hosts' firewall. */
 export const firewallRule: Rule<string> = (word) =>
-  word === "managed" || word === "unmanaged"
+  word === "managed" || word === "strict" || word === "unmanaged"
     ? undefined
     : {
         message: `${show(word)} is not a firewall mode`,
-        cure: "write managed (the cluster's own rules) or unmanaged (yours)",
+        cure: "write managed (the cluster's own rules), strict (which also closes the apps' service ports) or unmanaged (yours)",
       };
 
 /** Checks a host's address. It is passed to ssh, so it must not look like an option or contain shell syntax. */

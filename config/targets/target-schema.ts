@@ -99,9 +99,9 @@ export const targetSchema = field(
         ...gcpFields,
         prepare: field(z.boolean(), { wanted: "true or false", example: "true" }).optional(),
         firewall: field(withRule(z.string(), firewallRule), {
-          wanted: "managed or unmanaged",
+          wanted: "managed, strict or unmanaged",
           example: "unmanaged",
-          editor: { enum: ["managed", "unmanaged"] },
+          editor: { enum: ["managed", "strict", "unmanaged"] },
         }).optional(),
       })
       .superRefine((target, context) => {

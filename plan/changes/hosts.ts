@@ -17,6 +17,17 @@ export function hostChanges(before: ClusterPlan, after: ClusterPlan): Change[] {
       : ["managed -> unmanaged", "the firewall rules that close the cluster's ports are removed"];
     found.push({ what, key: "target.firewall", effect: { about: "endpoints", text } });
   }
+  const isStrict = ({ setups }: ClusterPlan): boolean =>
+    setups.some(({ firewall }) => firewall?.servicePorts !== undefined);
+  const haveBalancer = [before, after].every(({ containers }) =>
+    containers.some(({ role }) => role === "load-balancer"),
+  );
+  if (guarded === undefined && haveBalancer && isStrict(before) !== isStrict(after)) {
+    const [what, text] = isStrict(after)
+      ? ["managed -> strict", "the apps' service ports are closed to other machines"]
+      : ["strict -> managed", "the apps' service ports are opened to other machines"];
+    found.push({ what, key: "target.firewall", effect: { about: "endpoints", text } });
+  }
   const [prepared] = isOnGoogle ? [] : hostsWhere((was, is) => was.prepare !== is.prepare);
   if (prepared !== undefined) {
     const [what, text] = prepared.prepare

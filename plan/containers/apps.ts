@@ -1,21 +1,31 @@
 import { absoluteId, isGroup, TASK_IMAGE, type AppToken } from "../../config/services/apps";
 import type { AppSpec, ClusterSpec, JsonObject, JsonValue } from "../../config/spec";
+import { isMapping, valueAt } from "../../config/problems/document-part";
+import { withPlaceholders } from "./app-secrets";
+import { authorityFile } from "./tls-settings";
 import type { AppPlan, ClusterPlan, ContainerPlan } from "../types";
+
+const caToken = "MESOS_MATRIX_CA_FILE";
+
+/** The CA certificate in a task's sandbox, which is mounted at the default of the agents' `sandbox_directory`. */
+const fetchedAuthority = "/mnt/mesos/sandbox/ca.pem";
 
 /** Plans the apps, substituting their `${MESOS_MATRIX_...}` tokens. */
 export function appPlans(
   spec: Pick<ClusterSpec, "apps" | "appsTimeout">,
-  tokens: Readonly<Record<AppToken, string>>,
+  tokens: Readonly<Record<string, string>>,
   taskImage = "",
 ): AppPlan[] {
   const plans = spec.apps.map((app): AppPlan => {
-    const definition = resolved(definitionOf(app), { ...tokens, [TASK_IMAGE]: taskImage }) as JsonObject;
+    const written =
+      tokens[caToken] === authorityFile ? fetchingAuthority(definitionOf(app)) : definitionOf(app);
+    const definition = resolved(written, { ...tokens, [TASK_IMAGE]: taskImage }) as JsonObject;
     const id = absoluteId(typeof definition.id === "string" ? definition.id : "/");
     return {
       key: `app${id.replaceAll("/", "-")}`,
       id,
       kind: isGroup(definition) ? "group" : "app",
-      definition: { ...definition, id },
+      ...withPlaceholders({ ...definition, id }),
       timeoutSeconds: spec.appsTimeout,
     };
   });
@@ -66,6 +76,27 @@ export function appTokens(
 function definitionOf(app: AppSpec): JsonObject {
   if ("definition" in app) return app.definition;
   throw new Error(`the app in ${app.file} was not loaded`);
+}
+
+/** A task in an image of its own cannot see the agent's CA certificate, so the file is fetched into its sandbox. */
+function fetchingAuthority(app: JsonObject): JsonObject {
+  const listAt = (key: string): readonly JsonValue[] =>
+    Array.isArray(app[key]) ? (app[key] as JsonValue[]) : [];
+  if (isGroup(app)) {
+    const lists = ["apps", "groups"].filter((key) => listAt(key).length > 0);
+    const changed = lists.map(
+      (key) =>
+        [key, listAt(key).map((child) => (isMapping(child) ? fetchingAuthority(child) : child))] as const,
+    );
+    return { ...app, ...Object.fromEntries(changed) };
+  }
+  const hasImage = valueAt(app, ["container", "docker", "image"]) !== undefined;
+  if (!hasImage || !JSON.stringify(app).includes(`\${${caToken}}`)) return app;
+  const uri = `file://${authorityFile}`;
+  // Marathon refuses an app that has both lists.
+  const fetched =
+    listAt("uris").length > 0 ? { uris: [...listAt("uris"), uri] } : { fetch: [...listAt("fetch"), { uri }] };
+  return { ...(resolved(app, { [caToken]: fetchedAuthority }) as JsonObject), ...fetched };
 }
 
 function resolved(value: JsonValue, tokens: Readonly<Record<string, string>>): JsonValue {

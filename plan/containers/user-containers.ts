@@ -29,7 +29,7 @@ export interface UserContext {
   readonly inputs: PlanInputs;
   readonly labels: Labels;
   readonly nodes: readonly ReadinessNode[];
-  /** The variables that apps get. */
+  /** The addresses of the cluster's own nodes, as variables. */
   readonly tokens: Variables;
 }
 
@@ -37,8 +37,8 @@ export interface UserContainers {
   readonly containers: readonly ContainerPlan[];
   readonly volumes: readonly VolumePlan[];
   readonly nodes: readonly ReadinessNode[];
-  /** The containers' addresses inside the cluster, such as `MESOS_MATRIX_DB_HOST`. */
-  readonly addresses: Variables;
+  /** All that containers and apps can refer to, including addresses such as `MESOS_MATRIX_DB_HOST`. */
+  readonly variables: Variables;
 }
 
 /** Plans the user's own containers. */
@@ -68,7 +68,7 @@ export function planUserContainers(spec: ClusterSpec, context: UserContext): Use
     containers,
     volumes: [...new Map(volumes.map((one) => [one.key, one])).values()],
     nodes,
-    addresses,
+    variables,
   };
 }
 

@@ -13,6 +13,8 @@ export interface FirewallPlan {
    * The ports of the cluster's containers and the ports that its agents offer. They are closed for both TCP and UDP.
    */
   readonly ports: readonly Range[];
+  /** The TCP ports on which the load balancer may serve apps. Set only on its host, and with `firewall: strict`. */
+  readonly servicePorts?: readonly Range[];
 }
 
 /**
@@ -39,7 +41,10 @@ export function chainOf(cluster: string): string {
  * precedes all drop chains (`-bar`). A cluster therefore cannot close the `anyPorts` range that another cluster on the
  * same host has opened to its peers.
  */
-export function firewallRules({ chain, peers, ports }: FirewallPlan, family: 4 | 6): string {
+export function firewallRules(
+  { chain, peers, ports, servicePorts = [] }: FirewallPlan,
+  family: 4 | 6,
+): string {
   const [allowChain, bar] = [`${chain}-let`, `${chain}-bar`];
   const sources = family === 4 ? peers : [];
   const toHost = "-m addrtype --dst-type LOCAL";
@@ -57,7 +62,7 @@ export function firewallRules({ chain, peers, ports }: FirewallPlan, family: 4 |
     ...["lo", "docker0", "br-+"].map((device) => `-A ${bar} -i ${device} -j RETURN`),
     ...sources.map((ip) => `-A ${bar} -s ${ip} -j RETURN`),
     `-A ${bar} -p tcp --dport @SSH_PORT@ -j RETURN`,
-    ...portLists(merged([...ports, anyPorts])).map((list) => drop("tcp", list)),
+    ...portLists(merged([...ports, ...servicePorts, anyPorts])).map((list) => drop("tcp", list)),
     // Leave ephemeral UDP ports open: Mesos does not use them, but the host's own tunnels do.
     ...portLists(merged(ports)).map((list) => drop("udp", list)),
     `-I PREROUTING 1 -j ${allowChain}`,

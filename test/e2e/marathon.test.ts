@@ -89,6 +89,18 @@ describe("a cluster with two Marathon instances and apps", function () {
     }
   });
 
+  it("stays ready if someone scales an app down, and says so", async () => {
+    const request = {
+      method: "PUT",
+      headers: { "Content-Type": "application/json" },
+      body: '{"instances":2}',
+    };
+    assert.equal((await fetch(`${marathon}/v2/apps/web`, request)).status, 200);
+    const { code, stdout } = await cli(["status", name]);
+    assert.match(stdout, /^app \/web: .*scaled down from 3 in Marathon/m);
+    assert.equal(code, 0, stdout);
+  });
+
   it("applies app changes, additions and removals from the config file", async () => {
     const other = { id: "/shop", apps: [{ id: "db", cmd: "exec sleep 600", cpus: 0.1, mem: 32 }] };
     const file = scratch.file("c.yaml", clusterFile(name, [{ ...web, instances: 1 }, other]));

@@ -200,7 +200,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .argument("<name>", "name of the cluster")
     .option(
       "--timeout <time>",
-      "maximum wait, such as 30s or 5m (default: the cluster's readyTimeout)",
+      "maximum wait, such as 30s or 5m (default: the cluster's readyTimeout, then its appsTimeout)",
       duration,
     )
     .addOption(json)

@@ -1,4 +1,4 @@
-import { visiblePlan } from "../../clusters/inventory/deployed";
+import { visibleDeployment } from "../../clusters/inventory/deployed";
 import { requireHoldable } from "../../clusters/inventory/holds/hold";
 import { startNodes } from "../../operations/start";
 import type { Interruption } from "../interruption";
@@ -15,8 +15,12 @@ export async function startCommand(
   interruption: Interruption,
 ): Promise<number> {
   requireHoldable(name, "fault");
-  const plan = await visiblePlan(name);
-  const { started, isDone, stillDown, problem } = await startNodes(plan, wanted, commandCaller(interruption));
+  const deployment = await visibleDeployment(name);
+  const { started, isDone, stillDown, problem } = await startNodes(
+    deployment,
+    wanted,
+    commandCaller(interruption),
+  );
   const already = `${wanted ?? "every node"} ${isDone ? "has finished" : "runs"} already`;
   const did = started.length === 0 ? already : `started ${started.join(", ")}`;
   const ready = stillDown.length === 0 && problem === undefined;

@@ -12,7 +12,9 @@ import { failureLines, proveByTasks } from "../../../readiness/ready-task/prove"
 import { findDownNodes, downLines, downLinesNow } from "../../clusters/access/stopped-nodes";
 import { containerEndpoints } from "../../clusters/access/container-endpoints";
 import { findEndpoints } from "../../clusters/access/endpoints";
-import { visiblePlan } from "../../clusters/inventory/deployed";
+import { appStatuses, awaitApps } from "../../clusters/change/app-readiness";
+import { findOpenPorts } from "../../clusters/hosts/open-ports";
+import { visibleDeployment } from "../../clusters/inventory/deployed";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { readyText } from "./ready-text";
@@ -34,19 +36,20 @@ export async function statusCommand(
   options: StatusCommandOptions,
   { signal }: Interruption,
 ): Promise<number> {
-  const { readiness, containers, network } = await visiblePlan(name);
+  const deployment = await visibleDeployment(name);
+  const { readiness, containers, network } = deployment.plan;
   const mesos = mesosKind(containers);
-  const { seen, exits, failures } = await withHosts(readiness.hosts, async (links) => {
+  const { seen, exits, failures, ofApps } = await withHosts(readiness.hosts, async (links) => {
     const now = await observe(readiness, links);
     const ends = await Promise.all(
       now.map(async ({ node, container }) =>
         (container?.restarts ?? 0) > 0 ? lastExit(node, linkOf(links, node.host).engine) : undefined,
       ),
     );
-    if (options.task !== true || judge(now).missing.length > 0)
-      return { seen: now, exits: ends, failures: [] };
+    const found = { seen: now, exits: ends, ofApps: await appStatuses(deployment, now, links, signal) };
+    if (options.task !== true || judge(now).missing.length > 0) return { ...found, failures: [] };
     const how = { timeoutSeconds: readiness.timeoutSeconds, onProgress: say, signal };
-    return { seen: now, exits: ends, failures: await proveByTasks(now, links, how) };
+    return { ...found, failures: await proveByTasks(now, links, how) };
   });
   const { missing: ofMesos, leader } = judge(seen);
   const ofUser = unmetUserConditions(seen);
@@ -63,7 +66,12 @@ export async function statusCommand(
     published: (node.user && node.host !== localHost ? undefined : container?.published[node.port]) ?? null,
     ports: users.find(({ key }) => key === node.key)?.ports,
   }));
-  const conditions = [...ofMesos, ...ofUser, ...failures].map(({ condition }) => condition);
+  const { apps, explanations } = ofApps;
+  const unhealthy = apps.filter(({ ready }) => !ready).map(({ id }) => `the app ${id} is healthy`);
+  const conditions = [
+    ...[...ofMesos, ...ofUser, ...failures].map(({ condition }) => condition),
+    ...unhealthy,
+  ];
   const finished = seen.filter(hasFinished).map(({ node }) => node.key);
   const width = Math.max(...nodes.map(({ node }) => node.length));
   const rows = nodes.map(({ node, status, restarts, version, leads, published, ports }, i) =>
@@ -87,35 +95,47 @@ export async function statusCommand(
   const needsTunnels =
     leader !== undefined && (network === undefined || !(await isRouted(leader.address, network.gateway)));
   const wayIn = needsTunnels ? [`to browse: ${connectCommandOf(name)}`] : [];
+  const open = await findOpenPorts(deployment.plan);
   const end =
     conditions.length === 0
       ? [`${name} is ready${options.task === true ? " for tasks" : ""}: ${mesos} Mesos ${versionsText(seen)}`]
       : [
           ...(conditions.length > ofUser.length ? ["missing:"] : []),
           ...ofMesos.map(({ condition }) => `  - ${condition}`),
+          ...unhealthy.map((condition) => `  - ${condition}`),
           ...failureLines(failures),
+          ...explanations,
           ...ofUser.map(({ condition, problem }) => problem ?? condition),
           ...downLines(name, findDownNodes(seen)),
         ];
   const tasks = options.task === true ? { failedTasks: failures } : {};
   answer(
     options,
-    { cluster: name, mesos, nodes, missing: conditions, ...tasks },
-    `${[...explained, ...wayIn, ...end].join("\n")}\n`,
+    {
+      cluster: name,
+      mesos,
+      nodes,
+      ...(apps.length === 0 ? {} : { apps }),
+      ...(open.ports.length === 0 ? {} : { openPorts: open.ports }),
+      missing: conditions,
+      ...tasks,
+    },
+    `${[...explained, ...apps.map(({ text }) => `app ${text}`), ...open.lines, ...wayIn, ...end].join("\n")}\n`,
   );
   return conditions.length === 0 ? 0 : 4;
 }
 
 /**
- * `mesos-matrix wait NAME`: waits until the cluster is ready again, and exits with 4 on timeout. `timeout` is
- * in seconds, and defaults to the cluster's readiness timeout.
+ * `mesos-matrix wait NAME`: waits until the cluster and its apps are ready again, and exits with 4 on timeout. `timeout` is
+ * in seconds, and covers both. By default, each has its own timeout from the config.
  */
 export async function waitCommand(
   name: string,
   { timeout, json }: { readonly timeout?: number; readonly json?: boolean },
   { signal }: Interruption,
 ): Promise<number> {
-  const plan = await visiblePlan(name);
+  const deployment = await visibleDeployment(name);
+  const { plan } = deployment;
   const { readiness } = plan;
   const proof = await proveReady(
     // Skip the trial task that the readiness check normally launches, because a test may be running and must
@@ -124,8 +144,14 @@ export async function waitCommand(
     { signal, onProgress: working },
   ).finally(rest);
   if ("ready" in proof) {
-    const { key } = proof.leader;
+    const timeoutSeconds = timeout === undefined ? undefined : Math.max(0, timeout - proof.seconds);
+    const problem = await awaitApps(deployment, { signal, say, working, timeoutSeconds }).finally(rest);
+    if (problem !== undefined) {
+      warn(problem);
+      return 4;
+    }
     const endpoints = await findEndpoints(plan);
+    const { key } = endpoints?.leader ?? proof.leader;
     const text =
       endpoints === undefined ? `${name} was ready, but has no leading master now\n` : readyText(endpoints);
     answer({ json }, { cluster: name, ready: true, leader: key }, text);

@@ -1,6 +1,7 @@
 import * as path from "node:path";
 import { identityOf } from "../../../plan/identity";
 import { dangerRefusal } from "../../clusters/change/danger-text";
+import { findOpenPorts } from "../../clusters/hosts/open-ports";
 import { leftoversOf } from "../../clusters/inventory/engine-labels";
 import { holdCluster } from "../../clusters/inventory/holds/hold";
 import { applyUp, planUp, readyEndpoints, type PlannedUp } from "../../operations/up";
@@ -53,6 +54,8 @@ export async function upCommand(
     planned.keep ? `${spec.name} stays` : `removing ${spec.name}; Ctrl-C again leaves it as it is`;
   const { up, prepared, isFresh } = await applyUp(planned, caller);
   if (up.kind !== "ready") return await reportFailure(up, planned, interruption);
+
+  for (const line of (await findOpenPorts(prepared.plan)).lines) say(line);
 
   if (hasTest)
     return await testAndRemove(

@@ -1,6 +1,6 @@
 import { appDefinitions } from "../../../components/apps/definition";
 import { withHosts } from "../../../engine/hosts";
-import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import type { ClusterPlan } from "../../../plan/types";
 import { observe } from "../../../readiness/observe";
 import { waitFor } from "../../../readiness/wait";
 
@@ -14,11 +14,11 @@ const longest = 63;
  * Returns the names that Mesos-DNS should give the cluster's apps. For example, `/shop/web` becomes
  * `web-shop.marathon.mesos`.
  */
-export function appNames({ spec, plan }: Pick<PreparedCluster, "spec" | "plan">): string[] {
-  const { mesosDns: dns, marathon } = spec;
+export function appNames(plan: ClusterPlan): string[] {
+  const dns = dnsSettings(plan);
   if (dns === undefined) return [];
-  const { framework_name: named } = marathon?.flags ?? {};
-  const framework = typeof named === "string" ? named : "marathon";
+  const argv = plan.containers.find(({ role }) => role === "marathon")?.argv ?? [];
+  const framework = argv.find((_, i) => argv[i - 1] === "--framework_name") ?? "marathon";
   return plan.apps
     .flatMap(({ definition }) => appDefinitions(definition))
     .filter(([, { instances }]) => instances !== 0)
@@ -27,19 +27,25 @@ export function appNames({ spec, plan }: Pick<PreparedCluster, "spec" | "plan">)
     .map((label) => `${label}.${framework.toLowerCase()}.${dns.domain}`);
 }
 
+interface NameOptions {
+  readonly say: (line: string) => void;
+  readonly signal: AbortSignal;
+  /** The longest wait. By default, Mesos-DNS gets time for one more poll. */
+  readonly timeoutSeconds?: number | undefined;
+}
+
 /** Waits until Mesos-DNS resolves the apps' names. This takes time, because it polls the master at intervals. */
 export async function waitForNames(
-  cluster: PreparedCluster,
-  { say, signal }: { readonly say: (line: string) => void; readonly signal: AbortSignal },
+  plan: ClusterPlan,
+  { say, signal, timeoutSeconds = Infinity }: NameOptions,
 ): Promise<void> {
-  const { readiness } = cluster.plan;
+  const { readiness } = plan;
   const nodes = readiness.nodes.flatMap((node) => {
     const { dns } = node;
-    return dns === undefined ? [] : appNames(cluster).map((name) => ({ ...node, dns: { ...dns, name } }));
+    return dns === undefined ? [] : appNames(plan).map((name) => ({ ...node, dns: { ...dns, name } }));
   });
   if (nodes.length === 0) return;
-  const { mesosDns, timings } = cluster.spec;
-  const refresh = Number(mesosDns?.config.refreshSeconds ?? (timings === "fast" ? 1 : defaultRefresh));
+  const refresh = Number(dnsSettings(plan)?.refreshSeconds ?? defaultRefresh);
   say(`waiting for Mesos-DNS, which polls for apps every ${refresh} s (mesosDns.config.refreshSeconds)`);
   const outcome = await withHosts(readiness.hosts, (links) =>
     waitFor(
@@ -47,9 +53,19 @@ export async function waitForNames(
         const unmet = (await observe({ ...readiness, nodes }, links, signal)).flatMap((one) => one.unmet);
         return { state: unmet.length === 0 ? "ready" : "waiting", value: unmet };
       },
-      { timeoutSeconds: refresh + grace, pauseMilliseconds: 500, signal },
+      { timeoutSeconds: Math.min(refresh + grace, timeoutSeconds), pauseMilliseconds: 500, signal },
     ),
   );
   // Do not fail if a name is missing, because the user's Mesos-DNS config may change how names are formed.
   if (outcome.ended !== "ready") say(`not yet: ${outcome.value.join("; ")}`);
+}
+
+/** Reads the config file of Mesos-DNS from the plan. Commands such as `wait` have no spec. */
+function dnsSettings({ containers }: ClusterPlan): { domain: string; refreshSeconds?: unknown } | undefined {
+  const file = containers
+    .find(({ role }) => role === "mesos-dns")
+    ?.uploads.find(({ path }) => path === "/config.json");
+  if (file === undefined) return undefined;
+  const template = "generated" in file && file.generated.kind === "text" ? file.generated.template : "{}";
+  return { domain: "mesos", ...(JSON.parse("content" in file ? file.content : template) as object) };
 }

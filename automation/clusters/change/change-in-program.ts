@@ -23,6 +23,10 @@ import { programUpdate, type ProgramUpdate } from "./program-update";
 import { ownStack } from "../hosts/connections";
 import { restoreFirewalls } from "../hosts/restore-firewalls";
 import { newIdentity } from "../inventory/ownership";
+import { openPortsOf } from "../hosts/open-ports";
+import { located } from "../inventory/host-addresses";
+import { refreshAppImages } from "./app-images";
+import { awaitApps } from "./app-readiness";
 import { driftWarning } from "./drift";
 
 /**
@@ -79,6 +83,8 @@ export async function changeInProgram(
     deployed === undefined ? await withRecoveredPlan(planned, options) : planned,
   );
   [...buildNotes(spec), ...billingNotes(spec)].forEach(say);
+  const { lines: open } = openPortsOf(change.after.plan);
+  if (open.length > 0) say(open.join("\n"));
   const [summary, warning] = [changeSummary(change), dangerWarning(change)];
   if (summary !== undefined) await pulumi.log.info(summary);
   if (warning !== undefined) await pulumi.log.warn(warning);
@@ -94,11 +100,21 @@ export async function changeInProgram(
       backend: url === "" ? undefined : pointerTo(url),
     });
     await restoreFirewalls(change.after.plan, change.before?.applied, say);
+    if (options.refresh) await refreshApps(change, say);
     // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
     if (change.before !== undefined && update.begin === undefined) await killForgottenProcesses(spec.name);
     if (deployed?.plan !== undefined) recordProgramPlan(deployed.plan);
   }
   return { ...change, after: { ...change.after, update } };
+}
+
+/** No resource changes when an app restarts, so Pulumi would not wait for it. */
+async function refreshApps(change: ClusterChange, say: (line: string) => void): Promise<void> {
+  const { signal } = new AbortController();
+  const plan = change.before?.applied;
+  if (!(await refreshAppImages(change, { say, signal })) || plan === undefined) return;
+  const problem = await awaitApps({ plan: located(plan) }, { signal, say, working: () => undefined });
+  if (problem !== undefined) await pulumi.log.warn(problem);
 }
 
 /** Adds the containers whose secrets or files have changed. Only a program sees the earlier contents, in its state. */

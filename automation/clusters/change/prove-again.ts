@@ -3,7 +3,7 @@ import { type NotReady, proveReady, proveUserContainers } from "../../../readine
 import { located } from "../inventory/host-addresses";
 import type { UpFailure, UpOutcome } from "../pulumi/up-outcome";
 import { waitForNames } from "./app-names";
-import { keepApps } from "./apps";
+import { deployApps, keepApps } from "./apps";
 import { withHosts } from "../../../engine/hosts";
 import type { ClusterPlan } from "../../../plan/types";
 
@@ -29,7 +29,7 @@ export async function readyWithApps(
 ): Promise<UpOutcome> {
   if (prepared.plan.apps.length === 0) return { kind: "ready", leader };
   const say = (line: string): void => onProgress("ready", line);
-  await waitForNames({ ...prepared, plan: located(prepared.plan) }, { say, signal });
+  await waitForNames(located(prepared.plan), { say, signal });
   return { kind: "ready" };
 }
 
@@ -40,10 +40,30 @@ export async function proveAgain(prepared: PreparedCluster, options: Progress): 
   const starts = options.startsContainers === true ? "before-apps" : "all";
   const proof = await proveReady(plan.readiness, { signal, starts, onProgress: () => undefined });
   if (!("ready" in proof)) return notReady(proof, plan.cluster);
-  const problem = await keepApps(plan, (line) => onProgress("ready", line));
+  const problem = await keepApps(prepared, (line) => onProgress("ready", line));
   if (problem !== undefined)
     return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
   return readyWithApps(prepared, proof.leader.key, options);
+}
+
+/**
+ * Finishes a cluster that has been reset: starts the containers that its apps need, and then the apps. A reset leaves
+ * both out, because it may happen before the build that they are to run.
+ */
+export async function startApps(
+  prepared: PreparedCluster,
+  leader: string,
+  options: Progress,
+): Promise<UpOutcome> {
+  const { plan } = prepared;
+  if (plan.apps.length === 0) return { kind: "ready", leader };
+  const say = (line: string): void => options.onProgress("ready", line);
+  const failure = await startUserContainers(plan, options.signal, say, "before-apps");
+  if (failure !== undefined) return failure;
+  const problem = await deployApps(prepared, say);
+  if (problem !== undefined)
+    return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
+  return readyWithApps(prepared, leader, options);
 }
 
 /** Starts the user's containers in a cluster whose Mesos is ready. Returns an outcome only if they fail. */
@@ -51,9 +71,10 @@ export async function startUserContainers(
   { cluster, readiness }: ClusterPlan,
   signal: AbortSignal,
   onProgress: (text: string) => void,
+  starts: "new" | "before-apps" = "new",
 ): Promise<UpFailure | undefined> {
   if (readiness.nodes.every(({ user }) => user === undefined)) return undefined;
-  const options = { signal, onProgress, starts: "new" } as const;
+  const options = { signal, onProgress, starts };
   const failure = await withHosts(
     readiness.hosts,
     (links) => proveUserContainers(readiness, links, options),

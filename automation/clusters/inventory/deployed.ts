@@ -200,6 +200,21 @@ export async function visiblePlan(name: string): Promise<ClusterPlan> {
   return planOf(await usable(await findCluster(name)));
 }
 
+/** Like `visiblePlan`, but also lists the apps whose first deployment never succeeded, as far as the stack shows. */
+export async function visibleDeployment(name: string): Promise<VisibleDeployment> {
+  const cluster = await usable(await findCluster(name));
+  const plan = planOf(cluster);
+  return {
+    plan,
+    undeployed: cluster.state && untrackedApps(plan, cluster.state.resources ?? []).untrackedApps,
+  };
+}
+
+export interface VisibleDeployment {
+  readonly plan: ClusterPlan;
+  readonly undeployed?: ClusterPlan["apps"] | undefined;
+}
+
 export function locatedPlan({ stored: { plan } }: FoundCluster): ClusterPlan | undefined {
   return plan && located(plan);
 }

@@ -2,7 +2,6 @@ import { runsOnPodman } from "../../../engine/podman";
 import { LABEL } from "../../../plan/labels";
 import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
 import { proveReady } from "../../../readiness/prove";
-import { keepApps } from "../change/apps";
 import { detachOthers } from "../removal/attached";
 import { forgetDrills, intendedFaults } from "../inventory/fault-log";
 import { localPlan } from "../inventory/deployed";
@@ -12,7 +11,7 @@ import { changeWarm, readWarm, type WarmRecord } from "../inventory/warm-record"
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { buildFrom, readBlueprint, type Blueprint } from "./blueprint";
 import { emptyZookeeper, soleZookeeper } from "./empty-zookeeper";
-import { awaitSignature, mountedFiles, signatureFrom, type ClusterSignature } from "./signature";
+import { awaitSignature, mountedFiles, signatureFrom } from "./signature";
 import { turnToReset } from "./slots";
 import { findStandby, startStandby } from "./standby-recorders";
 import { secretVariables, uploadArchives } from "./uploads";
@@ -36,7 +35,7 @@ export interface ResetOptions {
 /**
  * Resets a warm cluster to a clean state by removing its tasks, containers and volumes, as `down` does, and
  * creating them again. The network and the stack are kept, and so are a ZooKeeper that can be emptied and an idle
- * recorder. The caller may already hold the cluster.
+ * recorder. The apps are left to `startApps`. The caller may already hold the cluster.
  * @returns the key of the leading master
  * @throws if any step fails; the cluster then stays in the state `resetting`, and is never used again
  */
@@ -56,25 +55,17 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
   if (image !== undefined)
     await Promise.all(networks.map((network) => startStandby({ cluster: name, image, network })));
   // The next test starts the user's containers, so that it sees all that a scheduler among them does.
-  const proof = await proveReady(plan.readiness, { ...options, starts: "before-apps" });
+  const nodes = plan.readiness.nodes.filter(({ user }) => user === undefined);
+  const proof = await proveReady({ ...plan.readiness, nodes }, options);
   if (!("ready" in proof)) throw new Error(proof.message);
   // Mesos answers only two requests for its metrics per second, so another observation would take half a second.
   const isCurrent = options.signsAtOnce === true && plan.apps.length === 0 && plan.readiness.task !== true;
   const known = isCurrent ? await signatureFrom(proof.seen, plan, mounted) : undefined;
-  const sign = async (): Promise<ClusterSignature> => {
-    const signed = known ?? (await awaitSignature(plan, options.signal, mounted));
-    // Check for extra frameworks. A reset keeps the cluster's addresses, so a scheduler that outlived its
-    // test can subscribe to the new master.
-    if (signed.frameworks > blueprint.frameworks)
-      throw new Error("a framework of an earlier test subscribed again\nmake the test stop its scheduler");
-    return signed;
-  };
-  // Check for a scheduler left over from the last test before deploying the apps. Such a scheduler could hold
-  // the offers that the apps need, and make their deployment time out.
-  if (plan.apps.length > 0) await sign();
-  const problem = await keepApps(plan, () => undefined);
-  const { signature, leader } = await sign();
-  if (problem !== undefined) throw new Error(problem);
+  const { signature, leader, frameworks } = known ?? (await awaitSignature(plan, options.signal, mounted));
+  // Check for extra frameworks. A reset keeps the cluster's addresses, so a scheduler that outlived its test can
+  // subscribe to the new master. The blueprint also counts the frameworks among the apps, but only Marathon runs now.
+  if (frameworks > (plan.apps.length > 0 ? 1 : blueprint.frameworks))
+    throw new Error("a framework of an earlier test subscribed again\nmake the test stop its scheduler");
   changeWarm(name, { state: "ready", signature });
   return leader;
 }

@@ -2,8 +2,7 @@ import type { ClusterChange } from "../../../plan/cluster-change";
 import { same } from "../../../plan/changes/same";
 import type { Ownership } from "../../../plan/inputs";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
-import { readyWithApps, type Progress } from "../change/prove-again";
-import { keepApps } from "../change/apps";
+import type { Progress } from "../change/prove-again";
 import { readRecord } from "../inventory/cluster-record";
 import { localPlan } from "../inventory/deployed";
 import { isBusy, readWarm } from "../inventory/warm-record";
@@ -39,7 +38,8 @@ export async function matchingChange(
 }
 
 /**
- * Verifies that a warm cluster is clean and ready, resetting it first if necessary. The caller must hold it.
+ * Verifies that a warm cluster is clean and ready, resetting it first if necessary. The caller must hold it, and
+ * then call `startApps`.
  * @returns the key of the leading master
  * @throws Error with the reason why the cluster cannot be used
  */
@@ -50,15 +50,9 @@ export async function readyForTest(cluster: PreparedCluster, progress: Progress)
   if (record === undefined || isBusy(record.state)) throw new Error("its last test or reset did not finish");
   if (!(await hasCurrentContents(cluster))) throw new Error("its secrets or files have changed");
   const now = record.state === "ready" ? await signatureOf(plan) : undefined;
-  const untouched = now !== undefined && now.signature === record.signature;
-  if (!untouched) say(`resetting ${plan.cluster}`);
-  const leader = untouched
-    ? now.leader
-    : await resetCluster(plan.cluster, { onProgress: say, signal: progress.signal });
-  const problem = untouched ? await keepApps(plan, say) : undefined;
-  if (problem !== undefined) throw new Error(problem);
-  await readyWithApps(cluster, leader, progress);
-  return leader;
+  if (now !== undefined && now.signature === record.signature) return now.leader;
+  say(`resetting ${plan.cluster}`);
+  return resetCluster(plan.cluster, { onProgress: say, signal: progress.signal });
 }
 
 /**
@@ -81,9 +75,7 @@ export async function resetIfCurrent(
   const say = (line: string): void => onProgress("ready", line);
   say("");
   say(`resetting ${plan.cluster}`);
-  const leader = await resetCluster(plan.cluster, { onProgress: say, signal, signsAtOnce: true, last });
-  await readyWithApps(cluster, leader, progress);
-  return leader;
+  return resetCluster(plan.cluster, { onProgress: say, signal, signsAtOnce: true, last });
 }
 
 /** A cluster must not expire during a test, because `gc` on any machine that shares the engine could then remove it. */

@@ -45,7 +45,8 @@ export async function signatureFrom(
   return {
     leader: leader.key,
     frameworks: (metrics["master/frameworks_active"] ?? 0) + (metrics["master/frameworks_inactive"] ?? 0),
-    signature: JSON.stringify({ started, contacts, mounted }),
+    // Earlier releases deployed the apps during a reset. The extra key gets such a cluster reset again.
+    signature: JSON.stringify({ started, contacts, mounted, ...(plan.apps.length > 0 && { apps: "later" }) }),
   };
 }
 

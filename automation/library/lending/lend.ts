@@ -19,6 +19,7 @@ import { type Guard, startGuard } from "../../system/guard";
 import { guardedFolder } from "../../system/temp-folders";
 import type { Progress } from "../../worker/protocol";
 import type { UpFailure, UpOutcome } from "../../clusters/pulumi/up-outcome";
+import { startApps } from "../../clusters/change/prove-again";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { ClusterError } from "./cluster-error";
 import type { FailedLoan, SavedEvidence } from "./evidence";
@@ -124,7 +125,12 @@ async function readyCluster(
   out: string,
   options: LendOptions,
 ): Promise<{ readonly cluster: PreparedCluster; readonly leader: string | undefined }> {
-  if (leader !== undefined) return { cluster: change.after, leader };
+  if (leader !== undefined) {
+    const { signal, say } = options;
+    const up = await startApps(change.after, leader, { signal, onProgress: (_phase, text) => say(text) });
+    if (up.kind === "ready") return { cluster: change.after, leader: up.leader };
+    throw await startError(change.after, up, out, options);
+  }
   options.signal.throwIfAborted();
   options.say(`starting ${change.after.spec.name}`);
   const worker = startWorker(

@@ -49,10 +49,11 @@ export interface SshTarget extends SshLogin {
    */
   readonly prepare?: boolean;
   /**
-   * `managed` blocks access to the cluster's ports from anywhere except its own hosts.
+   * `managed` blocks access to the cluster's ports from anywhere except its own hosts. `strict` also blocks the
+   * service ports on which the load balancer serves apps.
    * @default "managed"
    */
-  readonly firewall?: "managed" | "unmanaged";
+  readonly firewall?: "managed" | "strict" | "unmanaged";
 }
 
 /** A machine that is reached by ssh. */

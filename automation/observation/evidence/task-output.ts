@@ -1,4 +1,4 @@
-import { glogPrefix } from "../../../mesos/log-noise";
+import { isTaskLine } from "../../../mesos/log-noise";
 import { type HostLinks, withHosts } from "../../../engine/hosts";
 import type { ClusterPlan } from "../../../plan/types";
 import { askNode, queryTarget, send } from "../../../readiness/ask";
@@ -72,17 +72,11 @@ export function lastLineOfFailed(
   return withHosts(readiness.hosts, work, signal);
 }
 
-/** Matches the lines that an executor (from mesos-matrix or from Mesos) adds to a task's output. */
-const executorLine =
-  /^\[mesos-[\w-]+\] |^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) /;
-
 export const linesOf = (text: string): string[] => text.split("\n").filter((line) => line.trim() !== "");
 
 /** Returns the last line of output that came from the task itself rather than from its executor. */
 export function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
-  const isOwn = (line: string): boolean =>
-    !executorLine.test(line) && !glogPrefix.test(line) && !/^Command (?:exited|terminated) with /.test(line);
-  return withoutStackTraces(linesOf(stderr)).findLast(isOwn) ?? linesOf(stdout).findLast(isOwn);
+  return withoutStackTraces(linesOf(stderr)).findLast(isTaskLine) ?? linesOf(stdout).findLast(isTaskLine);
 }
 
 /** Returns the executor's closing message, such as `Command exited with status 3`. */

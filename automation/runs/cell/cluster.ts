@@ -1,9 +1,10 @@
 import { learnPlan } from "../../../plan/hidden/in-cluster";
+import { startApps } from "../../clusters/change/prove-again";
 import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { awaitSignature } from "../../clusters/warm/signature";
 import { cellSecrets } from "../../system/secrets";
 import type { CellJob } from "../../worker/protocol";
-import type { Cell } from "./cell";
+import { asFailure, type Cell } from "./cell";
 import type { CellFilter } from "./cell-filter";
 import type { CellRecorder } from "./companions/recorder";
 import { waitForTurn } from "./wait-for-turn";
@@ -43,8 +44,18 @@ async function createOrReuse(
   recorder: CellRecorder,
 ): Promise<Pick<Cell, "up"> & Pick<CellJob, "change">> {
   let change = planned;
-  if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, change };
+  if (warm?.leader !== undefined) {
+    // A scheduler among the apps subscribes before the test begins.
+    if (change.after.plan.apps.length > 0) recorder.attach(change.after.plan);
+    const up = await startApps(change.after, warm.leader, { signal, onProgress: progress }).catch(asFailure);
+    return { up, change };
+  }
   progress("create", "");
+  if (change.after.spec.target.kind === "ssh") {
+    // A build can reach other hosts only through a registry, and they may have an earlier one under the same tag.
+    const { pullOnHosts } = await import("../../clusters/change/app-images.js");
+    await pullOnHosts(change.after, { signal, say: (text) => progress("images", text) });
+  }
   const { bringUp } = await import("../../clusters/change/up.js");
   const up = await bringUp(change, {
     signal,

@@ -42,7 +42,7 @@ async function checkAgain(
   if (now === undefined) throw new Error("it was no longer ready");
   if (now.signature !== signature)
     throw new Error("a container restarted, a framework contacted it, or a mounted file changed");
-  const problem = await keepApps(plan, say);
+  const problem = await keepApps(change.after, say);
   if (problem !== undefined) throw new Error(problem);
   return readyWithApps(change.after, now.leader, { signal, onProgress: (_phase, text) => say(text) });
 }

@@ -86,7 +86,7 @@ describe("app planning", () => {
     const inputs = planInputs();
     const images = { ...inputs.images, mesosDns: imageOf(inputs.images, "masters") };
     const plan = planCluster(spec, { ...inputs, images });
-    assert.deepEqual(appNames({ spec, plan }), ["v1-web.apps.test", "a-shop.apps.test"]);
+    assert.deepEqual(appNames(plan), ["v1-web.apps.test", "a-shop.apps.test"]);
   });
 
   it("reports the line and column of an error in an app file", () => {
