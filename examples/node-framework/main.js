@@ -5,6 +5,7 @@
 // It exits with 0 when all tasks have finished. During a drill, it keeps the tasks running until the drill is over.
 "use strict";
 const fs = require("node:fs");
+const net = require("node:net");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
 const { principal } = require("./access");
@@ -74,6 +75,11 @@ function finish(code, text) {
 }
 
 connection.on("ERROR", ({ message }) => end(1, `the master reports an error: ${message}`));
+// As a Marathon app, pass a TCP health check from the first subscription on.
+if (process.env.MARATHON_APP_ID)
+  connection.once("SUBSCRIBED", () =>
+    net.createServer((socket) => socket.destroy()).listen(Number(process.env.PORT0)),
+  );
 // End the run when a task fails, because a retry would hide the failure.
 scheduler.on("failed", (task) => finish(1, task));
 if (drill) {

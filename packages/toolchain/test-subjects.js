@@ -153,6 +153,7 @@ const subjects = {
   "engine/zookeeper": [named("zookeeper-session reset")],
   "examples/": ["mesos", named("package fixtures")],
   "examples/ci/": [named("ci-"), "install"],
+  "examples/marathon/": [named("marathon-example")],
   "examples/containers/": [containers, named("message-drills"), "sweeps"],
   "examples/frameworks/": [named("frameworks jvm"), "frameworks", "framework-drills", "secured"],
   "examples/node-framework/": [named("drills\\. mistakes"), "releases", "drills"],

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { billingNotes, clusterNotes } from "../../../plan/notes";
-import { APP_TOKENS } from "../../../config/services/apps";
+import { ACCESS_TOKENS, APP_TOKENS } from "../../../config/services/apps";
 import { parseCluster } from "../../../config/cluster-file";
 import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../config/load";
 import { reviewCluster } from "../../../config/compatibility/review";
@@ -83,7 +83,8 @@ describe("the example configuration", () => {
     assert.deepEqual(reviewCluster(spec).refused, []);
     const [app] = spec.apps;
     assert.ok(app !== undefined && "definition" in app && app.definition.id === "/web");
-    for (const token of APP_TOKENS) assert.ok(page.includes(`\${${token}}`), `the page documents ${token}`);
+    for (const token of [...APP_TOKENS, ...ACCESS_TOKENS])
+      assert.ok(page.includes(`\${${token}}`), `the page documents ${token}`);
     const indented = `${dns}${balancer}`.replaceAll(/^(?=.)/gm, "  ");
     const more = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster:\n  mesos: "1.7.1"\n  marathon: "1.7.216"\n${indented}`;
     const added = parseCluster(more, "cluster.yaml", { defaultName: "example" });
