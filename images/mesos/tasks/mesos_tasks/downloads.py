@@ -53,7 +53,7 @@ def _curl(url: str, target: Path, success: str, stall_seconds: float | None) -> 
     config = f"url = {json.dumps(url, ensure_ascii=False)}\n"
     # As in Mesos, do not truncate the file if an earlier URI was saved under the same name.
     with os.fdopen(os.open(target, os.O_CREAT | os.O_WRONLY, 0o644), "wb") as file:
-        curl = subprocess.run(command, input=config.encode(), stdout=file, stderr=subprocess.PIPE, check=False)
+        curl = subprocess.run(command, input=os.fsencode(config), stdout=file, stderr=subprocess.PIPE, check=False)
     error_message, _, code = curl.stderr.decode(errors="replace").rpartition("\n")
     if curl.returncode != 0:
         raise FetchError(f"Error downloading resource: {error_message or f'curl exited with status {curl.returncode}'}")

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import signal
-import sys
-import traceback
-from pathlib import Path
 
+from .crashes import report_crash
 from .loop import Loop
 from .processes import signal_children
 from .reports import Reporter
@@ -20,9 +18,8 @@ def supervise(loop: Loop, subscription: Subscription) -> int:
     """Runs the executor and returns its exit status. The agent cleans up nested and Docker containers afterwards."""
 
     def fail_tasks(error: Exception) -> None:
-        traceback.print_exception(error)
+        message = report_crash(error)
         signal_children(signal.SIGKILL)
-        message = f"mesos-matrix's {Path(sys.argv[0]).name} failed: {type(error).__name__}: {error}"
         for task in list(subscription.unfinished_tasks.values()):
             Reporter(subscription, task).state("TASK_FAILED", message=message)
         subscription.stop_events()

@@ -12,6 +12,7 @@ sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.agent import Response
 from mesos_tasks.containers import Containers, LaunchRefused, NestedChecks
+from mesos_tasks.messages import Message
 from mesos_tasks.probes import NoResult, NotPerformed
 from mesos_tasks.releases import Release
 
@@ -32,7 +33,7 @@ class SignalTest(unittest.TestCase):
 class LaunchTest(unittest.TestCase):
     def test_sets_no_timeout_because_the_agent_may_be_pulling_an_image(self) -> None:
         call = Mock(return_value=Response(200, ""))
-        Containers(Mock(call=call)).launch({"value": "c"}, {})
+        Containers(Mock(call=call)).launch({"value": "c"}, Message("TaskInfo", {}))
         _api, _request, timeout = call.call_args.args
         self.assertIsNone(timeout)
 

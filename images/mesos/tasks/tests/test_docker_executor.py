@@ -12,6 +12,7 @@ sys.path.insert(0, str(Path(__file__).parent.parent))
 from mesos_tasks.docker_client import Container
 from mesos_tasks.docker_executor import DockerTask
 from mesos_tasks.docker_options import AgentOptions
+from mesos_tasks.messages import Message
 from mesos_tasks.releases import Release
 from mesos_tasks.reports import StopReason
 
@@ -27,8 +28,9 @@ CONTAINER = Container("[]", 0, [])
 class DockerTaskTest(unittest.TestCase):
     def start(self, version: str = "1.11.0") -> None:
         self.loop, self.subscription, self.docker = Mock(), Mock(), Mock()
+        info = Message("TaskInfo", INFO)
         options = AgentOptions("mesos-1", "/sandbox", "/mnt/mesos/sandbox", {})
-        self.task = DockerTask(self.loop, self.subscription, Release(version), INFO, self.docker, options, 3)
+        self.task = DockerTask(self.loop, self.subscription, Release(version), info, self.docker, options, 3)
         self.exited, self.inspected = (call.args[1] for call in self.loop.background.call_args_list)
 
     def fire(self, seconds: float) -> None:

@@ -11,6 +11,7 @@ sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.docker_executor import network_details
 from mesos_tasks.group_executor import group_task_final_status
+from mesos_tasks.messages import Message
 from mesos_tasks.releases import Release
 from mesos_tasks.reports import StopReason, final_status
 
@@ -54,12 +55,14 @@ class NetworkDetailsTest(unittest.TestCase):
 
     def test_adds_the_addresses_to_the_network_info_that_the_task_requested(self) -> None:
         requested = {"name": "web", "ip_addresses": [{"ip_address": "10.0.0.1"}]}
-        details = network_details([*self.ADDRESSES], {"network_infos": [requested]}, Release("1.11.0"))
+        details = network_details(
+            [*self.ADDRESSES], Message("ContainerInfo", {"network_infos": [requested]}), Release("1.11.0")
+        )
         infos = [{"name": "web", "ip_addresses": [*self.ADDRESSES]}]
         self.assertEqual(details, {"container_status": {"network_infos": infos}})
 
     def test_reports_the_address_in_a_label_before_mesos_1_5(self) -> None:
-        details = network_details([*self.ADDRESSES], {}, Release("1.4.3"))
+        details = network_details([*self.ADDRESSES], Message("ContainerInfo", {}), Release("1.4.3"))
         label = {"key": "Docker.NetworkSettings.IPAddress", "value": "172.17.0.2"}
         self.assertEqual(details["labels"], {"labels": [label]})
         self.assertEqual(details["container_status"]["network_infos"], [{"ip_addresses": [self.ADDRESSES[0]]}])

@@ -14,6 +14,7 @@ from unittest.mock import Mock, patch
 sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.group_executor import GroupExecutor
+from mesos_tasks.messages import Message
 from mesos_tasks.releases import Release
 
 
@@ -26,8 +27,11 @@ class GroupExecutorTest(unittest.TestCase):
         self.loop = Mock()
         with patch("mesos_tasks.group_executor.ApiSubscription") as subscribe:
             GroupExecutor(self.loop, Mock(), Mock(), Release(version))
-        self.subscription, self.receive = subscribe.return_value, subscribe.call_args.args[3]
+        self.subscription, self.on_event = subscribe.return_value, subscribe.call_args.args[3]
         self.receive({"type": "SUBSCRIBED", "subscribed": {"container_id": {"value": "executor"}}})
+
+    def receive(self, event: dict[str, Any]) -> None:
+        self.on_event(Message("Event", event))
 
     def launch(self, name: str) -> None:
         self.receive(

@@ -10,6 +10,7 @@ from unittest import mock
 sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.loop import Action, Timer
+from mesos_tasks.messages import Message
 from mesos_tasks.releases import Release
 from mesos_tasks.reports import StopReason
 from mesos_tasks.task import Task
@@ -41,7 +42,7 @@ class StubbornTask(Task):
 
     def __init__(self, clock: Clock) -> None:
         info = {"task_id": {"value": "task"}, "max_completion_time": {"nanoseconds": 100_000_000_000}}
-        super().__init__(mock.Mock(later=clock.later), mock.Mock(), Release("1.11.0"), info, 3.0)
+        super().__init__(mock.Mock(later=clock.later), mock.Mock(), Release("1.11.0"), Message("TaskInfo", info), 3.0)
         self._clock = clock
         self.killed_at: list[float] = []
         self.running(mock.Mock())
