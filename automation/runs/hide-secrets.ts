@@ -120,7 +120,7 @@ export function judgeAndWord(facts: AttemptFacts, policy: VerdictPolicy, filter:
 }
 
 function hideInFacts(facts: AttemptFacts, filter: SecretFilter): AttemptFacts {
-  const { up, test, containers, upgrade, drill } = facts;
+  const { up, test, containers, upgrade, drill, ownCrash } = facts;
   const { tests, unreadJunit } = hideInResult(
     { tests: test?.tests ?? null, unreadJunit: test?.unread ?? [] },
     filter,
@@ -137,6 +137,7 @@ function hideInFacts(facts: AttemptFacts, filter: SecretFilter): AttemptFacts {
       containers && "troubled" in containers
         ? { ...containers, troubled: containers.troubled.map(inTrouble) }
         : containers,
+    ownCrash: ownCrash && { ...ownCrash, error: filter.quote(ownCrash.error) },
     upgrade: upgrade && { ...upgrade, failure: upgrade.failure && filter.error(upgrade.failure) },
     drill: drill && {
       ...drill,

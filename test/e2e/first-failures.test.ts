@@ -87,3 +87,50 @@ describe("the summary of a first failure", () => {
     );
   });
 });
+
+describe("a crash of one of our own programs", () => {
+  const launch = (uris: readonly object[]): string => `
+    const { TestScheduler } = require(${JSON.stringify(require.resolve("../helpers/scheduler"))});
+    TestScheduler.subscribe(process.env.MESOS_MATRIX_MASTER).then(async (scheduler) => {
+      await scheduler.launch("work", "true", 0.1, { command: { value: "true", uris: ${JSON.stringify(uris)} } });
+      await scheduler.reached("work", "TASK_FAILED");
+      process.exit(0);
+    });`;
+  const plant = (file: string, line: string): string =>
+    `docker exec "$MESOS_MATRIX_CLUSTER-agent-1" sed -i '/${line}/s/^\\( *\\)/\\1{}["planted"]; /' /usr/libexec/mesos/mesos_tasks/${file}`;
+  const assertError = ({ code, report }: Ran, reason: RegExp): void => {
+    assert.deepEqual([code, report.cells[0]?.verdict], [1, "error"]);
+    assert.match(verdictTable(report), reason);
+  };
+
+  for (const [what, program, bug, uris, record] of [
+    ["the fetcher", "fetcher", plant("fetcher.py", "uri = item"), [{ value: "/etc/hostname" }], true],
+    ["an executor @soak", "executor", plant("command_executor.py", "self._settings = "), [], true],
+    [
+      "an executor's start, without a record @soak",
+      "executor",
+      plant("command_executor.py", "loop = Loop"),
+      [],
+      false,
+    ],
+  ] as const)
+    it(`is an error although the test passed, if it is in ${what}`, async () => {
+      using scratch = new Scratch();
+      const command = ["sh", "-c", `${bug} && node ${scratch.file("test.js", launch(uris))}`];
+      const reason = new RegExp(`own mesos-${program} crashed: KeyError: 'planted'`);
+      assertError(await runMatrix(scratch, { command, test: { record } }), reason);
+    });
+
+  it("is an error although the test passed, if it is in a proxy @soak", async () => {
+    using scratch = new Scratch();
+    const proxy = '"$MESOS_MATRIX_CLUSTER-leader.mesos"';
+    const restarted = `until [ "$(docker inspect -f '{{.RestartCount}}' ${proxy})" = 1 ]; do sleep 0.2; done`;
+    const command = ["sh", "-c", `${askMaster} && docker exec ${proxy} sh -c 'kill 1'; ${restarted}`];
+    const ran = await runMatrix(scratch, {
+      command,
+      cluster: { leaderAddress: true },
+      test: { timeout: "1m" },
+    });
+    assertError(ran, /own proxy leader.mesos crashed/);
+  });
+});

@@ -54,9 +54,11 @@ interface ExecutorState {
   readonly completed_tasks?: readonly TaskState[];
 }
 
-interface TaskState {
+export interface TaskState {
   readonly id: string;
   readonly state: string;
+  /** Their times are in epoch seconds. */
+  readonly statuses?: readonly { readonly timestamp?: number }[];
 }
 
 /** The output in a task's sandbox. */

@@ -27,8 +27,17 @@ export interface AttemptFacts {
   readonly frameworkSeen?: boolean;
   /** Set if a Docker engine stopped under the cluster. */
   readonly engineStop?: EngineStop | undefined;
+  /** The first crash of one of our own programs in the cluster. */
+  readonly ownCrash?: OwnCrash | undefined;
   /** Absent unless the cluster has containers of the user's, and the test exited with 0. */
   readonly containers?: ContainersAfterTest | undefined;
+}
+
+export interface OwnCrash {
+  /** Such as `mesos-fetcher`, or `proxy` and a node's key. */
+  readonly program: string;
+  /** The exception, which may quote a task's values. */
+  readonly error: string;
 }
 
 export interface TestOutcome {

@@ -3,7 +3,7 @@ import { type HostLinks, withHosts } from "../../../engine/hosts";
 import type { ClusterPlan } from "../../../plan/types";
 import { askNode, queryTarget, send } from "../../../readiness/ask";
 import { observeContainers } from "../../../readiness/observe";
-import type { MesosState, TaskOutput } from "./evidence";
+import type { MesosState, TaskOutput, TaskState } from "./evidence";
 import { withoutStackTraces } from "../../../readiness/stack-traces";
 
 /** The maximum number of tasks per agent whose output is saved. Failed tasks take priority. */
@@ -14,12 +14,18 @@ const maxBytes = 64 * 1024;
 /** Fetches a path from an agent. Returns undefined if the path is not found. */
 type AgentFetcher = (path: `/${string}`) => Promise<string | undefined>;
 
+interface TaskChoice {
+  readonly isWanted?: (task: TaskState) => boolean;
+  /** The limit for each agent. */
+  readonly most?: number;
+}
+
 /** Reads the output of an agent's tasks from the sandboxes that still exist. */
 export async function taskOutputs(
   agent: string,
   state: MesosState,
   ask: AgentFetcher,
-  isWanted: (id: string) => boolean = () => true,
+  { isWanted = () => true, most = maxTasks }: TaskChoice = {},
 ): Promise<TaskOutput[]> {
   const frameworks = [...(state.frameworks ?? []), ...(state.completed_frameworks ?? [])];
   const executors = frameworks.flatMap(({ executors: now = [], completed_executors: before = [] }) => [
@@ -30,9 +36,9 @@ export async function taskOutputs(
     [...now, ...before].map((task) => ({ ...task, directory })),
   );
   const chosen = tasks
-    .filter(({ id }) => isWanted(id))
+    .filter(isWanted)
     .toSorted((a, b) => rank(a.state) - rank(b.state))
-    .slice(0, maxTasks);
+    .slice(0, most);
   return Promise.all(
     chosen.map(async ({ id, state: end, directory }) => {
       // Try the task's own folder first. In a task group, each task has a separate folder in the executor's sandbox.
@@ -46,28 +52,37 @@ export async function taskOutputs(
 }
 
 /** Asks a running cluster's agents for the last line that one of these failed tasks wrote. */
-export function lastLineOfFailed(
-  { readiness }: ClusterPlan,
+export async function lastLineOfFailed(
+  plan: ClusterPlan,
   ids: ReadonlySet<string>,
   signal: AbortSignal,
 ): Promise<string | undefined> {
+  const isWanted = ({ id, state }: TaskState): boolean => ids.has(id) && state === "TASK_FAILED";
+  const outputs = await outputsOnAgents(plan, signal, { isWanted });
+  return outputs.map(lastOwnLine).findLast((one) => one !== undefined);
+}
+
+/** Reads the output of some tasks from each agent that answers. */
+export function outputsOnAgents(
+  { readiness }: ClusterPlan,
+  signal: AbortSignal,
+  choice: TaskChoice,
+): Promise<TaskOutput[]> {
   const nodes = readiness.nodes.filter(({ role }) => role === "agent");
-  const work = async (links: HostLinks): Promise<string | undefined> => {
-    for (const seen of await observeContainers({ ...readiness, nodes }, links, signal)) {
-      signal.throwIfAborted();
+  const work = async (links: HostLinks): Promise<TaskOutput[]> => {
+    const observed = await observeContainers({ ...readiness, nodes }, links, signal);
+    const outputs = observed.map(async (seen) => {
       const agent = await queryTarget(seen, links);
       const { value: state } = await askNode<MesosState>(seen, "/state", links);
-      if (agent === undefined || state === undefined) continue;
+      if (agent === undefined || state === undefined) return [];
       const ask: AgentFetcher = async (path) => {
+        signal.throwIfAborted();
         const { status, body } = await send(agent, path);
         return status === 200 ? body : undefined;
       };
-      const outputs = await taskOutputs(seen.node.key, state, ask, (id) => ids.has(id));
-      const failed = outputs.filter((task) => task.state === "TASK_FAILED");
-      const line = failed.map(lastOwnLine).findLast((one) => one !== undefined);
-      if (line !== undefined) return line;
-    }
-    return undefined;
+      return taskOutputs(seen.node.key, state, ask, choice);
+    });
+    return (await Promise.all(outputs)).flat();
   };
   return withHosts(readiness.hosts, work, signal);
 }

@@ -3,12 +3,13 @@ import { count } from "../../../plan/changes/wording";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
-import { clip } from "../../report/text";
+import { clip, oneLine } from "../../report/text";
 import type {
   AttemptFacts,
   ContainersAfterTest,
   DrillOutcome,
   EngineStop,
+  OwnCrash,
   TestOutcome,
   TroubledContainer,
   UpgradeOutcome,
@@ -23,7 +24,7 @@ export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged
   if (facts.interrupted) return interrupted;
   const own = { ...judgeWork(facts, policy), contact: facts.test?.contact };
   const { contact: _, ...compared } = judgeContact(own, facts.frameworkSeen === true, failsUntested(policy));
-  const judged = withMoment(compared, facts.drill);
+  const judged = facts.ownCrash ? judgeOwnCrash(facts.ownCrash) : withMoment(compared, facts.drill);
   // An engine that stopped explains any failure.
   if (isPass(judged) || facts.engineStop === undefined) return judged;
   return judgeMissing(engineReasons[facts.engineStop.kind]);
@@ -52,6 +53,15 @@ const engineReasons: Readonly<Record<EngineStop["kind"], string>> = {
   restarted: "the Docker engine restarted while the cell ran",
   host: "the Docker engine on a host became unreachable while the cell ran",
 };
+
+/** The framework met something that Mesos would not have done, so neither a pass nor a failure says anything about it. */
+function judgeOwnCrash({ program, error }: OwnCrash): Judged {
+  const reason = lines(
+    `mesos-matrix's own ${program} crashed: ${oneLine(error, 200)}`,
+    "this is our bug and not your framework's; please report it with the logs in the cell's folder",
+  );
+  return { verdict: "error", reason, exitCode: 1 };
+}
 
 /** Says how to repeat a failure that followed a fault at a message. */
 function withMoment(judged: Judged, drill: DrillOutcome | undefined): Judged {

@@ -296,6 +296,26 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     /agent-1 was killed from outside \(exit code 137, SIGKILL\) while the test ran/,
   ],
   [
+    "failed-check",
+    "an agent that aborted during the test",
+    evidence({
+      nodes: {
+        "agent-1": {
+          log: [
+            { at: at(1), text: "F0131 12:00:01.000000     7 slave.cpp:1] Check failed: of an earlier test" },
+            {
+              at: at(15),
+              text: "F0131 12:00:15.000000    12 slave.cpp:4212] Check failed: !resources.empty() ",
+            },
+            { at: at(15), text: "*** Check failure stack trace: ***" },
+          ],
+        },
+      },
+      engine: [{ at: at(15), node: "agent-1", action: "die", exitCode: 134, signal: undefined }],
+    }),
+    /^agent-1 .*aborted at slave.cpp:4212: Check failed: !resources.empty\(\)/,
+  ],
+  [
     "node-died",
     "a master that exited during the test",
     evidence({

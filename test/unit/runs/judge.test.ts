@@ -41,6 +41,15 @@ describe("judgeAttempt", () => {
     );
   });
 
+  it("is an error if one of our own programs crashed, whatever the test says", () => {
+    const ownCrash = { program: "mesos-fetcher", error: "KeyError: 'items'" };
+    for (const code of [0, 1]) {
+      const { verdict, exitCode, reason } = judgeAttempt({ ...factsOf({ code }), ownCrash }, plain);
+      assert.deepEqual([verdict, exitCode], ["error", 1]);
+      assert.match(reason, /^mesos-matrix's own mesos-fetcher crashed: KeyError: 'items'\n/);
+    }
+  });
+
   it("blames a failure on an engine that stopped", () => {
     const engineStop = { kind: "restarted" as const };
     assert.equal(judgeAttempt({ ...factsOf({ code: 1 }), engineStop }, plain).exitCode, 3);

@@ -186,6 +186,20 @@ export const endCauses: readonly Cause[] = [
     },
   },
   {
+    id: "failed-check",
+    title: "a master or an agent that aborted at one of Mesos' own checks",
+    source: "glog: a CHECK that fails logs a fatal line, and aborts",
+    find: ({ nodes, test }) => {
+      const mesos = nodes
+        .filter(({ plan }) => plan.role === "master" || plan.role === "agent")
+        .map((node) => ({ ...node, log: node.log.filter(({ at }) => at >= (test?.started ?? "")) }));
+      const found = firstLine(mesos, /^F\d{4,8} [^\]]* (\S+:\d+)\] (Check failed: .*|CHECK_\w+\(.*)/);
+      if (found === undefined) return undefined;
+      const [{ node }, [, place = "", check = ""]] = [found, found.match];
+      return `${node.plan.key}${versionSuffix(node)} aborted at ${place}: ${oneLine(check, 300)}\n  its log shows what Mesos was doing just before`;
+    },
+  },
+  {
     id: "exits-at-once",
     title: "a container that exits as soon as it starts",
     source: "docker: exit code and restart count",

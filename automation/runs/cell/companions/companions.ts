@@ -6,6 +6,7 @@ import type { Companion, Findings } from "./companion";
 import { userContainers } from "./containers";
 import { crashLoopWatch } from "./crash-loops";
 import { hiddenValues } from "./hidden-values";
+import { ownCrashWatch } from "./own-crashes";
 import { TestStatus } from "./status";
 import { upgradeDuringTest } from "./upgrade";
 
@@ -18,6 +19,8 @@ export async function companionsOf(cell: Cell, recorder: Companion): Promise<Com
   // Most cells have no drill, and its code takes long to load.
   const drill = job.drill && (await import("./drill.js")).drillDuringTest(cell, job.drill, status);
   return new Companions([
+    // It ends after the recorder, which delivers the last updates only then.
+    ownCrashWatch(cell),
     recorder,
     reportedBuilds(cell),
     hiddenValues(cell, status),
