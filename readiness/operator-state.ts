@@ -6,6 +6,7 @@ export interface OperatorTask {
   readonly name?: string;
   readonly state: string;
   readonly statuses?: readonly {
+    readonly state?: string;
     readonly source?: string;
     readonly reason?: string;
     readonly message?: string;

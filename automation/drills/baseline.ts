@@ -6,7 +6,7 @@ import { launchedIn } from "../observation/claims/fields";
 import type { Footprint } from "../observation/claims/outcome/footprint";
 import { activityOf } from "../observation/claims/outcome/rest";
 import type { Observer } from "../observation/claims/outcome/observer";
-import { overdueAt } from "../observation/claims/outcome/work";
+import { overdueAt } from "../observation/claims/outcome/course";
 import type { Message } from "../observation/exchange/message";
 import { poll } from "./poll";
 
@@ -17,6 +17,8 @@ export interface BaselineContext {
   readonly started: number;
   /** The test's timeout in seconds. */
   readonly timeout: number;
+  /** Whether this is the second run of a pair. */
+  readonly isSecond: boolean;
   readonly say: (text: string) => void;
   /** Tells the test that the drill is over, and waits for its end. */
   readonly finish: () => Promise<void>;
@@ -24,12 +26,14 @@ export interface BaselineContext {
 
 /** A test may launch nothing until the drill is over, so the wait for a launch needs a limit. */
 const firstLaunchSeconds = 120;
+/** Two runs of the same length may differ by one launch, so it takes more to prove anything. */
+const furtherLaunches = 3;
 
 /** Waits until the framework has done its work and stayed idle, lets the test end, and summarises the run. */
 export async function observeBaseline(
   observer: Observer,
   drill: DrillSpec,
-  { stopped, started, timeout, say, finish }: BaselineContext,
+  { stopped, started, timeout, isSecond, say, finish }: BaselineContext,
 ): Promise<BaselineFacts> {
   // The test needs some of its time for what it does after the drill.
   const halfTime = Date.now() + ((timeout + (drill.work ?? 0)) / 2) * 1000;
@@ -55,15 +59,22 @@ export async function observeBaseline(
   await until((messages) => Date.now() >= activityOf(messages).rests, workEnds);
   const atRest = await observer.footprint();
   say("watching what else the framework does without a fault");
-  await until(
-    (messages) => {
-      const { changed, rests } = activityOf(messages);
-      // Jobs with long pauses between them would otherwise pass for recurring work, which is not counted.
-      const overdue = overdueAt(messages.filter(isLaunch).map(({ at }) => ({ at: Date.parse(at) })));
-      return Date.now() >= Math.max(rests, changed + linger, overdue);
-    },
-    Math.min(workEnds + linger + (drill.work ?? 0) * 1000, halfTime),
-  );
+  const isIdle = (messages: readonly Message[]): boolean => {
+    const { changed, rests } = activityOf(messages);
+    // Jobs with long pauses between them would otherwise pass for recurring work, which is not counted.
+    const overdue = overdueAt(messages.filter(isLaunch).map(({ at }) => ({ at: Date.parse(at) })));
+    return Date.now() >= Math.max(rests, changed + linger, overdue);
+  };
+  await until(isIdle, Math.min(workEnds + linger + (drill.work ?? 0) * 1000, halfTime));
+  // If the work goes on, a longer second run shows whether its total depends on the time. See outcome/course.ts.
+  const launches = observer.seen.filter(isLaunch).length;
+  if (isSecond && launches > 2) {
+    const wanted = launches + Math.max(furtherLaunches, launches / 4);
+    await until(
+      (messages) => isIdle(messages) || messages.filter(isLaunch).length >= wanted,
+      halfTime + (timeout / 8) * 1000,
+    );
+  }
   // A test that does not wait for the file "drilled" has shut down by now.
   const drilled = stopped.aborted ? atRest : await observer.footprint();
   return finishBaseline(observer, drilled, finish);

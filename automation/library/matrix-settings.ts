@@ -223,7 +223,7 @@ export interface TestDrillSettings {
    */
   readonly work?: Duration;
   /**
-   * The claims and differences that must not fail the drill. `coverage` accepts an incomplete sweep.
+   * The claims and differences that must not fail the drill. `coverage` accepts an incomplete sweep or comparison.
    * @default none
    */
   readonly waive?: readonly (ClaimId | DifferenceKind | "coverage")[];

@@ -6,6 +6,8 @@ import type { StoredCell } from "./results/differences";
 export interface RunCell extends CellSpec {
   /** Set for a baseline, whose test runs without the drill's fault. */
   readonly isBaseline?: true;
+  /** The second baseline watches unfinished work for longer than the first. */
+  readonly isSecondBaseline?: true;
   /** The baseline's result, for a drill at a message. */
   readonly expected?: Expectation;
   /** Notes on the steps that the cell's sweep leaves out. */

@@ -43,6 +43,7 @@ export interface CellJob {
   readonly drill?: DrillSpec | undefined;
   /** Set for a baseline, whose test runs without the drill's fault. */
   readonly isBaseline?: true | undefined;
+  readonly isSecondBaseline?: true | undefined;
   readonly expected?: Expectation | undefined;
 }
 

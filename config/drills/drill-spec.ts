@@ -95,7 +95,7 @@ export interface DrillSpec {
   readonly recovery: number;
   /** How long the framework's work takes from its first call, if the user has said so. No baseline is shorter. */
   readonly work?: number;
-  /** Set by `waive: [coverage]`, which accepts that a sweep leaves out launches, kills or faults. */
+  /** Set by `waive: [coverage]`, which accepts that a sweep leaves out launches, kills or faults, and work that was not compared. */
   readonly waivesCoverage?: true;
   /** The claims that cannot fail the drill. Absent if there are none, so that older fingerprints still match. */
   readonly waive?: readonly ClaimId[];

@@ -3,7 +3,7 @@ import { stepText } from "../../../config/drills/message-moment";
 import { textAt } from "../exchange/json";
 import type { Message } from "../exchange/message";
 import { operationsIn, statusIn, tasksIn } from "./fields";
-import type { Checkpoints } from "./outcome/claim";
+import type { Checkpoints } from "./outcome/course";
 import type { Footprint } from "./outcome/footprint";
 import { isOfTest, StepReader } from "./steps";
 

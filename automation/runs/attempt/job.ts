@@ -18,6 +18,7 @@ export async function jobOf(attempt: Attempt, { change, checkout }: PlannedClust
     ...{ kind: "cell", change, test, out: attempt.folder, key: run.key, policy: policyOf(run) },
     ...{ testImage: images.testImage, libmesos: images.libmesos.get(source), recorder: images.recorder },
     ...{ drill: cell.drill, isBaseline: cell.isBaseline, expected: cell.expected },
+    isSecondBaseline: cell.isSecondBaseline,
     ...(test.upgrade && { upgrade: await upgradeOf(change.after, test.upgrade, signal) }),
     names: [about.name, cell.displayName],
     keep: { passed: options.keep === "always", failed: options.keep !== "never" && isLast },

@@ -39,12 +39,19 @@ export function baselineCells(chosen: readonly ChosenCell[]): PlannedCells {
     ([family, all]) => [family, all.reduce((a, b) => (lingers(a) > lingers(b) ? a : b))] as const,
   );
   const cells = families.flatMap(([family, { cell, index: source }]) =>
-    ["never", "never again"].map((value) => {
+    ["never", "never again"].map((value, run) => {
       const coordinates = { ...cell.coordinates, [stepAxis]: value };
       const displayName = family.replace(/\*$/, value);
       return {
         source,
-        cell: { ...cell, ...sharing(cell), coordinates, displayName, isBaseline: true as const },
+        cell: {
+          ...cell,
+          ...sharing(cell),
+          coordinates,
+          displayName,
+          isBaseline: true as const,
+          ...(run > 0 && { isSecondBaseline: true as const }),
+        },
       };
     }),
   );

@@ -5,6 +5,7 @@ import { count } from "../../../plan/changes/wording";
 import type { BaselineFacts, TakenStep } from "../../observation/claims/baseline-facts";
 import { durationOf } from "../../observation/claims/outcome/claim";
 import { tallyOf } from "../../observation/claims/outcome/compare-work";
+import { recurs } from "../../observation/claims/outcome/course";
 import { matchWork, type Pair } from "../../observation/claims/outcome/work";
 import { aboutSweep } from "../../report/summary";
 import type { RunCell } from "../planned-cells";
@@ -105,11 +106,13 @@ export function worksOfTasks(
 ): Pair<WorksOfTasks> {
   const works =
     one && other ? matchWork([one[checkpoint], other[checkpoint]], [], { joinsReplicas: true }) : [];
+  const taken = [one, other].map((footprints) => footprints?.[checkpoint].taken ?? 0);
   const of = (run: 0 | 1): WorksOfTasks =>
     new Map(
-      works.flatMap(({ baselines, isRecurring }, number) =>
-        baselines[run].map(({ id }) => [id, { number, isRecurring }] as const),
-      ),
+      works.flatMap(({ baselines }, number) => {
+        const isRecurring = baselines.some((launches, i) => recurs(launches, taken[i] ?? 0));
+        return baselines[run].map(({ id }) => [id, { number, isRecurring }] as const);
+      }),
     );
   return [of(0), of(1)];
 }

@@ -52,7 +52,7 @@ export function baselineOf(runs: readonly BaselineRun[], strict: boolean): Basel
   const [one, other = one] = runs.flatMap(({ facts }) => facts ?? []);
   if (one === undefined || other === undefined) throw new Error("a baseline has no run");
   const outcome = expectedOf(one, other);
-  const uncompared = "unknown" in outcome ? [] : disagreements(outcome.drilled);
+  const uncompared = "unknown" in outcome ? [] : disagreements(outcome);
   const more = uncompared.length > mostNotes ? [`${uncompared.length - mostNotes} more of that kind`] : [];
   return {
     kind: "known",

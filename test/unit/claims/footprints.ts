@@ -37,13 +37,15 @@ export function stateAfter(messages: readonly Message[], untold: Untold = {}): O
 
 export interface Run extends Untold {
   readonly wire: readonly Sent[];
-  /** The second at which the test is notified that the drill is over. It ends five seconds later. */
+  /** The second at which the test is notified that the drill is over. */
   readonly drilled?: number;
+  /** The second at which the test ends, by default five seconds later. */
+  readonly ended?: number;
   readonly atEnd?: Untold;
 }
 
 export function observed(
-  { wire, drilled = 20, atEnd, ...untold }: Run,
+  { wire, drilled = 20, ended = drilled + 5, atEnd, ...untold }: Run,
   faultIn?: (messages: readonly Message[]) => Fault,
 ) {
   const { messages } = exchangeOf(
@@ -56,7 +58,7 @@ export function observed(
   return {
     messages,
     drilled: footprintOf(messages, stateAfter(early, untold), told, undefined, fault),
-    ended: footprintOf(messages, stateAfter(messages, atEnd ?? untold), told + 5000, told, fault),
+    ended: footprintOf(messages, stateAfter(messages, atEnd ?? untold), ended * 1000, told, fault),
   };
 }
 

@@ -126,7 +126,11 @@ export function wireOf(all: readonly string[], pauses: readonly number[], back =
       second = (word === "|" ? back : second) + (word === "wait" ? 8 : pauses[drawn++ % pauses.length]!);
       if (word === "launch") task = ++launches;
       if (word === "first") task = 1;
-      return (actions[word]?.(`${"abcdef"[piece]}.${task}`) ?? []).map((sent) => ({ ...sent, second }));
+      return (
+        actions[word]?.(
+          `${String.fromCharCode(97 + (piece % 26)).repeat(1 + Math.floor(piece / 26))}.${task}`,
+        ) ?? []
+      ).map((sent) => ({ ...sent, second }));
     });
   });
 }

@@ -5,7 +5,7 @@ import { outcomeClaim } from "../../../automation/observation/claims/outcome/cla
 import type { Fault } from "../../../automation/observation/claims/outcome/fault";
 import type { Message } from "../../../automation/observation/exchange/message";
 import { type Guarantee, guarantees } from "../../../config/drills/drill-spec";
-import { observed } from "./footprints";
+import { observed, type Run } from "./footprints";
 import {
   anyPauses,
   anyPiece,
@@ -20,17 +20,20 @@ import { subscribe } from "./wire";
 
 const recovery = 90;
 const anyDowntime = fc.integer({ min: 1, max: recovery });
+const anyFactor = fc.oneof({ arbitrary: fc.constant(1), weight: 4 }, fc.integer({ min: 2, max: 10 }));
 const anyHistory = fc.record({
   pieces: fc.array(anyPiece, { minLength: 1, maxLength: 3 }),
   guarantee: fc.constantFrom(...guarantees),
   baselines: fc.tuple(anyPauses, anyPauses),
   pauses: anyPauses,
   downtime: anyDowntime,
+  /** How many times slower everything is, and how many times each piece of work is there. */
+  stretch: anyFactor,
+  copies: anyFactor,
 });
 type History = typeof anyHistory extends fc.Arbitrary<infer Value> ? Value : never;
 
-function crashIn(messages: readonly Message[]): Fault {
-  const time = crashSecond * 1000;
+function crashAt(time: number, messages: readonly Message[]): Fault {
   return {
     name: "scheduler-dies",
     when: { kind: "call", type: "ACCEPT", occurrence: 1, delivery: "after" },
@@ -41,9 +44,16 @@ function crashIn(messages: readonly Message[]): Fault {
   };
 }
 
-function claimOn({ pieces, guarantee, baselines, pauses, downtime }: History) {
+function claimOn({ pieces: originals, guarantee, baselines, pauses, downtime, stretch, copies }: History) {
+  const pieces = Array.from({ length: copies }, () => originals).flat();
+  const crashIn = (messages: readonly Message[]): Fault => crashAt(crashSecond * stretch * 1000, messages);
+  const slowly = ({ wire, drilled = 20 }: Run, faultIn?: typeof crashIn) =>
+    observed(
+      { wire: wire.map((one) => ({ ...one, second: one.second * stretch })), drilled: drilled * stretch },
+      faultIn,
+    );
   const baseline = (own: number[]) =>
-    observed({
+    slowly({
       wire: [
         ...subscribe(0),
         ...wireOf(
@@ -63,7 +73,7 @@ function claimOn({ pieces, guarantee, baselines, pauses, downtime }: History) {
       back,
     ),
   ];
-  const { messages, drilled, ended } = observed({ wire, drilled: back + 15 }, crashIn);
+  const { messages, drilled, ended } = slowly({ wire, drilled: back + 15 }, crashIn);
   const expected = { drilled: [a.drilled, b.drilled], ended: [a.ended, b.ended] } as const;
   return outcomeClaim({ expected, fault: crashIn(messages), messages, guarantee, recovery }, drilled, ended);
 }
@@ -98,12 +108,13 @@ describe("the outcome of a generated history", () => {
     assert.ok(Math.min(verdicts.passed, verdicts.failed) > 100, JSON.stringify(verdicts));
   });
 
-  it("does not depend on the downtime, or on the order of independent messages", () => {
+  it("does not depend on the downtime, the speed, the number of jobs, or the order of independent messages", () => {
     fc.assert(
       fc.property(anyHistory, anyPauses, (history, pauses) => {
         const { outcome } = claimOn(history);
         assert.equal(claimOn({ ...history, downtime: 0.1 }).outcome, outcome);
         assert.equal(claimOn({ ...history, pauses }).outcome, outcome);
+        assert.equal(claimOn({ ...history, stretch: 1, copies: 1 }).outcome, outcome);
       }),
     );
   });

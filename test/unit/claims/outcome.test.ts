@@ -39,7 +39,7 @@ const decline = (second: number, id: string, refuse_seconds = 1) =>
   call(second, "DECLINE", { offer_ids: [{ value: id }], filters: { refuse_seconds } });
 
 type Given = Run | Sent[];
-interface Options extends Pick<StepFacts, "guarantee" | "work" | "waivedDifferences"> {
+interface Options extends Pick<StepFacts, "guarantee" | "work" | "waivedDifferences" | "waivesCoverage"> {
   /** The second baseline, if it differs from the first. */
   readonly other?: Given;
   readonly name?: StepFacts["fault"]["name"];
@@ -158,7 +158,7 @@ describe("the claim about the outcome", () => {
     [
       "a doubtful launch that is killed and replaced",
       service,
-      [launch(1, "web.1"), ...kills(4, "web.1"), ...runs(5, "web.2")],
+      [launch(1, "web.1"), update(4, "web.1", "RUNNING"), ...kills(4, "web.1"), ...runs(5, "web.2")],
       /was killed once/,
       { guarantee: "at-least-once" },
     ],
@@ -361,9 +361,46 @@ describe("the claim about the outcome", () => {
     assert.match(judged(two, [...two, ...finishes(5, "job-1.3")]), /^failed: "job-1" finished twice/);
   });
 
-  it("lists work after the drill on which the baselines disagree", () => {
-    const other = [...service, ...finishes(22, "smoke.1")];
-    assert.match(judged(service, other, { other }), /^passed: not compared: "smoke"/);
+  it("is unverified for work on which the baselines disagree, unless the drill accepts that", () => {
+    for (const second of [5, 22]) {
+      const other = [...service, ...finishes(second, "smoke.1")];
+      assert.match(
+        judged(service, other, { other }),
+        /^unverified: .*differ in "smoke".*\n.*waive: \[coverage]/,
+      );
+      assert.match(judged(service, other, { other, waivesCoverage: true }), /^passed: not compared: "smoke"/);
+    }
+    const reserves = (value: number) => ({ wire: service, resources: [disk(value)] });
+    assert.match(judged(reserves(1), reserves(1), { other: reserves(2) }), /^unverified: .*amount of disk/);
+  });
+
+  it("compares work after the test, if the baselines agree on it only then", () => {
+    const [early, late] = [finishes(19, "load.1"), finishes(21, "load.1")];
+    holds(early, early, { other: late });
+    assert.match(judged(early, [], { other: late }), /^failed: "load" never ran/);
+  });
+
+  it("does not count the kill of a task that never started", () => {
+    const stuck = (id: string) => [launch(1, id), ...told(1, id, "STARTING"), ...kills(4, id)];
+    const replaced = [...stuck("load.1"), ...finishes(5, "load.2")];
+    assert.equal(judged(job, replaced), 'passed: excused: "load.1" was killed before it had started');
+    holds(job, job, { other: replaced });
+    holds(replaced, job);
+    assert.match(judged(job, stuck("load.1")), /^failed: "load" never ran/);
+    assert.match(judged(job, [...replaced, ...finishes(6, "load.3")]), /^failed: "load" finished twice/);
+  });
+
+  it("does not care whether a cancelled task had started", () => {
+    const [quick, slow] = [
+      [launch(1, "web.1"), ...kills(1, "web.1")],
+      [...service, ...kills(5, "web.1")],
+    ];
+    for (const other of [quick, slow]) for (const step of [quick, slow]) holds(quick, step, { other });
+    holds(slow, quick);
+    assert.match(
+      judged(quick, [...service, ...told(15, "web.1", "FINISHED")]),
+      /^failed: "web" ran to its end/,
+    );
   });
 
   it("counts a KILL only if Mesos got it", () => {
@@ -433,7 +470,7 @@ describe("the claim about the outcome", () => {
   it("compares what the baselines agree on, and is unverified if that is nothing", () => {
     const twice = [...job, ...finishes(1, "load.2")];
     const other = [...service, ...twice];
-    holds([...service, ...job], other, { other });
+    holds([...service, ...job], other, { other, waivesCoverage: true });
     assert.match(judged([...service, ...job], job, { other }), /^failed: "web" has 0 running tasks/);
     assert.match(
       judged(job, job, { other: twice }),
@@ -473,6 +510,12 @@ describe("the claim about the outcome", () => {
 
     it("fails for a task that the shutdown has forgotten", () => {
       assert.match(judged(shutsDown, service), /^failed: "web" has 1 running task, but none/);
+    });
+
+    it("is unverified if the step never launched what the baselines did after the drill", () => {
+      const baseline = [...job, ...finishes(22, "smoke.1")];
+      assert.match(judged(baseline, job), /^unverified: .*"smoke" never ran.*after the drill/);
+      holds(baseline, job, { waivesCoverage: true });
     });
 
     it("accepts missing work that the test has waited for", () =>

@@ -6,25 +6,22 @@ import type { Message } from "../../exchange/message";
 import { failed, type Finding, notChecked, passed } from "../facts";
 import { detailsOf, tasksIn } from "../fields";
 import { accountOf } from "./account";
-import { compare, type Comparison } from "./compare";
+import { combined, compare, type Comparison } from "./compare";
 import { tallyOf } from "./compare-work";
+import type { Checkpoints } from "./course";
 import { type Difference, timerMargin } from "./difference";
 import { afterUptime, downtimeOf, type Fault } from "./fault";
 import type { Footprint } from "./footprint";
 import { activityOf, quiet } from "./rest";
 import type { Pair } from "./work";
 
-/** A run is compared twice, because a test's shutdown can both hide a difference and reveal one. */
-export interface Checkpoints<T> {
-  /** Just before the test is notified that the drill is over. */
-  readonly drilled: T;
-  readonly ended: T;
-}
-
 /** The footprints of the two baselines, or why they are not known. */
 export type ExpectedOutcome = Checkpoints<Pair<Footprint>> | { readonly unknown: string };
 
-export interface StepFacts extends Pick<DrillSpec, "recovery" | "work" | "waivedDifferences" | "guarantee"> {
+export interface StepFacts extends Pick<
+  DrillSpec,
+  "recovery" | "work" | "waivedDifferences" | "waivesCoverage" | "guarantee"
+> {
   readonly expected: Checkpoints<Pair<Footprint>>;
   readonly fault: Fault;
   /** The calls and events of the test's frameworks. */
@@ -35,6 +32,7 @@ export interface StepFacts extends Pick<DrillSpec, "recovery" | "work" | "waived
 const offerGrace = { awaited: 2000, failed: 5000 };
 /** A framework with recurring work may never become idle. */
 const longestUnrest = 30_000;
+const longestShutdown = 10_000;
 const mostDifferences = 4;
 const mostRemarks = 20;
 
@@ -45,7 +43,15 @@ type Span = "clock" | "uptime" | "all";
 export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
   const { fault, messages } = facts;
   if (step.taken >= deadlineOf(facts)) return false;
-  const open = compared(facts, "drilled", step, "all", offerGrace.awaited).differences.filter(
+  const first = compared(facts, "drilled", step, "all", offerGrace.awaited);
+  // If the test ends soon after the drill, it will not wait for the work that is counted only then.
+  const { drilled, ended } = facts.expected;
+  const endsSoon = ended.some(({ taken }, run) => taken - (drilled[run]?.taken ?? 0) <= longestShutdown);
+  const ahead =
+    endsSoon && first.leftOut.length > 0
+      ? combined(first, compared(facts, "ended", step, "all")).differences
+      : [];
+  const open = [...first.differences, ...ahead.filter(({ nature }) => nature === "shortfall")].filter(
     (one) => !isAllowed(one, facts),
   );
   if (open.length > 0 && !open.some(({ nature }) => nature === "final")) return true;
@@ -67,7 +73,7 @@ export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footpr
     return ended === undefined ? first : combined(first, compared(facts, "ended", ended, span));
   };
   const wrongIn = (span: Span): Difference[] =>
-    overall(span).differences.filter((one) => !isAllowed(one, facts));
+    overall(span).differences.filter((one) => !isAllowed(one, facts) && one.isDoubtful !== true);
   const longer = `work: ${Math.ceil(((ended ?? drilled).taken + timerMargin - drilled.began) / 10_000) * 10}s`;
   const wrong = wrongIn("uptime");
   // Timers and tasks keep running while a scheduler is down, so it may come back to work that the baselines never reached.
@@ -86,19 +92,14 @@ export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footpr
           : []),
       ].join("\n"),
     );
-  const { differences, excused, leftOut, isVoid } = overall("all");
-  if (isVoid) return notChecked(`the baselines leave nothing to compare: ${leftOut[0] ?? ""}`);
   if (ended === undefined) return notChecked("no leading master answered GET_STATE after the test");
-  const late = differences.find((one) => !isAllowed(one, facts));
-  if (late !== undefined)
-    return notChecked(
-      `${late.text}, later than the baselines lasted`,
-      `to see whether the fault is to blame, write ${longer} in the drill`,
-    );
+  const all = overall("all");
+  const doubt = doubtIn(all, facts, longer);
+  if (doubt !== undefined) return doubt;
   const remarks = Object.entries({
-    "allowed by the drill": differences.map(({ text }) => text),
-    excused,
-    "not compared": leftOut,
+    "allowed by the drill": [...all.differences, ...(all.unexplained ?? [])].map(({ text }) => text),
+    excused: all.excused,
+    "not compared": [...all.leftOut.map(({ text }) => text), ...all.recurring],
   }).flatMap(([label, texts]) =>
     texts.length === 0 ? [] : `${label}: ${listed(texts, mostRemarks).join("; ")}`,
   );
@@ -106,6 +107,44 @@ export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footpr
   return passed(
     remarks.join("\n") ||
       `nothing differs from the baselines: ${count(ran, "task")} launched, ${running} running`,
+  );
+}
+
+/**
+ * Whatever was not compared, or differs without proof, leaves the claim unverified unless the drill accepts it.
+ * @param longer the setting with which the baselines would outlast the step
+ */
+function doubtIn(
+  { differences, unexplained = [], leftOut: [leftOut], isVoid }: Comparison,
+  facts: StepFacts,
+  longer: string,
+): Finding | undefined {
+  if (isVoid) return notChecked(`the baselines leave nothing to compare: ${leftOut?.text ?? ""}`);
+  const open = differences.find((one) => !isAllowed(one, facts));
+  if (open?.isDoubtful === true)
+    return notChecked(
+      `${open.text}, but the baselines did not both see that work end`,
+      `if it comes to an end, say when with work: in the drill; if not, write waive: [${open.kind}]`,
+    );
+  if (open !== undefined)
+    return notChecked(
+      `${open.text}, later than the baselines lasted`,
+      `to see whether the fault is to blame, write ${longer} in the drill`,
+    );
+  if (facts.waivesCoverage) return undefined;
+  const accept = "or write waive: [coverage]";
+  const missing = unexplained.find((one) => !isAllowed(one, facts));
+  if (missing !== undefined)
+    return notChecked(
+      missing.text,
+      `write ${longer} in the drill and have the test do its work before it waits for the file "drilled", ${accept}`,
+    );
+  return (
+    leftOut &&
+    notChecked(
+      `the baselines differ in ${leftOut.text}`,
+      `have the test do the same work in every run, say how long that takes with work: in the drill, ${accept}`,
+    )
   );
 }
 
@@ -122,7 +161,7 @@ function compared(
   grace = offerGrace.failed,
 ): Comparison {
   const { expected, fault, messages } = facts;
-  return compare(expected[checkpoint], step, {
+  return compare(expected, checkpoint, step, {
     fault: fault.started,
     struck: [fault.message ?? [], fault.lost].flat().flatMap(tasksIn),
     downtime: downtimeOf(fault, messages),
@@ -153,37 +192,6 @@ function deadlineOf(facts: StepFacts): number {
     .reduce((most, time) => Math.max(most, time), 0);
   const [back, due] = [recoveredAt(facts), fault.ended + recovery * 1000];
   return Math.max(due + work, back <= due ? back + durationOf(expected.drilled) : 0);
-}
-
-/**
- * A test may wait for work that was still missing at the end of the drill, and need not wait for work that it starts
- * afterwards. So a shortfall counts only if both checkpoints have it. Offers do not outlive a test.
- */
-function combined(first: Comparison, last: Comparison): Comparison {
-  const among = (
-    uncounted: readonly string[],
-    differences: readonly Difference[],
-  ): ((one: Difference) => boolean) => {
-    const all = new Set([...uncounted, ...differences.flatMap(({ subjects = [] }) => subjects)]);
-    return ({ subjects = [] }) => subjects.some((subject) => all.has(subject));
-  };
-  const isShortfall = ({ nature }: Difference): boolean => nature === "shortfall";
-  const isStillShort = among(last.uncounted, last.differences.filter(isShortfall));
-  const kept = first.differences.filter((one) => !isShortfall(one) || isStillShort(one));
-  const isSettled = among(first.uncounted, kept);
-  const added = last.differences.filter(
-    (one) => !isShortfall(one) && one.kind !== "offers" && !isSettled(one),
-  );
-  const unawaited = last.differences
-    .filter((one) => isShortfall(one) && !isSettled(one))
-    .map(({ text }) => `${text}, in the part of the test after the drill`);
-  const excused = [...new Set([...first.excused, ...last.excused, ...unawaited])];
-  return {
-    ...first,
-    differences: [...kept, ...added],
-    excused,
-    leftOut: [...new Set([...first.leftOut, ...last.leftOut])],
-  };
 }
 
 function isAllowed(

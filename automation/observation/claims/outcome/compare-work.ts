@@ -1,5 +1,6 @@
 // Compares the tasks of one piece of work with those of the baselines. Pure.
 import { count } from "../../../../plan/changes/wording";
+import { outOfSeries, stalled } from "./compare-series";
 import { type Circumstances, type Difference, type Part, timerMargin } from "./difference";
 import { afterUptime } from "./fault";
 import { hasRun, type Launch } from "./launches";
@@ -21,12 +22,21 @@ export function tallyOf(launches: readonly Launch[]): Tally {
 }
 
 /** @param taken when each baseline was observed */
-export function compareWork(work: Work, taken: Pair<number>, about: Circumstances): Part {
-  const name = workName(work);
-  if (work.isRecurring)
+export function compareWork(all: Work, taken: Pair<number>, about: Circumstances): Part {
+  const [name, work] = [workName(all), withoutIdleKills(all)];
+  if (work.course === "batch" || work.course === "likely batch")
+    return { leftOut: `${name}, which the baselines had not finished` };
+  if (work.course === "finished once") {
+    const run = work.baselines[0].length > work.baselines[1].length ? 0 : 1;
+    const whole: Work = { ...all, baselines: [all.baselines[run], all.baselines[run]], course: undefined };
+    const { differences = [], excused = [] } = compareWork(whole, [taken[run], taken[run]], about);
+    const doubts = differences.map((one) => ({ ...one, isDoubtful: true }));
+    return { differences: [...outOfSeries(whole), ...doubts], excused };
+  }
+  if (work.course !== undefined)
     return {
-      differences: stalled(work, about),
-      leftOut: `how often ${name} runs, because it keeps recurring`,
+      differences: [...stalled(work, about), ...(work.course === "cut short" ? outOfSeries(work) : [])],
+      recurring: `how often ${name} runs, because it went on until the test ended`,
     };
   const [one, other] = [tallyOf(work.baselines[0]), tallyOf(work.baselines[1])];
   const unequal = (["ran", "killed", "failed"] as const).find((what) => one[what] !== other[what]);
@@ -55,8 +65,32 @@ export function compareWork(work: Work, taken: Pair<number>, about: Circumstance
       })),
     excused: [
       ...lost.map(({ id }) => `the cluster lost ${quoted(id)} before its end`),
+      ...work.step.flatMap(({ id, fate, neverStarted }) =>
+        fate === "dropped" && neverStarted ? `${quoted(id)} was killed before it had started` : [],
+      ),
       ...found.filter((each) => typeof each === "string").map((text) => `${name} ${text}`),
     ],
+  };
+}
+
+/**
+ * A task that was killed before it started did no work, and a slow agent is enough to cause that. So such a kill counts
+ * only if the baselines have as many kills: a framework that cancels a task may be quick enough in one run and not in another.
+ */
+function withoutIdleKills(work: Work): Work {
+  const killsIn = (launches: readonly Launch[]): Launch[] => launches.filter(({ fate }) => fate === "killed");
+  const [one, other] = [killsIn(work.baselines[0]), killsIn(work.baselines[1])];
+  const most = (kills: readonly Launch[]): number => kills.filter(({ neverStarted }) => !neverStarted).length;
+  const usual = Math.max(Math.min(one.length, other.length), most(one), most(other));
+  const trimmed = (launches: readonly Launch[]): Launch[] => {
+    const kills = killsIn(launches);
+    const idle = kills.filter(({ neverStarted }) => neverStarted).slice(0, Math.max(0, kills.length - usual));
+    return launches.map((launch) => (idle.includes(launch) ? { ...launch, fate: "dropped" } : launch));
+  };
+  return {
+    ...work,
+    baselines: [trimmed(work.baselines[0]), trimmed(work.baselines[1])],
+    step: trimmed(work.step),
   };
 }
 
@@ -174,7 +208,8 @@ function tooLittle(
   ];
   if (now.finished < usual.finished)
     return missing(usual.finished - now.finished, versus(now.ran === 0 ? "ran" : "finished", now, usual));
-  const absent = usual.ran - now.ran;
+  const idleKills = baseline.filter(({ fate, neverStarted }) => fate === "killed" && neverStarted).length;
+  const absent = usual.ran - now.ran - Math.min(idleKills, Math.max(0, usual.killed - now.killed));
   if (absent > Math.min(usual.killed - now.killed, taken) && absent > 0)
     return missing(absent, versus("ran", now, usual));
   if (now.failed < usual.failed && now.running > usual.running)
@@ -195,15 +230,6 @@ function isUnconfirmed({ at, confirmed = Infinity }: Launch, { fault }: Circumst
 function mayBeRepeated(launch: Launch, about: Circumstances): boolean {
   const { id, wasGivenUp = false, ended = Infinity } = launch;
   return wasGivenUp || (about.struck.includes(id) && (isUnconfirmed(launch, about) || ended <= about.fault));
-}
-
-/** All that can be asked of recurring work is that it goes on. */
-function stalled(work: Work, { fault }: Circumstances): Difference[] {
-  const ran = work.step.filter(hasRun);
-  const usual = Math.min(...work.baselines.map(({ length }) => length));
-  if (ran.length >= usual || ran.some(({ at }) => at > fault)) return [];
-  const text = `${workName(work)} has not been launched since the fault, but keeps recurring without it`;
-  return [{ kind: "omissions", nature: "shortfall", text, launches: work.step }];
 }
 
 function versus(what: Exclude<keyof Tally, "running">, now: Tally, usual: Tally): string {

@@ -17,6 +17,8 @@ export interface Difference {
   readonly isNewWork?: boolean;
   /** Set if the fault took a task that outlasts the baselines. If that is a job, at-most-once would allow it. */
   readonly mayBeLostJob?: boolean;
+  /** Set if it is a mistake in a batch, but the work may also be periodic. */
+  readonly isDoubtful?: boolean;
   /** The step's launches and offers that it is about. */
   readonly launches?: readonly Launch[];
   readonly offers?: readonly string[];
@@ -28,7 +30,10 @@ export interface Part {
   readonly differences?: readonly Difference[];
   /** Describes each difference that the framework could not prevent, with the reason. */
   readonly excused?: readonly string[];
+  /** Why it could not be compared. */
   readonly leftOut?: string;
+  /** Set for work that only has to go on, because it did so until the test ended. */
+  readonly recurring?: string;
 }
 
 /** Times are in epoch milliseconds. */

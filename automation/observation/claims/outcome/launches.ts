@@ -6,6 +6,7 @@ import type { Message } from "../../exchange/message";
 import { detailsOf, launchedIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
 import { deliveredKills, type Fault } from "./fault";
+import { launchesAfterWait } from "./rest";
 import { type Traits, traitsOf } from "./traits";
 
 /** One attempt to run a task. Times are in epoch milliseconds. */
@@ -24,6 +25,10 @@ export interface Launch {
   readonly wasGivenUp?: true;
   /** Set if the framework sent a KILL that Mesos did not get. */
   readonly isKillLost?: true;
+  /** Set if it was killed before it had reached TASK_RUNNING. */
+  readonly neverStarted?: true;
+  /** Set if the framework could have launched it sooner, as a scheduler that follows a clock does. */
+  readonly hasWaited?: true;
   /**
    * Set if it was stopped after the drill, in which case it counts as running. It is `awaited` if the framework killed it,
    * and stayed to hear of its end.
@@ -40,6 +45,8 @@ type Draft = { -readonly [Key in keyof Launch]: Launch[Key] } & {
   isStoppable?: boolean;
   isRemoved?: boolean;
   isTold?: boolean;
+  wasRunning?: boolean;
+  isKillReported?: boolean;
 };
 
 /** @param drilled when the test was told that the drill is over */
@@ -76,6 +83,7 @@ function fromRecord(
   const drafts = new Map<string, Draft[]>();
   const hostnames = new Map<string, string>();
   const stateByUuid = new Map<string, string>();
+  const waiting = launchesAfterWait(messages);
   for (const message of messages) {
     const { type, framework = "" } = message;
     const at = Date.parse(message.at);
@@ -85,7 +93,14 @@ function fromRecord(
       const key = keyOf(framework, id);
       drafts.set(key, [
         ...(drafts.get(key) ?? []),
-        { id, name, traits: traitsOf(info, hostnames), at, fate: "dropped" },
+        {
+          id,
+          name,
+          traits: traitsOf(info, hostnames),
+          at,
+          fate: "dropped",
+          ...(waiting.has(message) && { hasWaited: true }),
+        },
       ]);
     }
     const draft = current(drafts.get(keyOf(framework, tasksIn(message)[0] ?? "")) ?? []);
@@ -104,7 +119,10 @@ function fromRecord(
       at / 1000,
       Number(valueAt(detailsOf(message), "status", "timestamp")) || Infinity,
     );
-    const task = { state: status.state, statuses: [{ source, reason: status.reason, timestamp }] };
+    const task = {
+      state: status.state,
+      statuses: [{ state: status.state, source, reason: status.reason, timestamp }],
+    };
     if (isLost(task) && status.reason !== usedOffer) draft.wasGivenUp = true;
     // Without a uuid, the master speaks for itself: it refuses a launch, or repeats what its state says.
     if (status.uuid === "") continue;
@@ -143,9 +161,12 @@ function hasEnded({ fate }: Draft): boolean {
 }
 
 function apply(draft: Draft, task: Pick<OperatorTask, "state" | "statuses">): void {
-  const { reason, timestamp } = task.statuses?.at(-1) ?? {};
+  const { state, reason, timestamp } = task.statuses?.at(-1) ?? {};
   draft.fate = fateOf(task);
   draft.isRemoved = reason === "REASON_FRAMEWORK_REMOVED";
+  draft.wasRunning ||= [task, ...(task.statuses ?? [])].some((one) => one.state === "TASK_RUNNING");
+  // An agent sends updates in order, so none is missing before the last status. The task's own state may be ahead of that.
+  draft.isKillReported ||= state === "TASK_KILLED";
   if (hasEnded(draft) && timestamp !== undefined) draft.ended = timestamp * 1000;
 }
 
@@ -157,7 +178,7 @@ function fateOf(task: Pick<OperatorTask, "state" | "statuses">): Launch["fate"] 
 
 /** A test rarely waits for its shutdown, so how far Mesos has got with that must not matter. */
 function finished(
-  { killed: asked, isStoppable, isRemoved, isTold, ended, ...launch }: Draft,
+  { killed: asked, isStoppable, isRemoved, isTold, wasRunning, isKillReported, ended, ...launch }: Draft,
   drilled: number,
 ): Launch {
   // A KILL cannot stop a task that has already ended. Some executors round their timestamps down to seconds.
@@ -174,7 +195,13 @@ function finished(
   if (launch.fate === "running" || end === Infinity) return launch;
   // An executor may answer a KILL with any final state.
   const wasStopped = killed !== undefined && isStoppable === true;
-  return { ...launch, ended: end, fate: wasStopped ? "killed" : launch.fate };
+  const neverStarted = isKillReported === true && wasRunning !== true && isRemoved !== true;
+  return {
+    ...launch,
+    ended: end,
+    fate: wasStopped ? "killed" : launch.fate,
+    ...(neverStarted && { neverStarted }),
+  };
 }
 
 function keyOf(framework: string, task: string): string {

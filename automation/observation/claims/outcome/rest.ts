@@ -2,6 +2,7 @@
 import { valueAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, launchedIn, offersIn, operationsIn, statusIn } from "../fields";
+import { isActive } from "../history";
 
 /** A framework counts as idle after this many milliseconds without a change. */
 export const quiet = 3000;
@@ -9,6 +10,8 @@ export const quiet = 3000;
 const defaultFilterSeconds = 5;
 /** A framework that refuses offers for longer is not waiting for one. */
 const longestAwaitedFilterSeconds = 30;
+/** In milliseconds. By default, Mesos repeats a declined offer after a second at the earliest. */
+const shortestWait = 900;
 
 /** Times are in epoch milliseconds. */
 export interface Activity {
@@ -61,6 +64,23 @@ export function activityOf(messages: readonly Message[]): Activity {
     rests: isStarting ? Infinity : Math.max(changed, chance) + quiet,
     hasUnheardTask: unheard.size > 0,
   };
+}
+
+/** Returns the ACCEPT calls before which the framework left an offer unused, or wanted none, while nothing else happened. */
+export function launchesAfterWait(messages: readonly Message[]): Set<Message> {
+  const waiting = new Set<Message>();
+  let [changed, chance, isSuppressed] = [0, Infinity, false];
+  for (const message of messages) {
+    const [{ type }, at, status] = [message, Date.parse(message.at), statusIn(message)];
+    const isLaunch = launchedIn(message).length > 0;
+    if (isLaunch && at - chance >= shortestWait) waiting.add(message);
+    if (isLaunch || (status !== undefined && status.uuid !== "" && !isActive(status.state)))
+      [changed, chance] = [at, Infinity];
+    else if (type === "OFFERS") chance = Math.min(chance, at);
+    else if (type === "REVIVE" && isSuppressed && at - changed >= shortestWait) chance = changed;
+    if (type === "SUPPRESS" || type === "REVIVE") isSuppressed = type === "SUPPRESS";
+  }
+  return waiting;
 }
 
 function filterSeconds(message: Message): number {

@@ -10,15 +10,28 @@ export type Pair<T> = readonly [T, T];
 export interface Work {
   readonly baselines: Pair<readonly Launch[]>;
   readonly step: readonly Launch[];
-  /** Whether a baseline kept running it again, so that its count depends on how long a run lasts. */
-  readonly isRecurring: boolean;
+  /** Set if the baselines were not done with it, so that its count depends on how long a run lasts. */
+  readonly course: Course | undefined;
 }
+
+/**
+ * - `batch`: it has a fixed total, which is counted after the test.
+ * - `likely batch`: the same, but only the timing suggests it, so a difference is only a doubt.
+ * - `finished once`: only the longer baseline saw its end, so a difference from that one is only a doubt.
+ * - `periodic`: the scheduler paused between its tasks, went on until the test ended, and ran more in a longer test.
+ * - `cut short`: it went on until the test ended, and may be either.
+ */
+export type Course = "batch" | "likely batch" | "finished once" | "periodic" | "cut short";
+
+/** By the `launchKey` of each launch in the baselines. */
+export type Courses = ReadonlyMap<string, Course>;
 
 interface Matching {
   /** Whether a launch of the step may be work that the baselines ended too early to see. */
   readonly mayBeNew?: (launch: Launch) => boolean;
   /** Whether tasks that differ only in a number, as replicas do, count as the same work. */
   readonly joinsReplicas?: boolean;
+  readonly courses?: Courses;
 }
 
 /** A launch, with the words of its traits by their positions. */
@@ -39,23 +52,28 @@ const mostWords = 40;
 export function matchWork(
   baselines: Pair<Footprint>,
   step: readonly Launch[],
-  { mayBeNew = () => false, joinsReplicas = false }: Matching = {},
+  { mayBeNew = () => false, joinsReplicas = false, courses }: Matching = {},
 ): Work[] {
   const divide = (items: readonly Item[]): Work[] => {
     const of = (run: Item["run"]): Launch[] => items.flatMap((item) => (item.run === run ? item.launch : []));
     const [first, second] = [of(0), of(1)];
-    const isRecurring = recurs(first, baselines[0].taken) || recurs(second, baselines[1].taken);
-    const usesNumbers = !isRecurring && !joinsReplicas;
+    const [course] = items.flatMap(({ run, launch }) => courses?.get(launchKey(run, launch)) ?? []);
+    const usesNumbers = course === undefined && !joinsReplicas;
     const parts = [first, second, of(theStep)].some(({ length }) => length > 1)
       ? bestSplit(items, usesNumbers, mayBeNew)
       : undefined;
-    return parts?.flatMap(divide) ?? [{ baselines: [first, second], step: of(theStep), isRecurring }];
+    return parts?.flatMap(divide) ?? [{ baselines: [first, second], step: of(theStep), course }];
   };
   const all = [baselines[0].launches.filter(hasRun), baselines[1].launches.filter(hasRun), step].flatMap(
     (launches, run) =>
       launches.map((launch) => ({ launch, run: run as Item["run"], words: wordsOf(launch) })),
   );
   return all.length === 0 ? [] : divide(all);
+}
+
+/** Identifies a launch at both checkpoints. The runs are the two baselines and the step, counted from 0. */
+export function launchKey(run: number, { at, id }: Launch): string {
+  return `${run} ${at} ${id}`;
 }
 
 /** Names a piece of work in a sentence. */
@@ -89,7 +107,7 @@ function bestSplit(
     if (isNumber && (!usesNumbers || place.startsWith("id") || (hasKills && !place.startsWith("command"))))
       return [];
     // A task with another word may stand in for one that the step lacks.
-    const lacksOne = common.some(([, group]) => runsIn(group, theStep) < runsIn(group, 0));
+    const lacksOne = common.some(([, group]) => runsIn(group.filter(hasStarted), theStep) < runsIn(group, 0));
     // Otherwise it is other work, if its command or name says so in more than a number.
     const isExplained =
       varies ||
@@ -109,6 +127,10 @@ function isBalanced(items: readonly Item[]): boolean {
   return runsIn(items, 0) === runsIn(items, 1);
 }
 
+function hasStarted({ launch }: Item): boolean {
+  return launch.neverStarted !== true;
+}
+
 function has(items: readonly Item[], run: Item["run"]): boolean {
   return items.some((item) => item.run === run);
 }
@@ -117,7 +139,8 @@ function runsIn(items: readonly Item[], run: Item["run"]): number {
   return items.filter((item) => item.run === run && hasRun(item.launch)).length;
 }
 
-function wordsOf({ traits }: Launch): Map<string, string> {
+/** Returns the words of a task's traits by their positions. */
+export function wordsOf({ traits }: Launch): Map<string, string> {
   return new Map(
     Object.entries(traits).flatMap(([field, text]) =>
       (text.match(/[\p{L}\p{N}]+/gu) ?? [])
@@ -125,21 +148,4 @@ function wordsOf({ traits }: Launch): Map<string, string> {
         .map((word, i) => [`${field} ${i}`, word] as const),
     ),
   );
-}
-
-/** Whether the work ended and was launched again, and the run was over too soon to show that this had stopped. */
-function recurs(launches: readonly Launch[], until: number): boolean {
-  const last = launches.at(-1)?.at ?? 0;
-  const isRepeated = launches.some(({ ended = Infinity }) => ended <= last);
-  // Two launches are no pattern yet.
-  return launches.length > 2 && isRepeated && until < overdueAt(launches);
-}
-
-/** Returns the time by which another launch would have come if these recurred. */
-export function overdueAt(launches: readonly Pick<Launch, "at">[]): number {
-  const longestPause = launches.reduce(
-    (most, { at }, i) => Math.max(most, at - (launches[i - 1]?.at ?? at)),
-    0,
-  );
-  return (launches.at(-1)?.at ?? 0) + longestPause + 2000;
 }

@@ -101,7 +101,8 @@ async function runDrill(
     await aborted(testEnded);
   };
   if (isBaseline === true) {
-    const how = { stopped, started: Date.now(), timeout: test.timeout, say, finish };
+    const isSecond = cell.job.isSecondBaseline === true;
+    const how = { stopped, started: Date.now(), timeout: test.timeout, isSecond, say, finish };
     context.onPrepared();
     await aborted(AbortSignal.any([context.begun, testEnded]));
     if (observer === undefined) await finish();
