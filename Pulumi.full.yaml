@@ -6,8 +6,7 @@ config:
     #   { kind: ssh, hosts: [lab1, lab2, lab3] }
     #   { kind: gcp, region: europe-west1, ttl: 8h }
     target: local
-    # Try an upgrade to 1.7.3, which is the last release that Mesos-DNS 0.6.0 can read.
-    mesos: { version: "1.7.1", image: apache }
+    mesos: { version: "1.11.0", image: apache }
     zookeeper: { count: 3, version: "3.5", image: apache }
     masters: { count: 3 }
     agents:
@@ -16,6 +15,7 @@ config:
         resources: "cpus:0.5;mem:1024;disk:4096;ports:[31000-31099]"
     # This Marathon is simulated. Remove `image` to pull the real one from Docker Hub.
     marathon: { version: "1.7.216", image: simulator }
+    # From Mesos 1.8 on, this is patched to read /master/state.
     mesosDns: { version: "0.6.0", image: go, config: { refreshSeconds: 5, ttl: 5 } }
     loadBalancer: { image: haproxy }
     apps:

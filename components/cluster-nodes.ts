@@ -84,16 +84,23 @@ export function declareNodes(
     });
   const [masters, agents, marathons] = [declare("master"), declare("agent"), declare("marathon")];
   const [dns, balancers, users] = [declare("mesos-dns"), declare("load-balancer"), declare("user")];
-  const leaders = declare("leader-proxy");
+  const [leaders, resolvers] = [declare("leader-proxy"), declare("resolver")];
 
   // Keep this order. The container ids are the readiness check's triggers, so reordering them would rerun the check in
   // existing stacks.
   const containers = Object.fromEntries([
     ...ensemble.servers.flatMap((server, i) => entry(servers[i]?.key, server)),
     ...agents.flatMap(({ proxyKey, node }) => entry(proxyKey, node.proxy)),
-    ...[...masters, ...agents, ...marathons, ...dns, ...balancers, ...users, ...leaders].flatMap(
-      ({ key, node }) => entry(key, node.container),
-    ),
+    ...[
+      ...masters,
+      ...agents,
+      ...marathons,
+      ...dns,
+      ...balancers,
+      ...users,
+      ...leaders,
+      ...resolvers,
+    ].flatMap(({ key, node }) => entry(key, node.container)),
   ]);
   const ready = new Readiness(
     names.name("readiness"),

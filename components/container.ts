@@ -77,6 +77,7 @@ export function planContainer(
     infrastructure.retired(plan.host),
     ...infrastructure.orphans(plan.host),
     ...turn,
+    ...(plan.role === "resolver" ? infrastructure.networksOn(plan.host) : []),
     ...new Set([delivery, original].filter((image) => image !== undefined)),
     ...infrastructure.tasks(
       plan,
@@ -99,6 +100,7 @@ export function planContainer(
       ...(plan.extraHosts === undefined
         ? {}
         : { hosts: Object.entries(plan.extraHosts).map(([name, ip]) => ({ host: name, ip })) }),
+      ...(plan.resolver === undefined ? {} : { dns: [plan.resolver] }),
       ...(plan.publish.length === 0 ? {} : { ports: portsOf(plan) }),
       ...(plan.capabilities.length === 0 ? {} : { capabilities: { adds: [...plan.capabilities] } }),
       ...(plan.securityOptions === undefined ? {} : { securityOpts: [...plan.securityOptions] }),

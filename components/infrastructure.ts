@@ -15,7 +15,7 @@ import { retirement } from "./retirement";
 import { taskRemoval } from "./task-removal";
 import type { HostSteps } from "./update-start";
 import { COMMAND } from "../plan/logical-names";
-import { bridgeOf } from "../plan/user-places";
+import { hostNetworks, type HostNetwork } from "../plan/host-networks";
 import { hostTag } from "../plan/identity";
 
 export interface ClusterInfrastructureArgs {
@@ -75,6 +75,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
   readonly #hosts: ReadonlyMap<string, DockerHost>;
   readonly #retired: ReadonlyMap<string, pulumi.Resource>;
   readonly #orphans: ReadonlyMap<string, Promise<pulumi.Resource>>;
+  readonly #hostNetworks: readonly (HostNetwork & { readonly made: docker.Network })[];
   readonly #volumes = new Map<string, docker.Volume>();
   readonly #steps: HostSteps | undefined;
   readonly #secrets: ClusterInfrastructureArgs["secrets"];
@@ -106,7 +107,8 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
       ]),
     );
     this.network = this.#makeNetwork(plan);
-    this.bridge = this.#makeBridge(plan);
+    this.#hostNetworks = hostNetworks(plan).map((one) => ({ ...one, made: this.#makeHostNetwork(one) }));
+    this.bridge = this.#hostNetworks.find(({ key }) => key === "bridge")?.made;
     this.networkName = args.isNew === true ? plan.network?.name : this.network?.name;
     this.#retired = new Map(
       [...this.#hosts].map(([hostKey, host]) => {
@@ -135,6 +137,11 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     const host = this.#hosts.get(key);
     if (host === undefined) throw new Error(`the plan has no host ${key}`);
     return host;
+  }
+
+  /** Returns the networks that the cluster has on an SSH host. */
+  networksOn(host: string): docker.Network[] {
+    return this.#hostNetworks.filter((one) => one.host === host).map(({ made }) => made);
   }
 
   /** Returns the scheme of a node's URL. */
@@ -246,6 +253,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     // The volumes are declared later, with their containers.
     const used = this.#cleared(host).then(() => [
       ...[this.network, this.bridge].filter((network) => network !== undefined),
+      ...this.networksOn(host.plan.key).filter((network) => network !== this.bridge),
       ...this.#volumesOn(host),
     ]);
     const name = this.names.name(host.key(COMMAND.orphans));
@@ -255,13 +263,11 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return removal;
   }
 
-  #makeBridge(plan: ClusterPlan): docker.Network | undefined {
-    const bridge = bridgeOf(plan);
-    if (bridge === undefined) return undefined;
-    const host = this.host(bridge.host);
+  #makeHostNetwork({ key, name, addresses, host: hostKey }: HostNetwork): docker.Network {
+    const host = this.host(hostKey);
     return new docker.Network(
-      this.names.name(host.key(bridge.key)),
-      { name: bridge.name, labels: labelList(plan.labels) },
+      this.names.name(host.key(key)),
+      { name, ...(addresses && { ipamConfigs: [addresses] }), labels: labelList(this.#plan.labels) },
       { parent: this, ...host.options, dependsOn: this.#cleared(host) },
     );
   }

@@ -13,7 +13,7 @@ export function leaderAddressUse(spec: ClusterSpec): "asked" | "implied" | undef
   const text = JSON.stringify([containers, apps]);
   if (text.includes(variable) || namesFollowLeader(spec)) return "asked";
   const isProvided =
-    mesosDns !== undefined ||
+    `leader.${mesosDns?.domain ?? ""}` === leaderName ||
     containers.some(({ aliases, settings }) =>
       JSON.stringify([aliases, settings?.extra_hosts, settings?.hostname]).includes(leaderName),
     );

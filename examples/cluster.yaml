@@ -59,6 +59,6 @@ cluster:
   # libmesos: true
   # Optional services and apps, which are created only if you configure them.
   # marathon: { version: "1.8.244", count: 1 }
-  # mesosDns: { version: "0.7.0-rc2", domain: mesos }
+  # mesosDns: { version: "0.6.0", domain: mesos }
   # loadBalancer: { image: haproxy, groups: [external], mode: events }
   # apps: [{ id: /web, cmd: python3 -m http.server $PORT0, cpus: 0.1, mem: 32, instances: 2 }]

@@ -17,8 +17,11 @@ export type Place = Pick<ContainerPlan, "host" | "network" | "address"> & {
   readonly tasks?: readonly [from: number, to: number] | undefined;
 };
 
-/** The roles with ports of their own. Docker proxies use a Unix socket, and the user chooses a container's ports. */
-type Listening = Exclude<Role, "docker-proxy" | "user">;
+/**
+ * The roles with ports of their own. Docker proxies use a Unix socket, resolvers have an address of their own, and the user
+ * chooses a container's ports.
+ */
+type Listening = Exclude<Role, "docker-proxy" | "resolver" | "user">;
 
 /** The default ports of each role. The first port is used for health checks, over HTTP except for ZooKeeper. */
 export const defaultPorts: Readonly<Record<Listening, readonly [number, ...number[]]>> = {
@@ -59,6 +62,8 @@ export const nodeKey = {
   leaderProxy: leaderName,
   marathon: (n: number): string => `marathon-${n}`,
   mesosDns: "mesos-dns",
+  /** The dot keeps it apart from the names of the user's containers. */
+  resolver: (host: string): string => `resolver.${host}`,
   loadBalancer: "load-balancer",
 };
 

@@ -19,6 +19,7 @@ import { planLoadBalancer } from "./containers/load-balancer";
 import { planMesosDns } from "./containers/mesos-dns";
 import { planMarathons } from "./containers/marathon";
 import { namesOfRole, withServiceNames } from "./containers/node-names";
+import { planResolvers, resolverAddress, usingResolver } from "./containers/resolver";
 import { secured } from "./containers/security";
 import { machineDescription } from "./hosts/gcp";
 import { localHost } from "./host-choice";
@@ -67,7 +68,11 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
   );
   const users = planUserContainers(spec, { inputs, labels, nodes, tokens });
   const proxy = leaderProxyOf({ containers: ours });
-  const containers = [...ours, ...users.containers].map((container) => knowingLeader(container, proxy));
+  const resolvers = planResolvers(spec, ours, inputs, labels);
+  const resolver = resolverAddress(spec, inputs);
+  const containers = [...ours, ...resolvers.map(({ container }) => container), ...users.containers].map(
+    (container) => usingResolver(knowingLeader(container, proxy), resolver),
+  );
   return {
     schema: 1,
     cluster: spec.name,
@@ -82,7 +87,7 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
       timeoutSeconds: spec.readyTimeout,
       ...(spec.readyTask === true ? { task: true } : {}),
       hosts,
-      nodes: [...nodes, ...users.nodes],
+      nodes: [...nodes, ...resolvers.map(readinessNode), ...users.nodes],
     },
     apps: appPlans(spec, users.variables, inputs.images.apps?.reference),
     ...(spec.libmesos === undefined ? {} : { libmesos: spec.libmesos }),

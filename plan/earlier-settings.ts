@@ -1,6 +1,7 @@
 import { mountedClient } from "./containers/docker-tasks";
 import { dockerWrapper } from "./containers/docker-wrapper";
 import { logToStderr } from "./containers/mesos-dns";
+import { lacksResolver } from "./containers/resolver";
 import { retainedContainers } from "./var-run";
 import type { PlanInputs } from "./inputs";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
@@ -50,6 +51,24 @@ export function unwrappedAgentNotes({ cluster, containers }: ClusterPlan): strin
     keys,
     (agents) =>
       `an earlier release created ${agents} of ${cluster}: Docker tasks may fail there with Engine 26 or later`,
+  );
+}
+
+/** Warns about what the tasks of a cluster from an earlier release cannot reach, and says how to change that. */
+export function taskNetworkNotes(plan: ClusterPlan): string[] {
+  const { cluster, containers, images } = plan;
+  const isCutOff =
+    images.dockerProxy !== undefined &&
+    images.dockerProxy.source !== "unresolved" &&
+    images.dockerProxy.attachesTasks !== true;
+  const lacks = [
+    ...(lacksResolver(plan) ? ["tasks do not resolve the names of Mesos-DNS"] : []),
+    ...(isCutOff ? ["BRIDGE tasks do not reach the cluster"] : []),
+  ];
+  const agents = containers.filter(({ role }) => role === "agent").map(({ key }) => key);
+  return renewalNotes(
+    lacks.length === 0 ? [] : agents,
+    () => `an earlier release created ${cluster}: ${lacks.join(", and ")}`,
   );
 }
 

@@ -24,6 +24,8 @@ export interface ResolvedImage {
    * was copied.
    */
   readonly carries?: string;
+  /** Set for a Docker proxy that attaches BRIDGE tasks to the cluster's network, as those of earlier releases do not. */
+  readonly attachesTasks?: true;
   /** The Mesos tag that the image was built for. Set only if it differs from the requested tag (on the same commit). */
   readonly sameCommitAs?: string;
   /** The flags in the `--help` of an unlisted build's master or agent. Absent for other images, or if it printed none. */
@@ -41,7 +43,8 @@ export interface ResolvedImage {
 export interface PlanInputs {
   /**
    * The resolved images, keyed by config section, such as `zookeeper`, `masters` or `agents[0]`. If there is no
-   * `dockerProxy` image, agents that run Docker tasks talk to the engine directly.
+   * `dockerProxy` image, agents that run Docker tasks talk to the engine directly. If there is no `resolver` image,
+   * tasks do not use Mesos-DNS.
    */
   readonly images: Readonly<Record<string, ResolvedImage>>;
   /** A free /20, such as `10.192.16.0/20`. Undefined if the containers use host networking. */

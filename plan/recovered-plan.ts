@@ -37,6 +37,7 @@ export interface StoredContainer extends Pick<
   /** Undefined if the container has no address of its own. */
   readonly address: string | undefined;
   readonly extraHosts: Readonly<Record<string, string>>;
+  readonly nameservers: readonly string[];
   /** The uploaded files' contents by path. They may be secrets. */
   readonly uploads: ReadonlyMap<string, string>;
 }
@@ -90,6 +91,7 @@ export function asStored(wanted: ContainerPlan, stored: StoredContainer): Contai
     argv: unlessDefault("argv"),
     address: stored.address ?? wanted.address,
     extraHosts: same(wanted.extraHosts ?? {}, extraHosts) ? wanted.extraHosts : extraHosts,
+    ...(wanted.resolver !== undefined && { resolver: stored.nameservers[0] }),
     hostMounts: inOrderOf(wanted.hostMounts, stored.hostMounts),
     capabilities: inOrderOf(wanted.capabilities, stored.capabilities),
     uploads: inOrderOf(

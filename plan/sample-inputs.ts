@@ -71,6 +71,7 @@ function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {
   }
   if (agents.some((group) => wantsDockerProxy(spec, group))) wanted.dockerProxy = "docker-proxy";
   if (hasLeaderAddress(spec)) wanted.leaderAddress = "leader";
+  if (spec.mesosDns !== undefined) wanted.resolver = "resolver";
   if (usesTaskImage(spec)) wanted.apps = "task";
   for (const owner of ["marathon", "mesosDns", "loadBalancer"] as const) {
     const service = spec[owner];

@@ -47,6 +47,10 @@ export class Addresses {
     return ipText(this.#base + 41);
   }
 
+  resolver(): string {
+    return ipText(this.#base + 42);
+  }
+
   loadBalancer(): string {
     return ipText(this.#base + 51);
   }
@@ -59,6 +63,12 @@ export class Addresses {
   agent(group: number, n: number): string {
     return ipText(this.#base + group * 256 + n);
   }
+}
+
+/** Whether an address belongs to an agent or to a BRIDGE task. Its Docker proxy takes those from the subnet's end. */
+export function isAgentOrTask(gateway: string, address: string): boolean {
+  const offset = ipNumber(address) - ipNumber(gateway) + 1;
+  return offset >= 256 && offset < 2 ** (32 - subnetBits);
 }
 
 /** Lists the addresses that are reserved for relay containers. They are never assigned to a planned container. */

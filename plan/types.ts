@@ -122,6 +122,7 @@ export type Role =
   | "leader-proxy"
   | "marathon"
   | "mesos-dns"
+  | "resolver"
   | "load-balancer"
   | "user";
 
@@ -172,6 +173,8 @@ export interface ContainerPlan {
   readonly hostname?: string;
   /** Extra entries for the container's /etc/hosts: name -> IPv4 address. */
   readonly extraHosts?: Readonly<Record<string, string>> | undefined;
+  /** The address of the container's nameserver, if it is not Docker's default. */
+  readonly resolver?: string | undefined;
   /** The container's IPv4 address inside the cluster. */
   readonly address: string;
   /** The ports on which the container's process listens. */

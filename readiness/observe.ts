@@ -60,7 +60,7 @@ export async function observeNode(
   const silent = { node, container, healthy: false, metrics: {}, version: undefined, unmet: [] };
   if (node.role === "user") return { ...silent, healthy: isUserReady(node, container), error: undefined };
   if (container?.status !== "running" || unasked.includes(node.role)) return { ...silent, error: undefined };
-  if (node.role === "zookeeper" || node.role === "docker-proxy")
+  if (["zookeeper", "docker-proxy", "resolver"].includes(node.role))
     return { ...silent, healthy: true, error: undefined };
   if (node.role === "leader-proxy" || node.role === "mesos-dns" || node.role === "load-balancer") {
     const unmet = await unmetConditions(node, link, container);

@@ -48,6 +48,7 @@ async function ask(
     case "user":
     case "zookeeper":
     case "docker-proxy":
+    case "resolver":
     case "master":
     case "agent":
       return [];

@@ -11,6 +11,7 @@ jobs:
         command:
           - .ci/official-pulumi
           - .ci/docker-hub
+          - .ci/full-stack
           - .ci/on-debian .ci/run --allow-skips
           - .ci/on-debian npm run test:release
           - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 1/6

@@ -8,7 +8,12 @@ import {
   marathonLine,
   marathonLines,
 } from "../../mesos/services/marathon";
-import { mesosDnsKeys, mesosDnsRelease, mesosDnsReleases } from "../../mesos/services/mesos-dns";
+import {
+  mesosDnsBuilt,
+  mesosDnsKeys,
+  mesosDnsRelease,
+  mesosDnsReleases,
+} from "../../mesos/services/mesos-dns";
 import { metrics } from "../../mesos/api/metrics";
 import { zookeeperLine, zookeeperLines, zookeeperGuarantee } from "../../mesos/services/zookeeper";
 import { allVersions, findVersion, inRange } from "../../mesos/versions";
@@ -172,6 +177,15 @@ export const mesosDnsSubject: Subject = {
           text: `${release.statePath}: Mesos ${old ? "up to 1.7.3" : "0.25.0 and newer"}`,
           source: release.source,
         },
+        ...(release.version === mesosDnsBuilt
+          ? [
+              {
+                label: "patched",
+                text: "for Mesos 1.8 and newer we build it with one change, so that it fetches /master/state",
+                source: "https://github.com/mesosphere/mesos-dns/issues/538",
+              },
+            ]
+          : []),
         { label: "config", text: mesosDnsKeys(release.version).join(", "), source: release.source },
         {
           label: "careful",

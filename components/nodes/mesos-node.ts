@@ -11,6 +11,7 @@ const types = {
   "leader-proxy": "mesos:cluster:LeaderAddress",
   marathon: "mesos:cluster:Marathon",
   "mesos-dns": "mesos:cluster:MesosDns",
+  resolver: "mesos:cluster:Resolver",
   "load-balancer": "mesos:cluster:LoadBalancer",
   user: "mesos:cluster:UserContainer",
 } as const;
@@ -47,7 +48,7 @@ export class MesosNode extends pulumi.ComponentResource {
     this.proxy = proxy === undefined ? undefined : planContainer(proxy, infrastructure, this);
     this.container = planContainer(plan, infrastructure, this, this.proxy);
     this.url = serviceUrl(plan, this.proxy ?? this.container, infrastructure.scheme(plan.key));
-    this.registerOutputs(role === "user" ? {} : { url: this.url });
+    this.registerOutputs(role === "user" || role === "resolver" ? {} : { url: this.url });
   }
 }
 

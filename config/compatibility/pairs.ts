@@ -5,7 +5,13 @@ import {
   marathonLine,
   marathonLines,
 } from "../../mesos/services/marathon";
-import { mesosDnsRelease, mesosDnsReleases } from "../../mesos/services/mesos-dns";
+import {
+  isPatchedMesosDns,
+  mesosDnsBuilt,
+  mesosDnsRelease,
+  mesosDnsReleases,
+  type MesosDnsChoice,
+} from "../../mesos/services/mesos-dns";
 import { servesEndpoint } from "../../mesos/api/endpoints";
 import { atLeast, findVersion } from "../../mesos/versions";
 import { masterInfoLabel, readableLabels } from "../../mesos/changes/wire";
@@ -69,7 +75,7 @@ const rules = {
     "mesos-dns-no-state",
     "Mesos-DNS asks for a path that the masters do not serve",
     "refuse",
-    "Mesos-DNS up to 0.6.0 fetches /master/state.json, which Mesos 1.8 removed; from 0.7.0-rc1 on it fetches /master/state, which was added in Mesos 0.25",
+    "Mesos-DNS up to 0.6.0 fetches /master/state.json, which Mesos 1.8 removed; from 0.7.0-rc1 on it fetches /master/state, which was added in Mesos 0.25, and so does our patched build of 0.6.0",
     "mesosphere/mesos-dns records/generator.go, records/state/client/cli.go",
   ),
   dnsUnknown: info(
@@ -161,25 +167,17 @@ export function marathonMesos(marathon: string, mesos: string): PairFinding[] {
   return [...broken, ...below, ...untested];
 }
 
-/** Checks a Mesos-DNS tag (`0.6.0`) against the masters' Mesos version. */
-export function mesosDnsMesos(mesosDns: string, mesos: string): PairFinding[] {
+/** Checks a Mesos-DNS tag (`0.6.0`) and its image against the masters' Mesos version. */
+export function mesosDnsMesos(dns: MesosDnsChoice, mesos: string): PairFinding[] {
+  const mesosDns = dns.version;
+  const cure = `write mesosDns: "${mesosDnsBuilt}" without an image, which works with every Mesos`;
   const release = mesosDnsRelease(mesosDns);
   if (release === undefined) {
-    return [
-      found(
-        rules.dnsUnknown,
-        `Mesos-DNS ${mesosDns} is not a known release`,
-        "use 0.6.0, or 0.7.0-rc2 for Mesos 1.8 and newer",
-      ),
-    ];
+    return [found(rules.dnsUnknown, `Mesos-DNS ${mesosDns} is not a known release`, cure)];
   }
   const path = release.statePath.slice("/master".length);
-  if (servesEndpoint("master", mesos, path)) return [];
+  if (servesEndpoint("master", mesos, path) || isPatchedMesosDns(dns, mesos)) return [];
   const why = `Mesos-DNS ${mesosDns} fetches ${release.statePath}, which masters of Mesos ${mesos} do not serve`;
-  const cure =
-    release.statePath === "/master/state"
-      ? "use Mesos-DNS 0.6.0, or Mesos 0.25.0 or newer"
-      : "use Mesos-DNS 0.7.0-rc2, or Mesos 1.7.3 or older";
   return [found(rules.dns, why, cure)];
 }
 

@@ -184,10 +184,7 @@ export const securityRules: readonly ClusterRule[] = [
       const setting = (key: string): unknown =>
         Object.entries(dns.config).find(([name]) => name.toLowerCase() === key.toLowerCase())?.[1];
       if (lacks("mesosHTTPSOn"))
-        return hit(
-          `Mesos-DNS ${dns.version} supports neither TLS nor authentication`,
-          "use Mesos-DNS 0.6.0 or newer",
-        );
+        return hit(`Mesos-DNS ${dns.version} supports neither TLS nor authentication`, "use Mesos-DNS 0.6.0");
       if (
         hasOnlyTls(spec) &&
         requiresClientCertificates(spec.masters.env) &&
@@ -196,7 +193,7 @@ export const securityRules: readonly ClusterRule[] = [
         if (lacks("certFile"))
           return hit(
             `the masters require a client certificate, which Mesos-DNS ${dns.version} cannot present`,
-            "use Mesos-DNS 0.7.0-rc1 or newer, or stop requiring client certificates in masters.env",
+            "stop requiring client certificates in masters.env, or use your own image of Mesos-DNS 0.7.0-rc1 or newer",
           );
         if (spec.tls !== true && (setting("certFile") === undefined || setting("keyFile") === undefined))
           return hit(

@@ -90,7 +90,7 @@ function pairsOf(spec: ClusterSpec): { path: Path; findings: readonly PairFindin
       : [
           {
             path: ["mesosDns", "version"],
-            findings: mesosDnsMesos(mesosDns.version, masters.version),
+            findings: mesosDnsMesos(mesosDns, masters.version),
           },
         ]),
     ...(marathon === undefined || loadBalancer?.image.kind !== "marathon-lb"

@@ -1,4 +1,6 @@
 import {
+  mesosDnsBuilt,
+  mesosDnsImageVersions,
   mesosDnsIpSources,
   mesosDnsKeys,
   mesosDnsKeyType,
@@ -10,6 +12,7 @@ import { nearest } from "../problems/nearest";
 import { isMapping, valueAt } from "../problems/document-part";
 import type { View } from "../problems/document-part";
 import { oneOf, show } from "../problems/wording";
+import { mesosDnsVersionRule } from "./service-rules";
 
 /** The Mesos-DNS config keys that are reserved for mesos-matrix. Each entry says where the key's value comes from. */
 const RESERVED: Readonly<Record<string, string>> = {
@@ -42,7 +45,9 @@ const AT_LEAST_ONE = ["refreshSeconds", "timeout", "stateTimeoutSeconds"];
 export function mesosDnsFaults(view: View): Fault[] {
   const dns = valueAt(view.value, ["mesosDns"]);
   const version = isMapping(dns) ? dns.version : dns;
-  if (typeof version !== "string" || mesosDnsRelease(version) === undefined) return [];
+  if (typeof version !== "string") return [];
+  const missing = imageFaults(view, version, isMapping(dns) ? dns : undefined);
+  if (mesosDnsRelease(version) === undefined) return missing;
   const config = isMapping(dns) && isMapping(dns.config) ? dns.config : {};
   const faults = Object.entries(config).flatMap(([key, value]): Fault[] => {
     const path = view.toDocument(["mesosDns", "config", key]);
@@ -51,7 +56,37 @@ export function mesosDnsFaults(view: View): Fault[] {
     const finding = valueFinding(version, key, value);
     return finding === undefined ? [] : [{ path, at: "value", ...finding }];
   });
-  return [...faults, ...resolverFaults(view, version, config)];
+  return [...missing, ...faults, ...resolverFaults(view, version, config)];
+}
+
+export const customImageExample = 'image: { custom: { repository: my/mesos-dns, tag: "{version}" } }';
+
+/** Reports a version that its source is known to have no image of. */
+export function missingImageFinding(
+  version: string,
+  source: string | undefined,
+): Required<Finding> | undefined {
+  const versions = mesosDnsImageVersions(source);
+  if (versions === undefined || versions.includes(version)) return undefined;
+  const has = source === "go" ? "can be built from its Go module" : "has a published image";
+  return {
+    message: `there is no image of Mesos-DNS ${version}: only ${oneOf(versions)} ${has}`,
+    cure: `write "${mesosDnsBuilt}", which works with every Mesos, or add ${customImageExample}`,
+  };
+}
+
+/** @param dns the settings, unless only a version is given */
+function imageFaults(
+  view: View,
+  version: string,
+  dns: Readonly<Record<string, unknown>> | undefined,
+): Fault[] {
+  const source = dns?.image;
+  const isValid =
+    mesosDnsVersionRule(version) === undefined && (source === undefined || typeof source === "string");
+  const finding = isValid ? missingImageFinding(version, source) : undefined;
+  const path = view.toDocument(dns === undefined ? ["mesosDns"] : ["mesosDns", "version"]);
+  return finding === undefined ? [] : [{ path, at: "value", ...finding }];
 }
 
 function nameFinding(version: string, key: string): Finding | undefined {

@@ -1,3 +1,5 @@
+import { servesEndpoint } from "../api/endpoints";
+
 /** A Mesos-DNS release. */
 export interface MesosDnsRelease {
   readonly version: string;
@@ -83,6 +85,24 @@ export const mesosDnsImages = {
 
 /** The Mesos-DNS release that mesos-matrix can build from source (see images/mesos-dns). */
 export const mesosDnsBuilt = "0.6.0";
+
+/** A Mesos-DNS version, and where its image comes from. Without a source, it is published or else built. */
+export interface MesosDnsChoice {
+  readonly version: string;
+  readonly image?: { readonly kind: string } | undefined;
+}
+
+/** Whether masters of this Mesos get our build of Mesos-DNS with one patch, which makes it fetch `/master/state`. */
+export function isPatchedMesosDns({ version, image }: MesosDnsChoice, mesos: string): boolean {
+  const isBuildable = version === mesosDnsBuilt && (image === undefined || image.kind === "go");
+  return isBuildable && !servesEndpoint("master", mesos, "/state.json");
+}
+
+/** Lists the versions that a source has an image of. Undefined for the user's own image, which may be any version. */
+export function mesosDnsImageVersions(source: string | undefined): readonly string[] | undefined {
+  if (source === "go") return [mesosDnsBuilt];
+  return source === undefined || source === "mesosphere" ? Object.keys(mesosDnsImages.tags) : undefined;
+}
 
 /** Lists all known Mesos-DNS releases, oldest first. */
 export function mesosDnsReleases(): readonly MesosDnsRelease[] {

@@ -47,6 +47,7 @@ const publicImages = [
     "preload",
     "recorder",
     "relay",
+    "resolver",
     "simulator",
     "skopeo",
     "task",

@@ -25,7 +25,7 @@ const hosts = [
   "gcp",
 ];
 const uploads = [named("delivery upload"), "docker-29", "gcp"];
-const services = named("marathon services load-balancer full-cluster hosts-services");
+const services = named("marathon services load-balancer full-cluster hosts-services task-names");
 const containers = named("containers test-service own-mesos upgrade-containers");
 const stored = [named("stored"), "released-stacks"];
 
@@ -158,13 +158,15 @@ const subjects = {
   "examples/frameworks/": [named("frameworks jvm"), "frameworks", "framework-drills", "secured"],
   "examples/node-framework/": [named("drills\\. mistakes"), "releases", "drills"],
   "images/": ["mesos", "task-programs", "images", "arm64"],
-  "images/docker-tasks/": [named("docker-task"), ...engines],
+  "images/docker-tasks/": [named("docker-task task-names"), ...engines],
   "images/drill/": drills,
   "images/leader/": [named("own-mesos"), "tls"],
   "images/load-balancer/": [services],
   "images/mesos/": [named("apache- isolators"), "releases"],
   "images/mesos/jni/": [named("jvm"), "libmesos"],
   "images/mesos/tasks/": ["behaviours", "frameworks"],
+  "images/mesos-dns/": [services],
+  "images/resolver/": [services],
   "images/preload/": [named("cgroup-v2"), "tls"],
   "launch/": [...quick, named("package pulumi-"), "install", "current"],
   "mesos/": [

@@ -74,6 +74,7 @@ const effects: Readonly<Record<Role, (owner: Owner) => Effect>> = {
   "leader-proxy": effectOnService,
   marathon: effectOnService,
   "mesos-dns": effectOnService,
+  resolver: effectOnService,
   "load-balancer": effectOnService,
   user: effectOnUserContainer,
 };

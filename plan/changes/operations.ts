@@ -7,7 +7,7 @@ import { appOperation } from "./apps";
 import { changesInPlace, differences } from "./differences";
 import { same } from "./same";
 import type { Operation, ResourceOperation } from "./types";
-import { bridgeOf } from "../user-places";
+import { hostNetworks } from "../host-networks";
 
 /** Predicts the Pulumi operations needed to get from `before` to `after`. Unchanged resources are omitted. */
 export function operationsBetween(before: ClusterPlan, after: ClusterPlan): ResourceOperation[] {
@@ -95,10 +95,9 @@ function networkOperation(before: ClusterPlan, after: ClusterPlan): Operation | 
   return same(before.network, after.network) && same(before.labels, after.labels) ? undefined : "replace";
 }
 
-/** Predicts the operation on the network that the user's containers share on a host. */
+/** Predicts the operations on the networks of SSH hosts. */
 function bridges(before: ClusterPlan, after: ClusterPlan, renewed: ReadonlySet<string>): ResourceOperation[] {
-  const of = (plan: ClusterPlan): (Keyed & { readonly host: string })[] =>
-    named(plan, [bridgeOf(plan) ?? []].flat());
+  const of = (plan: ClusterPlan): (Keyed & { readonly host: string })[] => named(plan, hostNetworks(plan));
   return keyed(of(before), of(after), (old, now) =>
     same(old, now) && same(before.labels, after.labels) && !renewed.has(now.host) ? undefined : "replace",
   ).map(([key, operation]) => ({ kind: "network", key, operation }));

@@ -35,6 +35,7 @@ const places: Readonly<Record<Exclude<Role, "agent" | "user">, string>> = {
   "leader-proxy": "leaderAddress",
   marathon: "marathon",
   "mesos-dns": "mesosDns",
+  resolver: "resolvers of tasks",
   "load-balancer": "loadBalancer",
 };
 

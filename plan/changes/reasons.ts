@@ -2,7 +2,9 @@ import { SecretFilter } from "../hidden/filter";
 import { hideInFlag } from "../hidden/in-cluster";
 import { LABEL } from "../labels";
 import type { ContainerPlan, Role } from "../types";
+import { dockerWrapper } from "../containers/docker-wrapper";
 import { fastFlags } from "../containers/flags";
+import { isPatched } from "../containers/mesos-dns";
 import { howChanged } from "./changed-values";
 import { differences, type Difference } from "./differences";
 import type { Owner } from "./owners";
@@ -20,6 +22,7 @@ const product: Readonly<Record<Role, string>> = {
   "leader-proxy": "proxy",
   marathon: "Marathon",
   "mesos-dns": "Mesos-DNS",
+  resolver: "resolver",
   "load-balancer": "load balancer",
   user: "container",
 };
@@ -28,6 +31,7 @@ const product: Readonly<Record<Role, string>> = {
 const uncounted: Readonly<Partial<Record<Role, string>>> = {
   "docker-proxy": "agents",
   "leader-proxy": "leaderAddress",
+  resolver: "mesosDns",
 };
 
 /** Lists the distinct config changes that affect one config section's containers, each with its config key. */
@@ -69,6 +73,15 @@ function changedFields(owner: Owner, filter: SecretFilter): Reason[] {
   });
   return stayed.flatMap(([old, now]) => {
     const found = differences(old, now);
+    if (isPatched(old) !== isPatched(now))
+      return [
+        {
+          what: `Mesos-DNS ${isPatched(now) ? "with" : "without"} the patch for Mesos 1.8`,
+          key: "mesos.version",
+        },
+      ];
+    if (owner.role === "resolver" && found.some(({ aspect }) => aspect === "flag"))
+      return [{ what: "other names or addresses", key: "mesosDns, zookeeper, loadBalancer" }];
     return found.flatMap((difference) => {
       const { aspect, name, from, to } = difference;
       const hide = (value: string | undefined): string | undefined =>
@@ -115,6 +128,7 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
       return [{ what: `label ${name} ${change(from, to)}`, key: labelKeys[name] ?? own }];
     case "setting":
       if (name === "aliases") return [{ what: "other names from the Compose file", key: "containers" }];
+      if (name === "resolver") return [{ what: `nameserver ${change(from, to)}`, key: "mesosDns" }];
       if (name === "publish") return [{ what: `${name} ${change(from, to)}`, key: "--fixed-ports" }];
       // If both the mounts and the capabilities changed, the cause is that Docker tasks were turned on or off. In that
       // case, do not attribute the change to the user's `mounts` setting.
@@ -157,6 +171,7 @@ function fileReason({ name, from, to }: Difference, owner: Owner): Reason {
       : to === undefined
         ? `no more file for ${file}`
         : `another file for ${file}`;
+  if (name === dockerWrapper) return { what, key: own };
   if (name.includes("/flags/")) return { what, key: `${owner.name}.flags.${file}` };
   if (owner.role === "zookeeper") return { what, key: zookeeperFileKey(owner) };
   return { what, key: `${owner.name}.env.${file}` };

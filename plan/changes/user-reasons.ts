@@ -55,6 +55,7 @@ export function userReasons({ name: section, before, after }: Owner, filter: Sec
       return Object.keys({ ...old.settings, ...now.settings })
         .filter((key) => !same(valueAt(old.settings, [key]), valueAt(now.settings, [key])))
         .map(changed);
+    if (name === "resolver") return [{ what: `nameserver ${howChanged(from, to)}`, key: "mesosDns" }];
     const key = composeKeys[name];
     return [
       key === undefined ? { what: `${name || aspect} changed`, key: "the cluster's network" } : changed(key),

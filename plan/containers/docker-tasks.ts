@@ -3,6 +3,7 @@ import { agentSetting, usesDocker } from "../../config/compatibility/settings";
 import { passesDockerSocket, wantsCniFolders, wantsOldDockerCli } from "../../mesos/host-needs";
 import { dockerWrapper, wrapperScript } from "./docker-wrapper";
 import { releaseLink } from "./keeper";
+import { resolverAddress } from "./resolver";
 import type { Flag } from "./user-flags";
 import { nodeKey } from "../addresses-and-ports";
 import type { PreloadInputs, PlanInputs } from "../inputs";
@@ -97,6 +98,8 @@ export function dockerTasks(
     client: mounted === undefined ? "docker" : mountedClient,
     socket: passesSocket ? undefined : socket,
     oldVersion: wantsOldDockerCli(group.version),
+    // In a local cluster, only a proxy can put a task where it reaches the resolver.
+    resolver: inputs.remote && resolverAddress(spec, inputs),
   });
   return {
     proxied,

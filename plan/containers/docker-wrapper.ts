@@ -8,6 +8,8 @@ export interface WrapperSettings {
   readonly socket: string | undefined;
   /** Whether to imitate `docker version` of a client before 1.8, which the oldest agents require. */
   readonly oldVersion: boolean;
+  /** The nameserver of tasks in HOST and BRIDGE mode that name none of their own. */
+  readonly resolver?: string | undefined;
 }
 
 /**
@@ -15,21 +17,39 @@ export interface WrapperSettings {
  * those that Mesos was written for. Sources: apache/mesos src/docker/docker.cpp and src/slave/containerizer/docker.cpp,
  * moby/moby api/docs/CHANGELOG.md.
  */
-export function wrapperScript({ client, socket, oldVersion }: WrapperSettings): string {
+export function wrapperScript({ client, socket, oldVersion, resolver }: WrapperSettings): string {
   return [
     "#!/bin/sh",
     `client=${client}`,
     ...(socket === undefined ? [] : [`export DOCKER_HOST=unix://${socket}`]),
     ...(oldVersion ? ['[ "$1" != version ] || exec echo "Client version: 1.7.1"'] : []),
+    hostOption,
+    ...(resolver === undefined ? [] : [`resolver=${resolver}`, dnsOption]),
     body,
   ].join("\n");
 }
 
-const body = String.raw`if [ "$1" = -H ]; then
+const hostOption = String.raw`if [ "$1" = -H ]; then
   export DOCKER_HOST="$2"
   shift 2
-fi
-[ "$1" != --version ] || exec "$client" "$@"
+fi`;
+
+const dnsOption = String.raw`if [ "$1" = run ]; then
+  dns= previous=
+  for argument; do
+    [ "$previous" != --net ] || argument=--net=$argument
+    case $argument in
+    --dns | --dns=*) dns= && break ;;
+    --net=host | --net=bridge) dns=--dns=$resolver ;;
+    --net=* | --network=*) dns= ;;
+    esac
+    previous=$argument
+  done
+  shift
+  set -- run $dns "$@"
+fi`;
+
+const body = String.raw`[ "$1" != --version ] || exec "$client" "$@"
 
 # An engine that refuses the client's API version names the nearest one that it accepts. It is asked every time, because
 # the engine may be upgraded while the agent exists.

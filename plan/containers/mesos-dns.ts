@@ -1,7 +1,13 @@
 import type { ClusterSpec, JsonObject, MesosDnsSpec } from "../../config/spec";
 import { requiresClientCertificates } from "../../mesos/flags/ssl";
-import { mesosDnsImages, mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
+import {
+  isPatchedMesosDns,
+  mesosDnsImages,
+  mesosDnsKeyType,
+  mesosDnsRelease,
+} from "../../mesos/services/mesos-dns";
 import { imageOf, type ResolvedImage } from "../inputs";
+import type { ContainerPlan } from "../types";
 import { nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { authorityUpload, withCertificate } from "./security";
@@ -13,6 +19,7 @@ import { shortDigest } from "../../config/short-digest";
 const configFile = "/config.json";
 /** The path of the Mesos-DNS binary in the image that images/mesos-dns/Dockerfile builds. */
 const builtProgram = "/mesos-dns";
+const patchedProgram = "/mesos-dns-patched";
 /**
  * Without this flag, glog exits at the first warning if it cannot create a file in /tmp. The published image has no
  * /tmp.
@@ -25,7 +32,9 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
   const port = place.ports[1] ?? 53;
   const image = imageOf(around.images, "mesosDns");
   const config = `${JSON.stringify(mesosDnsConfig(spec, dns, place, around), null, 2)}\n`;
-  const entrypoint = mesosDnsEntrypoint(dns.image, image);
+  const entrypoint = isPatchedMesosDns(dns, spec.masters.version)
+    ? [patchedProgram]
+    : mesosDnsEntrypoint(dns.image, image);
   const planned: Planned = {
     volume: undefined,
     version: undefined,
@@ -56,6 +65,10 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
     },
   };
   return needsCertificate(spec) ? { ...planned, container: withCertificate(planned.container) } : planned;
+}
+
+export function isPatched({ entrypoint }: ContainerPlan): boolean {
+  return entrypoint[0] === patchedProgram;
 }
 
 function needsCertificate({ tls, masters }: ClusterSpec): boolean {

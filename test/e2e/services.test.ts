@@ -74,16 +74,22 @@ describe("a cluster with Marathon, Mesos-DNS and a load balancer", () => {
   );
 });
 
-describe("Mesos-DNS 0.6.0 with Mesos 1.8", () => {
+describe("the published Mesos-DNS 0.6.0 with Mesos 1.8", () => {
   it("is rejected with an explanation before anything starts", async () => {
     using scratch = new Scratch();
-    const file = scratch.file("c.yaml", clusterFile({ mesos: { version: "1.8.0", image: "simulator" } }));
+    const file = scratch.file(
+      "c.yaml",
+      clusterFile({
+        mesos: { version: "1.8.0", image: "simulator" },
+        mesosDns: { version: "0.6.0", image: "mesosphere" },
+      }),
+    );
     const { code, stderr } = await cli(["up", file, "--name", uniqueName("sv")]);
     assert.equal(code, 2);
     assert.match(
       stderr,
       /Mesos-DNS 0\.6\.0 fetches \/master\/state\.json, which masters of Mesos 1\.8\.0 do not serve/,
     );
-    assert.match(stderr, /0\.7\.0-rc2, or Mesos 1\.7\.3 or older/);
+    assert.match(stderr, /"0\.6\.0" without an image/);
   });
 });

@@ -9,6 +9,7 @@ import { withBuildLock } from "../../automation/clusters/images/one-builder";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { loadBalancerImage } from "../../automation/clusters/images/sources/load-balancer";
 import { mesosDnsImage } from "../../automation/clusters/images/sources/mesos-dns";
+import { resolverImage } from "../../automation/clusters/images/sources/resolver";
 import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
 import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { packageRoot } from "../../automation/system/paths";
@@ -35,7 +36,8 @@ export async function clusterImages(): Promise<string[]> {
     ...labReleases.map((release) => apacheImage(release, quietOptions)),
     simulatorImage("1.11.0", quietOptions),
     zookeeperImage({ version: undefined }, quietOptions),
-    mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, quietOptions),
+    mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, "1.7.3", quietOptions),
+    resolverImage(quietOptions),
     loadBalancerImage({ version: undefined, image: { kind: "haproxy" } }, quietOptions),
   ]);
   return [...images.map(({ reference }) => reference), localBase];

@@ -7,6 +7,7 @@ import { needsLab } from "../helpers/needs";
 import { browse } from "../helpers/cluster-browser";
 import { appName, appRequests, fullStack, greeting } from "../helpers/full-stack";
 import { cli } from "../helpers/harness";
+import { eventually } from "../helpers/mesos";
 
 interface Outputs {
   readonly connect: string;
@@ -53,7 +54,7 @@ needsLab.describe("Pulumi.full.yaml on three SSH hosts", function () {
     stack = started.use(new TestStack(1200));
     const hosts = lab.hosts.map(({ address, hostKey }) => ({ address, hostKey }));
     target = { kind: "ssh", identity: lab.identity, hosts };
-    stack.configureText(fullStack(target));
+    stack.configureText(fullStack(target, "1.7.3"));
     await stack.init();
   });
   after(() => started.disposeAsync());
@@ -110,12 +111,23 @@ needsLab.describe("Pulumi.full.yaml on three SSH hosts", function () {
   it("previews and applies a new Mesos version, and keeps its tasks alive", async () => {
     const before = await running();
     assert.equal(before.containers.length, 2);
-    stack.configureText(fullStack(target, "1.7.3"));
-    assert.match(await stack.must("preview", "--diff"), /"1\.7\.1" => "1\.7\.3"/);
+    stack.configureText(fullStack(target, "1.8.1"));
+    assert.match(await stack.must("preview", "--diff"), /"1\.7\.3" => "1\.8\.1"/);
     assert.deepEqual(await running(), before);
     await stack.must("up", "--yes", "--skip-preview");
-    assert.deepEqual(await running(), { ...before, versions: Array(4).fill("1.7.3") });
+    assert.deepEqual(await running(), { ...before, versions: Array(4).fill("1.8.1") });
     assert.match(await connected(appRequests.balanced), greeting);
+  });
+
+  it("gives a name to a task that starts after the upgrade, which the older tasks resolve", async () => {
+    const app = JSON.stringify({ id: "/late", cmd: "sleep 600", cpus: 0.1, mem: 32 });
+    const post = `curl -sSf --retry 9 -H 'Content-Type: application/json' -d '${app}' "$MESOS_MATRIX_MARATHON/v2/apps"`;
+    await connected(["sh", "-c", post]);
+    const lookUp =
+      "for task in $(docker ps -q -f name=^/?mesos-); do docker exec $task getent hosts late.marathon.mesos || true; done";
+    await eventually("the new task's name in both older tasks", 120, async () =>
+      (await onHosts(lookUp)).length === 2 ? true : undefined,
+    );
   });
 
   it("leaves nothing on the hosts after destroy", async () => {

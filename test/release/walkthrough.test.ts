@@ -24,13 +24,13 @@ describe("docs/walkthrough.md", () => {
     const stack = uniqueName("full");
     const steps = scriptOf(read("docs/walkthrough.md"))
       .replaceAll(/\bfull\b/g, stack)
-      .replace(`/Pulumi.${stack}.yaml .`, `/Pulumi.full.yaml Pulumi.${stack}.yaml`)
+      .replace(`/Pulumi.${stack}.yaml >`, "/Pulumi.full.yaml >")
       .replace("git+<repository>#<commit>", path.join(scratch.path, packed.stdout.trim()))
       .replace("$HOME", scratch.path)
       // Fail on one version, so that a single run shows both verdicts.
       .replace(
         "node matrix.mjs",
-        `echo '[ "$MESOS_MATRIX_MESOS_VERSION" = 1.7.3 ]' >> test.sh\n$& || echo "exit code $?"`,
+        `echo '[ "$MESOS_MATRIX_MESOS_VERSION" = 1.11.0 ]' >> test.sh\n$& || echo "exit code $?"`,
       );
     const script = `trap 'pulumi destroy --yes --skip-preview --stack ${stack}' ERR
       git init --quiet
@@ -42,10 +42,10 @@ describe("docs/walkthrough.md", () => {
     assert.equal(code, 0, stdout + stderr);
     for (const expected of [
       /^Hello from web\./m,
-      /mesos=1\.7\.1 +failed/,
-      /mesos=1\.7\.3 +passed/,
-      /^exit code 5$[^]*1\.7\.1 -> 1\.7\.3[^]*Previewing update/m,
-      /version *: "1\.7\.1" => "1\.7\.3"/,
+      /mesos=1\.11\.0-rc1 +failed/,
+      /mesos=1\.11\.0 +passed/,
+      /^exit code 5$[^]*1\.10\.0 -> 1\.11\.0[^]*Previewing update/m,
+      /version *: "1\.10\.0" => "1\.11\.0"/,
     ])
       assert.match(stdout, expected, `${String(expected)} is not in:\n${stdout}${stderr}`);
   }).timeout(2_100_000);

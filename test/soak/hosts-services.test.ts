@@ -69,7 +69,9 @@ needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH
 
   it("lets each container resolve its own hostname and the names in the host's /etc/hosts", async () => {
     for (const host of lab.hosts) {
-      const containers = (await host.must("docker", "ps", "--format", "{{.Names}}")).trim().split("\n");
+      const names = (await host.must("docker", "ps", "--format", "{{.Names}}")).trim().split("\n");
+      // A resolver looks up no name of its own, and its address is not the host's.
+      const containers = names.filter((one) => !one.includes("-resolver."));
       for (const container of containers) {
         const lookUp = `getent hosts "$(hostname)" h${host.n} | tr -s " "`;
         assert.equal(

@@ -2,6 +2,7 @@ import { linkOf, withHosts } from "../../../engine/hosts";
 import { isRouted } from "../../../engine/routed";
 import { count } from "../../../plan/changes/wording";
 import { connectCommandOf } from "../../../plan/connect-command";
+import { taskNetworkNotes } from "../../../plan/earlier-settings";
 import { mesosKind } from "../../../plan/mesos-kind";
 import { clientScheme } from "../../../plan/scheme";
 import { judge } from "../../../readiness/judge";
@@ -38,6 +39,7 @@ export async function statusCommand(
 ): Promise<number> {
   const deployment = await visibleDeployment(name);
   const { readiness, containers, network } = deployment.plan;
+  for (const note of taskNetworkNotes(deployment.plan)) say(note);
   const mesos = mesosKind(containers);
   const { seen, exits, failures, ofApps } = await withHosts(readiness.hosts, async (links) => {
     const now = await observe(readiness, links);

@@ -9,6 +9,7 @@ import { dangersOf } from "../../../plan/changes/dangers";
 import { same } from "../../../plan/changes/same";
 import { type HeldBack, holdingBack, stagesOf } from "../../../plan/changes/stages";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
+import { lacksResolver } from "../../../plan/containers/resolver";
 import { withLeaderDecided } from "../../../plan/containers/leader-proxy";
 import { keepingWithoutNames } from "../../../plan/containers/node-names";
 import { contentsOf } from "../../../plan/contents";
@@ -92,7 +93,8 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
   const running = before?.ownership === undefined ? undefined : before;
   const kept = keptImages(spec, running?.plan);
   const hosts = hostsWithImages(spec, running?.plan);
-  const images = options.images ?? (await findImages(spec, { say, signal, refresh, kept, hosts }));
+  const resolver = refresh || !lacksResolver(running?.plan);
+  const images = options.images ?? (await findImages(spec, { say, signal, refresh, kept, hosts, resolver }));
   const prepared = await prepareCluster(spec, ownership, images, {
     say,
     signal,

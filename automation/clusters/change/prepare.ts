@@ -5,7 +5,7 @@ import { logsKeys } from "../../../plan/containers/key-log";
 import { imageOf, type PlanInputs, type Ownership } from "../../../plan/inputs";
 import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
 import { earlierAgentNotes } from "../../../plan/earlier-agents";
-import { unwrappedAgentNotes } from "../../../plan/earlier-settings";
+import { taskNetworkNotes, unwrappedAgentNotes } from "../../../plan/earlier-settings";
 import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
 import { localHost } from "../../../plan/host-choice";
 import { changingPrograms, withLivingContainers } from "../../../plan/living-containers";
@@ -67,7 +67,11 @@ export async function prepareCluster(
   };
   const renewed = work.refresh ? { earlierAgents: [], renewAgents: true } : {};
   const prepared = preparedCluster(spec, { ...inputs, ...renewed }, before);
-  for (const note of [...earlierAgentNotes(prepared, inputs), ...unwrappedAgentNotes(prepared.plan)])
+  for (const note of [
+    ...earlierAgentNotes(prepared, inputs),
+    ...unwrappedAgentNotes(prepared.plan),
+    ...taskNetworkNotes(prepared.plan),
+  ])
     work.say(note);
   const fixed = work.fixedPorts ?? (before !== undefined && hasFixedPorts(before));
   const plan = fixed ? withFixedPorts(prepared.plan) : prepared.plan;

@@ -13,7 +13,7 @@ import type { ClusterChange } from "../../../plan/cluster-change";
 import { localHost } from "../../../plan/host-choice";
 import { changingPrograms } from "../../../plan/living-containers";
 import type { ClusterPlan, HostPlan } from "../../../plan/types";
-import { bridgeOf } from "../../../plan/user-places";
+import { hostNetworks } from "../../../plan/host-networks";
 import { rollOut } from "../../../readiness/rollout";
 import { readRemains, readUpdates } from "../inventory/deployed";
 import { located } from "../inventory/host-addresses";
@@ -52,8 +52,9 @@ export async function programUpdate(
   const clear = async (engine: string | undefined): Promise<void> => {
     for (const name of await removeOrphans(plan.cluster, note, dockerIds, engine))
       say(`removed ${name}, which an interrupted update had left`);
-    const network = plan.network ?? bridgeOf(plan);
-    if (network !== undefined) await removeOrphanedNetwork(plan, network.name, dockerIds, engine);
+    const networks = plan.network === undefined ? hostNetworks(plan) : [plan.network];
+    for (const name of new Set(networks.map((network) => network.name)))
+      await removeOrphanedNetwork(plan, name, dockerIds, engine);
   };
   const clearHost = async (key: string): Promise<void> => {
     if (hasBegun && !cleared.has(key)) cleared.set(key, onHost(plan, key, clear));

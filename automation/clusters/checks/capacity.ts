@@ -44,6 +44,7 @@ const containers: Readonly<Record<Role, number>> = {
   "leader-proxy": 50 * mebibyte,
   marathon: 700 * mebibyte,
   "mesos-dns": 50 * mebibyte,
+  resolver: 5 * mebibyte,
   "load-balancer": 80 * mebibyte,
   user: 150 * mebibyte,
 };
@@ -67,6 +68,7 @@ export function containerMemory(spec: ClusterSpec): number {
     "leader-proxy": hasLeaderAddress(spec) ? 1 : 0,
     marathon: marathon?.count ?? 0,
     "mesos-dns": mesosDns === undefined ? 0 : 1,
+    resolver: mesosDns === undefined ? 0 : 1,
     "load-balancer": loadBalancer === undefined ? 0 : 1,
     user: spec.containers?.length ?? 0,
   };

@@ -71,6 +71,9 @@ export function addressProblems(link: SshLink, ip: string, { addresses }: Survey
   ];
 }
 
+/** Our resolvers (169.254.x.x) and systemd's (127.0.0.53 and 54) listen on addresses that no node uses. */
+const ofResolvers = /^(?:[\dA-F]{4}FEA9|3[56]00007F):0035$/;
+
 /**
  * Parses the kernel's socket tables for the local ports of listening TCP sockets (state 0A) and of UDP
  * sockets.
@@ -82,6 +85,7 @@ export function listeningPorts(tables: string): ReadonlySet<number> {
     // Detect the start of the UDP tables by their `drops` column, which the TCP tables before them do not have.
     if (line.includes("local_address")) udp = line.includes("drops");
     const [, local = "", remote = "", state = ""] = line.trim().split(/\s+/);
+    if (ofResolvers.test(local)) continue;
     const port = Number.parseInt(local.split(":")[1] ?? "", 16);
     if (state === "0A" || (udp && /^0+:0000$/.test(remote) && state === "07")) ports.add(port);
   }

@@ -2,6 +2,7 @@ import { hasLeaderAddress } from "../../../config/leader-address";
 import type { ClusterSpec, MountSpec } from "../../../config/spec";
 import { isPortable } from "../../../config/images/image-source";
 import { clusterdVersions } from "../../../mesos/images/clusterd";
+import { isPatchedMesosDns } from "../../../mesos/services/mesos-dns";
 import type { PlanInputs, ResolvedImage } from "../../../plan/inputs";
 import type { SshHostPlan } from "../../../plan/types";
 import { DockerError, NoEngineError } from "../../../engine/docker";
@@ -27,6 +28,7 @@ import { pullOrConvert, registryOf, type Answer, type Found, type ImageOptions }
 import { mesosDnsImage } from "./sources/mesos-dns";
 import { marathonImage } from "./sources/marathon";
 import { mesosImage } from "./sources/mesos";
+import { resolverImage } from "./sources/resolver";
 import { copiesHash, sourceHash, withoutMachinePaths } from "./sources/source-files";
 import { taskImage } from "./sources/task";
 import { hasFiles, pathOf, prefersTwin, type Source } from "./sources/user-image";
@@ -46,6 +48,8 @@ export interface ResolveOptions extends WorkOptions {
   readonly refresh?: boolean;
   /** Whether agents may use Docker proxies. Default: true. */
   readonly dockerProxy?: boolean;
+  /** Whether a cluster with Mesos-DNS gets resolvers for its tasks. Default: true. */
+  readonly resolver?: boolean;
   /** Caches this run's resolved images by request, because many cells request the same images. */
   readonly known?: Map<string, Promise<Answer>>;
 }
@@ -99,7 +103,7 @@ export async function resolveImages(
     return images;
   };
   const all = requests(spec).filter(
-    ({ owner }) => owner !== "dockerProxy" || resolving.dockerProxy !== false,
+    ({ owner }) => (owner !== "dockerProxy" && owner !== "resolver") || resolving[owner] !== false,
   );
   await checkPlatform(spec, options);
   // Resolve ZooKeeper's image in parallel with the other images. This saves time, because it shares no layers with
@@ -197,7 +201,17 @@ function requests(spec: ClusterSpec): ImageRequest[] {
         ]),
     ...(mesosDns === undefined
       ? []
-      : [beside("mesosDns", mesosDns, (options) => mesosDnsImage(mesosDns, options))]),
+      : [
+          beside(
+            "mesosDns",
+            // An image that was pinned for an older Mesos may lack the patched binary.
+            isPatchedMesosDns(mesosDns, spec.masters.version)
+              ? { ...mesosDns, version: `${mesosDns.version} patched` }
+              : mesosDns,
+            (options) => mesosDnsImage(mesosDns, spec.masters.version, options),
+          ),
+          beside("resolver", { version: undefined }, resolverImage),
+        ]),
     ...(loadBalancer === undefined
       ? []
       : [beside("loadBalancer", loadBalancer, (options) => loadBalancerImage(loadBalancer, options))]),

@@ -18,6 +18,7 @@ interface DockerOutputs {
   readonly command?: readonly string[] | null;
   readonly envs?: readonly string[] | null;
   readonly hosts?: readonly { readonly host: string; readonly ip: string }[] | null;
+  readonly dns?: readonly string[] | null;
   readonly capabilities?: { readonly adds?: readonly string[] | null } | null;
   readonly networksAdvanced?: readonly { readonly ipv4Address?: string }[] | null;
   readonly uploads?:
@@ -84,6 +85,7 @@ function storedContainer(outputs: DockerOutputs, resources: readonly Resource[])
     env: Object.fromEntries((outputs.envs ?? []).map((line) => line.split(/=(.*)/s, 2) as [string, string])),
     address: outputs.networksAdvanced?.[0]?.ipv4Address,
     extraHosts: Object.fromEntries((outputs.hosts ?? []).map(({ host, ip }) => [host, ip])),
+    nameservers: outputs.dns ?? [],
     hostMounts: (outputs.volumes ?? []).flatMap(({ hostPath, containerPath, readOnly }) =>
       hostPath ? [{ source: hostPath, path: containerPath, readOnly: readOnly === true }] : [],
     ),

@@ -97,9 +97,12 @@ export function createArgs(name: string, container: TestContainer, mounts: reado
   const labels = { ...plan.labels, [LABEL.role]: "test", [LABEL.node]: "test" };
   const address = testAddress(plan);
   const network = plan.network?.name ?? "host";
+  // The resolver of a cluster on other hosts is reachable only there.
+  const resolver = plan.network && plan.containers.find(({ role }) => role === "resolver")?.address;
   return [
     "create",
     ...["--name", name, "--network", network, ...(address === undefined ? [] : ["--ip", address])],
+    ...(resolver === undefined ? [] : ["--dns", resolver]),
     ...Object.entries(labels).flatMap(([key, value]) => ["--label", `${key}=${value}`]),
     ...mounts.flatMap(bindMountArgs),
     ...["--workdir", folders.source],

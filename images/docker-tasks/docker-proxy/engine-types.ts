@@ -27,6 +27,14 @@ export interface CreateRequest {
   readonly Image?: string;
   readonly Labels?: Labels | null;
   readonly HostConfig?: HostConfig | null;
+  readonly NetworkingConfig?: { readonly EndpointsConfig?: Readonly<Record<string, object>> | null } | null;
+}
+
+/** A container's place on one network. `IPAMConfig` has the address that it asked for, also before it starts. */
+export interface Endpoint {
+  readonly IPAddress?: string;
+  readonly GlobalIPv6Address?: string;
+  readonly IPAMConfig?: { readonly IPv4Address?: string } | null;
 }
 
 /** Response of `GET /containers/ID/json`. */
@@ -44,9 +52,7 @@ export interface Container {
   readonly Mounts: readonly { readonly Source?: string; readonly Destination?: string }[];
   readonly NetworkSettings: {
     readonly Ports?: PortBindings | null;
-    readonly Networks?: Readonly<
-      Record<string, { readonly IPAddress?: string; readonly GlobalIPv6Address?: string }>
-    > | null;
+    readonly Networks?: Readonly<Record<string, Endpoint>> | null;
   };
 }
 

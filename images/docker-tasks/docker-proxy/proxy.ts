@@ -7,8 +7,18 @@ import { Engine, type ContainerEvent } from "./engine";
 import type { Container, CreateRequest, Image, PortName } from "./engine-types";
 import { withLegacyContainerFields, withLegacyImageFields } from "./older-answers";
 import type { ProxySettings } from "./settings";
+import { TaskAddresses } from "./task-addresses";
 import { TaskPorts } from "./task-ports";
-import { agentLabel, asRequested, usesHostNetwork, orphansOf, taskRequest, type TaskFile } from "./tasks";
+import {
+  agentLabel,
+  asRequested,
+  onClusterNetwork,
+  usesHostNetwork,
+  orphansOf,
+  taskRequest,
+  wantsBridge,
+  type TaskFile,
+} from "./tasks";
 
 /** The Docker proxy for one agent. It hides other agents' tasks, and makes this agent act as its tasks' host. */
 export class DockerProxy implements ProxyHooks {
@@ -17,6 +27,7 @@ export class DockerProxy implements ProxyHooks {
   newestApi: string | undefined;
   readonly #engine: Engine;
   readonly #ports: TaskPorts;
+  readonly #addresses: TaskAddresses;
   /** A promise chain that ensures events are handled one at a time, in the order the engine sent them. */
   #queue = Promise.resolve();
 
@@ -24,6 +35,7 @@ export class DockerProxy implements ProxyHooks {
     this.agent = settings.agent;
     this.#engine = new Engine(settings.engine);
     this.#ports = new TaskPorts(settings.gateway);
+    this.#addresses = new TaskAddresses(settings);
   }
 
   /** Runs until the process is killed. */
@@ -52,6 +64,7 @@ export class DockerProxy implements ProxyHooks {
     const original = JSON.parse(body) as CreateRequest;
     const exposed = original.HostConfig?.PublishAllPorts === true ? await this.#exposedPorts(original) : [];
     const { request, files } = taskRequest(original, this.settings, exposed);
+    if (wantsBridge(request)) return JSON.stringify(await this.#attached(request));
     if (files.length === 0) return JSON.stringify(request);
     const Binds = [...(request.HostConfig?.Binds ?? []), ...files.map((file) => this.#bind(file))];
     return JSON.stringify({ ...request, HostConfig: { ...request.HostConfig, Binds } });
@@ -77,6 +90,23 @@ export class DockerProxy implements ProxyHooks {
 
   rewriteImage(body: string): string {
     return JSON.stringify(withLegacyImageFields(JSON.parse(body) as Image));
+  }
+
+  /** Resolves once the events that have arrived are handled. */
+  settled(): Promise<void> {
+    return this.#queue;
+  }
+
+  async #attached(request: CreateRequest): Promise<CreateRequest> {
+    const proxy = (await this.#engine.request("GET", `/containers/${this.settings.proxy}/json`)) as Container;
+    const network = Object.keys(proxy.NetworkSettings.Networks ?? {});
+    const filters = encodeURIComponent(JSON.stringify({ network }));
+    const listed = await this.#engine.request("GET", `/containers/json?all=1&filters=${filters}`);
+    const used = (listed as ContainerSummary[])
+      .filter(({ State }) => State !== "exited")
+      .flatMap(({ NetworkSettings }) => Object.values(NetworkSettings?.Networks ?? {}))
+      .flatMap(({ IPAddress = "", IPAMConfig }) => [IPAddress, IPAMConfig?.IPv4Address ?? ""]);
+    return onClusterNetwork(request, proxy, this.#addresses.take(new Set(used)));
   }
 
   async #readApiVersions(): Promise<void> {
@@ -202,6 +232,8 @@ interface ContainerSummary {
   readonly Id: string;
   readonly Labels: Readonly<Record<string, string>> | null;
   readonly Mounts?: Container["Mounts"];
+  readonly State?: string;
+  readonly NetworkSettings?: Container["NetworkSettings"];
 }
 
 /** Writes an error to the container's log. */

@@ -1,3 +1,4 @@
+import { getServers } from "node:dns";
 import type {
   Container,
   CreateRequest,
@@ -99,6 +100,34 @@ export function taskRequest(
   };
 }
 
+/** Whether a request is for Docker's default bridge, from which a container cannot reach the cluster's network. */
+export function wantsBridge({ HostConfig }: CreateRequest): boolean {
+  return ["", "default", "bridge"].includes(HostConfig?.NetworkMode ?? "");
+}
+
+/**
+ * Moves a BRIDGE task to the cluster's network. It gets the agent's nameservers, unless it names its own.
+ * @param proxy the proxy's own container
+ */
+export function onClusterNetwork(
+  request: CreateRequest,
+  proxy: Pick<Container, "HostConfig" | "NetworkSettings">,
+  address: string,
+): CreateRequest {
+  const { Labels, HostConfig, NetworkingConfig } = request;
+  const [network = ""] = Object.keys(proxy.NetworkSettings.Networks ?? {});
+  const [endpoint] = Object.values(NetworkingConfig?.EndpointsConfig ?? {});
+  const Dns = HostConfig?.Dns?.length ? HostConfig.Dns : (proxy.HostConfig.Dns ?? []);
+  return {
+    ...request,
+    Labels: { ...Labels, [networkLabel]: "bridge" },
+    HostConfig: { ...HostConfig, NetworkMode: network, Dns },
+    NetworkingConfig: {
+      EndpointsConfig: { [network]: { ...endpoint, IPAMConfig: { IPv4Address: address } } },
+    },
+  };
+}
+
 /** Whether a task requested host networking. */
 export function usesHostNetwork({ Config }: Pick<Container, "Config">): boolean {
   return Config.Labels?.[networkLabel] === "host";
@@ -133,9 +162,10 @@ export function orphansOf<T extends Pick<Container, "Name" | "Config">>(containe
 
 /** Hides the proxy's changes in an inspect response, so that the agent and executor see the settings they requested. */
 export function asRequested<T extends Container>(
-  container: T,
+  inspected: T,
   { address }: Pick<ProxySettings, "address">,
 ): T {
+  const container = inspected.Config.Labels?.[networkLabel] === "bridge" ? asOnBridge(inspected) : inspected;
   const { Config, HostConfig, NetworkSettings } = container;
   if (usesHostNetwork(container)) {
     return {
@@ -160,6 +190,20 @@ export function asRequested<T extends Container>(
     ...container,
     HostConfig: { ...HostConfig, PortBindings: { ...HostConfig.PortBindings, ...requested } },
     NetworkSettings: { ...NetworkSettings, Ports: { ...open, ...Object.fromEntries(agentPorts) } },
+  };
+}
+
+function asOnBridge<T extends Container>(container: T): T {
+  const { HostConfig, NetworkSettings } = container;
+  const { [HostConfig.NetworkMode ?? ""]: bridge = {}, ...others } = NetworkSettings.Networks ?? {};
+  return {
+    ...container,
+    HostConfig: { ...HostConfig, NetworkMode: "bridge" },
+    NetworkSettings: {
+      ...NetworkSettings,
+      IPAddress: bridge.IPAddress ?? "",
+      Networks: { ...others, bridge },
+    },
   };
 }
 
@@ -205,11 +249,12 @@ function filesOf(
   { Dns, DnsSearch, DnsOptions, ExtraHosts }: HostConfig,
   { agent, address, gateway }: ProxySettings,
 ): TaskFile[] {
-  const resolver = [
-    ...(Dns ?? []).map((server) => `nameserver ${server}`),
+  const settings = [
     ...(DnsSearch?.length ? [`search ${DnsSearch.join(" ")}`] : []),
     ...(DnsOptions?.length ? [`options ${DnsOptions.join(" ")}`] : []),
   ];
+  const servers = Dns?.length ? Dns : settings.length > 0 ? getServers() : [];
+  const resolver = [...servers.map((server) => `nameserver ${server}`), ...settings];
   const names = (ExtraHosts ?? []).map((entry) => {
     const [, name = "", ip = ""] = /^([^:=]*)[:=](.*)$/.exec(entry) ?? [];
     return `${ip === "host-gateway" ? gateway : ip} ${name}`;

@@ -18,6 +18,7 @@ const downtimeConsequences: Readonly<Partial<Record<Role, readonly Consequence[]
     { about: "endpoints", text: "Marathon's API does not answer until a new one leads" },
   ],
   "mesos-dns": [{ about: "endpoints", text: "names are not resolved until it is back" }],
+  resolver: [{ about: "endpoints", text: "tasks resolve no names until it is back" }],
   "load-balancer": [
     { about: "endpoints", text: "applications cannot be reached through it until it is back" },
   ],

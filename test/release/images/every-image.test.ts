@@ -124,7 +124,7 @@ describe("the local image builder", function () {
   });
 
   it("builds a Mesos-DNS image in which Mesos-DNS starts", async () => {
-    const image = await mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, options);
+    const image = await mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, "1.7.3", options);
     assert.match(await shell(image, "/mesos-dns -help || true"), /-config string/);
   });
 

@@ -2,11 +2,13 @@
 import assert from "node:assert/strict";
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { apacheImage } from "../../../automation/clusters/images/sources/apache/apache";
 import { zookeeperImage } from "../../../automation/clusters/images/sources/zookeeper";
 import type { RunReport } from "../../../automation/library/automation";
 import { cli, patient, quietOptions, root, Scratch, uniqueName } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
+import { nameSteps, probedCluster } from "../../helpers/task-names";
 import { inOrder } from "../../helpers/in-order";
 import { currentFacts, type CurrentMachine } from "../../lab/current-machine";
 import { startDocker29 } from "../../lab/docker-29";
@@ -134,6 +136,26 @@ needsLab.describe("Docker Engine 29", function () {
         assert.match(await machine.must(`docker logs ${name}-agent-2-1 2>&1 | grep Version:`), /1\.11\.0$/);
         await runLocalTasks(name, "1.11.0");
       });
+    });
+
+    describe("and a local cluster with Mesos-DNS, seen from inside", () => {
+      const name = uniqueName("names");
+      let endpoints: Endpoints;
+      before(async () => {
+        const file = clusterFile(name, "1.11.0", probedCluster(1, "debian:bookworm-slim"));
+        writeFileSync(machine.file("project/cluster.json"), file);
+        endpoints = JSON.parse(await asUser("up cluster.json --json")) as Endpoints;
+      });
+      after(() => asUser(`down ${name}`));
+
+      nameSteps(() => ({
+        endpoints,
+        docker: (args) => machine.host.must("docker", ...args),
+        otherName: [
+          `address/master-1/${endpoints.hostIp.replace(/1$/, "42")}`,
+          endpoints.leader.address.split(":")[0]!,
+        ],
+      }));
     });
 
     it("runs Docker tasks as an ssh host", runRemoteTasks);

@@ -140,7 +140,7 @@ for (const release of ["stable", "testing"] as const) {
     // because the simulated Marathon needs the HTTP scheduler API, which Mesos 0.22.1 lacks.
     it("starts the cluster in examples/google-cloud.yaml using substitute images", async () => {
       using scratch = new Scratch();
-      const dns = await mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, quietOptions);
+      const dns = await mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, "1.7.3", quietOptions);
       const simulator = `FROM ${(await simulatorImage("0.22.1", quietOptions)).reference}`;
       const dockerfiles = {
         "mesosphere/mesos-master:0.22.1-1.0.ubuntu1404": `${simulator}\nENV SIMULATED_MESOS=0.22.1`,

@@ -285,7 +285,7 @@ const cases: readonly Case[] = [
   ],
   [
     "a host list in which no host may run Mesos-DNS",
-    `target: { kind: ssh, hosts: «[{ address: a, roles: [agent, zookeeper, master] }] }\n${MESOS}\nmesosDns: "0.7.0-rc2"`,
+    `target: { kind: ssh, hosts: «[{ address: a, roles: [agent, zookeeper, master] }] }\n${MESOS}\nmesosDns: "0.6.0"`,
     { path: "target.hosts", message: /no host may run Mesos-DNS/, cure: /add mesos-dns to the roles/ },
   ],
   [

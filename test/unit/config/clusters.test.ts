@@ -218,12 +218,12 @@ describe("cluster config", () => {
   it('accepts versions with a leading "v", as in git tags', () => {
     const spec = cluster(
       clusterFile(
-        "mesos: { version: v1.7.3 }\nmarathon: v1.7.216\nmesosDns: v0.5.1\nagents: [{ version: v1.7.1 }]",
+        "mesos: { version: v1.7.3 }\nmarathon: v1.7.216\nmesosDns: v0.5.2\nagents: [{ version: v1.7.1 }]",
       ),
     );
     assert.deepEqual(
       [spec.masters.version, spec.marathon?.version, spec.mesosDns?.version, spec.agents[0]?.version],
-      ["1.7.3", "1.7.216", "0.5.1", "1.7.1"],
+      ["1.7.3", "1.7.216", "0.5.2", "1.7.1"],
     );
   });
 });

@@ -88,7 +88,7 @@ describe("the example configuration", () => {
     const indented = `${dns}${balancer}`.replaceAll(/^(?=.)/gm, "  ");
     const more = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster:\n  mesos: "1.7.1"\n  marathon: "1.7.216"\n${indented}`;
     const added = parseCluster(more, "cluster.yaml", { defaultName: "example" });
-    assert.deepEqual(added.mesosDns?.config, { ttl: 5, resolvers: ["10.0.0.2"] });
+    assert.deepEqual(added.mesosDns?.config, { ttl: 5 });
     assert.equal(added.loadBalancer?.command?.[1], "${MESOS_MATRIX_MARATHON}");
   });
 

@@ -14,6 +14,15 @@ describe("Mesos-DNS config", () => {
     });
   });
 
+  it("rejects a version that has no image, unless the user brings one", () => {
+    const cure = /write "0\.6\.0", which works with every Mesos, or add image: \{ custom/;
+    refused('«"0.7.0-rc2"', /no image of Mesos-DNS 0\.7\.0-rc2: only 0\.5\.2 or 0\.6\.0/, cure);
+    refused('{ version: «"0.8.0", image: mesosphere }', /no image of Mesos-DNS 0\.8\.0/, cure);
+    refused('{ version: «"0.5.2", image: go }', /only 0\.6\.0 can be built/, cure);
+    const own = 'mesosDns: { version: "0.7.0-rc2", image: { custom: { repository: my/dns, tag: "1" } } }';
+    assert.equal(cluster(clusterFile(`${BASE}\n${own}`)).mesosDns?.version, "0.7.0-rc2");
+  });
+
   it("rejects a key that the chosen Mesos-DNS release would ignore", () => {
     refused(
       '{ version: "0.6.0", config: { «refreshSecond: 5 } }',
@@ -21,7 +30,7 @@ describe("Mesos-DNS config", () => {
       /did you mean refreshSeconds\?/,
     );
     refused(
-      '{ version: "0.5.1", config: { «enumerationOn: true } }',
+      '{ version: "0.5.1", image: { custom: { repository: my/dns, tag: "1" } }, config: { «enumerationOn: true } }',
       /0\.5\.1 reads no key/,
       /explain mesos-dns:0\.5\.1$/,
     );
@@ -48,7 +57,11 @@ describe("Mesos-DNS config", () => {
   });
 
   it("requires explicit resolvers for a release that always forwards queries", () => {
-    refused('«"0.1.1"', /8\.8\.8\.8/, /resolvers/);
+    refused(
+      '«{ version: "0.1.1", image: { custom: { repository: my/dns, tag: "1" } } }',
+      /8\.8\.8\.8/,
+      /resolvers/,
+    );
   });
 
   it("is validated against every Mesos-DNS release on a matrix axis", () => {

@@ -59,7 +59,7 @@ describe("a cluster of a version that the table lacks", () => {
   }
 
   it("is planned with Docker tasks and every service", () => {
-    const services = "marathon: 1.8.222\nmesosDns: 0.7.0-rc2\nloadBalancer: { image: haproxy }";
+    const services = "marathon: 1.8.222\nmesosDns: 0.6.0\nloadBalancer: { image: haproxy }";
     for (const version of ["1.10.1-rc1", "1.12.0-rc1", "1.11.0-0.99.0"]) {
       const keys = `${services}\nagents: [{ containerizers: "docker,mesos" }]`;
       const spec = specOf(`{ version: ${version}, image: ${own} }`, keys);

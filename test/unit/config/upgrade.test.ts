@@ -108,12 +108,12 @@ describe("the target of test.upgrade", () => {
     );
 
   it("refuses a cell if a rule refuses its cluster after the upgrade", () => {
-    const refusedFor = (to: string) => matrix(file('mesosDns: "0.6.0"', "1.4.3", to)).cells[0]!.refused;
+    const refusedFor = (to: string) => matrix(file('mesosDns: "0.5.2"', "1.4.3", to)).cells[0]!.refused;
     assert.deepEqual(refusedFor("1.7.3"), []);
     const [note, ...others] = refusedFor("1.11.0");
     assert.match(note?.message ?? "", /^after test\.upgrade to 1\.11\.0, .*Mesos-DNS/);
     assert.deepEqual(others, []);
-    const waived = matrix(file(`mesosDns: "0.6.0"\nallow: [${note!.rule}]`, "1.4.3", "1.11.0")).cells[0]!;
+    const waived = matrix(file(`mesosDns: "0.5.2"\nallow: [${note!.rule}]`, "1.4.3", "1.11.0")).cells[0]!;
     assert.deepEqual(waived.refused, []);
     assert.ok(waived.warnings.some(({ rule, allowed }) => rule === note!.rule && allowed));
   });
@@ -128,7 +128,7 @@ describe("the target of test.upgrade", () => {
   });
 
   it("reports a finding once if it holds both before and after", () => {
-    const { refused } = matrix(file('mesosDns: "0.6.0"', "1.9.0", "1.11.0")).cells[0]!;
+    const { refused } = matrix(file('mesosDns: "0.5.2"', "1.9.0", "1.11.0")).cells[0]!;
     assert.equal(refused.length, 1);
     assert.doesNotMatch(refused[0]!.message, /test\.upgrade/);
   });

@@ -4,6 +4,7 @@ import { ContactWatch } from "../../../automation/observation/exchange/capture/c
 import type { PacketSink } from "../../../automation/observation/exchange/capture/decoder";
 import { TestRequests } from "../../../automation/observation/exchange/capture/test-requests";
 import { planCluster } from "../../../plan/cluster";
+import { Addresses } from "../../../plan/subnet";
 import type { ClusterPlan } from "../../../plan/types";
 import { clusterSpec, planInputs } from "../fixtures";
 
@@ -68,6 +69,14 @@ describe("TestRequests", () => {
     ["a query of another mesos-matrix process", dns(outside, 0), false, false],
     ["a query of a task", dns(agent, 1), false, false],
   ];
+  it("does not count a BRIDGE task's request, or a query to the resolver, which may be for any name", () => {
+    const task = new Addresses(local.network!.subnet).agent(15, 254);
+    assert.equal(counts(local, connection(task, http("User-Agent: curl"))), false);
+    const containers = local.containers.map((one) =>
+      one.role === "master" ? { ...one, role: "resolver" as const } : one,
+    );
+    assert.equal(counts({ ...local, containers }, dns(outside, 1)), false);
+  });
   for (const [title, packets, ...expected] of scenes) {
     const where = expected[0] ? "counts" : expected[1] ? "counts only on ssh hosts" : "does not count";
     it(`${where}: ${title}`, () => {

@@ -149,6 +149,11 @@ describe("parsing of a host's /proc/net files", () => {
     assert.deepEqual([...listeningPorts(tables)], [80, 53]);
   });
 
+  it("leaves port 53 to Mesos-DNS if only a resolver of ours or of systemd has it", () => {
+    const taken = (local: string): boolean => listeningPorts(`0: ${local}:0035 00000000:0000 0A`).has(53);
+    assert.deepEqual(["0120FEA9", "3500007F", "00000000", "0100000A"].map(taken), [false, false, true, true]);
+  });
+
   it("lists the host's own addresses, except loopback", () => {
     const table = [
       "Main:",

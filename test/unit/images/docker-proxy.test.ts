@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { getServers } from "node:dns";
 import type { Container, CreateRequest } from "../../../images/docker-tasks/docker-proxy/engine-types";
 import {
   withLegacyContainerFields,
@@ -14,6 +15,7 @@ import {
 import type { ProxySettings } from "../../../images/docker-tasks/docker-proxy/settings";
 import {
   asRequested,
+  onClusterNetwork,
   orphansOf,
   portsOf,
   taskRequest,
@@ -89,6 +91,32 @@ describe("Docker proxy task rewriting", () => {
         content: "127.0.0.1 localhost\n::1 localhost\n10.0.1.1 c-agent-1\n10.0.0.9 db\n10.0.0.1 machine\n",
       },
     ]);
+  });
+
+  it("keeps the agent's nameservers for a HOST task that sets only a search domain", () => {
+    const { files } = taskRequest({ HostConfig: { NetworkMode: "host", DnsSearch: ["mesos"] } }, settings);
+    assert.equal(
+      files[0]?.content,
+      `${getServers()
+        .map((one) => `nameserver ${one}\n`)
+        .join("")}search mesos\n`,
+    );
+  });
+
+  it("moves a BRIDGE task to the cluster's network, and shows Mesos its address on `bridge`", () => {
+    const proxy = { HostConfig: { Dns: ["10.0.0.42"] }, NetworkSettings: { Networks: { "c-net": {} } } };
+    const moved = onClusterNetwork(bridge({}), proxy, "10.0.15.1");
+    assert.deepEqual(moved.HostConfig, { NetworkMode: "c-net", Dns: ["10.0.0.42"] });
+    assert.deepEqual(onClusterNetwork(bridge({ Dns: ["10.9.9.9"] }), proxy, "").HostConfig?.Dns, [
+      "10.9.9.9",
+    ]);
+    const NetworkSettings = { IPAddress: "", Networks: { "c-net": { IPAddress: "10.0.15.1" } } };
+    const shown = asRequested({ ...createdContainer(moved), NetworkSettings }, settings);
+    assert.equal(shown.HostConfig.NetworkMode, "bridge");
+    assert.deepEqual(shown.NetworkSettings, {
+      IPAddress: "10.0.15.1",
+      Networks: { bridge: { IPAddress: "10.0.15.1" } },
+    });
   });
 
   it("publishes a bridge-mode task's ports on the gateway, so that the agent can forward to them", () => {

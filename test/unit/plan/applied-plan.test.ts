@@ -16,7 +16,7 @@ function planOf(version: string, agents: string, before?: ClusterPlan): ClusterP
 
 function stored(container: ContainerPlan, id: string): StoredContainer {
   const uploads = container.uploads.map((one) => [one.path, "content" in one ? one.content : "old"] as const);
-  return { ...asCreated(container), id, extraHosts: {}, uploads: new Map(uploads) };
+  return { ...asCreated(container), id, extraHosts: {}, nameservers: [], uploads: new Map(uploads) };
 }
 
 /** The state of a cluster whose containers have their keys as ids, except those that `replaced` has created since. */

@@ -42,14 +42,14 @@ export const servicesScenes: readonly ChangeScene[] = [
     (c) => ({ ...c, mesosDns: { version: "0.6.0", domain: "cluster.test" } }),
     [/mesosDns/, /names are not resolved until it is back/],
     [],
-    { replace: ["mesos-dns"] },
+    { replace: ["mesos-dns", "resolver.local"] },
   ),
   scene(
     "removes the load balancer",
     (c) => ({ ...c, loadBalancer: undefined }),
     [/load-balancer is removed permanently/],
     [],
-    { delete: ["load-balancer"] },
+    { delete: ["load-balancer"], replace: ["resolver.local"] },
   ),
   scene(
     "scales up an app without touching any container",
@@ -73,18 +73,22 @@ export const servicesScenes: readonly ChangeScene[] = [
   ),
   scene("removes the last app", (c) => ({ ...c, apps: [] }), [/Marathon ends the tasks of \/web/], [], {}),
   scene(
-    "warns that a Mesos upgrade removes the endpoint that Mesos-DNS reads",
-    (c) => ({ ...c, mesos: { version: "1.8.0", image: "simulator" }, allow: ["mesos-dns-no-state"] }),
-    [/1\.7\.3 -> 1\.8\.0/, /^\/state\.json.* are gone from masters$/],
+    "patches Mesos-DNS when a Mesos upgrade removes the endpoint that it reads",
+    (c) => ({ ...c, mesos: { version: "1.8.0", image: "simulator" } }),
+    [
+      /1\.7\.3 -> 1\.8\.0/,
+      /Mesos-DNS with the patch for Mesos 1\.8 \(mesos\.version\)/,
+      /^\/state\.json.* are gone from masters$/,
+    ],
     ["quorum-loss", "tasks-lost"],
-    { replace: ["master-1", "agent-1", "agent-2"] },
+    { replace: ["master-1", "agent-1", "agent-2", "mesos-dns"] },
   ),
   scene(
     "removes Marathon together with its apps",
     (c) => ({ ...c, marathon: undefined, loadBalancer: undefined, apps: undefined }),
     [/marathon-1 is removed permanently/, /Marathon ends the tasks of \/web/],
     [],
-    { delete: ["marathon-1", "load-balancer"] },
+    { delete: ["marathon-1", "load-balancer"], replace: ["resolver.local"] },
   ),
 ];
 

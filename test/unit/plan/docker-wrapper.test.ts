@@ -44,6 +44,30 @@ describe("the wrapper around an agent's Docker client", () => {
   const inspected = (object: object): unknown =>
     (JSON.parse(call(["inspect", "x"], { ANSWER: printed(object) }).stdout) as unknown[])[0];
 
+  for (const [options, added] of [
+    [["--net", "host"], true],
+    [["--net", "bridge", "-e", "A=--dns"], true],
+    [["--net=bridge"], true],
+    [["--net", "bridge", "--dns=10.0.0.53"], false],
+    [["--dns", "10.0.0.53", "--net", "host"], false],
+    [["--net", "none"], false],
+    [["--net", "overlay"], false],
+    [["--net", "bridge", "--network=container:other"], false],
+  ] as const)
+    it(`${added ? "gives" : "does not give"} the resolver to a task with ${options.join(" ")}`, () => {
+      const script = wrapperScript({
+        client,
+        socket: undefined,
+        oldVersion: false,
+        resolver: "169.254.32.1",
+      });
+      const { stdout } = spawnSync("sh", ["-c", script, wrapper, "run", ...options, "image"], {
+        encoding: "utf8",
+      });
+      const dns = added ? ["--dns=169.254.32.1"] : [];
+      assert.deepEqual(stdout.split("\n").slice(2, -1), ["run", ...dns, ...options, "image"]);
+    });
+
   it("passes a task's arguments on unchanged", () => {
     const args = ["run", "-e", "A=b  c", "image", "", "-c", "echo '*' \"$HOME\""];
     assert.deepEqual(lines(args), ["unix:///engine", "default", ...args]);

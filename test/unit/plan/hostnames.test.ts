@@ -42,8 +42,8 @@ function released({ containers, ...rest }: ClusterPlan): ClusterPlan {
 describe("/etc/hosts planning for containers on the host network", () => {
   for (const target of [ssh, gcp]) {
     it(`adds an entry for each container's own hostname (${target.kind} target)`, () => {
-      for (const { key, address, extraHosts } of plan(cluster(target)).containers)
-        assert.deepEqual(extraHosts, { [key]: address });
+      for (const { key, role, address, extraHosts } of plan(cluster(target)).containers)
+        assert.deepEqual(extraHosts, role === "resolver" ? undefined : { [key]: address });
     });
 
     it(`does not replace an existing container just to add its hostname (${target.kind} target)`, () => {

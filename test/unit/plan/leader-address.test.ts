@@ -26,7 +26,12 @@ describe("the address of the leading master", () => {
     ["comes with its variable", uses("${MESOS_MATRIX_LEADER}"), true],
     ["comes with its name", uses("leader.mesos:5050"), true],
     ["can be turned off", `leaderAddress: false\n${uses("leader.mesos:5050")}`, false],
-    ["leaves the name to Mesos-DNS", `mesosDns: "0.7.0-rc2"\n${uses("leader.mesos:5050")}`, false],
+    ["leaves the name to Mesos-DNS", `mesosDns: "0.6.0"\n${uses("leader.mesos:5050")}`, false],
+    [
+      "comes with its name if Mesos-DNS serves another domain",
+      `mesosDns: { version: "0.6.0", domain: dc }\n${uses("leader.mesos:5050")}`,
+      true,
+    ],
     [
       "leaves the name to the user's own entry",
       uses("leader.mesos:5050", ', extra_hosts: ["leader.mesos:10.0.0.1"]'),

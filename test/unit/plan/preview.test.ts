@@ -82,6 +82,7 @@ describe("planning without a Docker engine", () => {
       "zookeeper",
       "masters",
       "agents[0]",
+      "resolver",
       "marathon",
       "mesosDns",
       "loadBalancer",

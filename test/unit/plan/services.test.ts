@@ -89,7 +89,8 @@ describe("the planned Mesos-DNS container", () => {
 
   it("uses the right entrypoint for a published, locally built or custom image", () => {
     const started = (source: ResolvedImage["source"], wanted?: OwnImage): readonly string[] => {
-      const spec = clusterSpec({ mesosDns: dns({ image: wanted }) });
+      const masters = { ...clusterSpec().masters, version: "1.7.3" };
+      const spec = clusterSpec({ masters, mesosDns: dns({ image: wanted }) });
       const images = { ...planInputs().images, mesosDns: { ...image("dns"), source } };
       const plan = planCluster(spec, planInputs(1, { images }));
       return plan.containers.find(({ key }) => key === "mesos-dns")?.entrypoint ?? [];

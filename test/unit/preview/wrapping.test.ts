@@ -7,8 +7,8 @@ import { Repository } from "./repository";
 describe("a preview at 80 columns", () => {
   it("continues a consequence below its text, also after the longest label", async () => {
     const file = "Pulumi.full.yaml";
-    using repository = new Repository({ [file]: read(file) }).commit();
-    repository.write(file, read(file).replace("1.7.1", "1.7.3"));
+    using repository = new Repository({ [file]: read(file).replace("1.11.0", "1.10.0") }).commit();
+    repository.write(file, read(file));
     const text = wrapped(textPreview(await repository.preview(file)), 80);
     const [, label, indent] = /^( +frameworks: +).*\n( +)/m.exec(text) ?? assert.fail(text);
     assert.equal(indent?.length, label?.length, text);

@@ -4,8 +4,8 @@ import { buildOnNode } from "../node-base";
 import type { Found, ImageOptions } from "../registry/look-up";
 
 /** The image of the proxy between agents and the Docker engine. */
-export function dockerProxyImage(options: ImageOptions): Promise<Found> {
-  return buildOnNode(
+export async function dockerProxyImage(options: ImageOptions): Promise<Found> {
+  const image = await buildOnNode(
     {
       name: "docker-proxy",
       what: "the proxy for Docker tasks",
@@ -14,4 +14,5 @@ export function dockerProxyImage(options: ImageOptions): Promise<Found> {
     },
     options,
   );
+  return { ...image, attachesTasks: true };
 }

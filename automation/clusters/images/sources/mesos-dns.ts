@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { chmod, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { MesosDnsSpec } from "../../../../config/spec";
-import { mesosDnsBuilt, mesosDnsImages } from "../../../../mesos/services/mesos-dns";
+import { customImageExample, missingImageFinding } from "../../../../config/services/mesos-dns-config";
+import { isPatchedMesosDns, mesosDnsBuilt, mesosDnsImages } from "../../../../mesos/services/mesos-dns";
 import { packageRoot } from "../../../system/paths";
 import { PreconditionError } from "../../../../engine/precondition";
 import { runDownloadJob } from "../build/download-job";
@@ -25,28 +26,25 @@ const sources = {
   "go.sum": path.join(folder, "go.sum"),
   ...packageFunctions,
 };
-const customImageExample = 'image: { custom: { repository: my/mesos-dns, tag: "{version}" } }';
 
 /**
  * Finds the Mesos-DNS image. By default this uses the published image if the engine or a registry has it, and otherwise
- * builds an image from the Go module.
+ * builds an image from the Go module. Only that build has the patched binary.
+ * @param mesos the masters' version
  */
 export async function mesosDnsImage(
-  { version, image }: Pick<MesosDnsSpec, "version" | "image">,
+  dns: Pick<MesosDnsSpec, "version" | "image">,
+  mesos: string,
   options: ImageOptions,
 ): Promise<Found> {
-  const release = version.replace(/^v/, "");
-  if (image?.kind === "go") return built(release, options);
+  const { version, image } = dns;
   if (image !== undefined && isOwn(image)) return ownImage(image, options);
-  const tag = mesosDnsImages.tags[release];
-  const buildable = image === undefined && release === mesosDnsBuilt;
-  const ofModule = { before: () => findExistingBuild(options), make: () => built(release, options) };
-  if (tag === undefined) {
-    if (buildable) return built(release, options);
-    throw new PreconditionError(
-      `${mesosDnsImages.repository} has no image of Mesos-DNS ${release} (it has ${Object.keys(mesosDnsImages.tags).join(", ")})\nwrite mesosDns: { ${customImageExample} }`,
-    );
-  }
+  const missing = missingImageFinding(version, image?.kind);
+  if (missing !== undefined) throw new PreconditionError(`${missing.message}\n${missing.cure}`);
+  if (image?.kind === "go" || isPatchedMesosDns(dns, mesos)) return built(options);
+  const buildable = image === undefined && version === mesosDnsBuilt;
+  const ofModule = { before: () => findExistingBuild(options), make: () => built(options) };
+  const tag = mesosDnsImages.tags[version] ?? version;
   const references = referencesFor(`${mesosDnsImages.repository}:${tag}`, options.registry);
   const answer = await publishedOrBuilt(references, buildable ? ofModule : undefined, options);
   if (!isFailed(answer)) return answer;
@@ -57,12 +55,7 @@ export async function mesosDnsImage(
   );
 }
 
-async function built(release: string, options: ImageOptions): Promise<Found> {
-  if (release !== mesosDnsBuilt) {
-    throw new PreconditionError(
-      `only Mesos-DNS ${mesosDnsBuilt} can be built from its Go module, not ${release}\nwrite version: "${mesosDnsBuilt}", or mesosDns: { ${customImageExample} }`,
-    );
-  }
+async function built(options: ImageOptions): Promise<Found> {
   const image = await buildOnce(context(await baseImage(options), options), options);
   return found(image.reference, image, "build");
 }
@@ -81,19 +74,23 @@ function context(base: string, options: ImageOptions): BuildContext {
     files: { Dockerfile: path.join(folder, "Dockerfile"), ...sources },
     args: { BASE: base },
     generate: async (into) => {
-      const program = path.join(into, "mesos-dns");
-      await writeFile(program, await compile(options));
-      await chmod(program, 0o755);
+      const results = await compile(options);
+      for (const name of ["mesos-dns", "mesos-dns-patched"]) {
+        const program = results.get(name);
+        if (program === undefined) throw new Error(`compile.sh succeeded without writing ${name}`);
+        await writeFile(path.join(into, name), program);
+        await chmod(path.join(into, name), 0o755);
+      }
     },
   };
 }
 
 /** Compiles on the engine's own platform, so that hosts with another processor need no emulation. */
-async function compile(options: ImageOptions): Promise<Buffer> {
+async function compile(options: ImageOptions): Promise<ReadonlyMap<string, Buffer>> {
   const native = await enginePlatform();
   const proxy = await containerProxy();
   const settings = goSettings(thisMachine(), proxy);
-  const results = await runDownloadJob(
+  return runDownloadJob(
     {
       ...settings,
       name: `Mesos-DNS ${mesosDnsBuilt}`,
@@ -107,7 +104,4 @@ async function compile(options: ImageOptions): Promise<Buffer> {
     },
     options,
   );
-  const program = results.get("mesos-dns");
-  if (program === undefined) throw new Error("compile.sh succeeded without writing mesos-dns");
-  return program;
 }

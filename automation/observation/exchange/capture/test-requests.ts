@@ -1,4 +1,5 @@
 import { ownServerName, ownUserAgent } from "../../../../plan/own-requests";
+import { isAgentOrTask } from "../../../../plan/subnet";
 import type { ClusterPlan, ReadinessNode } from "../../../../plan/types";
 import { bridgeOf, userAddressesIn } from "../../../../plan/user-places";
 import { isOwnQuery } from "../../../../readiness/dns";
@@ -70,6 +71,7 @@ export class TestRequests {
   readonly #nodes: ReadonlySet<string>;
   /** The role of the node at each `address:port` of `apiNodes`. */
   readonly #apis: ReadonlyMap<string, string>;
+  readonly #resolver: string | undefined;
   readonly #hasMesosDns: boolean;
   readonly #hasBridge: boolean;
   readonly #hasService: boolean;
@@ -86,6 +88,7 @@ export class TestRequests {
     // The container of `test.service` is the test, so it is neither a node nor one of the user's containers here.
     const service = testNodeIn(plan.readiness.nodes)?.key;
     const containers = plan.containers.filter(({ key }) => key !== service);
+    this.#resolver = containers.find(({ role }) => role === "resolver")?.address;
     this.#hasService = service !== undefined;
     this.#plan = plan;
     this.#hasBridge = bridgeOf(plan) !== undefined;
@@ -100,7 +103,8 @@ export class TestRequests {
     const [from, to] = [bytes.subarray(12, 16).join("."), bytes.subarray(16, 20).join(".")];
     if (!this.#nodes.has(to) && this.#keyAt(to) === undefined) return undefined;
     this.sawNodes = true;
-    if (bytes[9] !== tcp && bytes[9] !== udp) return undefined;
+    // The resolver gets the queries for every name, so they show no use of the cluster.
+    if (to === this.#resolver || (bytes[9] !== tcp && bytes[9] !== udp)) return undefined;
     const segment = bytes.subarray((bytes.readUInt8(0) & 15) * 4);
     const packet = { from, to, fromPort: segment.readUInt16BE(0), toPort: segment.readUInt16BE(2), segment };
     if (bytes[9] === tcp) return this.#isOwn(from) ? this.#ofContainer(packet) : this.#ofOthers(packet);
@@ -178,7 +182,10 @@ export class TestRequests {
   }
 
   #mayBeNode(address: string): boolean {
-    return this.#nodes.has(address) || address === "127.0.0.1";
+    const gateway = this.#plan.network?.gateway;
+    // On real machines, a BRIDGE task would send from its agent's address.
+    const isTask = gateway !== undefined && isAgentOrTask(gateway, address);
+    return isTask || this.#nodes.has(address) || address === "127.0.0.1";
   }
 
   /** Whether a sender is one of the user's containers. On an ssh host, all other senders have a node's address. */

@@ -154,8 +154,10 @@ const files: Readonly<Record<string, Written>> = {
   "marathon-untested": { keys: `${real("1.0.0")}\n${marathon("1.1.5")}` },
   "marathon-simulated-masters": { keys: `${simulated("1.7.1")}\n${marathon("1.7.216")}` },
   "marathon-simulated-old-masters": { keys: `${simulated("0.23.1")}\n${marathon("0.8.2", "simulator")}` },
-  "mesos-dns-no-state": { keys: `${real("1.8.0")}\nmesosDns: "0.6.0"` },
-  "mesos-dns-unknown": { keys: `${real("1.7.1")}\nmesosDns: "0.6.1"` },
+  "mesos-dns-no-state": { keys: `${real("1.8.0")}\nmesosDns: "0.5.2"` },
+  "mesos-dns-unknown": {
+    keys: `${real("1.7.1")}\nmesosDns: { version: "0.6.1", image: { custom: { repository: my/dns, tag: "1" } } }`,
+  },
   "app-without-docker": {
     keys: `${simulated("1.11.0")}\n${marathon("1.8.222", "simulator")}\napps: [{ id: /a, container: { type: DOCKER } }]`,
   },

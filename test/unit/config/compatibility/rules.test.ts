@@ -700,12 +700,15 @@ describe("version compatibility between services", () => {
   });
 
   it("refuses Mesos versions that lack the state endpoint needed by Mesos-DNS", () => {
-    assert.deepEqual(ids(mesosDnsMesos("0.6.0", "1.8.0-rc1")), ["mesos-dns-no-state"]);
-    assert.match(mesosDnsMesos("0.6.0", "1.8.0")[0]?.cure ?? "", /0\.7\.0-rc2/);
-    assert.deepEqual(ids(mesosDnsMesos("v0.6.0", "1.7.3")), []);
-    assert.deepEqual(ids(mesosDnsMesos("0.7.0-rc1", "0.24.2")), ["mesos-dns-no-state"]);
-    assert.deepEqual(ids(mesosDnsMesos("0.7.0-rc1", "0.25.0-rc1")), []);
-    assert.deepEqual(ids(mesosDnsMesos("0.7.0", "1.8.0")), ["mesos-dns-unknown"]);
+    const published = { version: "0.6.0", image: { kind: "mesosphere" } };
+    assert.deepEqual(ids(mesosDnsMesos(published, "1.8.0-rc1")), ["mesos-dns-no-state"]);
+    assert.match(mesosDnsMesos(published, "1.8.0")[0]?.cure ?? "", /"0\.6\.0" without an image/);
+    assert.deepEqual(ids(mesosDnsMesos({ version: "0.6.0" }, "1.8.0-rc1")), []);
+    assert.deepEqual(ids(mesosDnsMesos({ version: "0.5.2" }, "1.8.0-rc1")), ["mesos-dns-no-state"]);
+    assert.deepEqual(ids(mesosDnsMesos({ version: "v0.6.0" }, "1.7.3")), []);
+    assert.deepEqual(ids(mesosDnsMesos({ version: "0.7.0-rc1" }, "0.24.2")), ["mesos-dns-no-state"]);
+    assert.deepEqual(ids(mesosDnsMesos({ version: "0.7.0-rc1" }, "0.25.0-rc1")), []);
+    assert.deepEqual(ids(mesosDnsMesos({ version: "0.7.0" }, "1.8.0")), ["mesos-dns-unknown"]);
   });
 
   it("refuses a load balancer in events mode if Marathon has no event stream", () => {

@@ -127,7 +127,7 @@ export const securityScenes = {
   "mesos-dns-not-secured": {
     speaks: withDns("0.5.2", { authentication: true }),
     at: "mesosDns",
-    cure: /0\.6\.0 or newer/,
+    cure: /use Mesos-DNS 0\.6\.0/,
     silent: [withDns("0.6.0", { tls: true, authentication: true }), withDns("0.5.2", {})],
   },
 };

@@ -172,15 +172,15 @@ export const serviceScenes = {
     silent: [marathonAt("0.8.2", "0.23.1"), marathonAt("0.11.0", "0.24.0-rc1", "simulator")],
   },
   "mesos-dns-no-state": {
-    speaks: dnsAt("0.6.0", "1.8.0-rc1"),
+    speaks: dnsAt("0.5.2", "1.8.0-rc1"),
     at: "mesosDns.version",
-    cure: /0\.7\.0-rc2/,
-    silent: [dnsAt("0.6.0", "1.7.3"), dnsAt("0.7.0-rc2", "1.8.0")],
+    cure: /"0\.6\.0"/,
+    silent: [dnsAt("0.5.2", "1.7.3"), dnsAt("0.6.0", "1.8.0"), dnsAt("0.7.0-rc2", "1.8.0")],
   },
   "mesos-dns-unknown": {
     speaks: dnsAt("0.7.0", "1.8.0"),
     at: "mesosDns.version",
-    cure: /0\.7\.0-rc2/,
+    cure: /"0\.6\.0"/,
     silent: [dnsAt("0.5.2", "1.7.0")],
   },
   "load-balancer-no-events": {
