@@ -6,6 +6,7 @@ import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { engineFacts } from "../clusters/checks/engine-review";
 import { planChange } from "../clusters/change/change";
 import { prepareLibmesos } from "../clusters/checks/libmesos";
+import type { StageOptions } from "../clusters/change/in-stages";
 import { proveAgain } from "../clusters/change/prove-again";
 import { changeRecord, type GivenCluster } from "../clusters/inventory/cluster-record";
 import { isStillDeployed, localPlan } from "../clusters/inventory/deployed";
@@ -109,8 +110,8 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const isFresh = existing === undefined && !skip;
   // As in a cell, a new cluster's own containers start with the test.
   const deferred = isFresh && request.hasTest === true ? { startsContainers: true as const } : {};
-  const apply = (one: ClusterChange): Promise<UpOutcome> =>
-    bringUp({ kind: "up", change: one, keepFailed: keep, ...deferred }, caller);
+  const apply: StageOptions["apply"] = (one, found) =>
+    bringUp({ kind: "up", change: one, found, keepFailed: keep, ...deferred }, caller);
   const up = skip
     ? await checkReady(change.after, caller)
     : await (request.isUpgrade === true ? upgrade(change, apply, caller) : apply(change));
@@ -169,7 +170,7 @@ async function checkReady(cluster: PreparedCluster, { signal, working, rest }: C
 /** Applies an upgrade, one node at a time if it replaces containers. */
 async function upgrade(
   change: ClusterChange,
-  apply: (change: ClusterChange) => Promise<UpOutcome>,
+  apply: StageOptions["apply"],
   { signal, say }: Caller,
 ): Promise<UpOutcome> {
   const { applyInStages, findStages } = await import("../clusters/change/in-stages.js");

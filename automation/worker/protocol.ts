@@ -6,6 +6,7 @@ import type { Learned } from "../../plan/hidden/filter";
 import type { PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { ExpectedOutcome } from "../observation/claims/outcome/claim";
+import type { StackOfCluster } from "../clusters/inventory/find-stack";
 import type { DownOptions } from "../clusters/removal/down";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
@@ -78,6 +79,8 @@ export interface Keep {
 export interface UpJob {
   readonly kind: "up";
   readonly change: ClusterChange;
+  /** The stack, if the caller has just read it while holding the cluster. */
+  readonly found?: StackOfCluster | undefined;
   /** Whether to keep a cluster that does not become ready, so that the user can inspect it. */
   readonly keepFailed: boolean;
   /** Set if the caller starts the user's containers itself. */

@@ -4,7 +4,8 @@ import type { ClusterChange } from "../../../plan/cluster-change";
 import { portablePlan } from "../../../plan/hosts/logins";
 import { judge } from "../../../readiness/judge";
 import { observe } from "../../../readiness/observe";
-import { readDeployed } from "../inventory/deployed";
+import { readWithStack } from "../inventory/deployed";
+import type { StackOfCluster } from "../inventory/find-stack";
 import { located } from "../inventory/host-addresses";
 import type { UpOutcome } from "../pulumi/up-outcome";
 import { planChange } from "./change";
@@ -13,7 +14,7 @@ export interface StageOptions {
   /** The target's name in messages. */
   readonly to: string;
   /** Applies one stage, and waits until the cluster is ready. */
-  readonly apply: (change: ClusterChange) => Promise<UpOutcome>;
+  readonly apply: (change: ClusterChange, found?: StackOfCluster) => Promise<UpOutcome>;
   readonly onStep: (text: string) => void;
   /** Once this aborts, no further stage begins. */
   readonly signal: AbortSignal;
@@ -49,9 +50,9 @@ export async function applyInStages(
   if (from === undefined) throw new Error("only a cluster that was ready can be upgraded in stages");
   const { spec, ownership, plan } = after;
   const applyWith = async (held: Omit<HeldBack, "from">): Promise<UpOutcome> => {
-    const deployed = await readDeployed(spec.name);
+    const { deployed, stack } = (await readWithStack(spec.name)) ?? {};
     const given = { deployed, ownership, images: plan.images, heldBack: { from, ...held } };
-    return apply(await planChange(spec, { ...given, say: () => undefined, signal }));
+    return apply(await planChange(spec, { ...given, say: () => undefined, signal }), stack);
   };
   let up: UpOutcome = { kind: "ready" };
   for (const [i, stage] of stages.entries()) {

@@ -14,7 +14,6 @@ import { located } from "../inventory/host-addresses";
 import { recordedHosts } from "../inventory/host-record";
 import { requireOwnEngine, selectedEngine } from "../inventory/own-engine";
 import { isPulumiFailure } from "../pulumi/failure";
-import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { removeStackFolder } from "../pulumi/stack-folder";
 import { readContents } from "../../system/secrets";
 import { concurrentChangeText, type UpOutcome } from "../pulumi/up-outcome";
@@ -24,17 +23,19 @@ import { notReady, proveAgain, readyWithApps, type Progress } from "./prove-agai
 import { inOtherSubnet, lostSubnet } from "./subnet-race";
 import { failure, unreachableHostsOutcome } from "./up-failure";
 import type { HostPlan } from "../../../plan/types";
-import { fromRecord, type StackOfCluster } from "../inventory/find-stack";
+import { fromRecord, type StackOfCluster, useStack } from "../inventory/find-stack";
 import { reserveName, hasUniqueName, releaseName } from "../inventory/name-reservation";
 import { planDigest } from "../inventory/reconcile";
-import { claim, open, reportFile, update } from "./update-stack";
+import { open, reportFile, update, updateExisting } from "./update-stack";
 
 export interface BringUpOptions extends Progress {
   /** Called with the change that is applied instead, if another network has taken a new cluster's subnet. */
   readonly onReplanned?: (change: ClusterChange) => void;
+  /** The stack, if the caller has just read it while holding the cluster. */
+  readonly found?: StackOfCluster | undefined;
 }
 
-interface AttemptOptions extends Progress {
+interface AttemptOptions extends BringUpOptions {
   /** Whether to plan the cluster again if its subnet is taken. */
   readonly mayMove: boolean;
 }
@@ -65,7 +66,8 @@ async function holdAndApply(change: ClusterChange, options: AttemptOptions): Pro
   try {
     hold = holdCluster(name, "update", { nested: true });
     const isNewCell = change.before === undefined && hasUniqueName(change.after);
-    found = isNewCell ? fromRecord(name) : await unchangedStack(name, change.before);
+    if (options.found !== undefined) found = await useStack(name, options.found);
+    else found = isNewCell ? fromRecord(name) : await unchangedStack(name, change.before);
     if (found === undefined) throw new PreconditionError(concurrentChangeText(name));
     if (found.record !== undefined) await requireOwnEngine(name);
     if (!hasUniqueName(change.after)) reserved = await reserveName(change);
@@ -103,18 +105,20 @@ async function applyChange(
     // Record a new cluster before its stack exists. If this process is killed, the record tells `gc` whose stack it is.
     else if (state === undefined) recordCluster(after, engine);
     const opened = await open(after, state, options);
-    if (state !== undefined) {
-      await claim(opened, found, change, options);
+    if (state === undefined) {
+      recordCluster(after, engine, planDigest(state));
+      return await finish(change, { leader: await update(opened, change, errors, options) }, options);
+    }
+    const begin = async (): Promise<void> => {
       hasBegun = true;
       await restoreFirewalls(plan, before?.applied, onProgress);
       await readyToChange(change, { signal, onProgress });
-      await followMovedHelpers({ name: spec.name, state });
-    }
-    recordCluster(after, engine, planDigest(state));
-    const leader = await update(opened, change, errors, options);
-    return await finish(change, state === undefined ? { leader } : undefined, options);
+      recordCluster(after, engine, planDigest(state));
+    };
+    await updateExisting(opened, found, change, { ...options, begin, errors });
+    return await finish(change, undefined, options);
   } catch (error) {
-    const refusal = hasBegun ? undefined : refused(spec.name, error);
+    const refusal = hasBegun || signal.aborted ? undefined : refused(spec.name, error);
     if (refusal !== undefined) return refusal;
     if (options.mayMove && lostSubnet(errors)) return replanned(change, options);
     return outcomeOfError(error, errors, after);

@@ -2,6 +2,7 @@
 import { existsSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
+import { PreconditionError } from "../../../engine/precondition";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { cellStartsVariable, newClusterVariable, reportVariable } from "../../../readiness/variables";
@@ -9,6 +10,7 @@ import { updateSshRule } from "../hosts/gcp/ssh-access";
 import { located } from "../inventory/host-addresses";
 import { recordedHosts } from "../inventory/host-record";
 import { abortOnUncaughtError } from "../pulumi/lost-program";
+import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { withoutDeadAgent } from "../pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../pulumi/stack";
 import { stackFolder } from "../pulumi/stack-folder";
@@ -30,6 +32,8 @@ export interface ClusterStack {
   readonly state: StackState | undefined;
   /** The leading master at the last readiness check, once an update has succeeded. */
   readonly leader: () => string | undefined;
+  /** Runs before the program declares anything, when Pulumi has taken the lock and checked the passphrase. */
+  first?: () => Promise<void>;
 }
 
 /** The most containers that a small cluster has. */
@@ -50,6 +54,7 @@ export async function open(
   const isNew = state === undefined;
   let leader: string | undefined;
   const program = async (): Promise<Record<string, unknown>> => {
+    await opened.first?.();
     repeatGuards(state);
     const outputs = await declareCluster(prepared, isNew);
     return { ...outputs, leader: outputs.leader.apply((key) => (leader = key)) };
@@ -73,7 +78,8 @@ export async function open(
     { state },
   );
   skipOutputs(stack);
-  return { stack, state, leader: () => leader };
+  const opened: ClusterStack = { stack, state, leader: () => leader };
+  return opened;
 }
 
 /**
@@ -128,17 +134,38 @@ export async function update(
   }
 }
 
-/** Makes sure that Pulumi will change an existing stack, before we record, stop or remove anything. */
-export async function claim(
-  { stack, state = {} }: ClusterStack,
+/**
+ * Updates an existing stack. `begin` may record, stop and remove things, because it runs only once Pulumi has accepted
+ * the lock and the passphrase.
+ */
+export async function updateExisting(
+  opened: ClusterStack,
   found: StackOfCluster,
   change: ClusterChange,
-  { signal, onProgress }: Progress,
+  {
+    begin,
+    errors,
+    ...progress
+  }: Progress & { readonly begin: () => Promise<void>; readonly errors: string[] },
 ): Promise<void> {
+  const { stack, state = {} } = opened;
   const { before, after, needsRefresh } = change;
-  if (before !== undefined && (before.doubts.length > 0 || before.attempted !== undefined))
-    await recoverStack(found, change, (line) => onProgress("create", line));
+  const isDoubtful = before !== undefined && (before.doubts.length > 0 || before.attempted !== undefined);
+  // A refresh, and the repair of cloud machines, come before the program, and must not come before `begin`.
+  const beginsOutside = isDoubtful || needsRefresh || after.spec.target.kind === "gcp";
+  if (isDoubtful) await recoverStack(found, change, (line) => progress.onProgress("create", line));
   // No colleague changes the cluster of a test, and checking a passphrase takes a second.
-  else if (after.ownership.owner === undefined) await claimStack({ name: stack.name, state });
-  await requireGuardsKept(stack, state, { refresh: needsRefresh, signal });
+  else if (beginsOutside && after.ownership.owner === undefined)
+    await claimStack({ name: stack.name, state });
+  await requireGuardsKept(stack, state, { refresh: needsRefresh, signal: progress.signal });
+  await followMovedHelpers({ name: stack.name, state });
+
+  let begun = beginsOutside ? begin() : undefined;
+  await begun;
+  opened.first = () =>
+    (begun ??= begin()).catch(() => {
+      throw new PreconditionError("the update could not begin");
+    });
+  // If `begin` fails, its own error replaces Pulumi's.
+  await update(opened, change, errors, progress).finally(() => begun);
 }

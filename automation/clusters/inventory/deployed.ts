@@ -13,7 +13,7 @@ import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import { privateState } from "../pulumi/stack-state";
 import type { StackState } from "../pulumi/state";
 import { isPool, recordedPlan } from "./cluster-record";
-import { findCluster, type FoundCluster, requireChangeable, usable } from "./find-cluster";
+import { findCluster, type FoundCluster, requireChangeable, stackOf, usable } from "./find-cluster";
 import { type FindOptions, findStackOf, type StackOfCluster } from "./find-stack";
 import { requireRestorable } from "./damaged-state";
 import { located } from "./host-addresses";
@@ -51,7 +51,7 @@ export async function readDeployed(
   source: Source = "cli",
   { toCreate = true }: FindOptions = {},
 ): Promise<Deployed | undefined> {
-  if (source === "cli") return ofCli(name, toCreate);
+  if (source === "cli") return (await readWithStack(name, toCreate))?.deployed;
   const stored = source === "program" ? await inProgram(name) : await inStack(name, source);
   const { plan, doubts } = stored;
   return plan === undefined && doubts.length === 0
@@ -59,7 +59,11 @@ export async function readDeployed(
     : { ...stored, ownership: plan && ownershipIn(plan) };
 }
 
-async function ofCli(name: string, toCreate: boolean): Promise<Deployed | undefined> {
+/** Like `readDeployed` for the CLI, but also returns the stack, which a caller that holds the cluster need not read again. */
+export async function readWithStack(
+  name: string,
+  toCreate = true,
+): Promise<{ readonly deployed: Deployed; readonly stack: StackOfCluster } | undefined> {
   const cluster = await findCluster(name, { toCreate, inPrograms: false });
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
   await requireRestorable(cluster);
@@ -69,8 +73,10 @@ async function ofCli(name: string, toCreate: boolean): Promise<Deployed | undefi
   const taken = cluster.others.map(({ host }) => host ?? local);
   if (!isOwn && cluster.kind === "found") taken.push(...(cluster.stored.plan?.hosts ?? []));
   await requireFreeName(cluster.cluster, isOwn ? cluster.stored.proof : { identities: [] }, taken);
-  if (!isOwn) return undefined;
-  const { stored, own, unreachable, record } = cluster;
+  return isOwn ? { deployed: deployedOf(cluster), stack: stackOf(cluster) } : undefined;
+}
+
+function deployedOf({ stored, own, unreachable, record }: FoundCluster): Deployed {
   const planned = record?.ownership ?? (stored.plan && ownershipIn(stored.plan));
   // If a host does not answer, assume that the cluster is still there.
   if (own === undefined) return { ...stored, ownership: unreachable.length > 0 ? planned : undefined };

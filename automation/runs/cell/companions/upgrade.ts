@@ -88,7 +88,7 @@ async function replaceNodes(
   const { applyInStages, findStages } = await import("../../../clusters/change/in-stages.js");
   const { bringUp } = await import("../../../clusters/change/up.js");
   const progress = { signal: interrupted, startsContainers: true as const, onProgress: () => undefined };
-  const apply: StageOptions["apply"] = (one) => bringUp(one, progress);
+  const apply: StageOptions["apply"] = (one, found) => bringUp(one, { ...progress, found });
   const stages = await findStages(change, options.signal);
   if (stages.length === 0) options.onStep(`all nodes become Mesos ${options.to} in new containers`);
   const up = await (stages.length === 0
