@@ -8,7 +8,7 @@ import { crashOutput } from "./crash-output";
 import type { OwnCrash } from "./facts";
 import { linesOf, outputsOnAgents } from "./task-output";
 
-/** What images/mesos/tasks/mesos_tasks/crashes.py prints, and puts into the message of a task's last update. */
+/** The line that images/mesos/tasks/mesos_tasks/crashes.py prints. An executor also sends it in a task's last update. */
 const mark = /mesos-matrix's (mesos-[\w-]+) failed: (.*)/;
 /** The most failed tasks of one agent whose stderr is searched. */
 const mostTasks = 100;

@@ -374,6 +374,16 @@ describe("the claim about the outcome", () => {
     assert.match(judged(reserves(1), reserves(1), { other: reserves(2) }), /^unverified: .*amount of disk/);
   });
 
+  it("compares rare work for as long as both baselines lasted", () => {
+    const other = { wire: [...job, ...finishes(30, "load.2")], drilled: 35 };
+    holds(job, job, { other });
+    assert.match(judged(job, [], { other }), /^failed: "load" never ran/);
+    assert.match(
+      judged(job, job, { other: { ...other, wire: [...job, ...finishes(9, "load.2")] } }),
+      /^unverified/,
+    );
+  });
+
   it("compares work after the test, if the baselines agree on it only then", () => {
     const [early, late] = [finishes(19, "load.1"), finishes(21, "load.1")];
     holds(early, early, { other: late });

@@ -32,6 +32,7 @@ export interface StepFacts extends Pick<
 const offerGrace = { awaited: 2000, failed: 5000 };
 /** A framework with recurring work may never become idle. */
 const longestUnrest = 30_000;
+/** A test that ends this soon after the drill has not waited for any work. */
 const longestShutdown = 10_000;
 const mostDifferences = 4;
 const mostRemarks = 20;

@@ -3,6 +3,7 @@ import { count } from "../../../../plan/changes/wording";
 import { outOfSeries, stalled } from "./compare-series";
 import { type Circumstances, type Difference, type Part, timerMargin } from "./difference";
 import { afterUptime } from "./fault";
+import type { Footprint } from "./footprint";
 import { hasRun, type Launch } from "./launches";
 import { quiet } from "./rest";
 import { type Pair, quoted, type Work, workName } from "./work";
@@ -21,15 +22,17 @@ export function tallyOf(launches: readonly Launch[]): Tally {
   };
 }
 
-/** @param taken when each baseline was observed */
-export function compareWork(all: Work, taken: Pair<number>, about: Circumstances): Part {
+type Run = Pick<Footprint, "began" | "taken">;
+
+/** @param runs the times of the baselines */
+export function compareWork(all: Work, runs: Pair<Run>, about: Circumstances): Part {
   const [name, work] = [workName(all), withoutIdleKills(all)];
   if (work.course === "batch" || work.course === "likely batch")
     return { leftOut: `${name}, which the baselines had not finished` };
   if (work.course === "finished once") {
     const run = work.baselines[0].length > work.baselines[1].length ? 0 : 1;
     const whole: Work = { ...all, baselines: [all.baselines[run], all.baselines[run]], course: undefined };
-    const { differences = [], excused = [] } = compareWork(whole, [taken[run], taken[run]], about);
+    const { differences = [], excused = [] } = compareWork(whole, [runs[run], runs[run]], about);
     const doubts = differences.map((one) => ({ ...one, isDoubtful: true }));
     return { differences: [...outOfSeries(whole), ...doubts], excused };
   }
@@ -39,7 +42,13 @@ export function compareWork(all: Work, taken: Pair<number>, about: Circumstances
       recurring: `how often ${name} runs, because it went on until the test ended`,
     };
   const [one, other] = [tallyOf(work.baselines[0]), tallyOf(work.baselines[1])];
-  const unequal = (["ran", "killed", "failed"] as const).find((what) => one[what] !== other[what]);
+  const unequal = inequalityOf(work.baselines);
+  const common = unequal && commonPart(work.baselines, runs);
+  if (common !== undefined)
+    return {
+      ...compareWork({ ...work, baselines: common }, runs, about),
+      recurring: `what ${name} does later than the shorter baseline lasted`,
+    };
   if (unequal !== undefined)
     return {
       leftOut: `${name}, which ${happened(unequal, Math.max(one[unequal], other[unequal]))} in one baseline, but ${times(Math.min(one[unequal], other[unequal]))} in the other`,
@@ -48,7 +57,7 @@ export function compareWork(all: Work, taken: Pair<number>, about: Circumstances
   const [first, second] = work.baselines;
   const usual = lasting(first) >= lasting(second) ? first : second;
   const watched = work.baselines.flatMap((launches, run) =>
-    launches.filter(({ fate }) => fate === "running").map(({ at }) => (taken[run] ?? at) - at),
+    launches.filter(({ fate }) => fate === "running").map(({ at }) => (runs[run]?.taken ?? at) - at),
   );
   const shortest = watched.reduce((least, time) => Math.min(least, time), Infinity);
   const mayFinish = one.finished === other.finished ? shortest - timerMargin : 0;
@@ -71,6 +80,29 @@ export function compareWork(all: Work, taken: Pair<number>, about: Circumstances
       ...found.filter((each) => typeof each === "string").map((text) => `${name} ${text}`),
     ],
   };
+}
+
+function inequalityOf(baselines: Pair<readonly Launch[]>): "ran" | "killed" | "failed" | undefined {
+  const [one, other] = [tallyOf(baselines[0]), tallyOf(baselines[1])];
+  return (["ran", "killed", "failed"] as const).find((what) => one[what] !== other[what]);
+}
+
+/** The second baseline may have been given more time. Cuts it to the length of the first, if they then agree. */
+function commonPart(
+  [first, second]: Pair<readonly Launch[]>,
+  [one, other]: Pair<Run>,
+): Pair<readonly Launch[]> | undefined {
+  const end = other.began + one.taken - one.began;
+  if (other.taken <= end + timerMargin) return undefined;
+  const until = (time: number): Launch[] =>
+    second
+      .filter(({ at }) => at <= time)
+      .map(({ ended, ...launch }) =>
+        ended !== undefined && ended <= time ? { ...launch, ended } : { ...launch, fate: "running" },
+      );
+  return [end, end - timerMargin, end + timerMargin]
+    .map((time) => [first, until(time)] as const)
+    .find((pair) => inequalityOf(pair) === undefined);
 }
 
 /**

@@ -12,9 +12,9 @@ export interface Comparison {
   readonly excused: readonly string[];
   /** Describes each piece of work or resource that the baselines give no reliable count for. */
   readonly leftOut: readonly { readonly text: string; readonly subjects: readonly string[] }[];
-  /** What the step lacks only in the part of the test after the drill. The test may have ended too soon for it. */
+  /** The work that the step lacks only after the drill. The test may have ended too soon to launch it. */
   readonly unexplained?: readonly Difference[];
-  /** Describes the work that only has to go on. */
+  /** Describes the work that went on until the test ended. */
   readonly recurring: readonly string[];
   /** The subjects of all that was compared. */
   readonly counted: readonly string[];
@@ -33,9 +33,8 @@ export function compare(
   const isOver = (course: Course): boolean => checkpoint === "ended" && course.endsWith("batch");
   const courses = new Map([...all].filter(([, course]) => !isOver(course)));
   const works = matchWork(baselines, step.launches, { mayBeNew: ({ at }) => at > about.horizon, courses });
-  const taken = [baselines[0].taken, baselines[1].taken] as const;
   const parts = [
-    ...works.map((work) => ({ ...compareWork(work, taken, about), subjects: subjectsOf(work) })),
+    ...works.map((work) => ({ ...compareWork(work, baselines, about), subjects: subjectsOf(work) })),
     ...ofResources(baselines, expected.drilled, step, about),
   ];
   return {

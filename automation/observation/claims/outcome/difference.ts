@@ -32,7 +32,7 @@ export interface Part {
   readonly excused?: readonly string[];
   /** Why it could not be compared. */
   readonly leftOut?: string;
-  /** Set for work that only has to go on, because it did so until the test ended. */
+  /** Names the part that has no fixed amount, because the work went on until the test ended. */
   readonly recurring?: string;
 }
 
