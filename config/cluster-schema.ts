@@ -11,6 +11,7 @@ import { nameRule } from "./fields/name";
 import { attributeNameRule, attributesRule, attributeValueRule } from "./fields/attributes";
 import { resourceListRule } from "./fields/resource-list";
 import { resourcesRule } from "./fields/resources";
+import { zookeeperPathRule } from "./fields/zookeeper-path";
 import { findDanger } from "../mesos/dangers";
 import { allRules, findRule, ruleIdRule } from "./compatibility/rules";
 import { registrySchema } from "./images/registry";
@@ -126,6 +127,11 @@ export const clusterSchema = field(
           count: countSchema(zookeeperCountRule, "1", countLimits).optional(),
           version: zookeeperVersion.optional(),
           image: zookeeperImageSchema.optional(),
+          path: field(withRule(z.string(), zookeeperPathRule), {
+            wanted: "the path in the masters' zk:// URL",
+            example: "/mesos",
+            editor: { pattern: "^(?:/[\\w.-]+)+$" },
+          }).optional(),
         }),
       ]),
       {

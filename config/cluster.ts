@@ -1,3 +1,4 @@
+import { defaultZookeeperPath } from "./fields/zookeeper-path";
 import type { z } from "zod";
 import { defaultSource } from "../mesos/images/availability";
 import { isVendor } from "../mesos/images/images";
@@ -152,6 +153,7 @@ export function buildCluster(
     zookeeper: {
       count: servers,
       version: zookeeper.version,
+      ...((zookeeper.path ?? defaultZookeeperPath) === defaultZookeeperPath ? {} : { path: zookeeper.path }),
       image:
         zookeeper.image === undefined
           ? undefined

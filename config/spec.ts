@@ -113,6 +113,8 @@ export interface ZookeeperSpec {
   readonly version: string | undefined;
   /** Defaults to the official image, or to one that is built here if no registry has that. */
   readonly image?: { readonly kind: "apache" } | OwnImage | undefined;
+  /** Absent for the default. Read it with `zookeeperPathOf`. */
+  readonly path?: string | undefined;
 }
 
 /** A host folder or file that is mounted into a container. */

@@ -23,6 +23,8 @@ cluster:
     count: 1
     # Default: a ZooKeeper version that is available to this machine.
     # version: "3.8"
+    # The path in the masters' zk:// URL. It cannot change while the cluster exists.
+    # path: /mesos
   masters:
     # The number of masters: 1, 3 or 5, because they elect a leader by majority.
     count: 1

@@ -26,7 +26,11 @@ export function clusterInputs(spec: ClusterSpec): ClusterInputs {
     authentication: spec.authentication === true,
     ...(hasLeaderAddress(spec) && { leaderAddress: true }),
     target: targetOf(spec.target),
-    zookeeper: { count: zookeeper.count, version: zookeeper.version },
+    zookeeper: {
+      count: zookeeper.count,
+      version: zookeeper.version,
+      ...(zookeeper.path === undefined ? {} : { path: zookeeper.path }),
+    },
     masters: node(masters),
     agents: agents.map((group) => ({
       ...node(group),

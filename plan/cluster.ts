@@ -1,4 +1,6 @@
 import { hasLeaderAddress } from "../config/leader-address";
+import { zookeeperPathOf } from "../config/fields/zookeeper-path";
+import { zookeeperPathIn } from "./zookeeper-path";
 import { LABEL } from "./labels";
 import type { AgentGroupSpec, ClusterSpec } from "../config/spec";
 import { networkName } from "./network-name";
@@ -97,7 +99,8 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
 
 /** The cluster's ZooKeeper URL, in the format that Mesos and schedulers expect. */
 export function zookeeperUrl(plan: Pick<ClusterPlan, "containers">): string {
-  return zookeeperUrlAt(plan.containers.filter(({ role }) => role === "zookeeper").map(serviceAddress));
+  const servers = plan.containers.filter(({ role }) => role === "zookeeper").map(serviceAddress);
+  return zookeeperUrlAt(servers, zookeeperPathIn(plan));
 }
 
 /** The `host:port` of the container's service inside the cluster. */
@@ -306,12 +309,15 @@ function flagsOf(spec: ClusterSpec, { images }: PlanInputs, owner: string): User
 
 function zkOf(spec: ClusterSpec, places: Places): string {
   const servers = numbers(spec.zookeeper.count).map((n) => places.zookeeper(n));
-  return zookeeperUrlAt(servers.map(({ address, ports }) => `${address}:${ports[0]}`));
+  return zookeeperUrlAt(
+    servers.map(({ address, ports }) => `${address}:${ports[0]}`),
+    zookeeperPathOf(spec),
+  );
 }
 
 /** Builds a ZooKeeper URL from `host:port` addresses. */
-export function zookeeperUrlAt(servers: readonly string[]): string {
-  return `zk://${servers.join(",")}/mesos`;
+export function zookeeperUrlAt(servers: readonly string[], path: string): string {
+  return `zk://${servers.join(",")}${path}`;
 }
 
 function numbers(count: number): number[] {

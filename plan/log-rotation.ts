@@ -30,7 +30,9 @@ export function logSettings(
       : { logOpts: { "max-size": "1g" } };
   }
   const { logDriver = "json-file" } = engine;
-  return hasOwn || logDriver === "json-file" ? { logDriver: "json-file", logOpts: limits } : {};
+  // An engine may compress logs by default, and then refuses a container that has no second file to compress.
+  const logOpts = limits["max-file"] === "1" ? { ...limits, compress: "false" } : limits;
+  return hasOwn || logDriver === "json-file" ? { logDriver: "json-file", logOpts } : {};
 }
 
 function totalSize(limits: Required<LogLimits>): string {

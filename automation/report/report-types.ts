@@ -56,6 +56,8 @@ export type CellResult = {
   readonly images: readonly CellImage[];
   /** What the masters and agents reported about themselves. */
   readonly builds?: readonly Build[] | undefined;
+  /** The agents that the masters knew during the test. */
+  readonly agents?: readonly CellAgent[] | undefined;
   /** The code that was tested. Absent outside a git repository. */
   readonly project?: ProjectState | undefined;
   /** How the test was run. Absent if no cluster was planned. */
@@ -235,6 +237,20 @@ export type Build = {
   readonly image: string;
   /** Set if the nodes ran this build only after `test.upgrade`. */
   readonly upgraded?: true | undefined;
+};
+
+/** An agent that was registered during a cell's test. */
+export type CellAgent = {
+  /** The key of its node or container, or else its `ip:port`, or `unknown`. */
+  readonly name: string;
+  /** Its version, as a master last listed it. Absent if none did. */
+  readonly version?: string | undefined;
+  /** How many tasks ran on it, apart from those that ended before the test. */
+  readonly tasks: number;
+  /** Set if it is not one of the cluster's agents, but for example one of your containers. */
+  readonly foreign?: true | undefined;
+  /** Set if none of the cluster's agents had its version. */
+  readonly otherVersion?: true | undefined;
 };
 
 /** The git repository in which a run started. */

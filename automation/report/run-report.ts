@@ -78,6 +78,17 @@ const build = z.strictObject({
   upgraded: z.literal(true).optional().describe("present if the nodes ran it only after test.upgrade"),
 });
 
+const agent = z.strictObject({
+  name: verbatim.describe("the key of its node or container, or else its ip:port, or unknown"),
+  version: verbatim.optional().describe("as a master last listed it; absent if none did"),
+  tasks: z.int().min(0).describe("tasks that ran on it, apart from those that ended before the test"),
+  foreign: z.literal(true).optional().describe("present if it is not one of the cluster's agents"),
+  otherVersion: z
+    .literal(true)
+    .optional()
+    .describe("present if none of the cluster's agents had its version"),
+});
+
 const project = z.strictObject({
   commit: verbatim.describe("HEAD of the git repository in which the run started"),
   changed: z.boolean().describe("whether tracked files differed from that commit"),
@@ -287,6 +298,7 @@ const cell = z.strictObject({
     .describe("present if it stands for a sweep whose steps never became known; every shard then has it"),
   images: z.array(image).describe("empty when the run ended before they were found"),
   builds: z.array(build).optional().describe("what the masters and agents reported about themselves"),
+  agents: z.array(agent).optional().describe("those that the masters knew during the test, by name"),
   project: project.optional().describe("absent if the run did not start in a git repository"),
   setup: setup
     .optional()
@@ -330,7 +342,7 @@ const cell = z.strictObject({
     .literal(true)
     .optional()
     .describe(
-      "present if the test exited with 0, but did not reach Mesos, ran no test case, or had a framework only elsewhere in the run",
+      "present if the test exited with 0, but did not reach Mesos, ran no test case, ran tasks only on another version, or had a framework only elsewhere in the run",
     ),
   unverified: z
     .literal(true)

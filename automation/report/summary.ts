@@ -1,4 +1,6 @@
 import { count } from "../../plan/changes/wording";
+import { groupBy } from "../system/group-by";
+import { strayTasksText } from "./agents";
 import { failedClaims, waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict, Setup } from "./run-report";
 import { oneLine } from "./text";
@@ -136,6 +138,7 @@ function limitations(report: RunReport): string[] {
       ? [`not in this report: ${total - cells.length} of the run's ${counted(total)}`]
       : []),
     ...allowed(cells),
+    ...strayTasks(cells),
     ...waivers(cells),
     ...new Set(cells.flatMap((cell) => warningTexts(cell, "omitted-steps"))),
     ...doubtNotes(report),
@@ -144,6 +147,17 @@ function limitations(report: RunReport): string[] {
     ...withoutJunit(cells),
     ...unrecorded(cells),
   ];
+}
+
+/** Covers the cells whose reason does not say this, because they failed anyway or their file allows it. */
+function strayTasks(cells: readonly CellResult[]): string[] {
+  const texts = cells.flatMap((cell) => {
+    const text = strayTasksText(cell.agents);
+    return text === undefined || cell.reason.includes(text) ? [] : { cell, text };
+  });
+  return [...groupBy(texts, ({ text }) => text)].map(
+    ([text, group]) => `${named(group.map(({ cell }) => cell))}: ${text}`,
+  );
 }
 
 function keptClusters(cells: readonly CellResult[]): string[] {
@@ -255,8 +269,11 @@ export function noFrameworkNotes(idle: readonly CellResult[], cells: readonly Ce
     others.length === 0
       ? "test.env"
       : `containers.${others.length === 1 ? others.join() : "NAME"}.environment (or in test.env, if the test starts it)`;
-  // The address is not the problem if the same test had a framework in another cell, or reached its cluster.
-  if (cells.some(({ contact }) => contact === "framework") || idle.every(({ reached }) => reached))
+  // The address is not the problem if the same test had a framework in another cell, reached its cluster, or never ran.
+  if (
+    cells.some(({ contact }) => contact === "framework") ||
+    idle.every((cell) => cell.reached === true || didNotLoad(cell))
+  )
     return [noFramework + some];
   return [
     `${noFramework}${some}\n  check which address your framework gets in ${key}; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
@@ -264,6 +281,18 @@ export function noFrameworkNotes(idle: readonly CellResult[], cells: readonly Ce
       ? []
       : ["  if the test is not meant to register one, write framework: false under test:"]),
   ];
+}
+
+const collectionFailure = "collection failure";
+
+/** How pytest, unittest, Jest and JUnit 4 report a file or class of tests that they could not load. */
+function didNotLoad({ tests }: CellResult): boolean {
+  const bad = badCases(tests);
+  const isLoadError = ({ classname, name, message }: TestCase): boolean =>
+    message === collectionFailure ||
+    /\b_FailedTest$|^Test suite failed to run$/.test(classname) ||
+    name === "initializationError";
+  return bad.length > 0 && bad.every(isLoadError);
 }
 
 /** The prefix of the warning that is shown if a cell's test produced no JUnit files. */
@@ -368,9 +397,22 @@ export function badTests({ tests }: { readonly tests: CellResult["tests"] | unde
 /** Formats a test case as `suite: name: message`. */
 export function caseLine({ classname, suite, name, message, detail }: TestCase): string {
   const place = classname === "" ? suite : classname;
-  return [place === name ? "" : place, name, message === "" ? (detail.split("\n")[0] ?? "") : message]
+  return [
+    place === name ? "" : place,
+    name,
+    message === "" ? (detail.split("\n")[0] ?? "") : message,
+    raisedInImport({ message, detail }),
+  ]
     .filter((part) => part !== "")
     .join(": ");
+}
+
+/** pytest gives every module that it cannot import this message, and the exception only in the lines marked with E. */
+function raisedInImport({ message, detail }: Pick<TestCase, "message" | "detail">): string {
+  if (message !== collectionFailure) return "";
+  const marked = detail.split("\n").flatMap((line) => /^E {3}(\S.*)/.exec(line)?.[1] ?? []);
+  const exception = marked.findLast((line) => /^[\w.]+(?::|$)/.test(line));
+  return exception ?? marked[0] ?? detail.trim().split("\n").at(-1) ?? "";
 }
 
 /** Lists each compatibility rule that was overridden by `allow`, with the number of cells affected. */

@@ -1,4 +1,5 @@
 import { groupBy } from "../system/group-by";
+import { agentTexts } from "./agents";
 import type { Build, CellResult } from "./run-report";
 import { oneLine } from "./text";
 
@@ -8,11 +9,12 @@ const longestText = 100;
  * Describes exactly what a cell tested: each build of Mesos as its nodes reported it, with the id of its image, and
  * the commit of the user's project. The lines are safe for a terminal.
  */
-export function testedLines({ builds = [], project, simulated }: CellResult): string[] {
+export function testedLines({ builds = [], agents, project, simulated }: CellResult): string[] {
   const same = [...groupBy(builds, (build) => JSON.stringify({ ...build, role: "" })).values()];
   const changes = project?.changed === true ? ", with changes" : "";
   return [
     ...same.flatMap((group) => buildLines(group, simulated)),
+    ...agentTexts({ agents }).map((text) => `registered: ${text}`),
     ...(project === undefined ? [] : [`project commit ${oneLine(project.commit, longestText)}${changes}`]),
   ];
 }

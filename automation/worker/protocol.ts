@@ -144,6 +144,8 @@ export interface VerdictPolicy extends Pick<
   "timeout" | "junit" | "framework" | "record" | "untested" | "service"
 > {
   readonly strict: boolean;
+  /** The rules that the cell's cluster waives. */
+  readonly allow?: readonly string[];
 }
 
 /** A verdict, with its reason and exit code. */

@@ -2,6 +2,7 @@ import { imageTraits, misspeltTag } from "../../mesos/images/image-quirks";
 import { hostNeeds } from "../../mesos/host-needs";
 import { nearestOf } from "../../mesos/images/availability";
 import { isVendor, vendorImage } from "../../mesos/images/images";
+import { allVersions, releaseOf } from "../../mesos/versions";
 import type { MesosRole } from "../../mesos/flags/flags";
 import type { Path } from "../problems/fault";
 import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../spec";
@@ -30,6 +31,26 @@ export const imageRules: readonly ClusterRule[] = [
         }
         const cure = `use ${oneOf(nearestOf(image.kind, version))} from ${image.kind}, ${otherSources}`;
         return [{ path, why: `no tag of ${image.kind} is known for Mesos ${version}`, cure }];
+      }),
+  },
+  {
+    id: "image-of-branch",
+    title: "the vendor's image is built from a release branch, not from this version",
+    verdict: "warn",
+    fact: "mesos/mesos-centos is built from the head of each release branch, which may report a later version than any release; a node that reports another version than the requested one is refused",
+    source: "apache/mesos support/jenkins, support/packaging/centos",
+    check: (spec) =>
+      each(spec, ({ image, version, role, path }) => {
+        const known = isVendor(image.kind) ? vendorImage(image.kind, role, version) : undefined;
+        if (known?.tag.endsWith(".x") !== true) return [];
+        const { repository, tag } = known;
+        return [
+          {
+            path,
+            why: `unless your registry has ${repository}:${version}, this is the branch ${tag}, which usually reports a later version, and is then refused`,
+            cure: `to test the branch, write { version: "${nextRelease(tag)}", image: { custom: { repository: ${repository}, tag: "${tag}" } } }; to test ${version}, remove image`,
+          },
+        ];
       }),
   },
   {
@@ -104,6 +125,15 @@ export const retiredImageRules: readonly RuleInfo[] = ["image-schema-1", "image-
     ...hostNeeds.schema1,
   }),
 );
+
+/** Apache raises a branch's version after a release, so its head reports the release that would come next. */
+function nextRelease(branch: string): string {
+  const line = branch.slice(0, -1);
+  const patches = allVersions().flatMap(({ tag, kind }) =>
+    kind !== "clusterd" && tag.startsWith(line) ? Number(releaseOf(tag).slice(line.length)) : [],
+  );
+  return `${line}${Math.max(...patches) + 1}`;
+}
 
 function isKnown(source: string): boolean {
   return ["simulator", "apache", "clusterd"].includes(source) || isVendor(source);

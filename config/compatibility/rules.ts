@@ -11,6 +11,7 @@ import { isolatorRules } from "./isolators";
 import { libmesosRules } from "./libmesos";
 import { imageRules, retiredImageRules } from "./images";
 import { networkRules } from "./network";
+import { otherAgentRule } from "./observed";
 import { pairRules } from "./pairs";
 import { podmanRules } from "./podman";
 import { quorumRules } from "./quorum";
@@ -46,8 +47,8 @@ export const clusterRules: readonly ClusterRule[] = [
 export function allRules(): readonly RuleInfo[] {
   const checked = new Set(clusterRules.map(({ id }) => id));
   const others = pairRules.filter(({ id }) => !checked.has(id));
-  return [...clusterRules, ...others, ...retiredImageRules, ...retiredSecurityRules].sort((a, b) =>
-    a.id < b.id ? -1 : 1,
+  return [...clusterRules, ...others, otherAgentRule, ...retiredImageRules, ...retiredSecurityRules].sort(
+    (a, b) => (a.id < b.id ? -1 : 1),
   );
 }
 

@@ -1,8 +1,9 @@
 // Turns a container's stale addresses into warnings, and into the keys that correct them.
 import { hostEntries } from "../containers/compose-syntax";
 import { withoutEmpty } from "../containers/without-empty";
+import { zookeeperPathOf } from "../fields/zookeeper-path";
 import { stringsOf } from "../problems/scalars";
-import type { ContainerSpec } from "../spec";
+import type { ClusterSpec, ContainerSpec } from "../spec";
 import {
   correctedPair,
   staleAddresses,
@@ -77,12 +78,17 @@ export function addressAdvice(
 function setting(key: string, text: string, context: AddressContext, isWritten: IsWritten): Setting {
   const found = staleAddresses(text, key, context);
   const value = withReplacements(text, found);
+  const ours = zookeeperPathOf(context.spec);
+  const withoutOurPath = (address: string): string =>
+    address.endsWith(ours) ? address.slice(0, -ours.length) : address;
   // Only the login and the path are copied from the original address, so only they can leak a secret.
   const kept = found.map((one) => ({
     ...one,
     replacement:
       one.replacement &&
-      ` ${one.replacement.replace(/^\S*?:\/\//, "").replace(/^([^@/]*@)?[^/]*(?:\/mesos$)?/, "$1 ")} `,
+      ` ${withoutOurPath(one.replacement)
+        .replace(/^\S*?:\/\//, "")
+        .replace(/^([^@/]*@)?[^/]*/, "$1 ")} `,
   }));
   const parts = withReplacements(text, kept).split(/[\s"'\\]+|\$\{MESOS_MATRIX_\w+\}|\$\$/);
   const isPublic = parts.every((part) => part === "" || isWritten(part));
@@ -163,17 +169,17 @@ function warningsOf(one: Setting, { own, spec }: AddressContext, isWritten: IsWr
     const better = part === undefined || part === "" ? "a service's name" : part;
     if (!isFile)
       return `${problem}; override ${one.key} in a second Compose file, listed under file, with ${better} for ${isShown || better.endsWith("_ZK}") ? "that address" : "its host and port"}`;
-    return `${problem}; ${isLocal ? `under its volumes, mount a copy that has ${literal(better, spec.tls === true)}` : `pass ${better} in a variable`}`;
+    return `${problem}; ${isLocal ? `under its volumes, mount a copy that has ${literal(better, spec)}` : `pass ${better} in a variable`}`;
   });
   return [...new Set(lines)];
 }
 
 /** Our variables are not filled in within a mounted file. */
-function literal(address: string, hasTls: boolean): string {
+function literal(address: string, spec: ClusterSpec): string {
   return address
-    .replace("${MESOS_MATRIX_ZK}", "zk://zookeeper-1:2181/mesos")
+    .replace("${MESOS_MATRIX_ZK}", `zk://zookeeper-1:2181${zookeeperPathOf(spec)}`)
     .replace("${MESOS_MATRIX_ZK_SERVERS}", "zookeeper-1:2181")
-    .replace("${MESOS_MATRIX_SCHEME}", hasTls ? "https" : "http")
+    .replace("${MESOS_MATRIX_SCHEME}", spec.tls === true ? "https" : "http")
     .replace(/\$\{MESOS_MATRIX_MASTERS?\}/, "master-1:5050")
     .replace(/\$\{\w+_HOST\}/, "the service's name");
 }

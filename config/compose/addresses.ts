@@ -1,6 +1,7 @@
 // Finds the addresses that work under `docker compose up` but not in a cluster, and works out what replaces each.
 import { usableName } from "../containers/names";
 import { variablePrefix } from "../containers/variables";
+import { defaultZookeeperPath, zookeeperPathOf } from "../fields/zookeeper-path";
 import type { ClusterSpec, NodeRole } from "../spec";
 import { isZookeeper, mesosUrls, type ServiceWithRole } from "./roles";
 import { isIp, isMachine, serviceAt } from "./service-facts";
@@ -35,8 +36,9 @@ const addressPattern = new RegExp(
 
 /** @param key the name of the variable or option that has the text */
 export function staleAddresses(text: string, key: string, context: AddressContext): StaleAddress[] {
-  if (/path|node|root/i.test(key) && text !== "/mesos" && isMesosPath(text, context))
-    return [{ at: 0, address: text, replacement: "/mesos" }];
+  const ours = zookeeperPathOf(context.spec);
+  if (/path|node|root/i.test(key) && text !== ours && isMesosPath(text, context))
+    return [{ at: 0, address: text, replacement: ours }];
   return [...text.matchAll(addressPattern)].flatMap(({ 0: address, index: at, groups = {} }) => {
     const hint = `${key} ${text.slice(Math.max(at - 24, 0), at)}`;
     const replacement =
@@ -101,8 +103,9 @@ function corrected(
   const seemsMesos = mesosUrls(context.all).length === 0 && path.startsWith("/mesos") && /master/i.test(hint);
   if ((role === "zookeeper" || ensemble !== undefined) && (seemsMesos || isMesosPath(path, context))) {
     const isOurs = role === "zookeeper" || /^zookeeper-\d/.test(servers);
-    if (isOurs && now === servers && /^\/mesos\/?$/.test(path)) return start + servers + path;
-    return ensemble === undefined ? `${now}/mesos` : "${MESOS_MATRIX_ZK}";
+    const ours = zookeeperPathOf(context.spec);
+    if (isOurs && now === servers && path.replace(/\/$/, "") === ours) return start + servers + path;
+    return ensemble === undefined ? now + ours : "${MESOS_MATRIX_ZK}";
   }
   const isMesos = role === "masters" || role === "agents";
   const needsScheme = isMesos && scheme !== "" && (context.spec.tls === true || now !== servers);
@@ -204,9 +207,11 @@ function portsOf(one: ServiceWithRole): number[] {
   return [...one.ports.map(({ target }) => target), ...written, ...usual];
 }
 
-function isMesosPath(path: string, { all }: AddressContext): boolean {
+function isMesosPath(path: string, { all, spec }: AddressContext): boolean {
   const paths = mesosUrls(all).map((url) => url.path);
-  return path !== "" && ["/mesos", ...paths].includes(path.replace(/\/$/, ""));
+  // Beside another path, /mesos may be a framework's own data, unless it is all that we know of the file's Mesos.
+  const usual = paths.length === 0 ? [defaultZookeeperPath] : [];
+  return path !== "" && [zookeeperPathOf(spec), ...usual, ...paths].includes(path.replace(/\/$/, ""));
 }
 
 function isStarted({ service }: ServiceWithRole, { spec }: AddressContext): boolean {

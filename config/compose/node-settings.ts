@@ -3,14 +3,16 @@ import { posix } from "node:path";
 import { flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { flagStatus } from "../../mesos/flags/flag-history";
 import { withoutEmpty } from "../containers/without-empty";
-import type { ServiceWithRole } from "./roles";
+import { defaultZookeeperPath } from "../fields/zookeeper-path";
+import { mesosPath, type ServiceWithRole } from "./roles";
+import { droppedSettings, mountOf, type Dropped } from "./dropped-settings";
 import type { Mapping } from "../problems/document-part";
 
 export interface NodeSettings {
   /** The cluster's `zookeeper`, `masters` and `agents`, as far as the file has them. */
   readonly keys: Mapping;
   /** The settings of each service that are not among them. */
-  readonly leftOut: ReadonlyMap<string, readonly string[]>;
+  readonly dropped: ReadonlyMap<string, Dropped>;
 }
 
 /** The flags of each service, as a config file would have them. */
@@ -47,38 +49,32 @@ export function nodeSettings(all: readonly ServiceWithRole[], context: SettingsC
   if (lacksFile)
     for (const flags of carried.values())
       for (const name of flags.keys()) if (logins.test(name)) flags.delete(name);
-  const leftOut = new Map(
-    [...carried].map(([one, flags]) => [one.service, settingsOf(one).filter((name) => !flags.has(name))]),
+  const path = mesosPath(all) ?? defaultZookeeperPath;
+  const [master] = having("masters");
+  const carriedOf = (one: ServiceWithRole): string[] => {
+    const own = carried.get(one);
+    if (own !== undefined) return [...own.keys()];
+    // All masters get the first one's flags.
+    const common = one.role === "masters" && master !== undefined ? carriedOf(master) : [];
+    return common.filter((name) => master?.flags[name] === one.flags[name]);
+  };
+  const dropped = new Map(
+    all
+      .filter(({ role }) => role !== undefined)
+      .map((one) => [one.service, droppedSettings(one, carriedOf(one), path)]),
   );
-  const [master, ...otherMasters] = having("masters");
-  for (const one of [...otherMasters, ...having("zookeeper")]) {
-    const isCarried = (name: string): boolean =>
-      master !== undefined &&
-      carried.get(master)?.has(name) === true &&
-      master.flags[name] === one.flags[name];
-    leftOut.set(
-      one.service,
-      settingsOf(one).filter((name) => !isCarried(name)),
-    );
-  }
-  const keysOf = (one: ServiceWithRole): Mapping => nodeKeys(one, carried, context);
   const ensemble = (role: string): Mapping | undefined => {
     const [first] = having(role);
     if (first === undefined) return undefined;
     const wanted = having(role).reduce((sum, { replicas }) => sum + replicas, 0);
     const count = [wanted, 3].find((n) => context.accepts({ [role]: { count: n } })) ?? 1;
-    if (count !== wanted)
-      leftOut.set(first.service, [`the count of ${wanted}`, ...(leftOut.get(first.service) ?? [])]);
-    return { count, ...keysOf(first) };
+    if (count !== wanted) dropped.get(first.service)?.leftOut.unshift(`the count of ${wanted}`);
+    return { count, ...nodeKeys(first, carried, context) };
   };
-  const agents = agentGroups(carried, context);
-  for (const { service, flags } of all) {
-    const names = leftOut.get(service)?.map((name) => (Object.hasOwn(flags, name) ? `--${name}` : name));
-    if (names !== undefined) leftOut.set(service, names);
-  }
+  const zookeeper = { ...ensemble("zookeeper"), ...(path === defaultZookeeperPath ? {} : { path }) };
   return {
-    keys: withoutEmpty({ zookeeper: ensemble("zookeeper"), masters: ensemble("masters"), agents }),
-    leftOut,
+    keys: withoutEmpty({ zookeeper, masters: ensemble("masters"), agents: agentGroups(carried, context) }),
+    dropped,
   };
 }
 
@@ -134,7 +130,7 @@ function valueOf(name: string, written: string, one: ServiceWithRole, context: S
     return name === "containerizers" && text === "docker" ? "docker,mesos" : text;
   }
   // A file that is not mounted is in the image, and usually comes from the folder that this is built from.
-  const mount = bindMounts(one).findLast(({ target }) => `${path}/`.startsWith(posix.join(target, "/")));
+  const mount = mountOf(one, path);
   const source =
     mount === undefined
       ? one.buildFolder && posix.join(one.buildFolder, posix.basename(path))
@@ -157,26 +153,4 @@ function nodeKeys(node: ServiceWithRole, all: Flags, { versions }: SettingsConte
     ...Object.fromEntries(flags.filter(isKey)),
     ...withoutEmpty({ flags: Object.fromEntries(flags.filter((flag) => !isKey(flag))) }),
   };
-}
-
-/** Lists a service's settings, apart from the addresses and folders that every node has its own of. */
-function settingsOf(one: ServiceWithRole): string[] {
-  const own =
-    /^(?:zk|master|quorum|ip|port|hostname|advertise_\w+|work_dir|log_dir|LIBPROCESS_IP|MESOS_\w+|PATH)$/;
-  const named = Object.values(one.flags).join();
-  const mounts = bindMounts(one).filter(
-    ({ target }) => !named.includes(target) && !/^\/sys|docker/.test(target),
-  );
-  return [
-    ...[...Object.keys(one.flags), ...Object.keys(one.keys.environment ?? {})].filter(
-      (name) => !own.test(name),
-    ),
-    ...mounts.map(({ target }) => `the mount ${target}`),
-    one.buildFolder === undefined ? "its image" : "what its Dockerfile installs",
-  ];
-}
-
-function bindMounts({ keys }: ServiceWithRole): { source: string; target: string }[] {
-  const volumes = (keys.volumes ?? []) as { type: string; source: string; target: string }[];
-  return volumes.filter(({ type }) => type === "bind");
 }

@@ -1,13 +1,14 @@
 // Gives a cluster's nodes the names of the services that they replace, and tells the user what follows from that.
 import { usableName } from "../containers/names";
 import { withoutEmpty } from "../containers/without-empty";
+import { zookeeperPathOf } from "../fields/zookeeper-path";
 import { stringsOf } from "../problems/scalars";
 import type { ClusterSpec, ComposeReview, NodeNames } from "../spec";
 import { flowEntries } from "../yaml/flow-text";
 import { addressAdvice } from "./address-advice";
 import { droppedEntries, withKeys } from "./overrides";
 import type { ComposeProject } from "./request";
-import { isZookeeper } from "./roles";
+import { isZookeeper, mesosPath } from "./roles";
 import { entryKey, missingRoles, rolesOf, type Selection } from "./selection";
 import { wordsIn } from "./service-facts";
 import type { Service } from "./services";
@@ -76,12 +77,23 @@ export function composeReview(
     recognised: selection.recognised,
     notes: [
       ...roleNotes(spec, selection),
+      ...pathNotes(spec, selection, isWritten),
       ...hostNetworkNotes(selection),
       ...parts.flatMap(({ notes }) => notes),
     ],
     warnings: [...ownMesos, ...parts.flatMap(({ warnings }) => warnings)],
     fixes: Object.fromEntries(parts.flatMap(({ fixes }) => fixes)),
   });
+}
+
+/** The path is not taken from the file unasked, because an existing cluster cannot change it. */
+function pathNotes(spec: ClusterSpec, { all }: Selection, isWritten: (part: string) => boolean): string[] {
+  const [theirs, ours] = [mesosPath(all), zookeeperPathOf(spec)];
+  if (theirs === undefined || theirs === ours) return [];
+  const shown = isWritten(theirs) ? theirs : "PATH";
+  return [
+    `the file's Mesos has another ZooKeeper path than ${ours}; if an image or the test needs it, write zookeeper: { path: ${shown} } under cluster`,
+  ];
 }
 
 function hostNetworkNotes({ all, chosen }: Selection): string[] {

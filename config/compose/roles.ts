@@ -1,5 +1,6 @@
 // Decides which services of a Compose file are its Mesos and that Mesos' ZooKeeper, which a cluster's nodes replace.
 import { posix } from "node:path";
+import { zookeeperPathRule } from "../fields/zookeeper-path";
 import { valueAt } from "../problems/document-part";
 import { stringsOf } from "../problems/scalars";
 import type { NodeRole } from "../spec";
@@ -41,6 +42,12 @@ export function mesosUrls(all: readonly ServiceWithRole[]): { servers: string[];
   });
 }
 
+/** Returns the ZooKeeper path of the file's Mesos, if it shows one that a cluster can have. The masters decide. */
+export function mesosPath(all: readonly ServiceWithRole[]): string | undefined {
+  const [url] = [...mesosUrls(all.filter(({ role }) => role === "masters")), ...mesosUrls(all)];
+  return url !== undefined && zookeeperPathRule(url.path) === undefined ? url.path : undefined;
+}
+
 export function isZookeeper(one: ServiceFacts): boolean {
   const name = /(?:^|[-_.])(?:zookeeper|zk|zoo|exhibitor)(?:[-_]?(?:\d+|server))?$/i;
   return (
@@ -50,10 +57,11 @@ export function isZookeeper(one: ServiceFacts): boolean {
 }
 
 const signs = [
-  { role: "masters", word: "(?:master|local|mini)", flags: ["quorum", "registry"] },
+  { role: "masters", word: "(?:master|local|mini)", port: 5050, flags: ["quorum", "registry"] },
   {
     role: "agents",
     word: "(?:agent|slave)",
+    port: 5051,
     flags: ["containerizers", "isolation", "launcher", "resources"],
   },
 ] as const;
@@ -73,14 +81,22 @@ function mesosRole(one: ServiceFacts): NodeRole | undefined {
   const images = imageNames(one);
   // Few schedulers manage cgroups.
   const hasCgroups = stringsOf(one.keys.volumes).includes("/sys/fs/cgroup");
-  const scores = signs.map(({ role, word, flags: typical }) => {
+  const scores = signs.map(({ role, word, port, flags: typical }) => {
     const number = "(?:[-_.]?\\d+|[-_](?:one|two|three|[a-e]))?$";
     const fullName = new RegExp(`(?:^|[-_./])mesos[-_./]?${word}${number}`, "i");
     const shortName = new RegExp(`^(?:${word}|mesos)${number}`, "i");
     const isGivenMesos = role === "masters" ? "zk" in flags : "master" in flags;
     const hasFlags = typical.some((flag) => flag in flags) || (isGivenMesos && "work_dir" in flags);
     const hasName = shortName.test(service) || fullName.test(service);
-    const hasImage = [...images, ...one.images.map(repositoryOf)].some((text) => fullName.test(text));
+    const named = [...images, ...one.images.map(repositoryOf)].filter((text) => fullName.test(text));
+    // A longer name, such as jenkins-mesos-master, may be a framework's. It counts only beside a setting of this role.
+    const hasSetting =
+      hasFlags ||
+      isGivenMesos ||
+      one.ports.some(({ target }) => target === port) ||
+      (role === "agents" && hasCgroups);
+    const plainName = new RegExp(`(?:^|/)(?:docker(?:file)?[-_.])?mesos[-_./]?${word}${number}`, "i");
+    const hasImage = named.some((text) => hasSetting || plainName.test(text));
     const points = [
       // A longer name may be that of a helper, such as wait-for-mesos-master.
       fullName.test(service) && /^mesos/i.test(service) ? 2 : Number(hasName),

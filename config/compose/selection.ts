@@ -116,7 +116,7 @@ export function selectionFaults(
   return [
     fault([], {
       message: `${file} has nothing but Mesos (${selection.replaced.join(", ")}), which the cluster's nodes replace`,
-      cure: "remove containers; mesos-matrix init carries that Mesos' settings over",
+      cure: `remove containers; mesos-matrix init --compose ${file} carries that Mesos' settings over`,
     }),
   ];
 }

@@ -3,6 +3,7 @@ import { hideInFlag } from "../hidden/in-cluster";
 import { LABEL } from "../labels";
 import type { ContainerPlan, Role } from "../types";
 import { dockerWrapper } from "../containers/docker-wrapper";
+import { pathOfUrl } from "../zookeeper-path";
 import { fastFlags } from "../containers/flags";
 import { isPatched } from "../containers/mesos-dns";
 import { howChanged } from "./changed-values";
@@ -146,6 +147,9 @@ const labelKeys: Readonly<Record<string, string>> = {
 function flagReason({ name, from, to }: Difference, all: readonly Difference[], owner: Owner): Reason[] {
   const what = `--${name} ${change(from, to)}`;
   if (name === "quorum") return [{ what: `quorum ${from ?? "?"} -> ${to ?? "?"}`, key: "masters.count" }];
+  const [was, is] = [from, to].map(pathOfUrl);
+  if (zookeeperFlags.has(name) && was !== is)
+    return [{ what: `ZooKeeper path ${change(was, is)}`, key: "zookeeper.path" }];
   if (zookeeperFlags.has(name))
     return [{ what: "another list of ZooKeeper servers", key: "zookeeper.count" }];
   // Skip flags that contain the container's address, because the address change is reported separately.

@@ -20,6 +20,7 @@ export function planLeaderProxy(spec: ClusterSpec, around: ServiceContext): Plan
   // The proxy reads these settings in `images/leader/proxy/settings.ts`.
   const settings = {
     ...{ address: place.address, port: place.ports[0], zookeeper: around.zookeeper.split("/")[2] },
+    zookeeperPath: spec.zookeeper.path,
     tls: hasOnlyTls(spec)
       ? needsCertificate
         ? { certificate: certificateFile, key: keyFile }

@@ -43,7 +43,7 @@ export function planMarathons(
   { places, images, labels, zookeeper }: ServiceContext,
 ): Planned[] {
   const image = imageOf(images, "marathon");
-  const zk = { mesos: zookeeper, marathon: zookeeper.replace(/\/mesos$/, "/marathon") };
+  const zk = { mesos: zookeeper, marathon: `zk://${zookeeper.split("/")[2] ?? ""}/marathon` };
   const { env } = containerEnvironment(marathon.env, "marathon");
   return Array.from({ length: marathon.count }, (_, i) => {
     const place = places.marathon(i + 1);

@@ -4,9 +4,10 @@ import * as path from "node:path";
 import { parseDocument } from "yaml";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
+import type { RunReport } from "../../automation/report/run-report";
 import { finish } from "../lab/run";
 import { composeProgram, withCompose, writeFiles } from "../helpers/compose-project";
-import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, type Ended, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 
 const ownVersion = "1.7.3";
@@ -92,10 +93,7 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
   });
   afterEach(() => scratch[Symbol.dispose]());
 
-  async function assertRunsOn(
-    versions: readonly string[],
-    changes: Record<string, unknown> = {},
-  ): Promise<void> {
+  async function runAfterInit(versions: readonly string[], changes: Record<string, unknown>): Promise<Ended> {
     const options = { cwd: scratch.path, seconds: 800, env: withCompose() };
     await cli(["init", "matrix.yaml"], options);
     const matrix = parseDocument(textOf("matrix.yaml"));
@@ -105,9 +103,20 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
       ...{ "cluster.mesos": { image: "apache" }, "cluster.readyTimeout": "5m", ...changes },
     };
     for (const [key, value] of Object.entries(keys)) matrix.setIn(key.split("."), value);
-    const ran = await cli(["run", scratch.file("matrix.yaml", matrix.toString()), "--strict"], options);
+    return cli(["run", scratch.file("matrix.yaml", matrix.toString()), "--strict", "--json"], options);
+  }
+
+  async function assertRunsOn(
+    versions: readonly string[],
+    changes: Record<string, unknown> = {},
+  ): Promise<void> {
+    const ran = await runAfterInit(versions, changes);
     assert.equal(ran.code, 0, ran.stdout + ran.stderr);
     for (const version of versions) assert.equal(textOf(`${version}.txt`), resultOn(version));
+    assert.deepEqual(
+      (JSON.parse(ran.stdout) as RunReport).cells.map(({ agents }) => agents),
+      versions.map((version) => [{ name: "agent-1", version, tasks: 1 }]),
+    );
   }
 
   it("runs a task on that Mesos under docker compose up", async () => {
@@ -126,6 +135,22 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
   });
 
   it("runs it on each cell's Mesos after init @long", () => assertRunsOn(["1.4.3", "1.11.0"]));
+
+  it("does not pass as the cell's version if the file's own agent runs the task @long", async () => {
+    const ran = await runAfterInit(["1.11.0"], {
+      "cluster.containers.agents": [],
+      // The scheduler gets no offer from an agent that is reserved for another role.
+      "cluster.agents.0.resources": "cpus(other):1;mem(other):256",
+    });
+    assert.equal(ran.code, 5, ran.stdout + ran.stderr);
+    assert.match(textOf("1.11.0.txt"), /^TASK_FINISHED on master 1\.11\.0, agent 1\.7\.3/);
+    const [cell] = (JSON.parse(ran.stdout) as RunReport).cells;
+    assert.match(cell?.reason ?? "", /^1 of 1 task ran .* on Mesos 1\.7\.3 \(worker\)/);
+    assert.deepEqual(cell?.agents, [
+      { name: "agent-1", version: "1.11.0", tasks: 0 },
+      { name: "worker", version: ownVersion, tasks: 1, foreign: true, otherVersion: true },
+    ]);
+  });
 
   it("reaches the leader of three masters, and an agent with Docker tasks @soak", () =>
     assertRunsOn(["1.11.0"], {

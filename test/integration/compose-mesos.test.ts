@@ -69,6 +69,7 @@ describe("the Mesos in a Compose file", function () {
     assert.deepEqual(buildNotes(spec).join().split("\n  "), [
       "containers: our nodes replace masters: [master], agents: [slave], zookeeper: [zk]",
       "kafka-zk stays a container; if Mesos uses it, list it under zookeeper",
+      "the file's Mesos has another ZooKeeper path than /mesos; if an image or the test needs it, write zookeeper: { path: /itest } under cluster",
     ]);
   });
 
@@ -82,6 +83,23 @@ describe("the Mesos in a Compose file", function () {
       "extra",
       "wait-for-mesos-master",
     ]);
+  });
+
+  it("does not include a framework whose image has a longer name, unless it has a master's settings", () => {
+    const spec = load(`services:
+  master: { image: jenkins-mesos-master, ports: ["8080"] }
+  one: { image: centos-mesos-master, environment: { MESOS_ZK: "zk://zk:2181/mesos" } }
+  two: { image: team/docker-mesos-slave }`);
+    assert.deepEqual(spec.composeReview?.recognised, { masters: ["one"], agents: ["two"] });
+  });
+
+  it("keeps the addresses with the cluster's ZooKeeper path, and corrects others to it", () => {
+    const app = `  app: { image: a, environment: { A: "zk://zk:2181/itest", B: "localhost:2181/itest", ZK_PATH: /itest } }`;
+    const { composeReview } = load(mesos + app, {}, { zookeeper: { path: "/itest" } });
+    assert.deepEqual(composeReview?.fixes, {
+      app: { environment: { B: "${MESOS_MATRIX_ZK_SERVERS}/itest" } },
+    });
+    assert.equal(composeReview.notes, undefined);
   });
 
   it("copies no variable's value or default into a correction, even if the file has that word", () => {
@@ -271,6 +289,44 @@ app: { build: ., net: host, environment: { ZK: "localhost:2181", RUN: "echo $(da
       app: { network_mode: null, environment: { ZK: "${MESOS_MATRIX_ZK_SERVERS}" } },
     });
     assert.match(stderr, /left out of master: --credentials, --authenticate.*\n.*slave1, slave2: --hooks/);
+  });
+
+  const namedFile = `services:
+  zk: { image: zookeeper, volumes: ["data:/data"], environment: { ZOO_TICK_TIME: 500 } }
+  boss: { image: a, command: "mesos-master --zk=zk://me:pw@zk:2181/team/mesos --work_dir=/tmp/m", ports: ["5050"] }
+  worker:
+    image: a
+    command: sh -c 'prepare && mesos-agent --master=file:///etc/zk --work_dir=/tmp/a --attributes=rack:east'
+    privileged: true
+    volumes: ["./tmp:/tmp", "./docker.cfg:/root/.dockercfg", "/sys:/sys"]
+volumes: { data: {} }
+`;
+
+  it("gives init its ZooKeeper path from a file of any name, and has it list all that it drops", async () => {
+    writeFiles(scratch.path, { "test/stack.yml": namedFile, ".travis.yml": "services: [mesos]" });
+    const { stderr } = await cli(["init", "cluster.yaml"], { cwd: scratch.path });
+    assert.match(readFileSync(path.join(scratch.path, "cluster.yaml"), "utf8"), /path: \/team\/mesos\b/);
+    assert.deepEqual(stderr.split("\n").slice(1, 5), [
+      "  left out of boss: the login in --zk, its image",
+      "  left out of worker: the ZooKeeper path in --master, the mount /tmp, the mount /root/.dockercfg, privileged, its command, its image",
+      "  left out of zk: ZOO_TICK_TIME, the mount /data, its image",
+      "  our nodes do not use their --zk, --work_dir, ports, --master, mount /sys",
+    ]);
+  });
+
+  it("gives init the files that --compose names, and no file is written if one is missing", async () => {
+    writeFiles(scratch.path, {
+      "compose.yaml": mesos,
+      ".ci/stack": namedFile,
+      ".ci/more": "services: { app: { image: app } }",
+    });
+    const init = (...files: string[]): ReturnType<typeof cli> =>
+      cli(["init", ...files.flatMap((file) => ["--compose", file])], { cwd: scratch.path });
+    const missing = await init(".ci/stak");
+    assert.equal(missing.code, 2, missing.stderr);
+    const { stderr } = await init(path.join(scratch.path, ".ci/stack"), ".ci/more");
+    const text = readFileSync(path.join(scratch.path, "cluster.yaml"), "utf8");
+    assert.match(text, /rack:east[^]*file: \[\.ci\/stack, \.ci\/more\]/, stderr);
   });
 
   it("gives init the credentials that its Dockerfile copies @long", async () => {

@@ -1,5 +1,5 @@
 import { Argument, type Command, Option } from "commander";
-import { type Act, json, schemaNames } from "../options";
+import { type Act, collect, json, schemaNames } from "../options";
 import { completion, shells, type Shell } from "./completion";
 import type { InitCommandOptions } from "./init";
 import type { SchemaName } from "./schema";
@@ -36,6 +36,11 @@ export function addInfoCommands(root: Command, act: Act): void {
         "cluster",
         "matrix",
       ]),
+    )
+    .option(
+      "--compose <file>",
+      "take Mesos' settings and the other services from this Compose file; repeat it to merge files (default: search this folder)",
+      collect,
     )
     .addOption(json)
     .action((file: string | undefined, options: InitCommandOptions) =>

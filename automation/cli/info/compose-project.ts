@@ -16,7 +16,7 @@ import type { ClusterSpec } from "../../../config/spec";
 import { yamlLines } from "../../../config/yaml/flow-text";
 import { newestRelease } from "../../../mesos/versions";
 import { Project } from "./build-tools/project";
-import type { Mapping } from "../../../config/problems/document-part";
+import { isMapping, type Mapping } from "../../../config/problems/document-part";
 
 /** A Compose file that starts a Mesos of its own. */
 export interface FoundCompose {
@@ -41,17 +41,18 @@ export function findComposeFile(
   const tree = new Project(folder);
   const files = tree
     .files(anyName)
-    .filter((file) => !/^apiVersion:/m.test(tree.text(file)))
-    .filter((file) => !/\.override\.|(?:^|\/)testdata\//.test(file))
+    .filter((file) => !isLeftAlone(tree, file))
     .toSorted((a, b) => Number(usualName.test(b)) - Number(usualName.test(a)));
-  const read = files
+  const unnamed = tree.files(/\.ya?ml$/).filter((file) => !anyName.test(file) && !isLeftAlone(tree, file));
+  const read = [...files, ...unnamed]
     .filter((file) =>
       /mesos(?![_-]matrix)|\b5050\b|zk:\/\//i.test(
         tree.text(file).replaceAll(/^\s*#.*|\$\{MESOS_MATRIX_.*/gm, ""),
       ),
     )
+    .filter((file) => files.includes(file) || hasServices(tree.text(file)))
     .slice(0, mostFiles)
-    .map((file) => orProblems(() => readCompose(tree, file, hasTest)));
+    .map((file) => orProblems(() => readCompose(tree, withOverrides(tree, file), hasTest)));
   const withMesos = read.flatMap((one) =>
     one instanceof ConfigError || one.selection.replaced.length === 0 ? [] : one,
   );
@@ -85,13 +86,39 @@ export function findComposeFile(
   return { found, notes: [...unread, ...unused].map(printableLines) };
 }
 
-function readCompose(tree: Project, file: string, hasTest: boolean): FoundCompose {
-  // A plain `docker compose up` would merge this file too.
+/**
+ * Reads the files that the user has named, as `docker compose -f` does.
+ * @throws ConfigError if Compose cannot read them
+ */
+export function givenComposeFiles(
+  folder: string,
+  files: readonly string[],
+  hasTest: boolean,
+): { found: FoundCompose; notes: string[] } {
+  const relative = files.map((file) => path.relative(folder, path.resolve(folder, file)));
+  return { found: readCompose(new Project(folder), relative, hasTest), notes: [] };
+}
+
+function isLeftAlone(tree: Project, file: string): boolean {
+  return /\.override\.|(?:^|\/)testdata\//.test(file) || /^apiVersion:/m.test(tree.text(file));
+}
+
+/** Recognises a Compose file by its contents. The services of CI systems are lists, or are not at the top. */
+function hasServices(text: string): boolean {
+  const services = Object.values(mappingAt(documentOf(text), "services"));
+  return services.some((one) => isMapping(one) && (typeof one.image === "string" || "build" in one));
+}
+
+/** A plain `docker compose up` would merge these files too. */
+function withOverrides(tree: Project, file: string): string[] {
   const overrides = ["yaml", "yml"].map((end) => file.replace(/ya?ml$/, `override.${end}`));
-  const files = [file, ...overrides.filter((one) => tree.has(one))];
-  const test = Object.keys(mappingAt(documentOf(tree.text(file)), "services")).find(
-    (name) => hasTest && testName.test(name),
-  );
+  return [file, ...overrides.filter((one) => tree.has(one))];
+}
+
+function readCompose(tree: Project, files: readonly string[], hasTest: boolean): FoundCompose {
+  const test = files
+    .flatMap((file) => Object.keys(mappingAt(documentOf(tree.text(file)), "services")))
+    .find((name) => hasTest && testName.test(name));
   const request = { files, test, services: undefined, profiles: [], empty: [] };
   const project = runCompose(request, (one) => path.join(tree.folder, one));
   const { likely } = selectServices(project, request, { roles: {}, inline: {} });
@@ -126,7 +153,7 @@ export function withComposeKeys(
       const { cells } = file.matrix;
       return cells.some(({ refused }) => refused.length > 0) ? [] : cells.map(({ cluster }) => cluster);
     });
-  const { keys, leftOut } = nodeSettings(selection.all, {
+  const { keys, dropped } = nodeSettings(selection.all, {
     pathOf,
     versions: start.axes?.mesos ?? [newestRelease()],
     accepts: (some) => {
@@ -136,11 +163,18 @@ export function withComposeKeys(
     isWritten: (value) => [...project.texts.values()].some((one) => one.includes(value)),
   });
   const [name = ""] = request.files;
+  const leftOut = new Map([...dropped].map(([service, one]) => [service, one.leftOut]));
+  const replaced = [...new Set([...dropped.values()].flatMap((one) => one.replaced))];
   const notes = [
-    `our nodes replace ${selection.replaced.join(", ")} of ${name}, and take over their settings`,
+    selection.replaced.length === 0
+      ? `no service of ${name} was recognised as Mesos\n  if some are, list them under masters, agents and zookeeper (docs/containers.md)`
+      : `our nodes replace ${selection.replaced.join(", ")} of ${name}, and take over their settings`,
     ...grouped([...leftOut].map(([service, names]) => [service, names.join(", ")])).map(
       ([services, names]) => `  left out of ${services}: ${names}`,
     ),
+    ...(replaced.length === 0
+      ? []
+      : [`  our nodes do not use their ${replaced.join(", ").replaceAll("the mount", "mount")}`]),
     ...(selection.all.some(({ role, flags }) => role === "agents" && flags.containerizers === "docker")
       ? ["  our agents have the mesos containerizer beside docker"]
       : []),

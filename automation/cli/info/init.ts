@@ -6,7 +6,7 @@ import { PreconditionError } from "../../../engine/precondition";
 import { shellQuoted } from "../../../plan/hosts/shell";
 import { say } from "../messages";
 import { Project, type FoundTests, type ProjectScript } from "./build-tools/project";
-import { findComposeFile, withComposeKeys } from "./compose-project";
+import { findComposeFile, givenComposeFiles, withComposeKeys } from "./compose-project";
 import { jvmNeeds, jvmNotes, withJvmKeys } from "./jvm-project";
 import { masterVariable, readsOurVariable, type MasterVariable } from "./master-variable";
 import { testCommand } from "./test-command";
@@ -15,6 +15,7 @@ type Kind = "cluster" | "matrix";
 
 export interface InitCommandOptions {
   readonly kind?: Kind;
+  readonly compose?: readonly string[];
   readonly json?: boolean;
 }
 
@@ -23,10 +24,17 @@ export interface InitCommandOptions {
  * existing file.
  */
 export function initCommand(file: string | undefined, options: InitCommandOptions): number {
-  const { kind = /matrix/i.test(path.basename(file ?? "")) ? "matrix" : "cluster", json } = options;
+  const {
+    kind = /matrix/i.test(path.basename(file ?? "")) ? "matrix" : "cluster",
+    compose = [],
+    json,
+  } = options;
   const target = file ?? `${kind}.yaml`;
   const jvm = jvmNeeds(process.cwd());
-  const { found, notes: composeNotes } = findComposeFile(process.cwd(), target, kind === "matrix");
+  const { found, notes: composeNotes } =
+    compose.length > 0
+      ? givenComposeFiles(process.cwd(), compose, kind === "matrix")
+      : findComposeFile(process.cwd(), target, kind === "matrix");
   const service = found?.request.test;
   const hasCommand = kind === "matrix" && service === undefined;
   const variable = hasCommand ? masterVariable(process.cwd()) : undefined;

@@ -1,6 +1,7 @@
 import type { TunnelOpener } from "../../../engine/tunnel-opener";
 import { serviceAddress, zookeeperUrlAt } from "../../../plan/cluster";
 import type { ClusterPlan } from "../../../plan/types";
+import { zookeeperPathIn } from "../../../plan/zookeeper-path";
 import { republished, type Endpoints } from "./endpoints";
 
 /**
@@ -28,7 +29,10 @@ export async function throughTunnels(
   const servers = containers.filter(({ role }) => role === "zookeeper").map(serviceAddress);
   return {
     ...republished(endpoints, (address) => published[address]),
-    zookeeper: zookeeperUrlAt(servers.map((server) => published[server] ?? server)),
+    zookeeper: zookeeperUrlAt(
+      servers.map((server) => published[server] ?? server),
+      zookeeperPathIn({ containers }),
+    ),
     socks,
   };
 }

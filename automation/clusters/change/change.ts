@@ -1,6 +1,8 @@
 import type { Review } from "../../../config/compatibility/review";
+import { zookeeperPathOf } from "../../../config/fields/zookeeper-path";
 import type { ClusterSpec } from "../../../config/spec";
 import type { WorkOptions } from "../../../engine/docker-stream";
+import { PreconditionError } from "../../../engine/precondition";
 import { withSharedLogins } from "../../../engine/ssh/link";
 import { tlsMode } from "../../../mesos/flags/ssl";
 import { majorityOf } from "../../../mesos/majority";
@@ -17,6 +19,7 @@ import { portablePlan } from "../../../plan/hosts/logins";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { ClusterPlan } from "../../../plan/types";
+import { pathChangeRefusal } from "../../../plan/zookeeper-path";
 import { hostsWithImages } from "../images/on-hosts";
 import { isFullyRunning } from "../inventory/engine-labels";
 import { checkCertificates } from "../../system/certificates";
@@ -91,6 +94,8 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
   // If none of the cluster's resources exist any more, treat it as new: it has no images to keep and no data
   // to lose.
   const running = before?.ownership === undefined ? undefined : before;
+  const refusal = running?.plan && pathChangeRefusal(running.plan, zookeeperPathOf(spec));
+  if (refusal !== undefined) throw new PreconditionError(refusal);
   const kept = keptImages(spec, running?.plan);
   const hosts = hostsWithImages(spec, running?.plan);
   const resolver = refresh || !lacksResolver(running?.plan);

@@ -8,6 +8,7 @@ import type { Client, Stat } from "node-zookeeper-client";
 import { isRouted } from "../../../engine/routed";
 import { inZookeeper } from "../../../engine/zookeeper-session";
 import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { zookeeperPathIn } from "../../../plan/zookeeper-path";
 import { replaceFile } from "../../system/replace-file";
 import { stackFolder } from "../pulumi/stack-folder";
 
@@ -43,9 +44,11 @@ export async function emptyZookeeper(plan: ClusterPlan, server: ContainerPlan): 
     if (!(await isRouted(address, plan.network?.gateway ?? "")) || !isIdle(await statusOf(address, port)))
       return false;
     return await inZookeeper(`${address}:${port}`, timeoutSeconds, async (client) => {
-      const paths = ["/", "/zookeeper", "/zookeeper/quota", "/mesos"];
+      // The masters also created the parents of a nested path.
+      const top = zookeeperPathIn(plan).split("/", 2).join("/");
+      const paths = ["/", "/zookeeper", "/zookeeper/quota", top];
       if (!hasOnlyMesos(await Promise.all(paths.map((one) => read(client, one))))) return false;
-      await removeTree(client, "/mesos");
+      await removeTree(client, top);
       replaceFile(timeFile(plan.cluster), new Date().toISOString());
       return true;
     });

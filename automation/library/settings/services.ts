@@ -18,6 +18,11 @@ export interface Zookeeper {
    * @default the official image, or one that is built here if no registry has it
    */
   readonly image?: "apache" | OwnImage;
+  /**
+   * The path in the masters' `zk://` URL, such as `/staging/mesos`. It cannot change while the cluster exists.
+   * @default "/mesos"
+   */
+  readonly path?: string;
 }
 
 /** Marathon, which runs the cluster's `apps` (docs/services.md). */

@@ -4,6 +4,7 @@ import type { DrillName } from "../../../config/drills/drill-spec";
 import type { Reach } from "../exchange/recording";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import type {
+  CellAgent,
   CellEvent,
   CellTests,
   FailedTask,
@@ -31,6 +32,8 @@ export interface AttemptFacts {
   readonly ownCrash?: OwnCrash | undefined;
   /** Absent unless the cluster has containers of the user's, and the test exited with 0. */
   readonly containers?: ContainersAfterTest | undefined;
+  /** The agents that the masters knew during the test. Absent if the cluster was not ready for one. */
+  readonly agents?: readonly CellAgent[] | undefined;
 }
 
 export interface OwnCrash {

@@ -1,5 +1,6 @@
 import { list } from "../../../plan/changes/wording";
 import { groupBy } from "../../system/group-by";
+import { agentTexts } from "../agents";
 import { claimCounts, waivers } from "../claims";
 import { findingLabel, tiedFindings } from "../explanation";
 import { ownParts, type Build, type CellResult, type RunReport, type Setup } from "../run-report";
@@ -33,6 +34,7 @@ export function replyReport(report: RunReport): string {
     verdictLines(cells),
     [
       ...fact("Mesos", buildTexts),
+      ...fact("Agents", agentTexts),
       ...fact("Framework", frameworkTexts),
       ...fact(
         "Test",

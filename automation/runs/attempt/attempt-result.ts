@@ -55,12 +55,14 @@ export function resultOf({ cell, about, folder, timeline }: Attempt, ended: Ende
 
 function whatWasTested(
   { project, ...basics }: CellBasics,
-  { images, setup, outcome: { builds } }: Ended,
-): CellBasics & Pick<CellResult, "images" | "builds" | "setup"> {
+  { images, setup, outcome: { builds, facts } }: Ended,
+): CellBasics & Pick<CellResult, "images" | "builds" | "agents" | "setup"> {
+  const { agents = [] } = facts;
   return {
     ...basics,
     images,
     ...(builds.length === 0 ? {} : { builds }),
+    ...(agents.length === 0 ? {} : { agents }),
     ...(project === undefined ? {} : { project }),
     ...(setup === undefined ? {} : { setup }),
   };

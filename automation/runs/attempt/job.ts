@@ -15,7 +15,8 @@ export async function jobOf(attempt: Attempt, { change, checkout }: PlannedClust
   // A failed cluster is not kept if a retry follows, because the retry needs the same resources.
   const isLast = attempt.number > options.retries;
   return {
-    ...{ kind: "cell", change, test, out: attempt.folder, key: run.key, policy: policyOf(run) },
+    ...{ kind: "cell", change, test, out: attempt.folder, key: run.key },
+    policy: { ...policyOf(run), allow: change.after.spec.allow },
     ...{ testImage: images.testImage, libmesos: images.libmesos.get(source), recorder: images.recorder },
     ...{ drill: cell.drill, isBaseline: cell.isBaseline, expected: cell.expected },
     isSecondBaseline: cell.isSecondBaseline,

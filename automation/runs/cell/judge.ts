@@ -1,6 +1,8 @@
 import type { UpFailure } from "../../clusters/pulumi/up-outcome";
 import { count } from "../../../plan/changes/wording";
 import { drillDoubt, drillProblem } from "../../drills/problem";
+import { otherAgentRule } from "../../../config/compatibility/observed";
+import { strayTasksText, tasksOn } from "../../report/agents";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
 import { clip, oneLine } from "../../report/text";
@@ -72,7 +74,10 @@ function withMoment(judged: Judged, drill: DrillOutcome | undefined): Judged {
   };
 }
 
-function judgeWork({ up, test, upgrade, drill, containers }: AttemptFacts, policy: VerdictPolicy): Judged {
+function judgeWork(
+  { up, test, upgrade, drill, containers, agents }: AttemptFacts,
+  policy: VerdictPolicy,
+): Judged {
   if (up.kind !== "ready") return judgeFailure(up);
   if (upgrade?.failure !== undefined) {
     const reason = `the upgrade to ${upgrade.to} stopped: ${upgrade.failure}`;
@@ -87,7 +92,7 @@ function judgeWork({ up, test, upgrade, drill, containers }: AttemptFacts, polic
     const remedy = 'keep it running until the file "upgraded" appears in MESOS_MATRIX_OUT';
     return failed(`the test ended before the upgrade to ${upgrade.to} finished`, remedy, lastStep(upgrade));
   }
-  return judgeSuccess(test, { drill, containers }, policy, upgradeNote(upgrade));
+  return judgeSuccess(test, { drill, containers, agents }, policy, upgradeNote(upgrade));
 }
 
 function judgeFailure({ kind, message: reason }: UpFailure): Judged {
@@ -106,7 +111,7 @@ interface Doubt {
 /** Judges a test that exited with 0. Missing facts have the effect that the worst of their values could have. */
 function judgeSuccess(
   test: TestOutcome,
-  { drill, containers }: Pick<AttemptFacts, "drill" | "containers">,
+  { drill, containers, agents }: Pick<AttemptFacts, "drill" | "containers" | "agents">,
   policy: VerdictPolicy,
   note: string,
 ): Judged {
@@ -116,6 +121,7 @@ function judgeSuccess(
     ...unverifiedClaims(drill, policy),
     ...missingFaults(drill, policy),
     ...otherMesos(test, policy),
+    ...otherAgents(agents, policy),
     ...missingCases(test, policy),
     ...missingRequests(test, policy, containers),
     ...missingResults(test, policy),
@@ -197,6 +203,17 @@ function otherMesos({ otherMasters, contact }: TestOutcome, policy: VerdictPolic
   }
   const text = lines(...otherMasterLines(names, contact, policy.service?.name));
   return [{ mark: contact === "none" ? "untested" : "unverified", text, fails }];
+}
+
+/** A task on an agent of another version shows nothing about the version that the cell names. */
+function otherAgents(agents: AttemptFacts["agents"] = [], policy: VerdictPolicy): Doubt[] {
+  const text = strayTasksText(agents);
+  if (text === undefined || policy.allow?.includes(otherAgentRule.id) === true) return [];
+  const isAll = tasksOn(agents.filter(({ otherVersion }) => otherVersion)) === tasksOn(agents);
+  const remedy = `if a Compose service is that agent, list it under containers.agents, so that ours replace it; to test with it, write allow: [${otherAgentRule.id}]`;
+  return [
+    { mark: isAll ? "untested" : "unverified", text: lines(text, remedy), fails: failsUntested(policy) },
+  ];
 }
 
 /** A build tool that skips every test also exits with 0, so a pass needs a test case that ran. */

@@ -13,7 +13,6 @@ export interface Master {
   readonly hostname: string | undefined;
 }
 
-const folder = "/mesos";
 const retryMilliseconds = 200;
 
 /**
@@ -61,6 +60,7 @@ export class Election extends EventEmitter {
   }
 
   async #look(client: Client): Promise<void> {
+    const { zookeeperPath: folder = "/mesos" } = this.#settings;
     const look = ++this.#looks;
     const isCurrent = (): boolean => look === this.#looks;
     const onChange = (): void => {
@@ -68,7 +68,7 @@ export class Election extends EventEmitter {
     };
     while (isCurrent()) {
       // The folder is missing until the first master has started, and an entry may go while it is read.
-      const entries = await entriesOf(client, onChange).catch(() => undefined);
+      const entries = await entriesOf(client, folder, onChange).catch(() => undefined);
       const leader = entries && leaderAmong(entries);
       if (!isCurrent()) return;
       if (leader?.host !== this.leader?.host || leader?.port !== this.leader?.port) this.#set(undefined);
@@ -116,7 +116,7 @@ export class Election extends EventEmitter {
   }
 }
 
-async function entriesOf(client: Client, onChange: () => void): Promise<string[]> {
+async function entriesOf(client: Client, folder: string, onChange: () => void): Promise<string[]> {
   const names = await new Promise<string[]>((resolve, reject) =>
     client.getChildren(folder, onChange, (error, children = []) =>
       error ? reject(error) : resolve(children),

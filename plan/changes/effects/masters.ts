@@ -3,6 +3,7 @@ import type { DangerId } from "../../../mesos/dangers";
 import { endpointsLost } from "../../../mesos/api/endpoints";
 import { downgradesBetween, fromOneMaster, type UpgradeRule, upgradesBetween } from "../../../mesos/upgrades";
 import { isVersion } from "../../../mesos/versions";
+import { whyPathIsFixed, zookeeperPathIn } from "../../zookeeper-path";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { count, list } from "../wording";
@@ -10,12 +11,23 @@ import { count, list } from "../wording";
 /** Describes how changes to the masters affect leadership, the registry and clients. */
 export function effectOnMasters(owner: Owner): Effect {
   if (owner.before.length === 0) return { consequences: [], dangers: [] };
+  if (zookeeperPathIn({ containers: owner.before }) !== zookeeperPathIn({ containers: owner.after }))
+    return otherPath;
   const effects = [leadership(owner), registry(owner), version(owner)];
   return {
     consequences: effects.flatMap(({ consequences }) => consequences),
     dangers: effects.flatMap(({ dangers }) => dangers),
   };
 }
+
+/** Only a comparison of two files gets here, because `planChange` refuses this for a cluster that exists. */
+const otherPath: Effect = {
+  consequences: [
+    { about: "quorum", text: `an existing cluster refuses another ZooKeeper path: ${whyPathIsFixed}` },
+    { about: "data", text: "it must be removed and created again, which ends its tasks and erases its data" },
+  ],
+  dangers: ["registry-loss", "tasks-lost", "zookeeper-data-loss"],
+};
 
 function leadership({ after, replaced, deleted, created, keptRunning }: Owner): Effect {
   const consequences: Consequence[] = [];

@@ -162,6 +162,7 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
   ],
   "mesos-matrix": [
     "docs/containers.md",
+    "docs/matrix.md",
     "docs/agents.md",
     "docs/images.md",
     "images/mesos/README.md",

@@ -29,7 +29,7 @@ describe("the log of a container", () => {
     ["{}", { onPodman: true }, { logOpts: { "max-size": "1g" } }],
     [limited, { logDriver: "journald" }, file({ "max-size": "10m", "max-file": "3" })],
     [limited, { onPodman: true }, file({ "max-size": "30m" })],
-    ["{ options: { max-size: 1k } }", {}, file({ "max-size": "1k", "max-file": "1" })],
+    ["{ options: { max-size: 1k } }", {}, file({ "max-size": "1k", "max-file": "1", compress: "false" })],
   ] as const)
     it(`with logging: ${logging} on ${JSON.stringify(engine)} gets ${JSON.stringify(expected)}`, () => {
       assert.deepEqual(logSettings(app(planWith(logging)), engine), expected);

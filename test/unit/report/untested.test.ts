@@ -18,7 +18,7 @@ import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, Contact, RunReport, Verdict } from "../../../automation/report/run-report";
-import { noFramework } from "../../../automation/report/summary";
+import { badTests, noFramework } from "../../../automation/report/summary";
 import { placedCell, runReport } from "./fixtures";
 import { assertValidJunit } from "./junit-schema";
 
@@ -60,6 +60,18 @@ describe("a cell that passes without a framework", () => {
     assert.deepEqual(marked(run([cell(0, "none"), cell(1, "unknown")])), [false, false]);
     const cells = [cell(0, "framework"), cell(1, "unknown"), cell(2, undefined), cell(3, "none", "failed")];
     assert.deepEqual(marked(run(cells, { strict: true })), [false, false, false, false]);
+  });
+
+  it("quotes the exception, and gives no advice about the address, if pytest could not import the test", () => {
+    const raised = "pkg_resources.DistributionNotFound: The 'mesos.interface' distribution was not found";
+    const detail = `test_a.py:2: in <module>\n    require("mesos.interface")\nE   ${raised}`;
+    const names = { suite: "pytest", classname: "", name: "test_a" };
+    const cases = [
+      { ...names, outcome: "error", seconds: 0, message: "collection failure", detail } as const,
+    ];
+    const tests = { files: 1, total: 1, failures: 0, errors: 1, skipped: 0, cases };
+    assert.deepEqual(badTests({ tests }), [`pytest: test_a: collection failure: ${raised}`]);
+    assert.doesNotMatch(verdictTable(run([{ ...cell(0, "none", "failed"), tests }])), /check which address/);
   });
 
   it("gets no advice about the master's address if it failed while another cell had a framework", () => {

@@ -1,6 +1,7 @@
 import type { UpFailure } from "../../../clusters/pulumi/up-outcome";
 import { hasUserContainers } from "../../test/user-containers";
 import type { Cell, TestFacts } from "../cell";
+import { agentsTakingPart } from "./agents";
 import { reportedBuilds } from "./builds";
 import type { Companion, Findings } from "./companion";
 import { userContainers } from "./containers";
@@ -23,6 +24,7 @@ export async function companionsOf(cell: Cell, recorder: Companion): Promise<Com
     ownCrashWatch(cell),
     recorder,
     reportedBuilds(cell),
+    agentsTakingPart(cell),
     hiddenValues(cell, status),
     // A drill at a message may strike while the user's containers start.
     drill,

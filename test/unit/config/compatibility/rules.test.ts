@@ -257,6 +257,12 @@ const scenes: Readonly<
       images("1.8.0", { kind: "custom", repository: "my/mesos", tag: "1.8.0" }),
     ],
   },
+  "image-of-branch": {
+    speaks: images("1.8.0", { kind: "mesos" }),
+    at: "masters.image",
+    cure: /version: "1\.8\.2", image: \{ custom: \{ repository: mesos\/mesos-centos, tag: "1\.8\.x"/,
+    silent: [images("master", { kind: "mesos" }), images("1.7.1", mesosphere)],
+  },
   "image-tag-misspelt": {
     speaks: images("1.0.1", {
       kind: "custom",

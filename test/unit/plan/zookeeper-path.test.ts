@@ -1,0 +1,81 @@
+import assert from "node:assert/strict";
+import type { ClusterSpec } from "../../../config/spec";
+import { changesBetween } from "../../../plan/changes/changes";
+import { planCluster, zookeeperUrl } from "../../../plan/cluster";
+import { unresolvedInputs } from "../../../plan/sample-inputs";
+import type { ClusterPlan } from "../../../plan/types";
+import { pathChangeRefusal } from "../../../plan/zookeeper-path";
+import { cluster, clusterFile, matrix, matrixFile, refusals } from "../config/problems";
+
+const everything = `mesos: { version: "1.7.3", image: apache }
+masters: { count: 3 }
+marathon: "1.7.216"
+mesosDns: "0.6.0"
+leaderAddress: true
+apps: [{ id: a, cmd: "run \${MESOS_MATRIX_ZK}" }]
+containers: { app: { image: app } }`;
+const specAt = (path?: string): ClusterSpec =>
+  cluster(clusterFile(`${everything}\nzookeeper: ${JSON.stringify({ count: 3, path })}`));
+const planAt = (path?: string): ClusterPlan => planCluster(specAt(path), unresolvedInputs(specAt(path)));
+
+describe("ZooKeeper's path", () => {
+  it("is in every URL of Mesos, while Marathon keeps its own", () => {
+    const plan = planAt("/team/mesos");
+    const pathsIn = (value: unknown): string[] =>
+      [...new Set(JSON.stringify(value).match(/(?<=zk:\/\/[^/]+)\/[\w/]*/g))].sort();
+    const of = (role: string): unknown => plan.containers.filter((one) => one.role === role);
+    for (const part of [...["master", "agent", "mesos-dns", "user"].map(of), plan.apps, zookeeperUrl(plan)])
+      assert.deepEqual(pathsIn(part), ["/team/mesos"]);
+    assert.deepEqual(pathsIn(of("marathon")), ["/marathon", "/team/mesos"]);
+    assert.match(JSON.stringify(of("leader-proxy")), /zookeeperPath\W+\/team\/mesos/);
+  });
+
+  it("changes nothing if the default is written out", () => {
+    assert.deepEqual(specAt("/mesos"), specAt());
+    assert.doesNotMatch(JSON.stringify(planAt()), /zookeeperPath/);
+  });
+
+  it("can be an axis", () => {
+    const { cells } = matrix(
+      matrixFile('mesos: "1.11.0"', "axes: { zookeeper.path: [/a, /a/b] }\ntest: { command: [t] }"),
+    );
+    assert.deepEqual(
+      cells.map((cell) => cell.cluster.zookeeper.path),
+      ["/a", "/a/b"],
+    );
+  });
+
+  it("cannot change in an existing cluster", () => {
+    assert.equal(pathChangeRefusal(planAt("/a/b"), "/a/b"), undefined);
+    assert.match(
+      pathChangeRefusal(planAt(), "/a/b") ?? "",
+      /from \/mesos to \/a\/b: .*\nwrite .*path: \/mesos/,
+    );
+    assert.match(pathChangeRefusal(planAt("/a/b"), "/mesos") ?? "", /from \/a\/b to \/mesos/);
+  });
+
+  it("is named as the reason, with its dangers, when two files are compared", () => {
+    const masters = changesBetween(planAt(), planAt("/a")).changes.find(
+      ({ subject }) => subject === "masters",
+    );
+    assert.deepEqual(masters?.reasons, [{ what: "ZooKeeper path /mesos -> /a", key: "zookeeper.path" }]);
+    assert.deepEqual(masters.dangers, ["registry-loss", "tasks-lost", "zookeeper-data-loss"]);
+  });
+
+  for (const [path, cure] of [
+    ["staging", "write /staging"],
+    ["/a//b/", "write /a/b"],
+    ["zk://me:hunter2@zk:2181/a", "write /a"],
+    ["/", "write it like"],
+    ["/a/..", "write it like"],
+    ["/a b", "write it like"],
+    ["/zookeeper/a", "write another path"],
+    ["/marathon", "write another path"],
+  ] as const)
+    it(`cannot be ${path}`, () => {
+      const problems = refusals(() => specAt(path));
+      assert.equal(problems.length, 1);
+      assert.ok(problems[0]?.cure?.startsWith(cure), problems[0]?.cure);
+      assert.doesNotMatch(problems[0]?.message ?? "", /hunter2/);
+    });
+});
