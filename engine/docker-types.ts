@@ -30,10 +30,10 @@ export interface DockerContainer {
   readonly Args: readonly string[];
   readonly Config: {
     readonly Env: readonly string[] | null;
-    /** The seconds between the stop signal and SIGKILL, if they were set. */
     readonly Cmd?: readonly string[] | null;
     /** The image as it was named when the container was created. */
     readonly Image?: string;
+    /** The seconds between the stop signal and SIGKILL, if they were set. */
     readonly StopTimeout?: number | null;
     readonly Labels?: Labels | null;
     /** `Test` begins with `CMD`, `CMD-SHELL` or `NONE`. */

@@ -4,6 +4,7 @@ import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { ClusterChange } from "../../plan/cluster-change";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { engineFacts } from "../clusters/checks/engine-review";
+import { pullOnHosts, restartOutdatedApps } from "../clusters/change/app-images";
 import { planChange } from "../clusters/change/change";
 import { prepareLibmesos } from "../clusters/checks/libmesos";
 import type { StageOptions } from "../clusters/change/in-stages";
@@ -102,7 +103,8 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const { spec, request, change, keep } = planned;
   const existing = change.before?.ownership;
   await installPlugins([spec.target.kind], { say, signal });
-  if (request.refreshImages === true) await refreshApps(change, caller);
+  const hasAppsToRefresh = request.refreshImages === true && change.after.plan.apps.length > 0;
+  if (hasAppsToRefresh) await pullOnHosts(change.after, caller);
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
   // Even if nothing changed, the worker must update a record that a colleague's change has outdated.
   const recorded = localPlan(spec.name);
@@ -118,7 +120,11 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const prepared = (up.kind === "ready" ? up.moved : undefined) ?? change.after;
   const applied = { up, prepared, isFresh };
   await recordRequest(planned, applied, caller);
-  return applied;
+  // Pulumi may refuse the update, so no app is restarted before it.
+  if (!hasAppsToRefresh || up.kind !== "ready") return applied;
+  using _hold = holdCluster(spec.name, "update", { nested: true });
+  const message = await restartOutdatedApps(change, prepared.plan, caller);
+  return message === undefined ? applied : { ...applied, up: { kind: "not-ready", message } };
 }
 
 /** Finds the endpoints of a cluster that has just become ready. */
@@ -149,13 +155,6 @@ async function recordRequest(
   if (up.kind !== "ready" || request.ttl === undefined || change.before?.ownership === undefined) return;
   const expires = await extendCluster(spec.name, after(new Date(), request.ttl));
   if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
-}
-
-async function refreshApps(change: ClusterChange, { say, signal }: Caller): Promise<void> {
-  if (change.after.plan.apps.length === 0) return;
-  const { refreshAppImages } = await import("../clusters/change/app-images.js");
-  using _hold = holdCluster(change.after.spec.name, "update", { nested: true });
-  await refreshAppImages(change, { say, signal });
 }
 
 /** Checks whether an existing cluster is ready. Used if there are no changes to apply. */

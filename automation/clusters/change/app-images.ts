@@ -16,33 +16,37 @@ import type { ClusterPlan, HostPlan } from "../../../plan/types";
 import { registryOf } from "../images/registry/look-up";
 import { pull } from "../images/registry/pull";
 import { located } from "../inventory/host-addresses";
+import { awaitApps } from "./app-readiness";
 
 /**
- * Does for the apps what `--refresh-images` does for containers: pulls their images again, and restarts the apps whose
- * tasks run an older one. An app that the change redeploys anyway is left to it.
- * @returns whether an app is restarting
+ * Restarts the apps whose tasks run an older image than `pullOnHosts` got, and waits for them. An app that the change
+ * redeploys anyway is left to it.
+ * @param running the plan of the containers that run now
+ * @returns the message for the user if an app does not become healthy again
  */
-export async function refreshAppImages(
+export async function restartOutdatedApps(
   { before, after }: ClusterChange,
-  work: WorkOptions,
-): Promise<boolean> {
-  await pullOnHosts(after, work);
-  if (before?.applied === undefined) return false;
+  running: ClusterPlan,
+  work: WorkOptions & { readonly signal: AbortSignal },
+): Promise<string | undefined> {
+  if (before?.applied === undefined) return undefined;
   const deployed = new Map(appsOf(before.applied));
   const unchanged = appsOf(after.plan).filter(([id, app]) => same(deployed.get(id), app));
   for (const [id, app] of unchanged)
     if (imageOf(app, "MESOS") !== undefined)
       work.say(`${id} keeps its image, which Mesos pulls itself; set forcePullImage, and restart the app`);
   const apps = unchanged.filter(([, app]) => imageOf(app) !== undefined);
-  if (apps.length === 0) return false;
-  const plan = located(before.applied);
+  if (apps.length === 0) return undefined;
+  const plan = located(running);
   const restarted = await withHosts(plan.hosts, async (links) => {
     const client = marathonOf(plan.readiness, links);
     const perHost = agentHosts(plan).map(({ key }) => outdatedTasks(linkOf(links, key).engine));
     const outdated = new Set((await Promise.all(perHost)).flat());
     return Promise.all(apps.map(([id]) => restartIfOutdated(client, id, outdated, work)));
   }).catch(unlessUnexpected("the apps keep their images", work));
-  return restarted?.includes(true) === true;
+  return restarted?.includes(true) === true
+    ? awaitApps({ plan }, { ...work, working: () => undefined })
+    : undefined;
 }
 
 /** Pulls the apps' images again on each host that has an agent. A host that cannot pull keeps what it has. */
@@ -123,7 +127,7 @@ async function restartIfOutdated(
   return isRestarting;
 }
 
-/** The update that follows may be what repairs a host, so an unreachable one must not stop it. */
+/** The update may be what repairs a host, so an unreachable one must not stop it. */
 function unlessUnexpected(consequence: string, { say }: WorkOptions): (error: unknown) => undefined {
   return (error) => {
     const failure = expectedFailure(error);

@@ -24,9 +24,7 @@ import { ownStack } from "../hosts/connections";
 import { restoreFirewalls } from "../hosts/restore-firewalls";
 import { newIdentity } from "../inventory/ownership";
 import { openPortsOf } from "../hosts/open-ports";
-import { located } from "../inventory/host-addresses";
-import { refreshAppImages } from "./app-images";
-import { awaitApps } from "./app-readiness";
+import { pullOnHosts, restartOutdatedApps } from "./app-images";
 import { driftWarning } from "./drift";
 
 /**
@@ -110,10 +108,10 @@ export async function changeInProgram(
 
 /** No resource changes when an app restarts, so Pulumi would not wait for it. */
 async function refreshApps(change: ClusterChange, say: (line: string) => void): Promise<void> {
-  const { signal } = new AbortController();
-  const plan = change.before?.applied;
-  if (!(await refreshAppImages(change, { say, signal })) || plan === undefined) return;
-  const problem = await awaitApps({ plan: located(plan) }, { signal, say, working: () => undefined });
+  const work = { say, signal: new AbortController().signal };
+  await pullOnHosts(change.after, work);
+  const running = change.before?.applied;
+  const problem = running && (await restartOutdatedApps(change, running, work));
   if (problem !== undefined) await pulumi.log.warn(problem);
 }
 
