@@ -120,10 +120,18 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const prepared = (up.kind === "ready" ? up.moved : undefined) ?? change.after;
   const applied = { up, prepared, isFresh };
   await recordRequest(planned, applied, caller);
-  // Pulumi may refuse the update, so no app is restarted before it.
-  if (!hasAppsToRefresh || up.kind !== "ready") return applied;
-  using _hold = holdCluster(spec.name, "update", { nested: true });
-  const message = await restartOutdatedApps(change, prepared.plan, caller);
+  return hasAppsToRefresh ? withRestartedApps(change, applied, caller) : applied;
+}
+
+/** Pulumi may refuse the update, so no app is restarted before it. */
+async function withRestartedApps(
+  change: ClusterChange,
+  applied: AppliedUp,
+  caller: Caller,
+): Promise<AppliedUp> {
+  if (applied.up.kind !== "ready") return applied;
+  using _hold = holdCluster(change.after.spec.name, "update", { nested: true });
+  const message = await restartOutdatedApps(change, applied.prepared.plan, caller);
   return message === undefined ? applied : { ...applied, up: { kind: "not-ready", message } };
 }
 

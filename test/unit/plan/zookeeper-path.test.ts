@@ -75,7 +75,7 @@ describe("ZooKeeper's path", () => {
     it(`cannot be ${path}`, () => {
       const problems = refusals(() => specAt(path));
       assert.equal(problems.length, 1);
-      assert.ok(problems[0]?.cure?.startsWith(cure), problems[0]?.cure);
-      assert.doesNotMatch(problems[0]?.message ?? "", /hunter2/);
+      assert.equal(problems[0]?.cure.slice(0, cure.length), cure);
+      assert.doesNotMatch(JSON.stringify(problems.map(({ message }) => message)), /hunter2/);
     });
 });

@@ -150,6 +150,7 @@ describe("report file reading and writing", () => {
       "untested",
       "difference",
       "builds",
+      "agents",
       "project",
       "setup",
       "unreadJunit",

@@ -45,6 +45,7 @@ const files: Readonly<Record<string, Written>> = {
     keys: `${real("0.23.1")}\nagents: [{ env: { LIBPROCESS_ADVERTISE_IP: 192.0.2.1 } }]`,
   },
   "image-unknown": { keys: 'mesos: { version: "1.8.0", image: mesosphere }' },
+  "image-of-branch": { keys: 'mesos: { version: "1.8.0", image: mesos }' },
   "image-tag-misspelt": {
     keys: 'mesos: { version: "1.0.1", image: { custom: { repository: mesosphere/mesos-master, tag: 1.0.11.0.1-2.0.93.ubuntu1404 } } }',
   },
