@@ -86,7 +86,7 @@ describe("a cluster with a nested ZooKeeper path", function () {
       assert.doesNotMatch(tree, /^\/mesos|first|second/m);
       await agreedLeader(variable, "third");
     });
-    assert.equal(again.reused, true);
+    assert.equal(again.reused, true, again.warnings.join("\n"));
   });
 
   it("keeps its ZooKeeper in a reset, without what a test wrote beside the path @soak", async () => {
