@@ -56,7 +56,7 @@ const table: Readonly<Record<DangerId, Omit<Danger, "id">>> = {
   },
   "container-data-loss": {
     title: "your containers lose the files outside their volumes",
-    fact: "a change of Mesos' version also recreates those of your containers whose image, command or variables contain that version, or whose settings or build files have changed since the last up",
+    fact: "a change of Mesos' version also recreates those of your containers whose image, command or variables contain that version, or whose settings or build files have changed since the last up; on another host, they also lose their volumes",
     source: "mesos-matrix docs/containers.md",
   },
 };

@@ -3,7 +3,7 @@ import type { ClusterSpec, LoadBalancerSpec } from "../config/spec";
 import { agentTurn } from "../config/targets/agent-placement";
 import { Addresses } from "./subnet";
 import type { PlanInputs, RemoteInputs } from "./inputs";
-import { hostFor, localHost } from "./host-choice";
+import { hostOfNode, localHost } from "./host-choice";
 import type { ContainerPlan, Role } from "./types";
 import { wantedOnHost } from "./user-places";
 
@@ -135,9 +135,9 @@ function localPlaces(addresses: Addresses): Places {
   };
 }
 
-function remotePlaces({ hosts, ports }: RemoteInputs): Places {
+function remotePlaces({ ports, ...machines }: RemoteInputs): Places {
   const at = (role: Listening, nth: number, key: string): Place => {
-    const { name, ip } = hostFor(hosts, role === "leader-proxy" ? "master" : role, nth);
+    const { name, ip } = hostOfNode(machines, { key, role, nth });
     const { listen, tasks } = ports[key] ?? { listen: defaultPorts[role], tasks: undefined };
     return { host: name, network: "host", address: ip, ports: listen, tasks };
   };

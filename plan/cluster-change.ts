@@ -29,6 +29,8 @@ export interface Deployed {
    * running them.
    */
   readonly untrackedApps?: readonly AppPlan[];
+  /** The addresses of the hosts on which the stack has resources. A host of the plan that is missing here is gone. */
+  readonly hosts?: readonly string[];
   /** Reasons why this information may be incomplete, one sentence each. */
   readonly doubts: readonly string[];
   /** Whether Pulumi was killed in the middle of an operation. */

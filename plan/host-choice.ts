@@ -1,6 +1,7 @@
 import { gcpHosts } from "./hosts/gcp";
 import type { Placement, SshHostSpec, TargetSpec } from "../config/spec";
-import type { RemoteHost } from "./inputs";
+import type { RemoteHost, RemoteInputs } from "./inputs";
+import type { Role } from "./types";
 
 /** The key of this machine, which is the only host when the target is `local`. */
 export const localHost = "local";
@@ -18,9 +19,8 @@ export function hostsOf(target: TargetSpec): readonly SshHostSpec[] {
 }
 
 /**
- * Picks the host for the nth node of a role, where 0 is the first and -1 is the last. Nodes are assigned round-robin to
- * the eligible hosts in config order. If a host is appended, only nodes that shared a host with another node of the
- * same role can move.
+ * Picks the host for the nth node of a role in a new cluster, where 0 is the first and -1 is the last. Nodes are assigned
+ * round-robin to the eligible hosts in config order.
  * @throws if no host is eligible, which config validation prevents
  */
 export function hostFor(hosts: readonly RemoteHost[], role: Placement, n: number): RemoteHost {
@@ -28,4 +28,18 @@ export function hostFor(hosts: readonly RemoteHost[], role: Placement, n: number
   const host = eligible.at(n % eligible.length);
   if (host === undefined) throw new Error(`no host may run a ${role}`);
   return host;
+}
+
+/** Returns the role that a host must have for a node. */
+export function placementOf(role: Role): Placement {
+  if (role === "leader-proxy") return "master";
+  return role === "user" || role === "docker-proxy" || role === "resolver" ? "agent" : role;
+}
+
+/** Returns the host that was chosen for a node of an existing cluster, or else the one that it gets in a new cluster. */
+export function hostOfNode(
+  { hosts, placed }: Pick<RemoteInputs, "hosts" | "placed">,
+  { key, role, nth }: { readonly key: string; readonly role: Role; readonly nth: number },
+): RemoteHost {
+  return hosts.find(({ name }) => name === placed?.[key]) ?? hostFor(hosts, placementOf(role), nth);
 }

@@ -84,8 +84,10 @@ export interface PlanInputs {
 
 /** The SSH hosts, and the ports that were chosen on them. */
 export interface RemoteInputs {
-  /** The hosts, in the same order as in the config file or in the stack that created them. */
+  /** The hosts, in the order in which they joined the cluster. */
   readonly hosts: readonly RemoteHost[];
+  /** The name of each node's host, by the node's key. Absent for a new cluster. */
+  readonly placed?: Readonly<Record<string, string>>;
   /** Free ports for each container, by key. Containers that are not listed use the default ports. */
   readonly ports: Readonly<Record<string, PortsOf>>;
   /** This machine's address as the hosts see it. */
@@ -107,6 +109,8 @@ export interface RemoteHost {
   readonly logDriver?: string | undefined;
   /** The entries of the host's /etc/hosts: name -> IPv4 address. Absent for machines that we create. */
   readonly hostsFile?: Readonly<Record<string, string>>;
+  /** The names of the cluster's volumes that the host has. Absent if it was not inspected. */
+  readonly volumes?: readonly string[];
 }
 
 /** The ports that a container uses when it runs with host networking. */

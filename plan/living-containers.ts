@@ -1,5 +1,6 @@
 import { keeperProgram, waiting } from "./containers/keeper";
 import { firstMembers } from "./containers/zookeeper-members";
+import { movesBetween, successionOf } from "./hosts/moves";
 import { LABEL } from "./labels";
 import { same } from "./changes/same";
 import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
@@ -8,16 +9,31 @@ import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
  * Marks the existing containers that need not be replaced. If only the Mesos release or flags change, Mesos is
  * restarted inside the same container, so an agent's tasks keep running.
  * @param before the plan that created the containers, if any
+ * @param lost the keys of the nodes whose data is gone
  */
-export function withLivingContainers(plan: ClusterPlan, before: ClusterPlan | undefined): ClusterPlan {
+export function withLivingContainers(
+  plan: ClusterPlan,
+  before: ClusterPlan | undefined,
+  lost: readonly string[] = [],
+): ClusterPlan {
   // No container can be reused if the cluster is new or its network changes.
   if (before === undefined || !same(before.network, plan.network)) return plan;
+  const moved = movesBetween(before, plan).map(({ key }) => key);
+  const isAnew = successionOf("zookeeper", before, plan, lost).kind === "anew";
+  // Nodes that change one at a time would not find each other in two unrelated ensembles.
+  if (isAnew && moved.some((key) => key.startsWith("zookeeper-"))) return plan;
   const previous = new Map(before.containers.map((container) => [container.key, container]));
+  const emptied = isAnew ? [] : [...moved, ...lost];
+  const veterans = before.readiness.nodes.flatMap(({ key, member }) =>
+    emptied.includes(key) ? [] : (member ?? []),
+  );
   return {
     ...plan,
     containers: plan.containers.map((container) => {
       const old = previous.get(container.key);
-      if (container.role === "zookeeper") return withFirstMembers(container, old, before);
+      if (container.role === "zookeeper")
+        return withFirstMembers(container, emptied.includes(container.key) ? undefined : old, veterans);
+      if (moved.includes(container.key)) return container;
       if (old === undefined && joins(container, before))
         return { ...container, madeWith: idleSettings(container) };
       // Keep the container only if its volumes are unchanged, because a new volume gives an agent a new identity.
@@ -41,9 +57,9 @@ export function hasFixedEnsemble({ readiness: { nodes } }: ClusterPlan): boolean
 function withFirstMembers(
   container: ContainerPlan,
   old: ContainerPlan | undefined,
-  before: ClusterPlan,
+  veterans: readonly string[],
 ): ContainerPlan {
-  const members = old === undefined ? joining(container, before) : membersIn(old);
+  const members = old === undefined ? joining(container, veterans) : membersIn(old);
   if (membersIn(container) === undefined || members === undefined) return container;
   const uploads = container.uploads.map((upload) =>
     upload.path === firstMembers ? { ...upload, content: members } : upload,
@@ -51,8 +67,7 @@ function withFirstMembers(
   return { ...container, uploads };
 }
 
-function joining(container: ContainerPlan, before: ClusterPlan): string {
-  const others = before.readiness.nodes.flatMap(({ member }) => member ?? []);
+function joining(container: ContainerPlan, others: readonly string[]): string {
   const start = `server.${container.env.ZOO_MY_ID ?? ""}=`;
   const own = (membersIn(container) ?? "").split("\n").filter((line) => line.startsWith(start));
   return [...others, ...own.map((line) => line.replace(":participant;", ":observer;")), ""].join("\n");

@@ -84,3 +84,16 @@ export function typeAndName(urn: string): readonly [type: string, name: string] 
   const [types = "", name = ""] = urn.split("::").slice(-2);
   return [types.split("$").at(-1) ?? "", name.slice(name.indexOf("/") + 1)];
 }
+
+/** Extracts the address from the name of a resource on a host: `master-1@10.0.0.11`, `h1@10.0.0.11-check`. */
+export function hostOfResource(urn: string): string | undefined {
+  return /@(\d+(?:\.\d+){3})/.exec(typeAndName(urn)[1])?.[1];
+}
+
+/** Whether a resource is one of a cluster or of its machines. One without an owner in its name counts for any. */
+export function belongsTo(
+  cluster: string,
+  { urn, parent = "" }: { readonly urn: string; readonly parent?: string },
+): boolean {
+  return (ownerOf(urn) ?? cluster) === cluster || parent.endsWith(`::${cluster}-hosts`);
+}

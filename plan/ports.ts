@@ -1,7 +1,10 @@
 import type { ClusterSpec } from "../config/spec";
 import { wantedPorts, type WantedPorts } from "./addresses-and-ports";
 import type { PortsOf, RemoteInputs } from "./inputs";
-import type { ContainerPlan } from "./types";
+import { addressOf } from "./hosts/moves";
+import { asDeployed, placeNodes } from "./hosts/placement";
+import { LABEL } from "./labels";
+import type { ClusterPlan, ContainerPlan } from "./types";
 
 /** The ports already in use on a host. */
 export interface TakenPorts {
@@ -67,17 +70,30 @@ export function choosePorts(
   return { ports, taken };
 }
 
-/** Chooses ports as if nothing else were running on the hosts. */
-export function portsOnEmptyHosts(
+/** Chooses hosts and ports as if nothing but the deployed cluster were running on the hosts. */
+export function onEmptyHosts(
   spec: ClusterSpec,
-  machines: Omit<RemoteInputs, "ports">,
-): ChosenPorts["ports"] {
+  listed: Omit<RemoteInputs, "ports">,
+  deployed?: ClusterPlan,
+): RemoteInputs {
+  const machines = placeNodes(spec, { ...listed, hosts: asDeployed(listed.hosts, deployed) }, deployed);
   const free = { ours: () => false, foreign: () => false };
-  return choosePorts(
+  const { ports } = choosePorts(
     wantedPorts(spec, machines),
     () => free,
-    () => undefined,
-  ).ports;
+    (host, key) => deployedPorts(deployed, key, machines.hosts.find(({ name }) => name === host)?.ip),
+  );
+  return { ...machines, ports };
+}
+
+/** Returns the ports that a node has on the host with this address, if it is there. */
+export function deployedPorts(
+  plan: ClusterPlan | undefined,
+  key: string,
+  ip: string | undefined,
+): PortsOf | undefined {
+  const own = plan?.containers.find((one) => one.key === key && addressOf(plan, one) === ip);
+  return portsFrom(own?.labels[LABEL.ports] ?? "");
 }
 
 /** Formats ports for a container label: `5051 31000-31099`. */

@@ -11,7 +11,8 @@ import type { PlanInputs, RemoteInputs, ResolvedImage } from "./inputs";
 import { usesTaskImage } from "./containers/apps";
 import { wantsDockerProxy } from "./containers/docker-tasks";
 import { hostsOf } from "./host-choice";
-import { portsOnEmptyHosts } from "./ports";
+import { onEmptyHosts } from "./ports";
+import type { ClusterPlan } from "./types";
 import { subnetBits } from "./subnet";
 import { sectionOf } from "./containers/user-containers";
 
@@ -22,8 +23,13 @@ const sampleSubnet = "10.192.0.0/20";
  * Builds inputs for a plan that is only displayed, without contacting any engine, registry or host. The inputs use the
  * requested image names, an example subnet, and the host addresses from the config.
  * @param before the cluster that is changed into this one, if any
+ * @param deployed its plan, whose nodes stay on their hosts
  */
-export function unresolvedInputs(spec: ClusterSpec, before?: ClusterSpec): PlanInputs {
+export function unresolvedInputs(
+  spec: ClusterSpec,
+  before?: ClusterSpec,
+  deployed?: ClusterPlan,
+): PlanInputs {
   return {
     images: Object.fromEntries(
       Object.entries(wantedImages(spec)).map(([owner, name]) => {
@@ -38,7 +44,7 @@ export function unresolvedInputs(spec: ClusterSpec, before?: ClusterSpec): PlanI
     ),
     ...(spec.target.kind === "local"
       ? { subnet: spec.target.subnet?.replace(/\d+$/, String(subnetBits)) ?? sampleSubnet, remote: undefined }
-      : { subnet: undefined, remote: remote(spec) }),
+      : { subnet: undefined, remote: remote(spec, deployed) }),
     ownership: { run: "planned", cell: spec.name, expires: undefined },
   };
 }
@@ -113,7 +119,7 @@ function mirroredReference(name: string, { registry }: ClusterSpec): string {
   return referencesFor(name, registry)[0] ?? name;
 }
 
-function remote(spec: ClusterSpec): RemoteInputs {
+function remote(spec: ClusterSpec, deployed: ClusterPlan | undefined): RemoteInputs {
   const hosts = hostsOf(spec.target);
   // Use a single placeholder if another stack creates the hosts, because their number is not known yet.
   const named = hosts.length > 0 ? hosts : [{ ...unknownHost, privateAddress: undefined }];
@@ -126,7 +132,7 @@ function remote(spec: ClusterSpec): RemoteInputs {
     })),
     callerIp: "192.0.2.254",
   };
-  return { ...machines, ports: portsOnEmptyHosts(spec, machines) };
+  return onEmptyHosts(spec, machines, deployed);
 }
 
 function unresolved(reference: string): ResolvedImage {

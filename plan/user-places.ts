@@ -1,5 +1,5 @@
 import type { ClusterSpec, ContainerSpec } from "../config/spec";
-import { hostFor, localHost } from "./host-choice";
+import { hostOfNode, localHost } from "./host-choice";
 import type { PlanInputs, RemoteInputs } from "./inputs";
 import { Addresses } from "./subnet";
 import type { ClusterPlan, ContainerPlan, PortPlan, UserNode } from "./types";
@@ -43,10 +43,10 @@ export function userAddressesIn({ containers }: ClusterPlan): Record<string, str
 
 /** Returns the host of all of the user's containers, and the ports that one of them would like to have there. */
 export function wantedOnHost(
-  { ports }: ContainerSpec,
-  { hosts }: Pick<RemoteInputs, "hosts">,
+  { name: key, ports }: ContainerSpec,
+  machines: Pick<RemoteInputs, "hosts" | "placed">,
 ): { readonly host: string; readonly ip: string; readonly listen: readonly number[] } {
-  const { name, ip } = hostFor(hosts, "agent", 0);
+  const { name, ip } = hostOfNode(machines, { key, role: "user", nth: 0 });
   let spare = libprocessPort;
   while (ports.includes(spare)) spare++;
   return { host: name, ip, listen: [...ports, spare] };

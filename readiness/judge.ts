@@ -58,7 +58,7 @@ export function judge(all: readonly NodeObservation[]): Judgement {
           },
         ]),
     ...masters
-      .filter((o) => o.healthy && needsRegistrar(o.node) && o.metrics["registrar/log/recovered"] !== 1)
+      .filter((o) => o.healthy && !isVoting(o))
       .map(({ node }) => ({
         node,
         condition: `${node.key} has recovered its log (registrar/log/recovered = 1)`,
@@ -120,6 +120,11 @@ export function judge(all: readonly NodeObservation[]): Judgement {
 export function leaderAmong(seen: readonly NodeObservation[]): NodeObservation | undefined {
   const elected = seen.filter(isElected);
   return elected.length === 1 ? elected[0] : undefined;
+}
+
+/** Whether a master counts towards the registry's quorum. A new one does so only once it has caught up. */
+export function isVoting({ node, healthy, metrics }: NodeObservation): boolean {
+  return healthy && (!needsRegistrar(node) || metrics["registrar/log/recovered"] === 1);
 }
 
 function isElected({ metrics }: NodeObservation): boolean {

@@ -4,7 +4,7 @@ import type { ProgramPlan, ReadinessNode, ReadinessPlan } from "../plan/types";
 import { docker, DockerError } from "../engine/docker";
 import { inspectContainers } from "../engine/docker-queries";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
-import { judge } from "./judge";
+import { isVoting, judge } from "./judge";
 import { currentChoice, keeperProcessFile, useChoice } from "./keeper";
 import { untilTasksStart, watchTasks } from "./kept-tasks";
 import { logExcerpt } from "./log-excerpt";
@@ -81,6 +81,9 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
         { timeoutSeconds: electionSeconds, pauseMilliseconds, signal: options.signal },
       );
       const leader = judge(seen).leader?.key;
+      const lagging =
+        leader === undefined ? undefined : await awaitVoters(changes, { ...options, links, plan });
+      if (lagging !== undefined) return lagging;
       const refusal = await registryRefusal(
         seen.find(({ node }) => node.key === leader),
         changes.map(({ node }) => node).filter(({ role }) => role === "master"),
@@ -104,6 +107,33 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
     },
     options.signal,
   );
+}
+
+/** Waits for the masters that need no change, such as a new one, because the quorum needs them while another restarts. */
+async function awaitVoters(
+  changes: readonly Change[],
+  { plan, links, signal }: Rollout,
+): Promise<NotReady | undefined> {
+  if (changes.every(({ node }) => node.role !== "master")) return undefined;
+  const nodes = plan.nodes.filter(
+    ({ key, role }) => role === "master" && changes.every(({ node }) => node.key !== key),
+  );
+  const { value: missing } = await waitFor(
+    async () => {
+      const seen = await observe({ ...plan, nodes }, links, signal);
+      const value = seen
+        .filter((one) => !isVoting(one))
+        .map(({ node }) => `${node.key} has recovered its log`);
+      return { state: value.length === 0 ? "ready" : "waiting", value };
+    },
+    { timeoutSeconds: stepSeconds(plan), pauseMilliseconds, signal },
+  );
+  if (missing.length === 0) return undefined;
+  const message = [
+    "no master was restarted, because that could cost the quorum; missing:",
+    ...missing.map((one) => `  - ${one}`),
+  ].join("\n");
+  return { kind: "not-ready", message, missing, blame: undefined };
 }
 
 /**

@@ -25,6 +25,7 @@ const groups: Readonly<
     drill: ["cause a fault, undo it, and check that your framework recovers", "drill try agent-partitioned"],
     start: ["start the nodes that are down", "start try agent-1"],
     connect: ["open tunnels to a cluster on other machines", "connect try -- npm test"],
+    "forget-host": ["go on without a host that is gone for good", "forget-host try 192.0.2.10"],
     down: ["remove a cluster", "down try"],
     ls: ["list all clusters", "ls"],
     extend: ["extend a cluster's lifetime", "extend try --ttl 8h"],

@@ -4,6 +4,7 @@ import type { ClusterSpec, RuleNote } from "../../config/spec";
 import { changesBetween, emptyPlan } from "../../plan/changes/changes";
 import { same } from "../../plan/changes/same";
 import type { Change } from "../../plan/changes/types";
+import { hostsOf } from "../../plan/host-choice";
 import type { PlanInputs } from "../../plan/inputs";
 import type { ClusterPlan, UploadPlan } from "../../plan/types";
 import { planCluster } from "../../plan/cluster";
@@ -27,7 +28,9 @@ export function againstSpec(
 ): Omit<ClusterComparison, "against" | "doubts"> {
   const [was, is] = [subnetOf(before), subnetOf(after)];
   const moves = was !== undefined && is !== undefined && !overlaps(was, is);
-  const inputs = unresolvedInputs(after, before);
+  const earlier =
+    before && before.target.kind !== "local" ? planCluster(before, unresolvedInputs(before)) : undefined;
+  const inputs = unresolvedInputs(after, before, earlier);
   const plan = planCluster(after, inputs);
   // A running cluster keeps its addresses, unless it has to be recreated in another subnet.
   const network = moves || before?.target.kind !== after.target.kind ? {} : { subnet: inputs.subnet };
@@ -71,9 +74,20 @@ export function againstSpec(
     remarks: [
       ...renamed,
       ...subnetRemarks,
+      ...(earlier === undefined || same(rolesOf(before), rolesOf(after)) ? [] : [unknownPlaces]),
       "this compares two configs only: moved tags, secrets in variables and the deployed cluster are not checked",
     ],
   };
+}
+
+const unknownPlaces =
+  "this assumes that the nodes are where the earlier file would create them; if its hosts have changed before, only a preview of the deployed cluster knows which nodes move";
+
+function rolesOf(spec: ClusterSpec | undefined): object {
+  const hosts = spec === undefined ? [] : hostsOf(spec.target);
+  return Object.fromEntries(
+    hosts.map(({ login, privateAddress, roles }) => [privateAddress ?? login.address, roles]),
+  );
 }
 
 /** This preview sees no host, so it mentions a need for cgroup v1 only if the change introduces it. */

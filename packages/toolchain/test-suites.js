@@ -235,6 +235,7 @@ const soak = {
   tls: dockerSuite("the record of TLS, its key log, and leader.mesos", "test/soak/tls"),
   sweeps: dockerSuite("faults at every step of seven schedulers", "test/soak/sweeps", forTests, { hours: 5 }),
   warm: nodeSuite("50 tests in a row on the same warm clusters", "test/soak/warm/rounds.ts", forTests),
+  life: dockerSuite("hosts come and go under a cluster", "test/soak/life", [...product, ...only("lab-base")]),
   "build-tools": dockerSuite("init and run with each build tool", "test/soak/build-tools", [
     ...product,
     ...only("build-tools"),
@@ -312,6 +313,7 @@ const soakMinutes = {
   tls: 14,
   sweeps: 145,
   warm: 53,
+  life: 45,
   "build-tools": 12,
   "old-images": 7,
   install: 43,

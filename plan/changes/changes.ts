@@ -5,6 +5,7 @@ import type { ClusterPlan, Role } from "../types";
 import { effectOnAgents } from "./effects/agents";
 import { appChanges } from "./apps";
 import { effectOnMasters } from "./effects/masters";
+import { moveReasons } from "./effects/moves";
 import { operationsBetween, renewedHosts } from "./operations";
 import { effectOnService, effectOnUserContainer, rerunJobs } from "./effects/services";
 import { ownersOf, type Owner } from "./owners";
@@ -48,6 +49,9 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
       after,
       operations,
       owners.flatMap(({ keptRunning }) => keptRunning),
+      owners.flatMap(({ role, succession, moves }) =>
+        role === "zookeeper" && succession.kind === "rolling" ? moves.map(({ key }) => key) : [],
+      ),
     ),
     operations,
     vacatedHosts: vacatedHosts(before, after),
@@ -92,7 +96,7 @@ function changeOf(
   const machines = owner.after.some(({ host }) => renewed.has(host))
     ? [{ what: `other machines in place of ${list([...renewed])}`, key: "target" }]
     : [];
-  const reasons = [...machines, ...reasonsOf(owner, filter)];
+  const reasons = [...machines, ...moveReasons(owner), ...reasonsOf(owner, filter)];
   const { consequences, dangers } = effects[owner.role](owner);
   return [
     {

@@ -1,4 +1,5 @@
 import { changingPrograms } from "../living-containers";
+import { type Move, movesBetween, type Succession, successionOf } from "../hosts/moves";
 import { logicalName } from "../logical-names";
 import type { ClusterPlan, ContainerPlan, Role } from "../types";
 import { volumeName } from "./operations";
@@ -20,6 +21,10 @@ export interface Owner {
   readonly keptRunning: readonly string[];
   /** Agents and masters that get a new volume, and so start without state. */
   readonly emptied: readonly string[];
+  /** The nodes that change hosts. Each is also among `deleted` and `created`. */
+  readonly moves: readonly Move[];
+  /** Whether the ZooKeeper servers or the masters keep their data through those moves. */
+  readonly succession: Succession;
   /** The requested version before and after the change, if any. */
   readonly versions: { readonly before: string | undefined; readonly after: string | undefined };
 }
@@ -93,6 +98,11 @@ function ownerOf(
           replaced.includes(key) && mounts.some((mount) => renewed.has(volumeName(after, mount.volume))),
       )
       .map(({ key }) => key),
+    moves: movesBetween(before, after).filter((move) => ownerName(move) === name && move.role !== "resolver"),
+    succession:
+      any.role === "zookeeper" || any.role === "master"
+        ? successionOf(any.role, before, after)
+        : { kind: "none" },
     versions: { before: versionOf(before, containers.before), after: versionOf(after, containers.after) },
   };
 }

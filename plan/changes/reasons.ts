@@ -151,7 +151,12 @@ function flagReason({ name, from, to }: Difference, all: readonly Difference[], 
   if (zookeeperFlags.has(name) && was !== is)
     return [{ what: `ZooKeeper path ${change(was, is)}`, key: "zookeeper.path" }];
   if (zookeeperFlags.has(name))
-    return [{ what: "another list of ZooKeeper servers", key: "zookeeper.count" }];
+    return [
+      {
+        what: "another list of ZooKeeper servers",
+        key: from?.split(",").length === to?.split(",").length ? "target" : "zookeeper.count",
+      },
+    ];
   // Skip flags that contain the container's address, because the address change is reported separately.
   if (addressFlags.has(name) && all.some(({ aspect }) => aspect === "address")) return [];
   if (name === "attributes" || name === "resources") return [{ what, key: `${owner.name}.${name}` }];

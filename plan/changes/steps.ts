@@ -6,12 +6,15 @@ import { subjectOf } from "../logical-names";
 /**
  * Lists the operations in the order in which Pulumi applies them, with deletions last.
  * @param keptRunning the containers in which Mesos is upgraded or reconfigured in place, masters first
+ * @param movedServers the ZooKeeper servers that leave the ensemble, and join it again from another host
  */
 export function stepsOf(
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
   keptRunning: readonly string[],
+  movedServers: readonly string[] = [],
 ): string[] {
+  const members = after.readiness.nodes.some(({ member }) => member !== undefined) ? movedServers : [];
   const keys = (kind: ResourceKind, operation: Operation): string[] =>
     operations.flatMap((found) => (found.kind === kind && found.operation === operation ? [found.key] : []));
   const network = operations.find(({ kind, key }) => kind === "network" && key === "network")?.operation;
@@ -26,11 +29,13 @@ export function stepsOf(
   const ready = operations.find(({ kind }) => kind === "readiness");
   return [
     ...all(deleted, "stop what is no longer planned"),
+    ...all(members, "take out of the ZooKeeper ensemble"),
     ...(network === undefined ? [] : [networkSteps[network]]),
     ...(volumes.length > 0 ? [`make ${count(volumes.length, "fresh volume")}: ${list(volumes)}`] : []),
     ...all(replaced, "remove, then recreate, all at the same time"),
     ...all(created, "create, at the same time"),
     ...all(updated, "change in place"),
+    ...all(members, "take into the ZooKeeper ensemble"),
     ...all(
       keptRunning,
       "change Mesos in its container, one after another (the leader after the other masters)",

@@ -4,16 +4,7 @@ export const membersProgram = "/opt/mesos-matrix-members";
 /** The file with a ZooKeeper server's initial member list. It is used until ZooKeeper has saved a list of its own. */
 export const firstMembers = "/conf/zoo.cfg.dynamic";
 
-/**
- * The entrypoint script of a ZooKeeper server in a dynamic ensemble. Its subcommands also list, add and remove members.
- * ZooKeeper saves the member list on the server's volume, so the list survives when the container is replaced.
- */
-export const membersScript = `#!/bin/sh
-#   ${membersProgram}                         starts the server
-#   ${membersProgram} list                    its members
-#   ${membersProgram} add MEMBER ADDRESS      takes a server in; ADDRESS: of any member, for clients
-#   ${membersProgram} leave                   takes this server out
-set -eu
+const functions = `set -eu
 folder=/data/conf
 secret=/data/members-secret
 # ZooKeeper ends the names of its lists with a number that grows.
@@ -51,7 +42,18 @@ change() {
 }
 joined() { has "$1" :participant; }
 gone() { ! has "$1" ''; }
+`;
 
+/**
+ * The entrypoint script of a ZooKeeper server in a dynamic ensemble. Its subcommands also list, add and remove members.
+ * ZooKeeper saves the member list on the server's volume, so the list survives when the container is replaced.
+ */
+export const membersScript = `#!/bin/sh
+#   ${membersProgram}                         starts the server
+#   ${membersProgram} list                    its members
+#   ${membersProgram} add MEMBER ADDRESS      takes a server in; ADDRESS: of any member, for clients
+#   ${membersProgram} leave                   takes this server out
+${functions}
 case "\${1:-}" in
   list) if [ -e "$(newest)" ]; then exec cat "$(newest)"; else exec cat ${firstMembers}; fi ;;
   add)
@@ -81,3 +83,9 @@ case "\${1:-}" in
     ;;
 esac
 `;
+
+/**
+ * Takes another server out, which may be dead. Its arguments are that server's number and this one's address for clients.
+ * It is not part of the entrypoint, because a new entrypoint would replace the running servers.
+ */
+export const removalScript = `${functions}change gone "$1" "-remove $1" "$2"`;

@@ -129,6 +129,15 @@ export function addClusterCommands(root: Command, act: Act): void {
       act(async (i) => (await import("./upgrade.js")).upgradeCommand(checkedName(name), options, i)),
     );
   root
+    .command("forget-host")
+    .description("drop a dead host from a cluster's stack, or clean it if it has come back")
+    .argument("<name>", "name of the cluster")
+    .argument("<host>", "the host's name or address")
+    .addOption(json)
+    .action((name: string, host: string, options: { json?: boolean }) =>
+      act(async () => (await import("./forget-host.js")).forgetHostCommand(checkedName(name), host, options)),
+    );
+  root
     .command("down")
     .description("remove a cluster and everything that belongs to it")
     .argument("[name]", "name of the cluster")

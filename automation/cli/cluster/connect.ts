@@ -17,7 +17,8 @@ import { print, say, warn } from "../messages";
 import { rowFormat } from "./ready-text";
 import { startPage } from "./start-page";
 import { manualTest } from "../../operations/manual-test";
-import { visiblePlan } from "../../clusters/inventory/deployed";
+import { deadHostLines } from "../../clusters/access/stopped-nodes";
+import { reachablePart, visibleDeployment } from "../../clusters/inventory/deployed";
 
 /**
  * `mesos-matrix connect NAME [--open | -- CMD...]`: opens tunnels to every node of a cluster and a SOCKS proxy into
@@ -29,7 +30,9 @@ export async function connectCommand(
   interruption: Interruption,
 ): Promise<number> {
   const browser = open ? findBrowser(name, process.env) : undefined;
-  const plan = await visiblePlan(name);
+  const whole = await visibleDeployment(name);
+  const plan = reachablePart(whole);
+  if (plan !== whole.plan) warn(deadHostLines(whole).join("\n"));
   const lost = new AbortController();
   const signal = AbortSignal.any([interruption.signal, lost.signal]);
   const onLost = (text: string): void =>

@@ -10,14 +10,15 @@ import { lastExit } from "../../../readiness/last-exit";
 import { observe } from "../../../readiness/observe";
 import { proveReady } from "../../../readiness/prove";
 import { failureLines, proveByTasks } from "../../../readiness/ready-task/prove";
-import { findDownNodes, downLines, downLinesNow } from "../../clusters/access/stopped-nodes";
+import { deadHostLines, findDownNodes, downLines, downLinesNow } from "../../clusters/access/stopped-nodes";
 import { containerEndpoints } from "../../clusters/access/container-endpoints";
 import { findEndpoints } from "../../clusters/access/endpoints";
 import { appStatuses, awaitApps } from "../../clusters/change/app-readiness";
 import { findOpenPorts } from "../../clusters/hosts/open-ports";
-import { visibleDeployment } from "../../clusters/inventory/deployed";
+import { reachablePart, visibleDeployment } from "../../clusters/inventory/deployed";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
+import { hostStatus } from "./host-status";
 import { readyText } from "./ready-text";
 import { exitLines, versionsText } from "./status-text";
 import { localHost } from "../../../plan/host-choice";
@@ -37,10 +38,11 @@ export async function statusCommand(
   options: StatusCommandOptions,
   { signal }: Interruption,
 ): Promise<number> {
-  const deployment = await visibleDeployment(name);
-  const { readiness, containers, network } = deployment.plan;
-  for (const note of taskNetworkNotes(deployment.plan)) say(note);
-  const mesos = mesosKind(containers);
+  const whole = await visibleDeployment(name);
+  const deployment = { ...whole, plan: reachablePart(whole) };
+  const { readiness, network } = deployment.plan;
+  for (const note of taskNetworkNotes(whole.plan)) say(note);
+  const mesos = mesosKind(whole.plan.containers);
   const { seen, exits, failures, ofApps } = await withHosts(readiness.hosts, async (links) => {
     const now = await observe(readiness, links);
     const ends = await Promise.all(
@@ -70,7 +72,9 @@ export async function statusCommand(
   }));
   const { apps, explanations } = ofApps;
   const unhealthy = apps.filter(({ ready }) => !ready).map(({ id }) => `the app ${id} is healthy`);
+  const ofHosts = await hostStatus(whole, deployment.plan);
   const conditions = [
+    ...ofHosts.conditions,
     ...[...ofMesos, ...ofUser, ...failures].map(({ condition }) => condition),
     ...unhealthy,
   ];
@@ -103,12 +107,14 @@ export async function statusCommand(
       ? [`${name} is ready${options.task === true ? " for tasks" : ""}: ${mesos} Mesos ${versionsText(seen)}`]
       : [
           ...(conditions.length > ofUser.length ? ["missing:"] : []),
+          ...ofHosts.conditions.map((condition) => `  - ${condition}`),
           ...ofMesos.map(({ condition }) => `  - ${condition}`),
           ...unhealthy.map((condition) => `  - ${condition}`),
           ...failureLines(failures),
           ...explanations,
           ...ofUser.map(({ condition, problem }) => problem ?? condition),
           ...downLines(name, findDownNodes(seen)),
+          ...deadHostLines(whole),
         ];
   const tasks = options.task === true ? { failedTasks: failures } : {};
   answer(
@@ -116,13 +122,14 @@ export async function statusCommand(
     {
       cluster: name,
       mesos,
-      nodes,
+      nodes: [...nodes, ...ofHosts.nodes],
+      ...ofHosts.json,
       ...(apps.length === 0 ? {} : { apps }),
       ...(open.ports.length === 0 ? {} : { openPorts: open.ports }),
       missing: conditions,
       ...tasks,
     },
-    `${[...explained, ...apps.map(({ text }) => `app ${text}`), ...open.lines, ...wayIn, ...end].join("\n")}\n`,
+    `${[...explained, ...apps.map(({ text }) => `app ${text}`), ...ofHosts.lines, ...open.lines, ...wayIn, ...end].join("\n")}\n`,
   );
   return conditions.length === 0 ? 0 : 4;
 }

@@ -1,10 +1,13 @@
 import { type HostLinks, withHosts } from "../../../engine/hosts";
 import { PreconditionError } from "../../../engine/precondition";
-import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../../../plan/types";
+import { addressOf, hostName } from "../../../plan/hosts/moves";
+import { shellWord } from "../../../plan/hosts/shell";
+import type { ClusterPlan, ReadinessNode, ReadinessPlan, SshHostPlan } from "../../../plan/types";
 import type { NodeObservation } from "../../../readiness/observation";
 import { observeContainers } from "../../../readiness/observe";
 import { hasFinished } from "../../../readiness/judge-user";
 import { readRecord } from "../inventory/cluster-record";
+import type { VisibleDeployment } from "../inventory/deployed";
 import { programPlace } from "../inventory/program-record";
 
 /** A node that is down and will not restart automatically. */
@@ -68,4 +71,22 @@ export async function withoutLeader({ cluster, readiness }: ClusterPlan): Promis
   return new PreconditionError(
     down.length === 0 ? `${first}\nsee mesos-matrix logs ${cluster}` : [first, ...down].join("\n"),
   );
+}
+
+export function forgetHostAdvice(cluster: string, host: SshHostPlan): string {
+  return `if that machine is gone for good: mesos-matrix forget-host ${cluster} ${shellWord(hostName(host))}`;
+}
+
+/** Names the hosts that do not answer, and the nodes on them. */
+export function deadHostLines({ plan, unreachable = [] }: VisibleDeployment): string[] {
+  return unreachable.flatMap(({ host, why }) => {
+    const keys = plan.readiness.nodes
+      .filter((node) => addressOf(plan, node) === host.ip)
+      .map(({ key }) => key);
+    return [
+      why,
+      ...(keys.length === 0 ? [] : [`  it has ${keys.join(", ")}`]),
+      `  ${forgetHostAdvice(plan.cluster, host)}`,
+    ];
+  });
 }

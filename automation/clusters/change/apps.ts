@@ -16,6 +16,7 @@ import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { AppPlan } from "../../../plan/types";
 import { withHosts } from "../../../engine/hosts";
 import { PreconditionError } from "../../../engine/precondition";
+import { livingPlan } from "../inventory/deployed";
 import { located } from "../inventory/host-addresses";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "../security/passwords";
 import { readContents } from "../../system/secrets";
@@ -86,8 +87,9 @@ export async function removeAbandonedApps({ before, after }: ClusterChange, say:
   const abandoned = (before?.untrackedApps ?? []).filter(
     ({ id, kind }) => !(kind === "app" ? apps : groups).includes(id),
   );
-  if (before?.plan === undefined || abandoned.length === 0) return;
-  const { hosts, nodes } = located(before.plan).readiness;
+  const running = before && livingPlan(before);
+  if (running === undefined || abandoned.length === 0) return;
+  const { hosts, nodes } = running.readiness;
   await withHosts(hosts, async (links) => {
     const client = marathonOf({ nodes }, links);
     const answer = await tryRequest(client, "GET", "/v2/leader");

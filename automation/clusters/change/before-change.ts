@@ -1,33 +1,40 @@
 import { PreconditionError } from "../../../engine/precondition";
 import { withHosts } from "../../../engine/hosts";
 import { majorityOf } from "../../../mesos/majority";
-import { same } from "../../../plan/changes/same";
 import type { ClusterChange } from "../../../plan/cluster-change";
+import { sshHostsOf } from "../../../plan/hosts/moves";
 import { changingPrograms } from "../../../plan/living-containers";
 import type { ClusterPlan, ReadinessPlan } from "../../../plan/types";
 import { handOver } from "../../../readiness/hand-over";
 import { observe } from "../../../readiness/observe";
-import { located } from "../inventory/host-addresses";
+import { livingPlan } from "../inventory/deployed";
+import { keepHosts } from "../inventory/host-record";
+import { vacateHosts } from "./vacate";
 import { removeAbandonedApps } from "./apps";
 import { killForgottenProcesses } from "../removal/forgotten-processes";
 
 /**
  * Prepares a running cluster for a change. Kills processes that the engine has lost, checks that all ZooKeeper servers
- * are up, removes apps that Pulumi cannot delete, and moves leadership to a master that will remain.
+ * are up, removes apps that Pulumi cannot delete, moves leadership to a master that will remain, and takes out the nodes
+ * that change hosts.
  * @throws PreconditionError if the change cannot begin
  */
 export async function readyToChange(
   change: ClusterChange,
   options: { readonly signal?: AbortSignal; readonly onProgress: (line: string) => void },
 ): Promise<void> {
-  const [before, after] = [change.before?.plan, change.after.plan];
-  if (change.before !== undefined) await killForgottenProcesses(after.cluster);
+  const [deployed, after] = [change.before, change.after.plan];
+  if (deployed === undefined) return;
+  if (deployed.hosts !== undefined)
+    keepHosts(after.cluster, [...deployed.hosts, ...sshHostsOf(after).map(({ ip }) => ip)]);
+  await killForgottenProcesses(after.cluster);
+  const before = livingPlan(deployed);
   // Nothing of a local cluster runs any more if its network has to be created in another subnet.
   if (before === undefined || before.network?.subnet !== after.network?.subnet) return;
-  const { readiness } = located(before);
+  const { readiness } = before;
   const members = ({ nodes }: ReadinessPlan): string[] => nodes.flatMap(({ member }) => member ?? []);
-  const [old, now] = [members(readiness), members(after.readiness)];
-  if (old.length > 0 && now.length > 0 && !same(old, now))
+  const [old, now] = [members(deployed.plan?.readiness ?? readiness), members(after.readiness)];
+  if (old.length > 0 && now.length > 0 && old.length !== now.length)
     await requireZookeeperServers(after.cluster, readiness);
   await removeAbandonedApps(change, options.onProgress);
   const going = leavingMasters(before, after);
@@ -35,6 +42,7 @@ export async function readyToChange(
     throw new PreconditionError(
       `nothing changed: none of the remaining masters became leader, and only the leader is sure to have the whole registry\ncheck mesos-matrix status ${after.cluster}, then try again`,
     );
+  await vacateHosts(deployed, after, options);
 }
 
 /**

@@ -25,6 +25,7 @@ import { restoreFirewalls } from "../hosts/restore-firewalls";
 import { newIdentity } from "../inventory/ownership";
 import { openPortsOf } from "../hosts/open-ports";
 import { pullOnHosts, restartOutdatedApps } from "./app-images";
+import { restoreImages } from "./restore-images";
 import { driftWarning } from "./drift";
 
 /**
@@ -98,6 +99,7 @@ export async function changeInProgram(
       backend: url === "" ? undefined : pointerTo(url),
     });
     await restoreFirewalls(change.after.plan, change.before?.applied, say);
+    await restoreImages(change, say);
     if (options.refresh) await refreshApps(change, say);
     // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
     if (change.before !== undefined && update.begin === undefined) await killForgottenProcesses(spec.name);

@@ -16,6 +16,7 @@ import { withLeaderDecided } from "../../../plan/containers/leader-proxy";
 import { keepingWithoutNames } from "../../../plan/containers/node-names";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
+import { withDeployedHosts } from "../../../plan/hosts/placement";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { ClusterPlan } from "../../../plan/types";
@@ -27,6 +28,7 @@ import { requireOpenssl } from "../security/authority";
 import { throwIfRefused, reviewForLocalEngine } from "../checks/engine-review";
 import { requireWrittenRoles } from "../checks/written-roles";
 import { withClusterPasswords } from "../security/passwords";
+import { reachLeavingHosts, withWayPastDeadHosts } from "./leaving-hosts";
 import { findImages, prepareCluster } from "./prepare";
 import { tasksAtRisk } from "../checks/tasks-at-risk";
 import { localHost } from "../../../plan/host-choice";
@@ -70,7 +72,10 @@ export interface ChangeOptions extends WorkOptions {
  * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or another stack has its name
  */
 export function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
-  return withSharedLogins(() => changeTo(wanted, options));
+  const spec = withDeployedHosts(wanted, options.deployed?.plan);
+  return withSharedLogins(() => changeTo(spec, options)).catch(async (error: unknown) => {
+    throw await withWayPastDeadHosts(error, options.deployed);
+  });
 }
 
 async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
@@ -106,10 +111,12 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
     refresh,
     fixedPorts,
     before: before?.plan,
+    running,
     keyLogs: options.keyLogs,
   });
   if (spec.target.kind === "ssh" && !hasUniqueName(prepared))
     await requireFreeName(spec.name, proof, prepared.plan.hosts);
+  if (running !== undefined) await reachLeavingHosts(running, prepared.plan);
   const plan = options.heldBack === undefined ? prepared.plan : holdingBack(prepared.plan, options.heldBack);
   const after = await withClusterPasswords({ ...prepared, plan }, running !== undefined);
 

@@ -1,6 +1,7 @@
 import { expectedFailure } from "../../../engine/failure";
 import { withHosts } from "../../../engine/hosts";
 import type { ClusterChange } from "../../../plan/cluster-change";
+import { logicalName } from "../../../plan/logical-names";
 import { observeContainers } from "../../../readiness/observe";
 import { findDownNodes } from "../access/stopped-nodes";
 import { readPublishedPorts } from "../inventory/deployed";
@@ -13,8 +14,9 @@ import { located } from "../inventory/host-addresses";
 export async function driftWarning({ before, after }: ClusterChange): Promise<string | undefined> {
   if (before?.applied === undefined) return undefined;
   const { cluster, readiness } = located(after.plan);
-  const existing = new Set(before.applied.containers.map(({ key, host }) => `${key} ${host}`));
-  const nodes = readiness.nodes.filter(({ key, host }) => existing.has(`${key} ${host}`));
+  const { applied } = before;
+  const existing = new Set(applied.containers.map((container) => logicalName(applied, container)));
+  const nodes = readiness.nodes.filter((node) => existing.has(logicalName(after.plan, node)));
   const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
   const seen = await withHosts(hosts, (links) =>
     observeContainers({ ...readiness, nodes, hosts }, links),

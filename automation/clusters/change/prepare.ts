@@ -7,6 +7,8 @@ import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cl
 import { earlierAgentNotes } from "../../../plan/earlier-agents";
 import { taskNetworkNotes, unwrappedAgentNotes } from "../../../plan/earlier-settings";
 import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
+import type { Deployed } from "../../../plan/cluster-change";
+import { successionOf } from "../../../plan/hosts/moves";
 import { localHost } from "../../../plan/host-choice";
 import { changingPrograms, withLivingContainers } from "../../../plan/living-containers";
 import type { ClusterPlan } from "../../../plan/types";
@@ -22,10 +24,13 @@ import { chooseSubnet } from "../checks/subnet";
 import { dockerInputs, keepsEngineSocket } from "../checks/docker-client";
 import { resolveImages, type ResolveOptions } from "../images/resolve";
 import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
+import { requireSafeMoves } from "./leaving-hosts";
 
 interface PrepareOptions extends WorkOptions {
   /** The most recent plan of the existing cluster, or undefined if the cluster is new. */
   readonly before: ClusterPlan | undefined;
+  /** The existing cluster, if it was ever ready. */
+  readonly running?: Deployed | undefined;
   /** Whether to publish the default ports. If undefined, the cluster keeps the setting that it was created with. */
   readonly fixedPorts: boolean | undefined;
   /** Whether to recreate containers that would otherwise be kept. */
@@ -83,8 +88,19 @@ export async function prepareCluster(
   const hostEngines = Object.fromEntries(
     (place.remote?.hosts ?? []).map(({ ip, logDriver }) => [ip, { logDriver }]),
   );
-  if (before === undefined || work.refresh) return { ...prepared, localEngine, hostEngines, plan };
-  const reusing = await reuseResponsiveContainers(plan, before);
+  const lost = work.running === undefined ? [] : requireSafeMoves(work.running, plan, place.remote);
+  if (before === undefined) return { ...prepared, localEngine, hostEngines, plan };
+  // Servers that stay must not start over because others move.
+  const servers = { ...before, containers: before.containers.filter(({ role }) => role === "zookeeper") };
+  const changesServers = successionOf("zookeeper", before, plan, lost).kind === "rolling";
+  if (work.refresh)
+    return {
+      ...prepared,
+      localEngine,
+      hostEngines,
+      plan: changesServers ? withLivingContainers(plan, servers, lost) : plan,
+    };
+  const reusing = await reuseResponsiveContainers(plan, before, lost);
   return { ...prepared, localEngine, hostEngines, plan: keepingLibmesos(spec, reusing, before, work) };
 }
 
@@ -92,13 +108,17 @@ export async function prepareCluster(
  * Adjusts the plan so that existing containers are reused, except containers whose Mesos process does not
  * respond.
  */
-async function reuseResponsiveContainers(plan: ClusterPlan, before: ClusterPlan): Promise<ClusterPlan> {
-  const reusing = withLivingContainers(plan, before);
+async function reuseResponsiveContainers(
+  plan: ClusterPlan,
+  before: ClusterPlan,
+  lost: readonly string[],
+): Promise<ClusterPlan> {
+  const reusing = withLivingContainers(plan, before, lost);
   const changing = changingPrograms(before, reusing);
   const failing = changing.size === 0 ? changing : await failingNodes(before, changing);
   if (failing.size === 0) return reusing;
   const containers = before.containers.filter(({ key }) => !failing.has(key));
-  return withLivingContainers(plan, { ...before, containers });
+  return withLivingContainers(plan, { ...before, containers }, lost);
 }
 
 async function hostsWithCgroupV2({ remote }: Pick<PlanInputs, "remote">): Promise<string[]> {
@@ -108,17 +128,23 @@ async function hostsWithCgroupV2({ remote }: Pick<PlanInputs, "remote">): Promis
 }
 
 /** Allocates addresses for a cluster: a subnet on the local engine, or free ports on the target's hosts. */
-async function placeOf(spec: ClusterSpec, work: WorkOptions): Promise<Pick<PlanInputs, "subnet" | "remote">> {
+async function placeOf(
+  spec: ClusterSpec,
+  work: PrepareOptions,
+): Promise<Pick<PlanInputs, "subnet" | "remote">> {
   switch (spec.target.kind) {
     case "local":
       await prepareAccess(spec, work);
       return { subnet: await chooseSubnet(spec), remote: undefined };
     case "gcp":
-      return { subnet: undefined, remote: (await import("../hosts/gcp/ports.js")).gcpPorts(spec) };
+      return {
+        subnet: undefined,
+        remote: (await import("../hosts/gcp/ports.js")).gcpPorts(spec, work.before),
+      };
     case "ssh":
       return {
         subnet: undefined,
-        remote: await (await import("../hosts/prepare.js")).prepareRemote(spec, work),
+        remote: await (await import("../hosts/prepare.js")).prepareRemote(spec, work, work.before),
       };
   }
 }

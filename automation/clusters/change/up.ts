@@ -20,6 +20,7 @@ import { concurrentChangeText, type UpOutcome } from "../pulumi/up-outcome";
 import { removeAbandonedApps } from "./apps";
 import { readyToChange } from "./before-change";
 import { notReady, proveAgain, readyWithApps, type Progress } from "./prove-again";
+import { restoreImages } from "./restore-images";
 import { inOtherSubnet, lostSubnet } from "./subnet-race";
 import { failure, unreachableHostsOutcome } from "./up-failure";
 import type { HostPlan } from "../../../plan/types";
@@ -112,6 +113,7 @@ async function applyChange(
     const begin = async (): Promise<void> => {
       hasBegun = true;
       await restoreFirewalls(plan, before?.applied, onProgress);
+      await restoreImages(change, onProgress);
       await readyToChange(change, { signal, onProgress });
       recordCluster(after, engine, planDigest(state));
     };

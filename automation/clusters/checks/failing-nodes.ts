@@ -23,8 +23,9 @@ export async function failingNodes(
   const { readiness } = located(plan);
   // Include the Docker proxies, because an agent that has a proxy is reached through the proxy's ports.
   const nodes = readiness.nodes.filter(({ key, role }) => keys.has(key) || role === "docker-proxy");
+  const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
   try {
-    const { value } = await withHosts(readiness.hosts, (links) =>
+    const { value } = await withHosts(hosts, (links) =>
       waitFor(
         async () => {
           const failing = (await observe({ ...readiness, nodes }, links)).filter(({ healthy }) => !healthy);

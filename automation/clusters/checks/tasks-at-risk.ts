@@ -5,7 +5,7 @@ import { onDefaultCgroupRoot } from "../../../plan/earlier-agents";
 import { changingPrograms } from "../../../plan/living-containers";
 import type { ClusterPlan } from "../../../plan/types";
 import { queryLeader } from "../../../readiness/ask";
-import { located } from "../inventory/host-addresses";
+import { livingPlan } from "../inventory/deployed";
 
 interface Frameworks {
   readonly frameworks?: readonly {
@@ -20,12 +20,13 @@ interface Frameworks {
  * container is kept, the agent recovers only the tasks of frameworks that use checkpointing (apache/mesos
  * docs/agent-recovery.md).
  */
-export async function tasksAtRisk({ plan, applied }: Deployed, after: ClusterPlan): Promise<string[]> {
+export async function tasksAtRisk(deployed: Deployed, after: ClusterPlan): Promise<string[]> {
+  const [plan, { applied }] = [livingPlan(deployed), deployed];
   // After an unfinished update, an agent may be running either the old plan or the new one.
   if (plan === undefined || ![plan, applied ?? plan].some((one) => restartsAgents(one, after))) return [];
   let answer: Frameworks | undefined;
   try {
-    answer = (await queryLeader(located(plan).readiness, "/frameworks")) as Frameworks | undefined;
+    answer = (await queryLeader(plan.readiness, "/frameworks")) as Frameworks | undefined;
   } catch (error) {
     // Ignore an unreachable host here, because the update reports it later and suggests a fix.
     if (error instanceof HostError) return [];

@@ -2,7 +2,6 @@ import { containerMountFinding, mountFinding, type MountedPath } from "../../../
 import type { ClusterSpec, SshHostSpec } from "../../../config/spec";
 import { HostError, type SshLink } from "../../../engine/ssh/link";
 import { where } from "../../../engine/ssh/login";
-import { hostsOf } from "../../../plan/host-choice";
 
 /**
  * A shell script that prints the file type and resolved path of each argument. The path is empty if the
@@ -18,11 +17,10 @@ done`;
 /** Checks that a host has the paths that its masters, its agents and the user's containers mount. */
 export async function mountProblems(
   link: SshLink,
-  { masters, agents, containers = [], target }: ClusterSpec,
-  { name, roles }: Pick<SshHostSpec, "name" | "roles">,
+  { masters, agents, containers = [] }: ClusterSpec,
+  { roles, runsContainers }: Pick<SshHostSpec, "roles"> & { readonly runsContainers: boolean },
 ): Promise<HostError[]> {
   const nodes = [...(roles.includes("master") ? [masters] : []), ...(roles.includes("agent") ? agents : [])];
-  const runsContainers = hostsOf(target).find((host) => host.roles.includes("agent"))?.name === name;
   const ofNodes = sourcesOf(nodes);
   const sources = [...new Set([...ofNodes, ...sourcesOf(runsContainers ? containers : [])])];
   if (sources.length === 0) return [];

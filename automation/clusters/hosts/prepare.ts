@@ -3,9 +3,19 @@ import type { ClusterSpec, SshHostSpec } from "../../../config/spec";
 import { wantedPorts } from "../../../plan/addresses-and-ports";
 import type { PortsOf, RemoteHost, RemoteInputs } from "../../../plan/inputs";
 import { hostNeeds } from "../../../plan/hosts/needs";
+import { sshHostsOf } from "../../../plan/hosts/moves";
+import { asDeployed, placeNodes } from "../../../plan/hosts/placement";
+import type { ClusterPlan } from "../../../plan/types";
 import { trafficOf } from "../../../plan/hosts/traffic";
-import { choosePorts, covers, portsFrom, type PortTaken, type TakenPorts } from "../../../plan/ports";
-import { defaultLogDriver, listContainers } from "../../../engine/docker-queries";
+import {
+  choosePorts,
+  covers,
+  deployedPorts,
+  portsFrom,
+  type PortTaken,
+  type TakenPorts,
+} from "../../../plan/ports";
+import { defaultLogDriver, listContainers, listVolumes } from "../../../engine/docker-queries";
 import { throwCombined, withOpenedLinks } from "../../../engine/hosts";
 import { engineProblem, forwardingProblem } from "../../../engine/ssh/forwarding";
 import { HostError, type SshLink } from "../../../engine/ssh/link";
@@ -42,23 +52,43 @@ interface Existing {
 
 /**
  * Inspects each host in the cluster's target, and chooses the ports to use on that host.
+ * @param deployed the cluster's newest plan, whose nodes keep their hosts
  * @throws HostError listing the problems of all hosts
  */
-export async function prepareRemote(spec: ClusterSpec, work: WorkOptions): Promise<RemoteInputs> {
+export async function prepareRemote(
+  spec: ClusterSpec,
+  work: WorkOptions,
+  deployed?: ClusterPlan,
+): Promise<RemoteInputs> {
   const { say } = work;
   const { target } = spec;
   if (target.kind !== "ssh") throw new Error("a target on this machine has no hosts");
-  const hosts = target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom);
+  const hosts = asDeployed(
+    target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom),
+    deployed,
+  );
+  const listed = {
+    hosts: hosts.map((host) => ({ ...host, ip: knownAddress(host.name, deployed) })),
+    callerIp: "",
+  };
+  const ofContainers = wantedPorts(spec, placeNodes(spec, listed, deployed)).find(
+    ({ role }) => role === "user",
+  )?.host;
   return withOpenedLinks(
     hosts.map((host) => logIn(host, spec, work)),
     async (links) => {
       const tries = await Promise.allSettled(
         hosts.flatMap((host, i) => {
           const link = links[i];
-          return link === undefined ? [] : [inspectHost(link, spec, host)];
+          return link === undefined ? [] : [inspectHost(link, spec, host, host.name === ofContainers)];
         }),
       );
-      const seen = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+      const inspected = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+      // Only now is it known whether another name in the file leads to a host that the cluster has.
+      const seen = asDeployed(
+        inspected.map((one) => ({ ...one.host, one })),
+        deployed,
+      ).map(({ one, ...host }): InspectedHost => ({ ...one, host }));
       throwCombined([
         ...tries.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : [])),
         ...seen.flatMap(({ link, host, survey: found, check }) => [
@@ -69,21 +99,23 @@ export async function prepareRemote(spec: ClusterSpec, work: WorkOptions): Promi
       ]);
       for (const { check } of seen) for (const plan of check.plans) say(plan);
       const caller = await ownAddress(
-        links,
+        seen.map(({ link }) => link),
         seen.map(({ host }) => host.ip),
       );
       if (!caller.reached) {
         const value = caller.address === "" ? "is empty" : `(${caller.address}) may not work`;
         say(`the hosts cannot connect to this machine, so MESOS_MATRIX_HOST_IP ${value}`);
       }
-      const inputs = reservePorts(spec, seen, caller.address);
+      const inputs = reservePorts(spec, seen, caller.address, deployed);
       // Do not test connections to hosts that are already part of the cluster, because their firewalls do not yet
       // accept traffic from newly added hosts.
-      const alreadyRunning = seen.filter(({ containers }) =>
-        containers.some(({ cluster }) => cluster === spec.name),
+      const alreadyRunning = seen.filter(
+        ({ host, containers }) =>
+          containers.some(({ cluster }) => cluster === spec.name) ||
+          sshHostsOf(deployed).some(({ ip }) => ip === host.ip),
       );
       const traffic = trafficOf(wantedPorts(spec, inputs), inputs.ports).filter(({ to }) =>
-        alreadyRunning.every(({ link }) => link.host.key !== to),
+        alreadyRunning.every(({ host }) => host.name !== to),
       );
       throwCombined(
         await checkPortsBetweenHosts(
@@ -96,10 +128,17 @@ export async function prepareRemote(spec: ClusterSpec, work: WorkOptions): Promi
   );
 }
 
+function knownAddress(name: string, deployed: ClusterPlan | undefined): string {
+  return sshHostsOf(deployed).find(({ key }) => key === name)?.ip ?? "";
+}
+
 /** Finds hosts that are one machine under two names, or that have the same address in different networks. */
 function duplicates(seen: readonly InspectedHost[]): HostError[] {
-  return seen.flatMap(({ link, host }) => {
-    const first = seen.find((other) => other.host.ip === host.ip)?.link ?? link;
+  return seen.flatMap(({ link, host, survey: { addresses } }) => {
+    const isSame = (other: InspectedHost): boolean =>
+      other.host.ip === host.ip ||
+      (addresses.includes(other.host.ip) && other.survey.addresses.includes(host.ip));
+    const first = seen.find(isSame)?.link ?? link;
     if (first === link) return [];
     return new HostError(
       `${where(link.host)}: its address ${host.ip} is also that of ${where(first.host)}\n  list each machine once, or set privateAddress: to an address of its own`,
@@ -108,11 +147,16 @@ function duplicates(seen: readonly InspectedHost[]): HostError[] {
 }
 
 /** Chooses ports and reserves them, so that clusters created at the same time do not pick the same ports. */
-function reservePorts(spec: ClusterSpec, seen: readonly InspectedHost[], callerIp: string): RemoteInputs {
-  const machines = { hosts: seen.map(({ host }) => host), callerIp };
+function reservePorts(
+  spec: ClusterSpec,
+  seen: readonly InspectedHost[],
+  callerIp: string,
+  deployed: ClusterPlan | undefined,
+): RemoteInputs {
+  const machines = placeNodes(spec, { hosts: seen.map(({ host }) => host), callerIp }, deployed);
   const containers = wantedPorts(spec, machines);
   const of = (key: string): InspectedHost => {
-    const found = seen.find(({ link }) => link.host.key === key);
+    const found = seen.find(({ host }) => host.name === key);
     if (found === undefined) throw new Error(`nothing is known of host ${key}`);
     return found;
   };
@@ -120,7 +164,9 @@ function reservePorts(spec: ClusterSpec, seen: readonly InspectedHost[], callerI
     const { ports, taken } = choosePorts(
       containers,
       (key) => takenPortsOn(of(key), spec.name),
-      (host, key) => of(host).containers.find((one) => one.cluster === spec.name && one.key === key)?.ports,
+      (host, key) =>
+        of(host).containers.find((one) => one.cluster === spec.name && one.key === key)?.ports ??
+        deployedPorts(deployed, key, of(host).host.ip),
     );
     throwCombined(taken.map((one) => portTaken(one, of(one.host))));
     // If another process has already reserved one of these ports, the loop runs again and picks different ports.
@@ -160,11 +206,12 @@ async function inspectHost(
   link: SshLink,
   spec: ClusterSpec,
   { name, roles, privateAddress }: SshHostSpec,
+  runsContainers: boolean,
 ): Promise<InspectedHost> {
   const [found, lacks, unmounted, logDriver] = await Promise.all([
     survey(link),
     checkHost(link, spec),
-    mountProblems(link, spec, { name, roles }),
+    mountProblems(link, spec, { roles, runsContainers }),
     // The check reports an engine that is missing or does not answer.
     defaultLogDriver({ engine: link.engine }).catch(() => undefined),
   ]);
@@ -179,15 +226,20 @@ async function inspectHost(
   };
   // Ignore a Docker error if the host failed its check or needs preparing, because Docker may be missing.
   const hostIsReady = check.problems.length + check.plans.length === 0;
-  const containers = await existing(link.engine).catch((error: unknown) => {
+  const unlessReady = (error: unknown): undefined => {
     if (hostIsReady) throw error;
-    return [];
-  });
+  };
+  const [containers = [], volumes] = await Promise.all([
+    existing(link.engine).catch(unlessReady),
+    // Docker itself recreates a missing volume without its labels.
+    listVolumes({ name: [spec.name] }, { engine: link.engine }).catch(unlessReady),
+  ]);
   // If the cluster needs cgroup v1, treat the host as a cgroup v1 host. This is safe, because a cgroup v2 host will
   // either be rebooted with cgroup v1 or be rejected.
   const cgroupV2 = found.cgroupV2 && !hostNeeds(spec).cgroupV1;
   const host = { name, roles, ip, login: link.host.login, cgroupV2, logDriver, hostsFile: found.hostsFile };
-  return { link, host, survey: found, check, containers };
+  const kept = volumes && { volumes: volumes.map(({ Name }) => Name) };
+  return { link, host: { ...host, ...kept }, survey: found, check, containers };
 }
 
 async function existing(engine: string): Promise<Existing[]> {

@@ -34,6 +34,14 @@ export async function restoreFirewalls(
   if (failures.some(Boolean)) throw new HostError(failures.filter(Boolean).join("\n"));
 }
 
+/** Lists the hosts that have lost a cluster's firewall rules. */
+export async function unguardedHosts(plan: ClusterPlan): Promise<SshHostPlan[]> {
+  const found = firewallsOf(plan).map(({ host, firewall }) =>
+    withLinks([host], async ([link]) => (link && (await hasLostRules(link, firewall)) ? [host] : [])),
+  );
+  return (await Promise.all(found)).flat();
+}
+
 /** Leaves out the machines that a stack creates, which have systemd, and a firewall in front of them. */
 function firewallsOf({ hosts, setups }: ClusterPlan): { host: SshHostPlan; firewall: FirewallPlan }[] {
   return hosts.flatMap((host) => {
@@ -50,16 +58,23 @@ async function restoreOn(
   say: (line: string) => void,
 ): Promise<string | undefined> {
   const { key } = link.host;
-  const run = (text: string, ...words: string[]): Promise<CommandResult> =>
-    link.shell(withStdin(text, asRoot(...words)), { timeout: 60 });
-  const rules = await run('PATH="/usr/sbin:/sbin:$PATH" iptables -w -t mangle -S PREROUTING');
-  if (rules.code !== 0 || rules.stdout.includes(`-j ${firewall.chain}-bar`)) return undefined;
+  if (!(await hasLostRules(link, firewall))) return undefined;
   say(`${key} has lost the cluster's firewall rules; loading them again`);
-  const { code, stderr } = await run(
+  const { code, stderr } = await runAsRoot(
+    link,
     script(["firewall"], firewallVariables(firewall, key)),
     "apply",
     sshPort,
   );
   if (code === 0) return undefined;
   return `${key}: the cluster's ports are open, because its rules cannot be loaded: ${stderr.trim()}\n  repair iptables there, or write firewall: unmanaged`;
+}
+
+async function hasLostRules(link: SshLink, { chain }: FirewallPlan): Promise<boolean> {
+  const rules = await runAsRoot(link, 'PATH="/usr/sbin:/sbin:$PATH" iptables -w -t mangle -S PREROUTING');
+  return rules.code === 0 && !rules.stdout.includes(`-j ${chain}-bar`);
+}
+
+function runAsRoot(link: SshLink, text: string, ...words: string[]): Promise<CommandResult> {
+  return link.shell(withStdin(text, asRoot(...words)), { timeout: 60 });
 }

@@ -1,10 +1,12 @@
 // Views of what is deployed: of `findCluster` for the CLI, and of the running stack for a Pulumi program.
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../../engine/precondition";
+import { HostError } from "../../../engine/ssh/host-error";
 import { withReplacements } from "../../../plan/applied-plan";
 import { same } from "../../../plan/changes/same";
 import type { Deployed } from "../../../plan/cluster-change";
 import { generatedType } from "../../../plan/generated";
+import { onlyOn, sshHostsOf } from "../../../plan/hosts/moves";
 import { ownershipIn, withIdentity } from "../../../plan/identity";
 import { logicalName, ownerOf } from "../../../plan/logical-names";
 import type { Remains } from "../../../plan/recovered-plan";
@@ -19,7 +21,7 @@ import { requireRestorable } from "./damaged-state";
 import { located } from "./host-addresses";
 import { noteStoredHosts } from "./host-record";
 import { remainsIn } from "./remains";
-import { isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
+import { hostsWithResources, isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
 import { storedIdentity, type StoredIdentity } from "./stored-identity";
 import {
   deployedApps,
@@ -212,6 +214,7 @@ export async function visibleDeployment(name: string): Promise<VisibleDeployment
   const plan = planOf(cluster);
   return {
     plan,
+    unreachable: cluster.unreachable.filter(({ host }) => sshHostsOf(plan).some(({ ip }) => ip === host.ip)),
     undeployed: cluster.state && untrackedApps(plan, cluster.state.resources ?? []).untrackedApps,
   };
 }
@@ -219,6 +222,23 @@ export async function visibleDeployment(name: string): Promise<VisibleDeployment
 export interface VisibleDeployment {
   readonly plan: ClusterPlan;
   readonly undeployed?: ClusterPlan["apps"] | undefined;
+  /** The plan's hosts that do not answer. */
+  readonly unreachable?: FoundCluster["unreachable"];
+}
+
+/**
+ * Returns the part of a cluster that can be reached.
+ * @throws HostError if there is none
+ */
+export function reachablePart({ plan, unreachable = [] }: VisibleDeployment): ClusterPlan {
+  const part = onlyOn(plan, ({ ip }) => unreachable.every(({ host }) => host.ip !== ip));
+  if (part.hosts.length === 0) throw new HostError(unreachable.map(({ why }) => why).join("\n"));
+  return part;
+}
+
+/** Returns the newest plan, without the hosts that the user has declared gone, or that an update has not got to. */
+export function livingPlan({ plan, hosts }: Deployed): ClusterPlan | undefined {
+  return plan && onlyOn(located(plan), ({ ip }) => hosts?.includes(ip) !== false);
 }
 
 export function locatedPlan({ stored: { plan } }: FoundCluster): ClusterPlan | undefined {
@@ -249,6 +269,7 @@ async function inProgram(name: string): Promise<Stored> {
   const containers = plan?.containers.filter((one) => remains?.containers.has(logicalName(plan, one))) ?? [];
   return {
     ...untrackedApps(plan, resources),
+    ...hostsWithResources(name, resources),
     plan,
     applied: plan && { ...plan, containers, apps: deployedApps(resources, name) },
     attempted: undefined,

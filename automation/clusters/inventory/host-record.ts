@@ -40,8 +40,8 @@ export function noteStoredHosts(cluster: string, resources: Parameters<typeof ho
 }
 
 /**
- * Records a cluster's hosts. Hosts that the cluster no longer uses stay in the record until the cluster is
- * removed, because Docker objects may have been left on them.
+ * Records a cluster's hosts. Hosts that the cluster no longer uses stay in the record until `keepHosts` drops them,
+ * because Docker objects may have been left on them.
  */
 export function recordHosts({ cluster, hosts }: Pick<ClusterPlan, "cluster" | "hosts">): void {
   keep(
@@ -90,6 +90,15 @@ function readHosts(cluster: string): RecordedHost[] {
 /** Removes the given hosts from a cluster's record, or all hosts if none are given. */
 export function forgetHosts(cluster: string, keys?: readonly string[]): void {
   const left = keys === undefined ? [] : recordedHosts(cluster).filter((host) => !keys.includes(host.key));
+  unrecorded.delete(cluster);
+  write(cluster, left);
+}
+
+/** Removes the hosts from a cluster's record that have none of these addresses. */
+export function keepHosts(cluster: string, addresses: readonly string[]): void {
+  const all = recordedHosts(cluster);
+  const left = all.filter(({ ip }) => addresses.includes(ip));
+  if (left.length === all.length) return;
   unrecorded.delete(cluster);
   write(cluster, left);
 }

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { same } from "../../../plan/changes/same";
 import type { Deployed } from "../../../plan/cluster-change";
-import { COMMAND, ownerOf, typeAndName } from "../../../plan/logical-names";
+import { COMMAND, hostOfResource, ownerOf, typeAndName } from "../../../plan/logical-names";
 import type { ClusterPlan } from "../../../plan/types";
 import type { StackState, StateResource } from "../pulumi/state";
 import type { RecordedPlan } from "./cluster-record";
@@ -38,6 +38,7 @@ export function reconcile(state: StackState | undefined, record: RecordedPlan | 
   return {
     ...checked,
     ...untrackedApps(plan, state?.resources ?? []),
+    ...hostsWithResources(plan?.cluster, state?.resources),
     plan,
     attempted,
     doubts: isAhead
@@ -70,4 +71,13 @@ export function untrackedApps(
   const names = new Set(own.map(({ urn }) => typeAndName(urn)[1]));
   const apps = (plan?.apps ?? []).filter(({ key }) => !names.has(COMMAND.app(key)));
   return apps.length === 0 ? {} : { untrackedApps: apps };
+}
+
+export function hostsWithResources(
+  cluster: string | undefined,
+  resources: readonly Pick<StateResource, "urn">[] = [],
+): Pick<Deployed, "hosts"> {
+  const own = resources.filter(({ urn }) => (ownerOf(urn) ?? cluster) === cluster);
+  const hosts = [...new Set(own.flatMap(({ urn }) => hostOfResource(urn) ?? []))];
+  return hosts.length === 0 ? {} : { hosts };
 }

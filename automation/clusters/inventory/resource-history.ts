@@ -3,7 +3,8 @@ import { protectedError } from "../../../engine/retire";
 import { hostsInState, knownFiles, type LoginFiles } from "../../../engine/ssh/stored-login";
 import { same } from "../../../plan/changes/same";
 import { LABEL } from "../../../plan/labels";
-import { kindOf, ownerOf, scopedName, typeAndName } from "../../../plan/logical-names";
+import { addressOf } from "../../../plan/hosts/moves";
+import { hostOfResource, kindOf, ownerOf, scopedName, typeAndName } from "../../../plan/logical-names";
 import type { ClusterPlan, HostLogin, ReadinessPlan, RetirementPlan } from "../../../plan/types";
 import { ownState, type OwnResource } from "../pulumi/program-state";
 
@@ -82,10 +83,8 @@ export async function refuseProtectedRemoval(plan: ClusterPlan): Promise<void> {
   if (leaving.length > 0) throw protectedError(plan.cluster, leaving);
 }
 
-export function protectedRemovals(
-  state: readonly OwnResource[],
-  { cluster, containers }: ClusterPlan,
-): string[] {
+export function protectedRemovals(state: readonly OwnResource[], plan: ClusterPlan): string[] {
+  const { cluster, containers } = plan;
   return state
     .filter(
       ({ urn, outputs }) =>
@@ -93,8 +92,11 @@ export function protectedRemovals(
         kindOf(...typeAndName(urn)) === "retirement" &&
         outputs?.create === "refuse",
     )
-    .flatMap(({ outputs }) => (JSON.parse(String(outputs?.stdin)) as RetirementPlan).containers)
-    .filter((stored) => containers.every(({ name }) => name !== stored));
+    .flatMap(({ urn, outputs }) =>
+      (JSON.parse(String(outputs?.stdin)) as RetirementPlan).containers.filter((stored) =>
+        containers.every((one) => one.name !== stored || addressOf(plan, one) !== hostOfResource(urn)),
+      ),
+    );
 }
 
 /** Returns the key and known hosts that an earlier update stored for a login, if any. */

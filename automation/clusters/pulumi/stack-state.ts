@@ -12,7 +12,7 @@ import { runPulumi } from "./cli";
 import { prepareState } from "./environment";
 import { reasonOf } from "./failure";
 import { withoutDeadAgent } from "./ssh-agent";
-import { prepareStackFolder, projectFolder } from "./stack-folder";
+import { prepareStackFolder, type ProgramStack, projectFolder } from "./stack-folder";
 import { withStackLock } from "./stack-lock";
 import type { StackState } from "./state";
 import { privateStacks, StateFiles } from "./state-files";
@@ -37,6 +37,8 @@ export type StackRead =
 export interface KnownStack {
   readonly name: string;
   readonly state: StackState;
+  /** Set if it is the stack of a user's program instead, which only `editState` accepts. */
+  readonly program?: ProgramStack | undefined;
 }
 
 interface ReadOptions {
@@ -116,8 +118,12 @@ export async function refreshStack(
 }
 
 /** Reads the state as it is now, also in our private backend. */
-export async function exportState(name: string): Promise<{ readonly deployment: StackState }> {
-  const exported = await ask(["stack", "export", "--stack", name], backendOf(name), projectFolder(name));
+export async function exportState(
+  name: string,
+  program?: ProgramStack,
+): Promise<{ readonly deployment: StackState }> {
+  const args = ["stack", "export", "--stack", program?.stack ?? name];
+  const exported = await ask(args, backendOf(name), program?.folder ?? projectFolder(name));
   const { deployment, ...rest } = exported as { readonly deployment?: StackState | null };
   return { ...rest, deployment: deployment ?? {} };
 }
@@ -127,7 +133,7 @@ export async function editState(
   stack: KnownStack,
   edit: (state: StackState) => StackState | undefined,
 ): Promise<void> {
-  const exported = await exportState(stack.name);
+  const exported = await exportState(stack.name, stack.program);
   const deployment = edit(exported.deployment);
   if (deployment !== undefined)
     await change(stack, ["stack", "import"], JSON.stringify({ ...exported, deployment }));
@@ -207,13 +213,26 @@ async function ask(args: readonly string[], url: string, folder: string): Promis
 }
 
 /** @throws StackLockedError, or an error with Pulumi's reason */
-async function change({ name, state }: KnownStack, args: readonly string[], input?: string): Promise<void> {
+async function change(
+  { name, state, program }: KnownStack,
+  args: readonly string[],
+  input?: string,
+): Promise<void> {
   prepareState();
   const env = {
     GOGC: process.env.GOGC ?? "400",
     ...variablesFor(backendOf(name)),
     ...(await withoutDeadAgent()),
   };
+  if (program !== undefined) {
+    await runPulumi([...args, "--stack", program.stack], {
+      folder: program.folder,
+      env,
+      timeout: changeSeconds,
+      input,
+    });
+    return;
+  }
   const call = { folder: prepareStackFolder(name, state), env, timeout: changeSeconds };
   await withStackLock(
     name,

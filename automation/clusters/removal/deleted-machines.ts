@@ -1,5 +1,5 @@
 import { failureMessage } from "../../../engine/failure";
-import { COMMAND, typeAndName } from "../../../plan/logical-names";
+import { belongsTo, COMMAND, typeAndName } from "../../../plan/logical-names";
 import { gcpLeftoversMessage, machineUrns } from "../hosts/gcp/leftovers";
 import { forgetHosts, recordedHosts } from "../inventory/host-record";
 import { isRefusal } from "../pulumi/failure";
@@ -12,16 +12,18 @@ import { dropHosts } from "./removal";
  * reach their Docker engines.
  * @returns the keys of the deleted machines
  */
-export async function forgetDeletedMachines(stack: KnownStack): Promise<string[]> {
+export async function forgetDeletedMachines(stack: KnownStack, cluster = stack.name): Promise<string[]> {
   await refreshStack(stack, machineUrns);
-  const { resources = [] } = (await exportState(stack.name)).deployment;
-  const names = new Set(resources.map(({ urn }) => typeAndName(urn)[1]));
-  const deleted = recordedHosts(stack.name).filter(
+  const { resources = [] } = (await exportState(stack.name, stack.program)).deployment;
+  const names = new Set(
+    resources.filter((one) => belongsTo(cluster, one)).map(({ urn }) => typeAndName(urn)[1]),
+  );
+  const deleted = recordedHosts(cluster).filter(
     ({ key }) => !names.has(key) && names.has(COMMAND.machine(key)),
   );
   const keys = deleted.map(({ key }) => key);
-  await dropHosts(stack, deleted);
-  if (keys.length > 0) forgetHosts(stack.name, keys);
+  await dropHosts(stack, deleted, cluster);
+  if (keys.length > 0) forgetHosts(cluster, keys);
   return keys;
 }
 

@@ -85,7 +85,7 @@ export async function takeDown(
   const proof = isOfStack ? stored.proof : { identities: [identity] };
   const gone = hostsCalled(cluster, forget);
   const isOnHosts = facts.place === "hosts" && facts.stack.kind !== "another";
-  const own = isOnHosts ? recordedHosts(cluster).filter(({ key }) => !forget.includes(key)) : [];
+  const own = isOnHosts ? hostsInUse(found).filter(({ key }) => !forget.includes(key)) : [];
   // This also reads the keys that only the state has, which the removal by label needs after the destroy.
   const seen = await lookFor(cluster, proof, own, true);
   const shared = own.filter(({ ip }) => seen.others.some(({ host }) => host?.ip === ip));
@@ -123,6 +123,11 @@ export async function takeDown(
     if (left.length > 0) return left;
   }
   return [];
+}
+
+/** A colleague's update may have cleared a host that is still in this machine's record, and that may be gone by now. */
+function hostsInUse({ cluster, stored: { hosts, doubts } }: StackOfCluster): SshHostPlan[] {
+  return recordedHosts(cluster).filter(({ ip }) => doubts.length > 0 || hosts?.includes(ip) !== false);
 }
 
 const steps: Readonly<Record<RemovalStep, Step>> = {

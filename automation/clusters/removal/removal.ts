@@ -4,7 +4,7 @@ import { onHosts } from "../inventory/all-engines";
 import { recordedHosts } from "../inventory/host-record";
 import { editState, type KnownStack } from "../pulumi/stack-state";
 import type { StackState, StateResource } from "../pulumi/state";
-import { COMMAND, typeAndName } from "../../../plan/logical-names";
+import { belongsTo, COMMAND, hostOfResource, kindOf, typeAndName } from "../../../plan/logical-names";
 import type { Proof } from "../../../plan/identity";
 import type { SshHostPlan } from "../../../plan/types";
 
@@ -42,25 +42,28 @@ export function hostsCalled(cluster: string, keys: readonly string[]): SshHostPl
   throw new PreconditionError(`${cluster} has no host ${unknown.join(", ")}\nits hosts are ${known}`);
 }
 
-/** Drops the resources on some hosts from a stack's state, so that Pulumi leaves those hosts alone. */
-export async function dropHosts(stack: KnownStack, hosts: readonly SshHostPlan[]): Promise<void> {
+/**
+ * Drops a cluster's resources on some hosts from a stack's state, so that Pulumi leaves those hosts alone. Its apps go too,
+ * because their commands log in to every host. The next update adopts them again.
+ */
+export async function dropHosts(
+  stack: KnownStack,
+  hosts: readonly SshHostPlan[],
+  cluster?: string,
+): Promise<void> {
   if (hosts.length === 0) return;
   const waits = hosts.flatMap(({ key }) => [COMMAND.reachable(key), COMMAND.machine(key)]);
-  await editState(stack, (state) =>
-    without(
-      state,
-      ({ urn }) => hosts.some(({ ip }) => isOnHost(ip, urn)) || waits.includes(typeAndName(urn)[1]),
-    ),
-  );
-}
-
-/**
- * Whether a resource is on a host. Such resources have the host's address in their name:
- * `master-1@10.0.0.11`, `h1@10.0.0.11-check`.
- */
-function isOnHost(ip: string, urn: string): boolean {
-  const [, rest] = typeAndName(urn)[1].split(`@${ip}`);
-  return rest !== undefined && !/^[\d.]/.test(rest);
+  const isDropped = (resource: StateResource): boolean => {
+    const { urn } = resource;
+    const [type, name] = typeAndName(urn);
+    if (cluster !== undefined && !belongsTo(cluster, resource)) return false;
+    return (
+      hosts.some(({ ip }) => ip === hostOfResource(urn)) ||
+      waits.includes(name) ||
+      kindOf(type, name) === "app"
+    );
+  };
+  await editState(stack, (state) => without(state, isDropped));
 }
 
 function without(deployment: StackState, gone: (resource: StateResource) => boolean): StackState {
@@ -69,6 +72,8 @@ function without(deployment: StackState, gone: (resource: StateResource) => bool
   const stays = (urn: string): boolean => !urns.has(urn);
   return {
     ...deployment,
+    pending_operations:
+      deployment.pending_operations?.filter(({ resource }) => !resource || !gone(resource)) ?? null,
     resources: resources
       .filter(({ urn }) => stays(urn))
       .map((resource) => ({

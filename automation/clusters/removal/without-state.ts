@@ -5,6 +5,7 @@ import type { SshHostPlan } from "../../../plan/types";
 import { poolHosts } from "../hosts/hosts-of-stack";
 import { logIn } from "../hosts/log-in";
 import { readRecord } from "../inventory/cluster-record";
+import type { FoundCluster } from "../inventory/find-cluster";
 import { recordedHosts } from "../inventory/host-record";
 import { lookFor } from "../inventory/sighting";
 import { removeStack } from "../pulumi/stack-state";
@@ -56,6 +57,20 @@ export async function removeWithoutState(
     await removeStack({ name, state: {} }, true);
   if (left.length === 0) forgetHere(name);
   return { existed: own !== undefined || others.length > 0, left };
+}
+
+/**
+ * Removes a cluster's objects and firewall rules from a host that its stack no longer has.
+ * @returns descriptions of what could not be removed
+ */
+export async function cleanFormerHost(
+  { cluster, stored }: FoundCluster,
+  host: SshHostPlan,
+  warn: OnProgress,
+): Promise<string[]> {
+  const left = await removeEverywhere(cluster, stored.proof, [host], false);
+  await undoSetups(cluster, [stored.identity ?? {}], [host], left, warn);
+  return left;
 }
 
 /** Only the labels name a firewall chain, so it is removed from each host that has lost them, even if others have not. */

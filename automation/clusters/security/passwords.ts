@@ -27,8 +27,10 @@ export async function withClusterPasswords(
 ): Promise<PreparedCluster> {
   const { spec, plan } = prepared;
   if (spec.authentication !== true || spec.passwords !== undefined) return prepared;
-  const master = plan.containers.find(({ role }) => role === "master");
-  const running = isKnown ? await fileOfNode(plan, master, flagFilePath("credentials")).catch(() => "") : "";
+  let running = "";
+  // A master that moves to another host is not there yet.
+  for (const master of plan.containers.filter(({ role }) => isKnown && role === "master"))
+    running ||= await fileOfNode(plan, master, flagFilePath("credentials")).catch(() => "");
   // The file may be the user's own, from before they turned on `authentication`.
   const found = isGenerated(passwordsIn(running)) ? passwordsIn(running) : {};
   const passwords = Object.fromEntries(principals.map((name) => [name, found[name] ?? newPassword()]));

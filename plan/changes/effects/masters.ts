@@ -7,13 +7,15 @@ import { whyPathIsFixed, zookeeperPathIn } from "../../zookeeper-path";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { count, list } from "../wording";
+import { effectOfSuccession } from "./moves";
 
 /** Describes how changes to the masters affect leadership, the registry and clients. */
 export function effectOnMasters(owner: Owner): Effect {
   if (owner.before.length === 0) return { consequences: [], dangers: [] };
   if (zookeeperPathIn({ containers: owner.before }) !== zookeeperPathIn({ containers: owner.after }))
     return otherPath;
-  const effects = [leadership(owner), registry(owner), version(owner)];
+  const moving = effectOfSuccession(owner);
+  const effects = [...(moving ? [moving] : [leadership(owner), registry(owner)]), version(owner)];
   return {
     consequences: effects.flatMap(({ consequences }) => consequences),
     dangers: effects.flatMap(({ dangers }) => dangers),

@@ -25,7 +25,7 @@ const downtimeConsequences: Readonly<Partial<Record<Role, readonly Consequence[]
 };
 
 /** Describes how changes to a service affect applications and their DNS names. */
-export function effectOnService({ role, before, replaced, deleted, after }: Owner): Effect {
+export function effectOnService({ role, before, replaced, deleted, after, moves }: Owner): Effect {
   if (before.length === 0) return { consequences: [], dangers: [] };
   if (after.length === 0) {
     return {
@@ -38,12 +38,21 @@ export function effectOnService({ role, before, replaced, deleted, after }: Owne
       dangers: [],
     };
   }
-  return { consequences: replaced.length > 0 ? (downtimeConsequences[role] ?? []) : [], dangers: [] };
+  return {
+    consequences: replaced.length + moves.length > 0 ? (downtimeConsequences[role] ?? []) : [],
+    dangers: [],
+  };
 }
 
 /** Describes what a change does to one of the user's containers and its data. */
 export function effectOnUserContainer(owner: Owner): Effect {
   const [[old], [now]] = [owner.before, owner.after];
+  const [move] = owner.moves;
+  if (move !== undefined)
+    return {
+      consequences: [{ about: "data", text: `${move.key} starts without its volumes and other files` }],
+      dangers: ["container-data-loss"],
+    };
   if (old === undefined || now === undefined || owner.replaced.length === 0) return effectOnService(owner);
   const keeps = now.mounts.some(({ volume }) => old.mounts.some((mount) => mount.volume === volume));
   const text =

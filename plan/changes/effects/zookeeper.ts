@@ -4,11 +4,14 @@ import type { DangerId } from "../../../mesos/dangers";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { count, list } from "../wording";
+import { effectOfSuccession } from "./moves";
 
 /** Describes how changes to the ZooKeeper servers affect the quorum and the stored data. */
 export function effectOnZookeeper(owner: Owner): Effect {
   const { before, after, replaced, created, deleted } = owner;
   if (before.length === 0) return { consequences: [], dangers: [] };
+  const moving = effectOfSuccession(owner);
+  if (moving !== undefined) return moving;
   if (changesMembers(owner)) return { consequences: joinAndLeave(owner), dangers: [] };
   const consequences: Consequence[] = [];
   const dangers: DangerId[] = [];

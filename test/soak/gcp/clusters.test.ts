@@ -128,6 +128,56 @@ describe("pulumi up with target: gcp", function () {
   });
 });
 
+describe("three masters on Google's machines", () => {
+  const rig = new Rig();
+  const user = rig.user();
+
+  it("keep a quota through a preempted machine and a lower count", async () => {
+    const name = uniqueName("it");
+    const file = path.join(root, `Pulumi.${name}.yaml`);
+    const pulumi = (...args: string[]): Promise<string> =>
+      exits(0, user.start(["bin/pulumi", ...args, "--stack", name, "--non-interactive"]).ended);
+    const three = { count: 3 };
+    const configure = (count: number): void => {
+      const cluster = {
+        mesos: "1.11.0",
+        target: { ...target, count },
+        zookeeper: three,
+        masters: three,
+        agents: [three],
+      };
+      writeFileSync(file, JSON.stringify({ config: { "mesos-matrix:cluster": cluster } }));
+    };
+    const quota = async (...post: string[]): Promise<string | undefined> => {
+      const machine = rig.api.project.machines.get(
+        pathOf(rig.instances.find(({ name }) => name.endsWith("h1"))?.selfLink),
+      );
+      return machine?.host.must("curl", "-sSfL", ...post, "http://10.201.0.11:5050/quota");
+    };
+    configure(3);
+    try {
+      await pulumi("stack", "init");
+      await pulumi("up", "--yes", "--skip-preview");
+      const guarantee = [{ name: "disk", type: "SCALAR", scalar: { value: 1 } }];
+      await quota("-d", JSON.stringify({ role: "kept", guarantee }));
+      assert.match(await exits(3, user.cli("forget-host", name, "h2")), /Google still has the machine h2/);
+      await deleteInstance(rig.api.project, pathOf(rig.instances[1]?.selfLink));
+      assert.match(await exits(4, user.cli("status", name)), new RegExp(`forget-host ${name} h2`));
+      await exits(0, user.cli("forget-host", name, "h2"));
+      for (const count of [3, 2]) {
+        configure(count);
+        await pulumi("up", "--yes", "--skip-preview");
+        assert.equal(rig.instances.length, count);
+        await exits(0, user.cli("status", name));
+        assert.match((await quota()) ?? "", /"role":"kept"/);
+      }
+    } finally {
+      await pulumi("destroy", "--yes", "--skip-preview").finally(() => rmSync(file));
+    }
+    assert.deepEqual(await rig.inventory(), []);
+  }).timeout(1_800_000);
+});
+
 describe("Pulumi.full.yaml with target: gcp", () => {
   const rig = new Rig();
   const user = rig.user();

@@ -107,12 +107,12 @@ describe("host mount config", () => {
       readOnly: true,
     }));
     const spec = clusterSpec({ agents: [agentGroup({ mounts })] });
-    const problems = await mountProblems(link, spec, { name: "h1", roles: ["agent"] });
+    const problems = await mountProblems(link, spec, { runsContainers: false, roles: ["agent"] });
     assert.deepEqual(
       problems.map(({ message }) => /gone|everything|some\.sock/.exec(message)?.[0]),
       ["gone", "everything", "some.sock"],
     );
-    assert.deepEqual(await mountProblems(link, spec, { name: "h1", roles: ["master"] }), []);
+    assert.deepEqual(await mountProblems(link, spec, { runsContainers: false, roles: ["master"] }), []);
 
     const hosts = (["master", "agent", "agent"] as const).map((role, i) => ({
       ...sshTarget().hosts[0]!,
@@ -124,7 +124,9 @@ describe("host mount config", () => {
       target: sshTarget({ hosts }),
       ...buildContainers({ db }, { version: "1.11.0", empty: [], secretAt: () => undefined }),
     });
-    const found = await Promise.all(hosts.map((host) => mountProblems(link, withDb, host)));
+    const found = await Promise.all(
+      hosts.map((host, i) => mountProblems(link, withDb, { ...host, runsContainers: i === 1 })),
+    );
     assert.deepEqual(
       found.map(({ length }) => length),
       [0, 1, 0],

@@ -1,0 +1,21 @@
+import { forgetHost } from "../../clusters/removal/forget-host";
+import { answer, warn } from "../messages";
+
+/** `mesos-matrix forget-host NAME HOST`. */
+export async function forgetHostCommand(
+  name: string,
+  host: string,
+  options: { readonly json?: boolean },
+): Promise<number> {
+  const did = await forgetHost(name, host, warn);
+  const lines =
+    did === "cleaned"
+      ? [`nothing of ${name} is left on ${host}`]
+      : [
+          `${name} has forgotten ${host}`,
+          "if it is in target.hosts and was not reinstalled, remove it there; then update the cluster",
+          "if it comes back with its old containers, run this command again",
+        ];
+  answer(options, { cluster: name, host, [did]: true }, `${lines.join("\n")}\n`);
+  return 0;
+}

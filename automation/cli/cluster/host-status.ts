@@ -1,0 +1,44 @@
+import { hostName } from "../../../plan/hosts/moves";
+import type { ClusterPlan } from "../../../plan/types";
+import { unguardedHosts } from "../../clusters/hosts/restore-firewalls";
+import type { VisibleDeployment } from "../../clusters/inventory/deployed";
+
+/** What `status` says about a cluster's hosts. */
+export interface HostStatus {
+  /** What keeps the cluster from being ready. */
+  readonly conditions: readonly string[];
+  /** The nodes that could not be looked at. */
+  readonly nodes: readonly object[];
+  readonly lines: readonly string[];
+  readonly json: object;
+}
+
+export async function hostStatus(
+  { plan, unreachable = [] }: VisibleDeployment,
+  reachable: ClusterPlan,
+): Promise<HostStatus> {
+  const dead = unreachable.map(({ host }) => hostName(host));
+  const unguarded = (await unguardedHosts(reachable)).map(hostName);
+  const unknown = {
+    status: "unreachable",
+    restarts: 0,
+    healthy: false,
+    version: null,
+    leads: false,
+    published: null,
+  };
+  return {
+    conditions: dead.map((host) => `the host ${host} answers`),
+    nodes: plan.readiness.nodes
+      .filter((node) => !reachable.readiness.nodes.includes(node))
+      .map(({ key, container }) => ({ node: key, container, ...unknown })),
+    lines: unguarded.map(
+      (host) =>
+        `${host} has lost its firewall rules, so the cluster's ports are open\n  restore them with: mesos-matrix start ${plan.cluster}`,
+    ),
+    json: {
+      ...(dead.length > 0 && { unreachableHosts: dead }),
+      ...(unguarded.length > 0 && { hostsWithoutFirewall: unguarded }),
+    },
+  };
+}

@@ -1,0 +1,83 @@
+// The checks that come before a cluster gives up a host. Each refuses while nothing has changed yet.
+import { engineVersion } from "../../../engine/docker-queries";
+import { PreconditionError } from "../../../engine/precondition";
+import { HostError } from "../../../engine/ssh/host-error";
+import { where } from "../../../engine/ssh/login";
+import type { Deployed } from "../../../plan/cluster-change";
+import { addressOf, hostName, isMade, moveRefusal, sshHostsOf } from "../../../plan/hosts/moves";
+import type { RemoteInputs } from "../../../plan/inputs";
+import type { ClusterPlan, SshHostPlan } from "../../../plan/types";
+import { forgetHostAdvice } from "../access/stopped-nodes";
+import { type AllEnginesResult, onHosts } from "../inventory/all-engines";
+import { located } from "../inventory/host-addresses";
+import { recordedHosts } from "../inventory/host-record";
+
+/**
+ * @returns the keys of the nodes whose data is gone, with their host or with its disk
+ * @throws PreconditionError if too few ZooKeeper servers or masters would keep theirs
+ */
+export function requireSafeMoves(
+  { applied, hosts }: Deployed,
+  after: ClusterPlan,
+  remote: RemoteInputs | undefined,
+): string[] {
+  if (applied === undefined) return [];
+  const lost = applied.readiness.nodes.filter((node) => {
+    const ip = addressOf(applied, node);
+    const volumes = remote?.hosts.find((host) => host.ip === ip)?.volumes;
+    if (volumes !== undefined) return !volumes.some((name) => name.startsWith(`${node.container}-`));
+    return ip !== undefined && hosts?.includes(ip) === false;
+  });
+  const keys = lost.filter(({ role }) => role === "zookeeper" || role === "master").map(({ key }) => key);
+  const refusal = moveRefusal(applied, after, keys);
+  if (refusal !== undefined) throw new PreconditionError(refusal);
+  return keys;
+}
+
+/**
+ * Lists the hosts from which an update removes the cluster. It leaves out a machine of the stack's own that does not
+ * answer, because the update deletes it.
+ * @throws PreconditionError if another one does not answer, because its nodes may still run
+ */
+export async function reachLeavingHosts(before: Deployed, after: ClusterPlan): Promise<SshHostPlan[]> {
+  const planned = sshHostsOf(after);
+  const leaving = hostsInStack(before).filter(({ ip }) => planned.every((host) => host.ip !== ip));
+  for (const old of leaving) {
+    const { address, port } = old.login;
+    const now = planned.find(({ login }) => login.address === address && login.port === port);
+    if (now !== undefined && !isMade(old))
+      throw new PreconditionError(
+        `nothing changed: ${where(old)} had the address ${old.ip}, and now has ${now.ip}\nif it is the same machine, set privateAddress: ${old.ip}\n${forgetHostAdvice(after.cluster, old)}`,
+      );
+  }
+  const silent = await silentAmong(leaving);
+  const blocking = silent.filter(({ host }) => !isMade(host));
+  if (blocking.length === 0) return leaving.filter((one) => silent.every(({ host }) => host !== one));
+  const lines = blocking.flatMap(({ host, why }) => [
+    why,
+    `nothing changed, because ${after.cluster} may still run on ${hostName(host)}`,
+    forgetHostAdvice(after.cluster, host),
+  ]);
+  throw new PreconditionError(lines.join("\n"));
+}
+
+/** Adds the way on to an error about hosts, if some of the cluster's do not answer. */
+export async function withWayPastDeadHosts(error: unknown, before: Deployed | undefined): Promise<unknown> {
+  if (!(error instanceof HostError) || before?.plan === undefined) return error;
+  const { cluster } = before.plan;
+  const silent = await silentAmong(hostsInStack(before));
+  if (silent.length === 0) return error;
+  return new HostError(
+    [error.message, ...silent.map(({ host }) => forgetHostAdvice(cluster, host))].join("\n"),
+  );
+}
+
+async function silentAmong(hosts: readonly SshHostPlan[]): Promise<AllEnginesResult<unknown>["unreachable"]> {
+  return (await onHosts(hosts, ({ engine }) => engineVersion({ engine }), false)).unreachable;
+}
+
+function hostsInStack({ plan, applied, hosts = [] }: Deployed): SshHostPlan[] {
+  if (plan === undefined) return [];
+  const known = [...recordedHosts(plan.cluster), ...[plan, applied ?? plan].map(located).flatMap(sshHostsOf)];
+  return hosts.flatMap((ip) => known.find((host) => host.ip === ip && host.login.address !== "") ?? []);
+}

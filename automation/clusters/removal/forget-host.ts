@@ -1,0 +1,118 @@
+// Pulumi can neither update nor destroy a stack that has resources on a dead host, and only the user knows that it is dead.
+import { printable } from "../../../config/problems/wording";
+import type { SshLogin } from "../../../config/spec";
+import { destinationOf } from "../../../config/targets/destination";
+import { PreconditionError } from "../../../engine/precondition";
+import { isMade, sshHostsOf } from "../../../plan/hosts/moves";
+import { hostOfResource } from "../../../plan/logical-names";
+import type { SshHostPlan } from "../../../plan/types";
+import { findCluster, type FoundCluster, requireChangeable, usable } from "../inventory/find-cluster";
+import { holdCluster } from "../inventory/holds/hold";
+import { keepHosts, recordedHosts } from "../inventory/host-record";
+import { hostsWithResources } from "../inventory/reconcile";
+import { lookFor, withoutStateCommand } from "../inventory/sighting";
+import { guardsIn } from "../pulumi/state";
+import { forgetDeletedMachines } from "./deleted-machines";
+import { dropHosts } from "./removal";
+import { cleanFormerHost } from "./without-state";
+
+/**
+ * Drops a host that does not answer, or has lost the cluster, from the stack. If the stack no longer has the host, this
+ * removes what the cluster left there.
+ * @param wanted the host's name or address
+ * @throws PreconditionError if the host is in use, or neither can be done
+ */
+export async function forgetHost(
+  name: string,
+  wanted: string,
+  warn: (line: string) => void,
+): Promise<"forgotten" | "cleaned"> {
+  using _hold = holdCluster(name, "removal");
+  const answer = await findCluster(name, { skipHosts: true });
+  if (answer.kind === "unknown") throw new PreconditionError(answer.why);
+  const found = await usable(answer);
+  if (!found.isOfProgram) requireChangeable(found);
+  const { cluster, state = {}, program, stored } = found;
+  const host = hostCalled(found, wanted);
+  if (isMade(host)) return await forgetMachine(found, host);
+  const { hosts: inStack } = hostsWithResources(cluster, state.resources);
+  // Without a state that shows the other hosts, this one may well be in use.
+  if (inStack === undefined || found.copy !== undefined)
+    throw new PreconditionError(
+      `nothing changed: the state of ${name} is damaged, or shows no host\nto remove the whole cluster: ${withoutStateCommand(name, true)}`,
+    );
+  const { own, unreachable } = await lookFor(cluster, stored.proof, [host], false);
+  if (!inStack.includes(host.ip)) {
+    const left =
+      unreachable.length > 0 ? unreachable.map(({ why }) => why) : await cleanFormerHost(found, host, warn);
+    if (left.length > 0)
+      throw new PreconditionError(
+        [`${wanted} is not in the stack of ${name}, but could not be cleaned:`, ...left].join("\n"),
+      );
+    return "cleaned";
+  }
+  if (own !== undefined)
+    throw new PreconditionError(
+      `nothing changed: ${wanted} answers, and ${name} still uses it\nto give it up, remove it from target.hosts, and update the cluster`,
+    );
+  const guard = guardsIn(state.resources?.filter(({ urn }) => hostOfResource(urn) === host.ip)).find(
+    ({ option }) => option === "protect",
+  );
+  if (guard !== undefined)
+    throw new PreconditionError(
+      `nothing changed: the ${guard.name} is protected\nfirst run pulumi state unprotect`,
+    );
+  await dropHosts({ name, state, program }, [host], cluster);
+  keepHosts(
+    cluster,
+    inStack.filter((ip) => ip !== host.ip),
+  );
+  return "forgotten";
+}
+
+/** Only Google can say that one of its machines is gone. */
+async function forgetMachine(
+  { name, cluster, state = {}, program }: FoundCluster,
+  { key }: SshHostPlan,
+): Promise<"forgotten"> {
+  if ((await forgetDeletedMachines({ name, state, program }, cluster)).includes(key)) return "forgotten";
+  throw new PreconditionError(`Google still has the machine ${key} of ${name}\nstart or delete it there`);
+}
+
+function hostCalled({ name, cluster, stored: { plan } }: FoundCluster, wanted: string): SshHostPlan {
+  const recorded = recordedHosts(cluster);
+  const [sibling] = recorded;
+  if (sibling === undefined) throw new PreconditionError(`${name} has no ssh hosts`);
+  // The key of a forgotten host has left the stack and the record, so it gets that of the others.
+  const { identity, knownHosts } = sibling.login;
+  const withSiblingsKey = ({ address, port, user, hostKey }: SshLogin): SshLogin => ({
+    address,
+    port,
+    user,
+    hostKey,
+    identity,
+    knownHosts,
+  });
+  const former = sshHostsOf(plan)
+    .filter(({ ip }) => recorded.every((host) => host.ip !== ip))
+    .map((host) => ({ ...host, login: withSiblingsKey(host.login) }));
+  const all = [...recorded, ...former];
+  const { address, user = sibling.login.user, port } = destinationOf(wanted);
+  const [known, ...others] = all.filter(
+    ({ key, ip, login }) =>
+      key === wanted || ip === wanted || (login.address === address && (port ?? login.port) === login.port),
+  );
+  if (known !== undefined && others.length === 0) return known;
+  if (known !== undefined || isMade(sibling) || !/^\w[\w-]*\.[\w.-]+$/.test(address))
+    throw new PreconditionError(
+      `${printable(wanted)} does not name one host of ${name}\nchoose one of ${all.map(({ ip }) => ip).join(", ")}, or give a former host's full address`,
+    );
+  const login = withSiblingsKey({
+    ...sibling.login,
+    address,
+    user,
+    port: port ?? sibling.login.port,
+    hostKey: undefined,
+  });
+  return { kind: "ssh", key: address, ip: address, login };
+}

@@ -1,0 +1,123 @@
+// Decides how the nodes of a running cluster get to other hosts. Previews, refusals and the update itself all read this.
+import { majorityOf } from "../../mesos/majority";
+import { count, list } from "../changes/wording";
+import type { ClusterPlan, HostPlan, ReadinessNode, SshHostPlan } from "../types";
+
+/** A node that keeps its key, and starts without its data on another host. */
+export interface Move {
+  readonly key: string;
+  readonly role: ReadinessNode["role"];
+  readonly from: HostPlan;
+  readonly to: HostPlan;
+}
+
+/**
+ * What becomes of the ZooKeeper servers or the masters if some lose their data:
+ * - `rolling`: those leave, and their successors get the data from the majority that stays;
+ * - `anew`: none has it any more;
+ * - `refused`: the rest could neither vote nor be sure to have all of it.
+ */
+export type Succession =
+  | { readonly kind: "none" | "rolling" | "anew" }
+  | { readonly kind: "refused"; readonly why: string; readonly remedy: string };
+
+type Hosts = Pick<ClusterPlan, "hosts">;
+
+export function sshHostsOf(plan: Hosts | undefined): SshHostPlan[] {
+  return plan?.hosts.filter((host) => host.kind === "ssh") ?? [];
+}
+
+/** Identifies the machine of a node. Undefined for this one. */
+export function addressOf(plan: Hosts, { host }: { readonly host: string }): string | undefined {
+  return sshHostsOf(plan).find(({ key }) => key === host)?.ip;
+}
+
+/** Whether the cluster's own stack creates and deletes a machine. A plan shows that in one way, and a record in another. */
+export function isMade(host: SshHostPlan): boolean {
+  return host.machine !== undefined || "until" in host;
+}
+
+/** Names a host as the user's file does. */
+export function hostName(host: HostPlan): string {
+  if (host.kind === "local") return "this machine";
+  return /^h\d+$/.test(host.key) && !isMade(host) ? host.login.address : host.key;
+}
+
+export function movesBetween(before: ClusterPlan, after: ClusterPlan): Move[] {
+  return before.readiness.nodes.flatMap((old): Move[] => {
+    const now = after.readiness.nodes.find(({ key }) => key === old.key);
+    if (now === undefined || addressOf(before, old) === addressOf(after, now)) return [];
+    const from = before.hosts.find(({ key }) => key === old.host);
+    const to = after.hosts.find(({ key }) => key === now.host);
+    return from && to ? [{ key: old.key, role: old.role, from, to }] : [];
+  });
+}
+
+/** @param lost the keys of the nodes whose data is gone already */
+export function successionOf(
+  role: "zookeeper" | "master",
+  before: ClusterPlan,
+  after: ClusterPlan,
+  lost: readonly string[] = [],
+): Succession {
+  const keysIn = ({ readiness }: ClusterPlan): string[] =>
+    readiness.nodes.filter((node) => node.role === role).map(({ key }) => key);
+  const [old, now, moved] = [keysIn(before), keysIn(after), movesBetween(before, after)];
+  const leaving = old.filter((key) => lost.includes(key) || moved.some((move) => move.key === key));
+  const staying = old.filter((key) => now.includes(key) && !leaving.includes(key));
+  if (leaving.length === 0) return { kind: "none" };
+  if (staying.length === 0) return { kind: "anew" };
+  const [noun, key] =
+    role === "master" ? ["master", "masters.count"] : ["ZooKeeper server", "zookeeper.count"];
+  const quorum = majorityOf(old.length);
+  const left = old.filter((one) => !lost.includes(one));
+  if (left.length < quorum)
+    return {
+      kind: "refused",
+      why: `only ${list(left)} of ${count(old.length, noun)} still ${left.length === 1 ? "has its" : "have their"} data, and the quorum is ${quorum}`,
+      remedy: "remove the cluster, and create it again",
+    };
+  if (old.length !== now.length)
+    return {
+      kind: "refused",
+      why: `${key} cannot change while ${list(leaving)} must be replaced`,
+      remedy: `keep ${key} at ${old.length} for this update, and change it in the next`,
+    };
+  if (staying.length >= quorum) return { kind: "rolling" };
+  return {
+    kind: "refused",
+    why: `${list(leaving)} would be replaced at once, but ${quorum} of ${count(old.length, noun)} must stay`,
+    remedy: "replace one host at a time; if a single host has a majority, first lower the count to 1",
+  };
+}
+
+/** Returns the reason to refuse an update of an existing cluster, if it has one. */
+export function moveRefusal(
+  before: ClusterPlan,
+  after: ClusterPlan,
+  lost: readonly string[],
+): string | undefined {
+  const refused = (["zookeeper", "master"] as const)
+    .map((role) => successionOf(role, before, after, lost))
+    .filter((one) => one.kind === "refused");
+  if (refused.length === 0) return undefined;
+  const remedies = new Set(refused.map(({ remedy }) => remedy));
+  return [`nothing changed in ${after.cluster}:`, ...refused.map(({ why }) => `  ${why}`), ...remedies].join(
+    "\n",
+  );
+}
+
+/** Returns the part of a cluster that is on some of its hosts. */
+export function onlyOn(plan: ClusterPlan, counts: (host: SshHostPlan) => boolean): ClusterPlan {
+  const hosts = plan.hosts.filter((host) => host.kind === "local" || counts(host));
+  if (hosts.length === plan.hosts.length) return plan;
+  const isOn = ({ host }: { readonly host: string }): boolean => hosts.some(({ key }) => key === host);
+  return {
+    ...plan,
+    hosts,
+    setups: plan.setups.filter(isOn),
+    volumes: plan.volumes.filter(isOn),
+    containers: plan.containers.filter(isOn),
+    readiness: { ...plan.readiness, hosts, nodes: plan.readiness.nodes.filter(isOn) },
+  };
+}

@@ -1,0 +1,98 @@
+import assert from "node:assert/strict";
+import { greeter } from "../../helpers/containers-example";
+import { cli, type Ended, patient, Scratch, uniqueName } from "../../helpers/harness";
+import { inOrder } from "../../helpers/in-order";
+import { needsLab } from "../../helpers/needs";
+import { clusterFile, everythingIn } from "../../helpers/team";
+import { clusterImages } from "../../lab/images";
+import { Lab } from "../../lab/lab";
+import { tracesOn } from "../../lab/user-ssh";
+import { succeeds } from "../../lab/workstation";
+
+needsLab.describe("changes to the hosts of a secured cluster with a container", function () {
+  this.timeout(1_800_000);
+  inOrder(this);
+  const name = uniqueName("moves");
+  let lab: Lab;
+  let scratch: Scratch;
+  let count = 3;
+
+  const up = (hosts: readonly (number | object)[], ...flags: string[]): Promise<Ended> => {
+    const listed = hosts.map((host) => (typeof host === "number" ? lab.host(host).address : host));
+    const file = clusterFile(scratch, {
+      target: { kind: "ssh", identity: lab.identity, knownHosts: lab.knownHosts(), hosts: listed },
+      ...{ tls: true, authentication: true, readyTimeout: "5m", containers: { greeter } },
+      ...{ zookeeper: { count }, masters: { count, flags: patient }, agents: [{ count: 2 }] },
+    });
+    return cli(["up", file, "--name", name, ...flags], { seconds: 900 });
+  };
+  const refuses = async (command: () => Promise<Ended>, message: RegExp, exit = 3): Promise<void> => {
+    const before = await everythingIn(lab);
+    const { code, stderr } = await command();
+    assert.match(stderr, message);
+    assert.equal(code, exit);
+    assert.deepEqual(await everythingIn(lab), before);
+  };
+  const nodesOn = async (n: number): Promise<string[]> =>
+    (await lab.host(n).must("docker", "ps", "--format", '{{.Label "mesos-matrix.node"}}'))
+      .trim()
+      .split("\n")
+      .sort();
+
+  before(async () => {
+    scratch = new Scratch();
+    const images = await clusterImages();
+    lab = await Lab.start(Array.from({ length: 4 }, () => ({ images })));
+    await succeeds(up([1, 2, 3]));
+  });
+  after(async () => {
+    await cli(["down", name]);
+    await lab[Symbol.asyncDispose]();
+    scratch[Symbol.dispose]();
+  });
+
+  it("change nothing if the list is reordered", async () => {
+    const before = await everythingIn(lab);
+    await succeeds(up([3, 1, 2]));
+    assert.deepEqual(await everythingIn(lab), before);
+  });
+
+  it("are refused if a majority would move, even with --yes", () =>
+    refuses(() => up([3, 4], "--yes"), /master-1 and master-2 would be replaced at once/));
+
+  it("are refused if one machine is listed under two of its addresses", async () => {
+    const second = lab.network.address(44);
+    const { hostKey } = lab.host(4);
+    const device =
+      /dev (\S+)/.exec(await lab.host(4).must("ip", "route", "get", lab.host(1).address))?.[1] ?? "";
+    await lab.host(4).must("ip", "address", "add", `${second}/32`, "dev", device);
+    await refuses(() => up([1, 2, 3, 4, { address: second, hostKey }]), /list each machine once/);
+  });
+
+  it("do not include forgetting a host that is in use", () =>
+    refuses(() => cli(["forget-host", name, lab.host(1).address]), /answers, and .* still uses it/));
+
+  it("move the first host's nodes once the loss of the container's data is accepted", async () => {
+    await refuses(() => up([2, 3, 4]), /container-data-loss/, 2);
+    const nodes = await nodesOn(1);
+    await succeeds(up([2, 3, 4], "--yes"));
+    assert.deepEqual([await nodesOn(4), await tracesOn(lab.host(1))], [nodes, []]);
+  });
+
+  it("move only a master and a server if their host loses those roles", async () => {
+    await succeeds(up([{ address: lab.host(2).address, roles: ["agent"] }, 3, 4, 1]));
+    assert.deepEqual([await nodesOn(2), await nodesOn(1)], [["agent-2"], ["master-2", "zookeeper-2"]]);
+  });
+
+  it("give up a host together with its surplus master and server", async () => {
+    count = 1;
+    await succeeds(up([2, 4, 1], "--yes"));
+    assert.deepEqual(await tracesOn(lab.host(3)), []);
+  });
+
+  it("move a single master and server only once the loss of their data is accepted", async () => {
+    await refuses(() => up([2, 1]), /registry-loss[^]*zookeeper-data-loss/, 2);
+    await succeeds(up([2, 1], "--yes"));
+    assert.deepEqual(await tracesOn(lab.host(4)), []);
+  });
+});
