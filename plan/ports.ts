@@ -76,7 +76,9 @@ export function onEmptyHosts(
   listed: Omit<RemoteInputs, "ports">,
   deployed?: ClusterPlan,
 ): RemoteInputs {
-  const machines = placeNodes(spec, { ...listed, hosts: asDeployed(listed.hosts, deployed) }, deployed);
+  // Google's machines are numbered from 1, whatever the cluster ran on before.
+  const hosts = spec.target.kind === "gcp" ? listed.hosts : asDeployed(listed.hosts, deployed);
+  const machines = placeNodes(spec, { ...listed, hosts }, deployed);
   const free = { ours: () => false, foreign: () => false };
   const { ports } = choosePorts(
     wantedPorts(spec, machines),

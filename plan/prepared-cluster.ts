@@ -22,6 +22,8 @@ export interface PreparedCluster {
   readonly spec: ClusterSpec;
   readonly ownership: Ownership;
   readonly plan: ClusterPlan;
+  /** The keys of the existing cluster's nodes whose data is gone, with their host or its disk. Absent if there are none. */
+  readonly lost?: readonly string[];
   /** Kept out of the plan, because these traits change no existing container. */
   readonly localEngine?: EngineTraits;
   /** The same for ssh hosts, by their IP address. */

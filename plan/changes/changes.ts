@@ -17,10 +17,17 @@ import { hostChanges, vacatedHosts } from "./hosts";
 import { list } from "./wording";
 import { effectOnZookeeper } from "./effects/zookeeper";
 
-/** Describes the effects of moving a cluster from one plan to another. Equal plans give no changes. */
-export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanChanges {
+/**
+ * Describes the effects of moving a cluster from one plan to another. Equal plans give no changes.
+ * @param lost the keys of the nodes whose data is gone already
+ */
+export function changesBetween(
+  before: ClusterPlan,
+  after: ClusterPlan,
+  lost: readonly string[] = [],
+): PlanChanges {
   const operations = operationsBetween(before, after);
-  const owners = ownersOf(before, after, operations);
+  const owners = ownersOf(before, after, operations, lost);
   const renewed = renewedHosts(before, after);
   const filter = new SecretFilter();
   for (const plan of [before, after]) learnPlan(plan, filter);

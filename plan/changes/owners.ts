@@ -49,11 +49,17 @@ export function ownersOf(
   before: ClusterPlan,
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
+  lost: readonly string[] = [],
 ): Owner[] {
   const all = [...after.containers, ...before.containers];
   const names = [...new Set(all.map(ownerName))];
   const changing = changingPrograms(before, after);
-  return names.map((name) => ownerOf(name, before, after, operations, changing));
+  return names.map((name) => {
+    const owner = ownerOf(name, before, after, operations, changing);
+    const { role } = owner;
+    const votes = role === "zookeeper" || role === "master";
+    return { ...owner, succession: votes ? successionOf(role, before, after, lost) : { kind: "none" } };
+  });
 }
 
 function ownerOf(
@@ -62,7 +68,7 @@ function ownerOf(
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
   changing: ReadonlySet<string>,
-): Owner {
+): Omit<Owner, "succession"> {
   const own = (plan: ClusterPlan): ContainerPlan[] =>
     plan.containers
       .filter((container) => ownerName(container) === name)
@@ -99,10 +105,6 @@ function ownerOf(
       )
       .map(({ key }) => key),
     moves: movesBetween(before, after).filter((move) => ownerName(move) === name && move.role !== "resolver"),
-    succession:
-      any.role === "zookeeper" || any.role === "master"
-        ? successionOf(any.role, before, after)
-        : { kind: "none" },
     versions: { before: versionOf(before, containers.before), after: versionOf(after, containers.after) },
   };
 }

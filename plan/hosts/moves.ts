@@ -14,11 +14,13 @@ export interface Move {
 /**
  * What becomes of the ZooKeeper servers or the masters if some lose their data:
  * - `rolling`: those leave, and their successors get the data from the majority that stays;
- * - `anew`: none has it any more;
+ * - `anew`: none has it afterwards. With `isLost`, none had it before either;
  * - `refused`: the rest could neither vote nor be sure to have all of it.
  */
 export type Succession =
-  | { readonly kind: "none" | "rolling" | "anew" }
+  | { readonly kind: "none" }
+  | { readonly kind: "rolling"; readonly leaving: readonly string[]; readonly of: number }
+  | { readonly kind: "anew"; readonly isLost: boolean }
   | { readonly kind: "refused"; readonly why: string; readonly remedy: string };
 
 type Hosts = Pick<ClusterPlan, "hosts">;
@@ -66,11 +68,12 @@ export function successionOf(
   const leaving = old.filter((key) => lost.includes(key) || moved.some((move) => move.key === key));
   const staying = old.filter((key) => now.includes(key) && !leaving.includes(key));
   if (leaving.length === 0) return { kind: "none" };
-  if (staying.length === 0) return { kind: "anew" };
+  const left = old.filter((key) => !lost.includes(key));
+  if (left.length === 0 || (staying.length === 0 && left.length === old.length))
+    return { kind: "anew", isLost: left.length === 0 };
   const [noun, key] =
     role === "master" ? ["master", "masters.count"] : ["ZooKeeper server", "zookeeper.count"];
   const quorum = majorityOf(old.length);
-  const left = old.filter((one) => !lost.includes(one));
   if (left.length < quorum)
     return {
       kind: "refused",
@@ -83,7 +86,7 @@ export function successionOf(
       why: `${key} cannot change while ${list(leaving)} must be replaced`,
       remedy: `keep ${key} at ${old.length} for this update, and change it in the next`,
     };
-  if (staying.length >= quorum) return { kind: "rolling" };
+  if (staying.length >= quorum) return { kind: "rolling", leaving, of: old.length };
   return {
     kind: "refused",
     why: `${list(leaving)} would be replaced at once, but ${quorum} of ${count(old.length, noun)} must stay`,

@@ -235,6 +235,9 @@ export class ClusterLife implements AsyncDisposable {
     await victim.powerOn();
     assert.match(await victim.must("docker", "ps"), new RegExp(this.#name));
     await this.#check("read", victim);
+    const listed = await this.#update({ hosts: [...hosts, victim] });
+    assert.match(listed.stdout + listed.stderr, /is not in the stack, but has containers/);
+    this.#settings = { ...this.#settings, hosts };
     await succeeds(this.#user.cli(forget));
   }
 

@@ -42,7 +42,7 @@ export async function readyToChange(
     throw new PreconditionError(
       `nothing changed: none of the remaining masters became leader, and only the leader is sure to have the whole registry\ncheck mesos-matrix status ${after.cluster}, then try again`,
     );
-  await vacateHosts(deployed, after, options);
+  await vacateHosts(deployed, change.after, options);
 }
 
 /**

@@ -28,7 +28,7 @@ import { requireOpenssl } from "../security/authority";
 import { throwIfRefused, reviewForLocalEngine } from "../checks/engine-review";
 import { requireWrittenRoles } from "../checks/written-roles";
 import { withClusterPasswords } from "../security/passwords";
-import { reachLeavingHosts, withWayPastDeadHosts } from "./leaving-hosts";
+import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 import { findImages, prepareCluster } from "./prepare";
 import { tasksAtRisk } from "../checks/tasks-at-risk";
 import { localHost } from "../../../plan/host-choice";
@@ -116,13 +116,18 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
   });
   if (spec.target.kind === "ssh" && !hasUniqueName(prepared))
     await requireFreeName(spec.name, proof, prepared.plan.hosts);
-  if (running !== undefined) await reachLeavingHosts(running, prepared.plan);
+  if (running !== undefined)
+    await Promise.all([
+      reachLeavingHosts(running, prepared.plan),
+      requireCleanNewHosts(running, prepared.plan, proof),
+    ]);
   const plan = options.heldBack === undefined ? prepared.plan : holdingBack(prepared.plan, options.heldBack);
   const after = await withClusterPasswords({ ...prepared, plan }, running !== undefined);
 
   const diff = changesBetween(
     portablePlan(before?.applied ?? emptyPlan(after.plan)),
     portablePlan(after.plan),
+    after.lost,
   );
   const dangers = running?.applied === undefined ? [] : dangersOf(diff.changes, review);
   const keepsQuorum =

@@ -8,7 +8,7 @@ import { earlierAgentNotes } from "../../../plan/earlier-agents";
 import { taskNetworkNotes, unwrappedAgentNotes } from "../../../plan/earlier-settings";
 import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
 import type { Deployed } from "../../../plan/cluster-change";
-import { successionOf } from "../../../plan/hosts/moves";
+import { movesBetween, successionOf } from "../../../plan/hosts/moves";
 import { localHost } from "../../../plan/host-choice";
 import { changingPrograms, withLivingContainers } from "../../../plan/living-containers";
 import type { ClusterPlan } from "../../../plan/types";
@@ -89,19 +89,25 @@ export async function prepareCluster(
     (place.remote?.hosts ?? []).map(({ ip, logDriver }) => [ip, { logDriver }]),
   );
   const lost = work.running === undefined ? [] : requireSafeMoves(work.running, plan, place.remote);
-  if (before === undefined) return { ...prepared, localEngine, hostEngines, plan };
+  const known = { ...prepared, localEngine, hostEngines, ...(lost.length > 0 && { lost }) };
+  return { ...known, plan: await keepingWhatRuns(spec, plan, lost, work) };
+}
+
+async function keepingWhatRuns(
+  spec: ClusterSpec,
+  plan: ClusterPlan,
+  lost: readonly string[],
+  work: PrepareOptions,
+): Promise<ClusterPlan> {
+  const { before, running, refresh } = work;
+  // If nothing is left of the cluster, a node on another host has no others to join.
+  if (before === undefined || (running === undefined && movesBetween(before, plan).length > 0)) return plan;
+  if (!refresh)
+    return keepingLibmesos(spec, await reuseResponsiveContainers(plan, before, lost), before, work);
   // Servers that stay must not start over because others move.
   const servers = { ...before, containers: before.containers.filter(({ role }) => role === "zookeeper") };
   const changesServers = successionOf("zookeeper", before, plan, lost).kind === "rolling";
-  if (work.refresh)
-    return {
-      ...prepared,
-      localEngine,
-      hostEngines,
-      plan: changesServers ? withLivingContainers(plan, servers, lost) : plan,
-    };
-  const reusing = await reuseResponsiveContainers(plan, before, lost);
-  return { ...prepared, localEngine, hostEngines, plan: keepingLibmesos(spec, reusing, before, work) };
+  return changesServers ? withLivingContainers(plan, servers, lost) : plan;
 }
 
 /**

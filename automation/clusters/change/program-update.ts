@@ -106,6 +106,7 @@ function needsSteps({ before, after, diff }: ClusterChange): boolean {
   return (
     (before?.plan !== undefined && changingPrograms(before.plan, after.plan).size > 0) ||
     before?.untrackedApps !== undefined ||
+    after.lost !== undefined ||
     diff.changes.some(({ touched }) => touched.some(({ kind }) => kind === "container"))
   );
 }

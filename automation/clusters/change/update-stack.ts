@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../../engine/precondition";
 import type { ClusterChange } from "../../../plan/cluster-change";
+import { sshHostsOf } from "../../../plan/hosts/moves";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { cellStartsVariable, newClusterVariable, reportVariable } from "../../../readiness/variables";
 import { updateSshRule } from "../hosts/gcp/ssh-access";
@@ -18,6 +19,7 @@ import { claimStack } from "../pulumi/stack-state";
 import type { StackState } from "../pulumi/state";
 import { forgetDeletedMachines } from "../removal/deleted-machines";
 import { removeOrphanedContainers } from "../removal/forgotten-processes";
+import { requireSafeMoves } from "./leaving-hosts";
 import { declareCluster, machinesOf } from "./program";
 import { type Progress } from "./prove-again";
 import { unreachableHostLines } from "./up-failure";
@@ -89,7 +91,7 @@ export async function open(
  */
 export async function update(
   { stack, state, leader }: ClusterStack,
-  { after, needsRefresh }: ClusterChange,
+  { before, after, needsRefresh }: ClusterChange,
   errors: string[],
   { signal, onProgress }: Progress,
 ): Promise<string | undefined> {
@@ -100,6 +102,8 @@ export async function update(
   const silent = existed && spec.target.kind === "gcp" ? await unreachableHostLines(located(plan)) : [];
   if (existed && silent.length > 0) {
     const deleted = await forgetDeletedMachines({ name: spec.name, state });
+    const hosts = sshHostsOf(before?.applied).flatMap(({ key, ip }) => (deleted.includes(key) ? [] : ip));
+    if (before !== undefined && deleted.length > 0) requireSafeMoves({ ...before, hosts }, plan, undefined);
     for (const key of deleted)
       onProgress("create", `Google has deleted ${key}; creating it again, without its data`);
     signal.throwIfAborted();

@@ -5,10 +5,12 @@ import { listContainers, liveStates } from "../../../engine/docker-queries";
 import { type HostLinks, withHosts } from "../../../engine/hosts";
 import { PreconditionError } from "../../../engine/precondition";
 import { retire } from "../../../engine/retire";
+import { majorityOf } from "../../../mesos/majority";
 import { list } from "../../../plan/changes/wording";
 import type { Deployed } from "../../../plan/cluster-change";
 import { addressOf, hostName, movesBetween, onlyOn } from "../../../plan/hosts/moves";
 import { LABEL } from "../../../plan/labels";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { ClusterPlan, HostPlan, ReadinessPlan, Role } from "../../../plan/types";
 import { markAgentsGone } from "../../../readiness/gone-agents";
 import { isVoting } from "../../../readiness/judge";
@@ -35,16 +37,20 @@ interface Work {
 const patience = { timeoutSeconds: 30, pauseMilliseconds: 500 };
 
 /** @throws PreconditionError if the nodes that stay could not carry on alone */
-export async function vacateHosts(before: Deployed, planned: ClusterPlan, work: Work): Promise<void> {
+export async function vacateHosts(
+  before: Deployed,
+  { plan: planned, lost = [] }: PreparedCluster,
+  work: Work,
+): Promise<void> {
   const earlier = [before.applied, before.plan].filter((plan) => plan !== undefined);
   const moves = earlier.flatMap((plan) => movesBetween(plan, planned));
   const leaving = await reachLeavingHosts(before, planned);
-  if (moves.length + leaving.length === 0) return;
+  if (moves.length + leaving.length + lost.length === 0) return;
   const after = located(planned);
   const staying = onlyOn(after, ({ ip }) => before.hosts?.includes(ip) === true);
   const hosts = [...staying.hosts, ...leaving];
   const strays = (await Promise.all(hosts.map((host) => straysOn(host, after)))).flat();
-  const keys = [...moves, ...strays].map(({ key }) => key);
+  const keys = [...lost, ...[...moves, ...strays].map(({ key }) => key)];
   const rest = {
     ...staying.readiness,
     nodes: staying.readiness.nodes.filter(({ key }) => !keys.includes(key)),
@@ -63,17 +69,15 @@ export async function vacateHosts(before: Deployed, planned: ClusterPlan, work: 
     rest.hosts,
     async (links) => {
       const moving = strays.filter(isPlanned).map(({ role }) => role);
-      await requireVoters(after.cluster, rest, moving, links, work);
+      await requireVoters(after, rest, moving, links, work);
       await stop(strays.filter(({ role }) => role !== "zookeeper" && role !== "master"));
-      const addresses = ({ readiness }: ClusterPlan): string[] =>
-        readiness.nodes
-          .filter(({ role }) => role === "agent")
-          .map(({ address, port }) => `${address}:${port}`);
-      const agents = earlier.flatMap(addresses).filter((one) => !addresses(after).includes(one));
       await stop(
         strays.filter((one) => isPlanned(one) && (one.role === "zookeeper" || one.role === "master")),
       );
+      if (before.applied === undefined) return;
       await dropMembers(rest, after.readiness, links, work.onProgress);
+      const kept = agentAddresses(after, lost);
+      const agents = earlier.flatMap((plan) => agentAddresses(plan, [])).filter((one) => !kept.includes(one));
       await markAgentsGone(rest, agents, links, work.signal);
     },
     work.signal,
@@ -81,6 +85,12 @@ export async function vacateHosts(before: Deployed, planned: ClusterPlan, work: 
   // What still runs there belongs to a role whose count goes down.
   for (const host of leaving)
     await retire({ cluster: after.cluster, id: after.labels[LABEL.id], host, containers: [] });
+}
+
+function agentAddresses({ readiness }: ClusterPlan, except: readonly string[]): string[] {
+  return readiness.nodes
+    .filter(({ key, role }) => role === "agent" && !except.includes(key))
+    .map(({ address, port }) => `${address}:${port}`);
 }
 
 function withEngine<T>(host: HostPlan, work: (engine: string | undefined) => Promise<T>): Promise<T> {
@@ -103,7 +113,7 @@ async function straysOn(host: HostPlan, after: ClusterPlan): Promise<Stray[]> {
 
 /** Stopping a server or a master leaves a quorum only if all others of its role can vote. */
 async function requireVoters(
-  cluster: string,
+  { cluster, readiness }: ClusterPlan,
   rest: ReadinessPlan,
   moving: readonly string[],
   links: HostLinks,
@@ -111,6 +121,16 @@ async function requireVoters(
 ): Promise<void> {
   const roles = (["zookeeper", "master"] satisfies Role[]).filter((role) => moving.includes(role));
   const voters = { ...rest, nodes: rest.nodes.filter(({ role }) => roles.some((one) => one === role)) };
+  for (const role of roles) {
+    const [left = 0, all = 0] = [rest, readiness].map(
+      ({ nodes }) => nodes.filter((one) => one.role === role).length,
+    );
+    // The plans allow this change, so an unfinished update must have moved another node.
+    if (left > 0 && left < majorityOf(all))
+      throw new PreconditionError(
+        `nothing changed: an unfinished update of ${cluster} moved other nodes, and too few would stay for a quorum\nfirst finish that update, with its hosts`,
+      );
+  }
   const { value: silent } = await waitFor(
     async () => {
       const answers = (await observe(voters, links, signal)).map(async (one) =>

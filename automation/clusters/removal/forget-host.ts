@@ -11,7 +11,7 @@ import { holdCluster } from "../inventory/holds/hold";
 import { keepHosts, recordedHosts } from "../inventory/host-record";
 import { hostsWithResources } from "../inventory/reconcile";
 import { lookFor, withoutStateCommand } from "../inventory/sighting";
-import { guardsIn } from "../pulumi/state";
+import { dockerIdsIn, guardsIn } from "../pulumi/state";
 import { forgetDeletedMachines } from "./deleted-machines";
 import { dropHosts } from "./removal";
 import { cleanFormerHost } from "./without-state";
@@ -41,7 +41,15 @@ export async function forgetHost(
     throw new PreconditionError(
       `nothing changed: the state of ${name} is damaged, or shows no host\nto remove the whole cluster: ${withoutStateCommand(name, true)}`,
     );
-  const { own, unreachable } = await lookFor(cluster, stored.proof, [host], false);
+  const { own, objects, unreachable } = await lookFor(cluster, stored.proof, [host], false);
+  // The user may have given a host that is in use by another of its names.
+  const isInUse = inStack.includes(host.ip)
+    ? own !== undefined
+    : objects.some(({ kind, id }) => kind === "container" && dockerIdsIn(state).includes(id));
+  if (isInUse)
+    throw new PreconditionError(
+      `nothing changed: ${wanted} answers, and ${name} still uses it\nto give it up, remove it from target.hosts, and update the cluster`,
+    );
   if (!inStack.includes(host.ip)) {
     const left =
       unreachable.length > 0 ? unreachable.map(({ why }) => why) : await cleanFormerHost(found, host, warn);
@@ -51,10 +59,6 @@ export async function forgetHost(
       );
     return "cleaned";
   }
-  if (own !== undefined)
-    throw new PreconditionError(
-      `nothing changed: ${wanted} answers, and ${name} still uses it\nto give it up, remove it from target.hosts, and update the cluster`,
-    );
   const guard = guardsIn(state.resources?.filter(({ urn }) => hostOfResource(urn) === host.ip)).find(
     ({ option }) => option === "protect",
   );

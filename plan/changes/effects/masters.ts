@@ -11,10 +11,10 @@ import { effectOfSuccession } from "./moves";
 
 /** Describes how changes to the masters affect leadership, the registry and clients. */
 export function effectOnMasters(owner: Owner): Effect {
-  if (owner.before.length === 0) return { consequences: [], dangers: [] };
+  const moving = effectOfSuccession(owner);
+  if (owner.before.length === 0) return moving ?? { consequences: [], dangers: [] };
   if (zookeeperPathIn({ containers: owner.before }) !== zookeeperPathIn({ containers: owner.after }))
     return otherPath;
-  const moving = effectOfSuccession(owner);
   const effects = [...(moving ? [moving] : [leadership(owner), registry(owner)]), version(owner)];
   return {
     consequences: effects.flatMap(({ consequences }) => consequences),

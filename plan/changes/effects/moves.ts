@@ -11,43 +11,39 @@ export function moveReasons({ moves }: Owner): Reason[] {
   }));
 }
 
-/** Describes the move of ZooKeeper servers or masters, unless none moves. */
-export function effectOfSuccession({ role, succession, moves, before, replaced }: Owner): Effect | undefined {
+/** Describes how ZooKeeper servers or masters get successors, unless none does. */
+export function effectOfSuccession({ role, succession, replaced }: Owner): Effect | undefined {
   if (succession.kind === "none") return undefined;
   const [data, loss] =
     role === "master"
       ? (["the registry, with its agents and quotas,", "registry-loss"] as const)
       : (["ZooKeeper's data, such as Marathon's apps,", "zookeeper-data-loss"] as const);
   const dangers = ["quorum-loss", loss] as const;
-  if (succession.kind === "refused")
+  if (succession.kind === "refused") {
+    const text = `an existing cluster refuses this: ${succession.why}; ${succession.remedy}`;
+    return { consequences: [{ about: "quorum", text }], dangers };
+  }
+  if (succession.kind === "anew") {
+    const why = succession.isLost
+      ? "was lost with its hosts or disks"
+      : "is lost, because no node that has it stays";
     return {
-      consequences: [
-        {
-          about: "quorum",
-          text: `an existing cluster refuses this: ${succession.why}; ${succession.remedy}`,
-        },
-      ],
-      dangers,
+      consequences: [{ about: "data", text: `${data} ${why}` }],
+      dangers: succession.isLost ? [] : dangers,
     };
-  if (succession.kind === "anew")
-    return {
-      consequences: [{ about: "data", text: `${data} is lost, because no node that has it stays` }],
-      dangers,
-    };
-  const [keys, one] = [list(moves.map(({ key }) => key)), moves.length === 1];
-  const [staying, quorum] = [before.length - moves.length, majorityOf(before.length)];
+  }
+  const { leaving, of } = succession;
+  const quorum = majorityOf(of);
+  const recreated = replaced.filter((name) => !leaving.includes(name.replace(/@.*/, "")));
   const order =
-    replaced.length > 0
-      ? `${list(replaced)} recreated at the same time: no quorum until ${quorum} are back`
-      : `${keys} ${one ? "stops" : "stop"} first, while ${staying} of quorum ${quorum} stay; a new election if ${one ? "it" : "one of them"} leads`;
+    recreated.length > 0
+      ? `${list(recreated)} recreated at the same time: no quorum until ${quorum} are back`
+      : `${of - leaving.length} of quorum ${quorum} stay while ${list(leaving)} ${leaving.length === 1 ? "is" : "are"} replaced: at most a new election`;
   return {
     consequences: [
       { about: "quorum", text: order },
-      {
-        about: "data",
-        text: `${data} stays: ${one ? "the successor gets" : "the successors get"} it from the others`,
-      },
+      { about: "data", text: `${data} stays: each successor gets it from the others` },
     ],
-    dangers: replaced.length > 0 ? ["quorum-loss"] : [],
+    dangers: recreated.length > 0 ? ["quorum-loss"] : [],
   };
 }

@@ -9,9 +9,9 @@ import { effectOfSuccession } from "./moves";
 /** Describes how changes to the ZooKeeper servers affect the quorum and the stored data. */
 export function effectOnZookeeper(owner: Owner): Effect {
   const { before, after, replaced, created, deleted } = owner;
-  if (before.length === 0) return { consequences: [], dangers: [] };
   const moving = effectOfSuccession(owner);
   if (moving !== undefined) return moving;
+  if (before.length === 0) return { consequences: [], dangers: [] };
   if (changesMembers(owner)) return { consequences: joinAndLeave(owner), dangers: [] };
   const consequences: Consequence[] = [];
   const dangers: DangerId[] = [];

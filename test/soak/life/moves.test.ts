@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { appendFileSync } from "node:fs";
 import { greeter } from "../../helpers/containers-example";
 import { cli, type Ended, patient, Scratch, uniqueName } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
@@ -38,6 +39,12 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
       .trim()
       .split("\n")
       .sort();
+  const addAddress = async (n: number): Promise<{ address: string; hostKey: string }> => {
+    const [host, address] = [lab.host(n), lab.network.address(40 + n)];
+    const device = /dev (\S+)/.exec(await host.must("ip", "route", "get", lab.host(2).address))?.[1] ?? "";
+    await host.must("ip", "address", "add", `${address}/32`, "dev", device);
+    return { address, hostKey: host.hostKey };
+  };
 
   before(async () => {
     scratch = new Scratch();
@@ -61,16 +68,19 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
     refuses(() => up([3, 4], "--yes"), /master-1 and master-2 would be replaced at once/));
 
   it("are refused if one machine is listed under two of its addresses", async () => {
-    const second = lab.network.address(44);
-    const { hostKey } = lab.host(4);
-    const device =
-      /dev (\S+)/.exec(await lab.host(4).must("ip", "route", "get", lab.host(1).address))?.[1] ?? "";
-    await lab.host(4).must("ip", "address", "add", `${second}/32`, "dev", device);
-    await refuses(() => up([1, 2, 3, 4, { address: second, hostKey }]), /list each machine once/);
+    const second = await addAddress(4);
+    await refuses(() => up([1, 2, 3, 4, second]), /list each machine once/);
   });
 
   it("do not include forgetting a host that is in use", () =>
     refuses(() => cli(["forget-host", name, lab.host(1).address]), /answers, and .* still uses it/));
+
+  it("do not include a host in use that is listed or forgotten by another of its addresses", async () => {
+    const second = await addAddress(1);
+    await refuses(() => up([second, 2, 3], "--yes"), /is not in the stack, but has containers/);
+    appendFileSync(lab.knownHosts(), `${second.address} ${second.hostKey}\n`);
+    await refuses(() => cli(["forget-host", name, second.address]), /answers, and .* still uses it/);
+  });
 
   it("move the first host's nodes once the loss of the container's data is accepted", async () => {
     await refuses(() => up([2, 3, 4]), /container-data-loss/, 2);

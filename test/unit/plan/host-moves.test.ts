@@ -137,6 +137,30 @@ describe("a change of hosts", () => {
     it(`is refused if it replaces ${what}`, () =>
       assert.match(moveRefusal(first, planOf(settings, first), lost) ?? "", message));
 
+  it("is refused if only a node that has lost its data would stay, or none", () => {
+    const refusal = (settings: Settings, ...lost: string[]): string =>
+      moveRefusal(first, planOf(settings, first), lost) ?? "";
+    assert.match(refusal({ ...three, zookeeper: 1 }, "zookeeper-1"), /keep zookeeper.count at 3/);
+    assert.match(refusal(on(1, 2, 4), "master-1", "master-2"), /only master-3 of 3/);
+  });
+
+  it("counts the nodes of a forgotten host as gone, and not twice", () => {
+    const applied = { ...first, containers: first.containers.filter(({ host }) => host !== "h1") };
+    const changes = changesBetween(applied, planOf(on(2, 3, 4), first), ["zookeeper-1", "master-1"]);
+    assert.match(JSON.stringify(changes), /2 of quorum 2 stay while master-1 is replaced/);
+    assert.deepEqual(dangersIn(changes), []);
+  });
+
+  it("gives Google's machines their own names, although ssh hosts had them", () => {
+    const spec = cluster(
+      clusterFile('mesos: "1.11.0"\ntarget: { kind: gcp, region: europe-west1, count: 2 }'),
+    );
+    assert.deepEqual(
+      unresolvedInputs(spec, undefined, first).remote?.hosts.map(({ name }) => name),
+      ["h1", "h2"],
+    );
+  });
+
   it("is previewed from two files with a remark that the nodes may be elsewhere", () => {
     const remarks = (after: Settings): string => againstSpec(specOf(three), specOf(after)).remarks.join();
     assert.match(remarks(on(2, 3, 4)), /assumes that the nodes are where/);
