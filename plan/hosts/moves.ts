@@ -12,7 +12,7 @@ export interface Move {
 }
 
 /**
- * What becomes of the ZooKeeper servers or the masters if some lose their data:
+ * The outcome for the ZooKeeper servers or the masters if some lose their data:
  * - `rolling`: those leave, and their successors get the data from the majority that stays;
  * - `anew`: none has it afterwards. With `isLost`, none had it before either;
  * - `refused`: the rest could neither vote nor be sure to have all of it.

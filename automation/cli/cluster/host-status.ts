@@ -3,9 +3,9 @@ import type { ClusterPlan } from "../../../plan/types";
 import { unguardedHosts } from "../../clusters/hosts/restore-firewalls";
 import type { VisibleDeployment } from "../../clusters/inventory/deployed";
 
-/** What `status` says about a cluster's hosts. */
+/** The part of `status` that covers a cluster's hosts. */
 export interface HostStatus {
-  /** What keeps the cluster from being ready. */
+  /** The unmet conditions for readiness. */
   readonly conditions: readonly string[];
   /** The nodes that could not be looked at. */
   readonly nodes: readonly object[];

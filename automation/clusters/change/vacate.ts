@@ -82,7 +82,7 @@ export async function vacateHosts(
     },
     work.signal,
   );
-  // What still runs there belongs to a role whose count goes down.
+  // Any node that still runs there is surplus, because its role's count goes down.
   for (const host of leaving)
     await retire({ cluster: after.cluster, id: after.labels[LABEL.id], host, containers: [] });
 }

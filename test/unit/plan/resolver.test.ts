@@ -57,7 +57,7 @@ describe("the resolver of tasks", () => {
   });
 
   for (const target of ["target: local", onHosts])
-    it(`is not added to a cluster of an earlier release, which is told how to get it (${target})`, () => {
+    it(`is not added to a cluster of an earlier release, whose user gets a note (${target})`, () => {
       const spec = specOf([dns, dockerAgents, target]);
       const current = unresolvedInputs(spec);
       const { resolver: _, ...images } = current.images;

@@ -126,7 +126,7 @@ describe("the agents that took part in a test", () => {
     assert.equal(standings(census), "untested,failed");
   });
 
-  it("are in every format, also if the test failed by itself", () => {
+  it("are in every format, even if the test failed", () => {
     const agents = censusOf(state([...ours, old], "x")).agents();
     const report = runReport([cellResult({ verdict: "failed", reason: "exit code 1", agents })]);
     for (const format of [verdictTable, markdownReport, replyReport, junitReport, htmlReport])
