@@ -48,8 +48,8 @@ export function hostName(host: HostPlan): string {
 export function movesBetween(before: ClusterPlan, after: ClusterPlan): Move[] {
   return before.readiness.nodes.flatMap((old): Move[] => {
     const now = after.readiness.nodes.find(({ key }) => key === old.key);
-    if (now === undefined || addressOf(before, old) === addressOf(after, now)) return [];
-    const from = before.hosts.find(({ key }) => key === old.host);
+    if (now === undefined || addressOf(before.readiness, old) === addressOf(after, now)) return [];
+    const from = before.readiness.hosts.find(({ key }) => key === old.host);
     const to = after.hosts.find(({ key }) => key === now.host);
     return from && to ? [{ key: old.key, role: old.role, from, to }] : [];
   });

@@ -11,7 +11,7 @@ import { finish } from "../lab/run";
 import { tracesOn } from "../lab/user-ssh";
 import { succeeds, Workstation } from "../lab/workstation";
 import { type Ended, patient, type Running, Scratch, start, uniqueName } from "./harness";
-import { clusterFile, now, writeProgram } from "./team";
+import { now, writeProgram } from "./team";
 
 export const lifeSteps = [
   "add",
@@ -207,8 +207,13 @@ export class ClusterLife implements AsyncDisposable {
       readyTimeout: "5m",
       appsTimeout: "2m",
     };
-    if (this.tool === "cli")
-      return this.#user.cli(["up", clusterFile(this.#user, cluster), "--name", this.#name]);
+    const file = JSON.stringify({
+      apiVersion: "mesos-matrix/v1",
+      kind: "Cluster",
+      name: this.#name,
+      cluster,
+    });
+    if (this.tool === "cli") return this.#user.cli(["up", this.#user.file("cluster.yaml", file)]);
     writeProgram(this.#user, { name: this.#name, ...cluster });
     return this.#user.pulumi(["up", ...now, ...flags]);
   }
@@ -230,6 +235,8 @@ export class ClusterLife implements AsyncDisposable {
       this.#user.cli(["connect", this.#name, "--", "curl", "-sSf", "http://${MESOS_MATRIX_MASTER}/health"]),
     );
     await succeeds(this.#user.cli(forget));
+    const subject = this.tool === "cli" ? ["cluster.yaml"] : ["--stack", "dev"];
+    assert.match(await succeeds(this.#user.cli(["preview", ...subject])), /Pulumi would change/);
     await this.#change({});
 
     await victim.powerOn();

@@ -13,7 +13,7 @@ export async function forgetHostCommand(
       ? [`nothing of ${name} is left on ${host}`]
       : [
           `${name} has forgotten ${host}`,
-          "if it is in target.hosts and was not reinstalled, remove it there; then update the cluster",
+          "update the cluster without it, or with it once it is reinstalled",
           "if it comes back with its old containers, run this command again",
         ];
   answer(options, { cluster: name, host, [did]: true }, `${lines.join("\n")}\n`);

@@ -16,6 +16,7 @@ import { withLeaderDecided } from "../../../plan/containers/leader-proxy";
 import { keepingWithoutNames } from "../../../plan/containers/node-names";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
+import { onlyOn } from "../../../plan/hosts/moves";
 import { withDeployedHosts } from "../../../plan/hosts/placement";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
@@ -125,7 +126,7 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
   const after = await withClusterPasswords({ ...prepared, plan }, running !== undefined);
 
   const diff = changesBetween(
-    portablePlan(before?.applied ?? emptyPlan(after.plan)),
+    portablePlan(stillInStack(before) ?? emptyPlan(after.plan)),
     portablePlan(after.plan),
     after.lost,
   );
@@ -147,6 +148,16 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
     unchanged: !refresh && !needsRefresh && isApplied(before, after),
     needsRefresh,
   };
+}
+
+/** Returns the applied plan without what `forget-host` has dropped. Its nodes still show what the cluster should have. */
+function stillInStack(before: Deployed | undefined): ClusterPlan | undefined {
+  if (before?.applied === undefined) return undefined;
+  const { applied, hosts, untrackedApps = [] } = before;
+  const left = onlyOn(applied, ({ ip }) => hosts?.includes(ip) !== false);
+  if (left === applied) return applied;
+  const apps = applied.apps.filter(({ key }) => untrackedApps.every((app) => app.key !== key));
+  return { ...left, apps, readiness: applied.readiness };
 }
 
 /**
