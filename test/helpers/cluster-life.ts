@@ -201,7 +201,7 @@ export class ClusterLife implements AsyncDisposable {
       masters: { count: masters, flags: patient },
       agents: [{ count: agents, resources: "cpus:1;mem:256" }],
       marathon: { version: "1.7.216", image: "simulator" },
-      apps: [{ id: "/steady", cmd: "exec sleep 31415", cpus: 0.6, mem: 32, instances: 2 }],
+      apps: [{ id: "/steady", cmd: "exec sleep 31415", cpus: 0.6, mem: 32, instances: 3 }],
       // The CLI refuses any other danger.
       confirm: ["tasks-lost"],
       readyTimeout: "5m",
@@ -259,6 +259,8 @@ export class ClusterLife implements AsyncDisposable {
     const { stdout } = await this.#user.cli(["status", this.#name, "--json"]);
     assert.deepEqual((JSON.parse(stdout) as Status).hostsWithoutFirewall, [victim.address]);
     await this.#change({}, "--refresh");
+    // The app's resource is unchanged, so Pulumi does not wait for its lost task.
+    await succeeds(this.#user.cli(["wait", this.#name]));
   }
 
   async #interrupt(hosts: readonly LabHost[]): Promise<void> {
@@ -335,7 +337,7 @@ export class ClusterLife implements AsyncDisposable {
         .flatMap((pid) => (pid === "" ? [] : [{ id: `${pid} on ${host.address}`, host }]));
     });
     const tasks = (await Promise.all(found)).flat();
-    assert.ok(tasks.length >= 2, "the app runs");
+    assert.ok(tasks.length >= 3, "the app runs");
     return tasks;
   }
 

@@ -2,7 +2,7 @@
 // host leaves in the same way, with less to stop. Each step looks at what runs, so that an interrupted update can go on.
 import { docker } from "../../../engine/docker";
 import { listContainers, liveStates } from "../../../engine/docker-queries";
-import { type HostLinks, withHosts } from "../../../engine/hosts";
+import { type HostLinks, linkOf, withHosts } from "../../../engine/hosts";
 import { PreconditionError } from "../../../engine/precondition";
 import { retire } from "../../../engine/retire";
 import { majorityOf } from "../../../mesos/majority";
@@ -78,7 +78,11 @@ export async function vacateHosts(
       await dropMembers(rest, after.readiness, links, work.onProgress);
       const kept = agentAddresses(after, lost);
       const agents = earlier.flatMap((plan) => agentAddresses(plan, [])).filter((one) => !kept.includes(one));
-      await markAgentsGone(rest, agents, links, work.signal);
+      const leader = await markAgentsGone(rest, agents, links, work.signal);
+      // If a server moves, every master restarts anyway.
+      if (leader === undefined || moves.some(({ role }) => role === "zookeeper")) return;
+      work.onProgress(`restarting ${leader.key}, which would wait for the lost agents`);
+      await docker(["restart", "-t", "1", leader.container], { engine: linkOf(links, leader.host).engine });
     },
     work.signal,
   );
@@ -94,7 +98,7 @@ function agentAddresses({ readiness }: ClusterPlan, except: readonly string[]): 
 }
 
 function withEngine<T>(host: HostPlan, work: (engine: string | undefined) => Promise<T>): Promise<T> {
-  return withHosts([host], (links) => work(links.get(host.key)?.engine));
+  return withHosts([host], (links) => work(linkOf(links, host.key).engine));
 }
 
 async function straysOn(host: HostPlan, after: ClusterPlan): Promise<Stray[]> {
