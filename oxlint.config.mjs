@@ -91,6 +91,15 @@ const inside = (folder) => [
 const within = (folder, files, reserved, more = []) =>
   never(`automation/${folder}/${files}.ts`, [...inside(folder), ...more], reserved);
 
+/** What a Pulumi program loads from legacy/ may use only the lowest folders of automation/. */
+const belowRuns = (rest) => {
+  const higher = folders.filter((name) => !/^(system|clusters)/.test(name));
+  return [
+    ...from("legacy", [...rest, ...higher.map((name) => `automation/${name}`), "packages"]),
+    { regex: "^\\.\\./api/", message: "Only the library and the terminal import legacy/api/." },
+  ];
+};
+
 const noExit = {
   object: "process",
   property: "exit",
@@ -166,7 +175,7 @@ export default defineConfig({
       },
     },
     {
-      files: ["index.ts", "automation/**/*.ts"],
+      files: ["index.ts", "automation/**/*.ts", "legacy/**/*.ts"],
       excludeFiles: ["automation/clusters/inventory/deployed.ts"],
       rules: {
         "no-restricted-properties": [
@@ -197,7 +206,7 @@ export default defineConfig({
     {
       files: [
         "index.ts",
-        ...rooms.map((room) => `${room}/**/*.ts`),
+        ...[...rooms, "legacy"].map((room) => `${room}/**/*.ts`),
         "packages/simulator/src/**/*.ts",
         "images/**/*.ts",
       ],
@@ -219,7 +228,7 @@ export default defineConfig({
     within("clusters/removal", "{remove,down,removal,without-state}", allowing(removing)),
     within("clusters/warm", "reset", allowing(removing)),
     within("clusters/inventory", "ownership", allowing(expiring)),
-    within("clusters/inventory", "{holds/hold,holds/earlier-locks,login-files}", allowing(locking)),
+    within("clusters/inventory", "{holds/hold,login-files}", allowing(locking)),
     // These lock something other than a cluster: an image build, an upload, a run's folder, and the caretakers' slots.
     within("clusters/pulumi", "plugins", allowing(locking)),
     within("clusters/images", "{one-builder,upload/spool}", allowing(locking)),
@@ -228,6 +237,11 @@ export default defineConfig({
     // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
     within("clusters/inventory", "{deployed,find-stack,reconcile,resource-history}", allowing(...reading)),
     within("clusters/pulumi", "{stack-state,stack-lock}", allowing(stateFiles)),
+    never("legacy/api/*.ts", from("legacy", ["packages"])),
+    never("legacy/resources/*.ts", belowRuns([]), allowing(...reading)),
+    never("legacy/data/*.ts", belowRuns(["components", "resources"])),
+    never("legacy/data/locks.ts", belowRuns(["components", "resources"]), allowing(locking)),
+    never("legacy/data/plans/*.ts", from("legacy/data/plans", [...rooms.slice(3), "packages"], impure)),
     never(
       "packages/simulator/{src,bench}/**/*.ts",
       from("the simulator", [...rooms.slice(1), "bridge", "docker-proxy"]),
@@ -240,7 +254,7 @@ export default defineConfig({
       [],
     ),
     {
-      files: ["mesos/**/*.ts", "config/**/*.ts", "plan/**/*.ts"],
+      files: ["mesos/**/*.ts", "config/**/*.ts", "plan/**/*.ts", "legacy/data/plans/*.ts"],
       excludeFiles: ["config/load.ts", "config/compose/run.ts"],
       rules: {
         "no-restricted-globals": ["error", "process", "Date"],

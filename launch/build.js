@@ -34,6 +34,7 @@ const sourceRoots = [
   "readiness",
   "components",
   "automation",
+  "legacy",
   "engine",
   "bench",
   ...Object.keys(bundles),

@@ -64,7 +64,7 @@ export interface PlanInputs {
   readonly keepVarRun?: readonly string[];
   /**
    * The keys of running agents that keep their privileges from an earlier mesos-matrix release. If this is not set,
-   * plan/earlier-agents.ts determines them.
+   * legacy/data/plans/agent-rights.ts determines them.
    */
   readonly earlierAgents?: readonly string[];
   /** Whether running agents get the current Docker client wrapper and cgroup namespace, even if that replaces them. */

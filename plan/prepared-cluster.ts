@@ -1,8 +1,8 @@
 import { usesDocker } from "../config/compatibility/settings";
 import type { ClusterSpec } from "../config/spec";
 import { planCluster } from "./cluster";
-import { earlierAgents } from "./earlier-agents";
-import { keepingEarlierSettings, withEarlierSettings } from "./earlier-settings";
+import { earlierAgents } from "../legacy/data/plans/agent-rights";
+import { keepingEarlierSettings, withEarlierSettings } from "../legacy/data/plans/container-settings";
 import { hasFixedEnsemble } from "./living-containers";
 import { keepingEarlierLogs } from "./log-rotation";
 import type { Ownership, PlanInputs } from "./inputs";

@@ -20,7 +20,7 @@ export type {
   ReleasedCell as CellSpec,
   ReleasedDrill as DrillSpec,
   ReleasedMatrix as MatrixSpec,
-} from "../runs/released";
+} from "../../legacy/api/matrix-types";
 
 export { startCluster, withCluster, type StartClusterOptions, type WithClusterOptions } from "./cluster";
 export type { KillOptions, KillResult, LogOptions, RunningCluster, StartedCluster } from "./started-cluster";
@@ -65,6 +65,6 @@ export type * from "./settings/values";
 export type { ClusterSource, MatrixSource } from "./sources";
 export type { ClusterSpec, TestSpec } from "../../config/spec";
 export { clusterSpec, matrixSpec, readClusterFile } from "./specs";
-export type * from "./deprecated/config";
+export type * from "../../legacy/api/config-types";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
 export type { RunOptions } from "./run-options";

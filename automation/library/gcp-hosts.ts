@@ -13,7 +13,7 @@ import { sshRanges } from "../clusters/hosts/gcp/ports";
 import { checkProject } from "../clusters/hosts/gcp/project-check";
 import { refusal } from "../clusters/pulumi/program-refusal";
 import { checkShape, configRefusal } from "./arguments";
-import type { GcpHostsSettings } from "./deprecated/settings";
+import type { GcpHostsSettings } from "../../legacy/api/settings-types";
 import { type Resolved, resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
 import { inJavaScript } from "./script-hints";

@@ -3,7 +3,7 @@ import { loadMatrixFile } from "../../config/load";
 import { ConfigError, type Problem } from "../../config/problems/problem";
 import type { MatrixSpec } from "../../config/spec";
 import type { RunReport } from "../report/run-report";
-import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../runs/released";
+import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import * as runner from "../runs/run";
 import { ignoreBrokenPipes, Interruption } from "../terminal/interruption";
 import { runWithProgress } from "../terminal/run-with-progress";

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { allowsShortDiff, resourceHistory } from "../../legacy/resources/declarations";
 import type { GcpHosts } from "../../components/hosts/gcp-hosts";
 import type { ClusterInfrastructureArgs } from "../../components/infrastructure";
 import type { ClusterSpec } from "../../config/spec";
@@ -10,7 +11,6 @@ import { clusterArgs, machinesOf } from "../clusters/change/program";
 import type { ProgramUpdate } from "../clusters/change/program-update";
 import { readRemains } from "../clusters/inventory/deployed";
 import { plannedExpiry } from "../clusters/inventory/planned-expiry";
-import { allowsShortDiff, resourceHistory } from "../clusters/inventory/resource-history";
 import { noteChange } from "../preview/program-notes";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 

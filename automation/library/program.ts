@@ -24,7 +24,7 @@ export { PreconditionError } from "../../engine/precondition";
 // inspect the plan or declare nodes themselves.
 export { clusterSpec, readClusterFile } from "./specs";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
-export type { ClusterConfig, ClusterWords } from "./deprecated/config";
+export type { ClusterConfig, ClusterWords } from "../../legacy/api/config-types";
 export type { ClusterSpec } from "../../config/spec";
 export { prepareCluster, type MesosClusterArgs, type ProgramOwnership } from "./prepare-cluster";
 export { planCluster } from "../../plan/cluster";
@@ -42,4 +42,4 @@ export { SshHost, type SshHostArgs } from "../../components/hosts/ssh-host";
 export type { HostConnection, RemoteShell } from "../../components/hosts/connection";
 
 export * from "./deprecated/mesos-cluster";
-export type * from "./deprecated/settings";
+export type * from "../../legacy/api/settings-types";

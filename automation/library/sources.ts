@@ -4,7 +4,7 @@ import { loadClusterFile, loadMatrixFile, loadSettings, withDiskFiles } from "..
 import { parseMatrix } from "../../config/matrix";
 import { ConfigError } from "../../config/problems/problem";
 import type { ClusterSpec, MatrixSpec } from "../../config/spec";
-import { fromReleased, type ReleasedMatrix } from "../runs/released";
+import { fromReleased, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import {
   argumentProblem,
   checkArgument,

@@ -16,8 +16,8 @@ import {
   text,
   withoutLines,
 } from "./argument-checks";
-import { asReleasedMatrix, type ReleasedMatrix } from "../runs/released";
-import type { ClusterConfig, MatrixConfig } from "./deprecated/config";
+import { asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
+import type { ClusterConfig, MatrixConfig } from "../../legacy/api/config-types";
 import type { MatrixSettings } from "./matrix-settings";
 import type { ClusterSettings } from "./settings/cluster";
 

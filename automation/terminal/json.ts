@@ -1,6 +1,6 @@
 import { escapedJson } from "../report/formats/json";
 import type { ReleasedEvent, View } from "../runs/events";
-import { asReleased } from "../runs/released";
+import { asReleased } from "../../legacy/api/matrix-types";
 
 /** Writes one JSON object per line, for programs that follow a run. `verbose` adds the tests' output. */
 export function jsonView(write: (text: string) => void, now: () => string, verbose: boolean): View {

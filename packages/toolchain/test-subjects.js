@@ -169,6 +169,10 @@ const subjects = {
   "images/resolver/": [services],
   "images/preload/": [named("cgroup-v2"), "tls"],
   "launch/": [...quick, named("package pulumi-"), "install", "current"],
+  "legacy/": [...quick, ...stored, "components"],
+  "legacy/api/": [named("library own-program package scripts"), "api"],
+  "legacy/data/compose-mesos": [named("compose")],
+  "legacy/resources/": hosts,
   "mesos/": [
     ...quick,
     named("apache-flags"),

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import { planned } from "../../automation/cli/info/plan";
-import { requireWrittenRoles } from "../../automation/clusters/checks/written-roles";
+import { requireWrittenRoles } from "../../legacy/data/compose-mesos";
 import { loadMatrixFile } from "../../config/load";
 import { ConfigError } from "../../config/problems/problem";
 import type { ClusterSpec } from "../../config/spec";

@@ -5,7 +5,7 @@ import ts from "typescript";
 import { packageRoot } from "../../automation/system/paths";
 import { longSentences } from "./sentences";
 
-const folders = ["config", "plan", "engine", "readiness", "components", "automation", "launch"];
+const folders = ["config", "plan", "engine", "readiness", "components", "automation", "legacy", "launch"];
 
 /** The files that this test skips: `explain` may print long background text, and the stylesheet is not prose. */
 const exempt = /^automation\/(?:explain\/|report\/formats\/page\/stylesheet)/;

@@ -2,7 +2,7 @@ import { linkOf, withHosts } from "../../../engine/hosts";
 import { isRouted } from "../../../engine/routed";
 import { count } from "../../../plan/changes/wording";
 import { connectCommandOf } from "../../../plan/connect-command";
-import { taskNetworkNotes } from "../../../plan/earlier-settings";
+import { taskNetworkNotes } from "../../../legacy/data/plans/container-settings";
 import { mesosKind } from "../../../plan/mesos-kind";
 import { clientScheme } from "../../../plan/scheme";
 import { judge } from "../../../readiness/judge";

@@ -27,7 +27,7 @@ import { isFullyRunning } from "../inventory/engine-labels";
 import { checkCertificates } from "../../system/certificates";
 import { requireOpenssl } from "../security/authority";
 import { throwIfRefused, reviewForLocalEngine } from "../checks/engine-review";
-import { requireWrittenRoles } from "../checks/written-roles";
+import { requireWrittenRoles } from "../../../legacy/data/compose-mesos";
 import { withClusterPasswords } from "../security/passwords";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 import { findImages, prepareCluster } from "./prepare";

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { earlierCredentials } from "../../../legacy/data/credentials";
 import type { ClusterNodesArgs } from "../../../components/cluster-nodes";
 import { PlannedCluster } from "../../../components/mesos-cluster";
 import type { GcpHosts, PoolHost } from "../../../components/hosts/gcp-hosts";
@@ -11,13 +12,13 @@ import { linkInstallation } from "../../system/installation";
 import { readContents } from "../../system/secrets";
 import { connections, ownStack } from "../hosts/connections";
 import { withKeyRemoval } from "../hosts/key-removal";
-import { withRemoteCommands } from "../hosts/remote-commands";
+import { withRemoteCommands } from "../../../legacy/resources/remote-commands";
 import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
 import { refuseProtectedRemoval } from "../inventory/resource-history";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
 import { usesTls } from "../../../plan/scheme";
-import { earlierCredentials, generatedInProgram } from "../security/generated";
+import { generatedInProgram } from "../security/generated";
 
 /** The outputs of a stack of the CLI, once its cluster is ready. */
 export interface ClusterOutputs {

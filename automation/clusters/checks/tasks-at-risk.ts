@@ -1,7 +1,7 @@
 import { errorMessage } from "../../../engine/error-message";
 import { HostError } from "../../../engine/ssh/link";
 import type { Deployed } from "../../../plan/cluster-change";
-import { onDefaultCgroupRoot } from "../../../plan/earlier-agents";
+import { onDefaultCgroupRoot } from "../../../legacy/data/plans/agent-rights";
 import { changingPrograms } from "../../../plan/living-containers";
 import type { ClusterPlan } from "../../../plan/types";
 import { queryLeader } from "../../../readiness/ask";

@@ -1,12 +1,7 @@
-import { readsTextCredentials, parseCredentials } from "../../../mesos/flags/credentials";
-import { credentialsIn } from "../../../mesos/flags/flag-files";
-import { same } from "../../../plan/changes/same";
-import { flagFilePath, flagFiles } from "../../../plan/containers/user-flags";
 import { recipesOf, withPasswords } from "../../../plan/generated";
-import { logicalName } from "../../../plan/logical-names";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { Recipe } from "../../../plan/types";
-import { readGenerated, readRemains } from "../inventory/deployed";
+import { readGenerated } from "../inventory/deployed";
 import { authorityCertificate, newKey, nodeCertificate, type Authority } from "./authority";
 import { newPassword } from "./passwords";
 
@@ -51,27 +46,4 @@ export async function generate({ spec, plan }: PreparedCluster, stored: Texts): 
   const secrets: Record<string, string> = {};
   for (const [name, recipe] of recipesOf(plan)) secrets[name] = await textOf(recipe);
   return { secrets, values };
-}
-
-/**
- * Returns the user's credentials files that the running program's containers have in plain text, as earlier
- * mesos-matrix releases wrote them. Writing the same credentials as JSON would replace those containers.
- */
-export async function earlierCredentials({ spec, plan }: PreparedCluster, secrets: Texts): Promise<Texts> {
-  const files = flagFiles(spec).filter(
-    ({ flag, version }) => credentialsIn(flag) !== undefined && readsTextCredentials(version),
-  );
-  const remains = files.length === 0 ? undefined : await readRemains(plan.cluster);
-  return Object.fromEntries(
-    files.flatMap(({ name, flag }) => {
-      const wanted = parseCredentials(secrets[name] ?? "");
-      const stored = plan.containers
-        .filter(({ uploads }) => uploads.some((upload) => "secret" in upload && upload.secret === name))
-        .flatMap(
-          (one) => remains?.containers.get(logicalName(plan, one))?.uploads.get(flagFilePath(flag)) ?? [],
-        )
-        .find((text) => same(parseCredentials(text), wanted));
-      return stored === undefined ? [] : [[name, stored]];
-    }),
-  );
 }

@@ -9,7 +9,7 @@ import { checkShape } from "../arguments";
 import { ClusterResource, type Definition, fromSettings, refuse } from "../cluster-resource";
 import { withDockerProvider } from "../docker-provider";
 import type { MesosClusterArgs } from "../prepare-cluster";
-import type { MesosClusterSettings } from "./settings";
+import type { MesosClusterSettings } from "../../../legacy/api/settings-types";
 
 type ArgumentKey = keyof MesosClusterArgs | keyof MesosClusterSettings;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { jsonView } from "../../../automation/terminal/json";
 import { type CellSpec, matrixSpec } from "../../../automation/library/automation";
-import { fromReleased } from "../../../automation/runs/released";
+import { fromReleased } from "../../../legacy/api/matrix-types";
 import type { RunCell } from "../../../automation/runs/planned-cells";
 
 describe("a run's state, as 0.5.0 showed it to programs", () => {

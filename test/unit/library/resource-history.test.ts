@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { adoptsUnprefixed, hasOwnProvider } from "../../../automation/clusters/inventory/resource-history";
+import { adoptsUnprefixed, hasOwnProvider } from "../../../legacy/resources/declarations";
 import type { OwnResource } from "../../../automation/clusters/pulumi/program-state";
 import { packageRoot } from "../../../automation/system/paths";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { AgentGroupSpec, ClusterSpec } from "../../../config/spec";
 import { changesBetween } from "../../../plan/changes/changes";
 import { planCluster } from "../../../plan/cluster";
-import { earlierAgentNotes } from "../../../plan/earlier-agents";
+import { earlierAgentNotes } from "../../../legacy/data/plans/agent-rights";
 import type { PlanInputs } from "../../../plan/inputs";
 import { withLivingContainers } from "../../../plan/living-containers";
 import { preparedCluster } from "../../../plan/prepared-cluster";

@@ -10,7 +10,7 @@ import { planCluster } from "../../../plan/cluster";
 import { needsCgroupView } from "../../../plan/containers/cgroup-view";
 import { deployedLibrary } from "../../../plan/containers/preload";
 import { dockerWrapper } from "../../../plan/containers/docker-wrapper";
-import { unwrappedAgentNotes } from "../../../plan/earlier-settings";
+import { unwrappedAgentNotes } from "../../../legacy/data/plans/container-settings";
 import type { DockerInputs, PlanInputs } from "../../../plan/inputs";
 import { withLivingContainers } from "../../../plan/living-containers";
 import { preparedCluster } from "../../../plan/prepared-cluster";

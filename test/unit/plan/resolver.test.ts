@@ -3,7 +3,7 @@ import type { ClusterSpec } from "../../../config/spec";
 import { changesBetween } from "../../../plan/changes/changes";
 import { planCluster } from "../../../plan/cluster";
 import { lacksResolver, resolverNetwork } from "../../../plan/containers/resolver";
-import { taskNetworkNotes } from "../../../plan/earlier-settings";
+import { taskNetworkNotes } from "../../../legacy/data/plans/container-settings";
 import { hostNetworks } from "../../../plan/host-networks";
 import { preparedCluster } from "../../../plan/prepared-cluster";
 import { unresolvedInputs } from "../../../plan/sample-inputs";

@@ -19,7 +19,7 @@ import {
 import { locksFolder, warmFolder } from "../../../system/paths";
 import { isAncestor, livenessOf, ownProcess } from "../../../system/process-name";
 import { readRecord } from "../cluster-record";
-import { earlierHolders, lockOutEarlierRelease } from "./earlier-locks";
+import { earlierHolders, lockOutEarlierRelease } from "../../../../legacy/data/locks";
 import { admits, isPurpose, purposeText, type Holder, type Purpose } from "./purpose";
 
 /** Lasts until it is released, or its process ends. */

@@ -2,11 +2,11 @@
 // types and functions translate it, for the library and for `--log-format json`.
 import type { DrillSpec } from "../../config/drills/drill-spec";
 import type { CellSpec, MatrixSpec } from "../../config/spec";
-import type { ExpectedOutcome } from "../observation/claims/outcome/claim";
-import type { Footprint } from "../observation/claims/outcome/footprint";
-import type { Launch } from "../observation/claims/outcome/launches";
-import type { ReleasedEvent, RunEvent } from "./events";
-import type { RunCell } from "./planned-cells";
+import type { ExpectedOutcome } from "../../automation/observation/claims/outcome/claim";
+import type { Footprint } from "../../automation/observation/claims/outcome/footprint";
+import type { Launch } from "../../automation/observation/claims/outcome/launches";
+import type { ReleasedEvent, RunEvent } from "../../automation/runs/events";
+import type { RunCell } from "../../automation/runs/planned-cells";
 
 /** Counts of tasks at the end of a test, by their name without its numbers and ids. */
 type TaskTally = Readonly<Record<string, Readonly<Record<"live" | "finished" | "killed", number>>>>;

@@ -1,12 +1,12 @@
-import type { ClusterSpec } from "../config/spec";
-import { planCluster } from "./cluster";
-import { renewalNotes } from "./earlier-settings";
-import type { PlanInputs } from "./inputs";
-import { rightsOf, usesCgroupRoot } from "../mesos/agent-features";
-import { same } from "./changes/same";
-import { plannedFlags } from "./containers/agent-rights";
-import type { ClusterPlan, ContainerPlan } from "./types";
-import { retainedContainers } from "./var-run";
+import type { ClusterSpec } from "../../../config/spec";
+import { planCluster } from "../../../plan/cluster";
+import { renewalNotes } from "./container-settings";
+import type { PlanInputs } from "../../../plan/inputs";
+import { rightsOf, usesCgroupRoot } from "../../../mesos/agent-features";
+import { same } from "../../../plan/changes/same";
+import { plannedFlags } from "../../../plan/containers/agent-rights";
+import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { retainedContainers } from "../../../plan/var-run";
 
 // Earlier mesos-matrix releases gave agents fewer privileges, no shared mounts, and a single shared cgroup root. A
 // running container cannot gain privileges, and an agent whose cgroup root moves loses track of its tasks. Such an

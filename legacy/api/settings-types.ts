@@ -1,9 +1,9 @@
 // The released types of the settings. They take any string where their successors have unions, so they cannot be aliases.
 /* eslint-disable @typescript-eslint/no-deprecated -- the deprecated forms refer to each other */
 import type * as pulumi from "@pulumi/pulumi";
-import type { GcpHosts } from "../../../components/hosts/gcp-hosts";
-import type { DeepInput } from "../settings/args";
-import type { ClusterConfig } from "./config";
+import type { GcpHosts } from "../../components/hosts/gcp-hosts";
+import type { DeepInput } from "../../automation/library/settings/args";
+import type { ClusterConfig } from "./config-types";
 
 type Key<Name extends keyof ClusterConfig> = NonNullable<ClusterConfig[Name]>;
 type Group = Key<"agents">[number];

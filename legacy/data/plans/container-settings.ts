@@ -1,10 +1,10 @@
-import { mountedClient } from "./containers/docker-tasks";
-import { dockerWrapper } from "./containers/docker-wrapper";
-import { logToStderr } from "./containers/mesos-dns";
-import { lacksResolver } from "./containers/resolver";
-import { retainedContainers } from "./var-run";
-import type { PlanInputs } from "./inputs";
-import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
+import { mountedClient } from "../../../plan/containers/docker-tasks";
+import { dockerWrapper } from "../../../plan/containers/docker-wrapper";
+import { logToStderr } from "../../../plan/containers/mesos-dns";
+import { lacksResolver } from "../../../plan/containers/resolver";
+import { retainedContainers } from "../../../plan/var-run";
+import type { PlanInputs } from "../../../plan/inputs";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../plan/types";
 
 // Some container settings are outside the user's control, because they come from a newer mesos-matrix release or a
 // host's /etc/hosts. Changes to these settings are applied only when a container is replaced for another reason.
