@@ -3,7 +3,7 @@ import { clusterSchema } from "./cluster-schema";
 import { refusals } from "./compatibility/review";
 import { withComposeFile } from "./compose/expand";
 import { composeOnDisk } from "./compose/run";
-import { valueAt } from "./problems/document-part";
+import { isMapping, valueAt } from "./problems/document-part";
 import { formatPath, type Fault, type Path } from "./problems/fault";
 import { ConfigError } from "./problems/problem";
 import { imageUses, unversionedImageFaults } from "./shared-images";
@@ -50,6 +50,16 @@ export function parseSettings({ value, secrets, shown, defaultName }: Settings):
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];
   if (refused.length > 0) throw refuse(refused);
   return spec;
+}
+
+/** Programs copy and change specs, so only the shape can identify one. In settings, a duration is text. */
+export function isClusterSpec(cluster: unknown): cluster is ClusterSpec {
+  return (
+    isMapping(cluster) &&
+    typeof cluster.readyTimeout === "number" &&
+    !("mesos" in cluster) &&
+    ["target", "zookeeper", "masters", "flags"].every((key) => isMapping(cluster[key]))
+  );
 }
 
 function exposedSecret(path: Path): Fault {

@@ -4,6 +4,7 @@ import type { GcpHosts } from "../../components/hosts/gcp-hosts";
 import { isMapping, valueAt } from "../../config/problems/document-part";
 import { formatPath, type Path } from "../../config/problems/fault";
 import { ConfigError } from "../../config/problems/problem";
+import { isClusterSpec } from "../../config/settings";
 import { refusal } from "../clusters/pulumi/program-refusal";
 import { noteProblems } from "../preview/program-notes";
 import { stackClusterOf } from "./stack-config";
@@ -16,7 +17,7 @@ export function checkClusterArguments(name: string, args: object): void {
   // Another resource may still have to write a Compose file.
   const containers = valueAt(args, ["containers"]);
   const hasFile = typeof containers === "string" || valueAt(containers, ["file"]) !== undefined;
-  if (hasInputs || hasFile || stackClusterOf(args) !== undefined) return;
+  if (hasInputs || hasFile || isClusterSpec(args) || stackClusterOf(args) !== undefined) return;
   try {
     checkPlainSettings(component, args);
   } catch (error) {
@@ -40,7 +41,11 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
   if (!isMapping(args)) throw problem([], "the second argument must be an object with the settings", usage);
 
   const visit = (value: unknown, path: Path, above: readonly unknown[]): boolean => {
-    if (value instanceof Promise || pulumi.Output.isInstance(value)) return true;
+    if (value instanceof Promise || pulumi.Output.isInstance(value)) {
+      if (!isClusterSpec(args)) return true;
+      const message = "the result of readClusterFile is already validated, so it takes no Pulumi input";
+      throw problem(path, message, `pass a plain value, or ${usage}`);
+    }
     if (isPool(value) && formatPath(path) === "target.hosts") return true;
     if (pulumi.Resource.isInstance(value))
       throw problem(path, "a resource is not a value", "pass one of its outputs");

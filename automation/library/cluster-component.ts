@@ -2,6 +2,7 @@ import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ClientCertificate, Login } from "../../components/client-access";
 import type { PoolHost } from "../../components/hosts/gcp-hosts";
+import type { ClusterSpec } from "../../config/spec";
 import { checkClusterArguments } from "./arguments";
 import { ClusterResource, fromSettings } from "./cluster-resource";
 import type { ClusterArgs } from "./settings/args";
@@ -55,12 +56,23 @@ export class Cluster extends ClusterResource {
   declare readonly hosts: pulumi.Output<PoolHost[] | undefined>;
 
   /**
+   * Accepts a spec. This form keeps the compiler's messages about wrong settings precise (types.test.ts).
+   * @hidden
+   */
+  constructor(
+    name: string,
+    args: ClusterArgs | Omit<ClusterSpec, "confirm">,
+    opts?: pulumi.ComponentResourceOptions,
+  );
+  /**
    * @param name the resource's name, from which the cluster's default name is derived
-   * @param args the cluster's settings, of which only `mesos` is required
+   * @param args the cluster's settings, of which only `mesos` is required. The result of `readClusterFile` works too.
    * @throws ConfigError with every problem. Arguments with an output or a Compose file are checked later, and then fail
    * the preview or update.
    */
-  constructor(name: string, args: ClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- see above
+  constructor(name: string, args: ClusterArgs, opts?: pulumi.ComponentResourceOptions);
+  constructor(name: string, args: object, opts?: pulumi.ComponentResourceOptions) {
     checkClusterArguments(name, args);
     super(name, fromSettings({ kind: "Cluster", name }, args, opts));
   }

@@ -1,5 +1,6 @@
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
+import { isClusterSpec } from "../../config/settings";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 import { callback, checkArgument, flag, inSeconds, objectOf, seconds, text } from "./argument-checks";
@@ -7,7 +8,7 @@ import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSettings } from "./settings/cluster";
-import { clusterFrom, type ClusterSource, isClusterSpec } from "./sources";
+import { clusterFrom, type ClusterSource } from "./sources";
 import { type StartedCluster, startedCluster } from "./started-cluster";
 
 /** The options of {@link startCluster} and {@link withCluster}. */

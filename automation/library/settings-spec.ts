@@ -4,7 +4,7 @@ import { nearestName } from "../../config/fields/name";
 import { loadSettings } from "../../config/load";
 import { isMapping, startsWith, valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
-import { parseSettings, type Settings } from "../../config/settings";
+import { isClusterSpec, parseSettings, type Settings } from "../../config/settings";
 import type { ClusterSpec } from "../../config/spec";
 import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
 import { keyFile } from "../clusters/hosts/hosts-of-stack";
@@ -41,6 +41,7 @@ export function physicalName(resource: string): string {
  * @throws ConfigError
  */
 export async function specOf(component: Component, settings: object): Promise<ClusterSpec> {
+  if (isClusterSpec(settings)) return settings;
   const fromStack = stackClusterOf(settings)?.spec;
   if (fromStack !== undefined) return fromStack;
   const resolved = settingsOf(component, await resolveInputs(settings), isMocked() ? noFile : keyFile);
@@ -52,6 +53,7 @@ export async function specOf(component: Component, settings: object): Promise<Cl
  * because a resource in `dependsOn` may still have to write it.
  */
 export async function inputsOf(component: Component, settings: object): Promise<ClusterInputs | undefined> {
+  if (isClusterSpec(settings)) return clusterInputs(settings);
   try {
     return clusterInputs(
       stackClusterOf(settings)?.spec ??

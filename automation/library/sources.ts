@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { loadClusterFile, loadMatrixFile, loadSettings, withDiskFiles } from "../../config/load";
 import { parseMatrix } from "../../config/matrix";
 import { ConfigError } from "../../config/problems/problem";
+import { isClusterSpec } from "../../config/settings";
 import type { ClusterSpec, MatrixSpec } from "../../config/spec";
 import { fromReleased, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import {
@@ -94,16 +95,6 @@ function refuseOptions(call: string, settings: object, options: Kind | undefined
       ),
     );
   if (problems.length > 0) throw new ConfigError(problems);
-}
-
-/** Scripts copy and change specs, so only the shape can identify one. In settings, a duration is text. */
-export function isClusterSpec(cluster: unknown): cluster is ClusterSpec {
-  return (
-    isObject(cluster) &&
-    typeof cluster.readyTimeout === "number" &&
-    !("mesos" in cluster) &&
-    ["target", "zookeeper", "masters", "flags"].every((key) => isObject(cluster[key]))
-  );
 }
 
 export function isMatrixSpec(matrix: unknown): matrix is ReleasedMatrix {

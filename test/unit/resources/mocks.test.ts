@@ -22,7 +22,7 @@ async function unitTest(program: string): Promise<Result> {
   mkdirSync(home);
   const script = `
     const pulumi = require("@pulumi/pulumi");
-    const { MesosCluster, GcpHosts, clusterSpec, prepareCluster } = require("./dist/automation/library/program.js");
+    const { Cluster, MesosCluster, GcpHosts, clusterSpec, prepareCluster, readClusterFile } = require("./dist/automation/library/program.js");
     const result = { outputs: {}, secrets: [] };
     const newResource = ({ type, name, inputs }) => {
       if (type.endsWith(":MesosCluster")) result.inputs = inputs;
@@ -80,6 +80,21 @@ describe("a MesosCluster in a user's unit test", function () {
     );
     assert.deepEqual([outputs.scheme, outputs.login, inputs.version], ["http", undefined, "1.8.1"]);
   });
+
+  it("can be read from a cluster file", async () => {
+    const { outputs, inputs } = await unitTest(
+      'new Cluster("ci", readClusterFile("examples/cluster.yaml", { version: "1.8.1" }))',
+    );
+    assert.deepEqual([outputs.leader, inputs.version], ["master-1", "1.8.1"]);
+  });
+
+  it("refuses an output in a cluster that was read from a file", () =>
+    assert.rejects(
+      unitTest(
+        'new Cluster("ci", { ...readClusterFile("examples/cluster.yaml"), name: pulumi.output("a") })',
+      ),
+      /name: the result of readClusterFile is already validated/,
+    ));
 
   it("can run on a pool of Google Cloud machines", async () => {
     const { outputs } = await unitTest(`new MesosCluster("ci", {
