@@ -18,4 +18,7 @@ try {
   const { RunError } = require("@pulumi/pulumi");
   throw new RunError(error.message);
 }
+require(
+  path.join(__dirname, "..", "dist", "automation", "clusters", "pulumi", "debug-log.js"),
+).silenceDebugLog();
 module.exports = require(path.join(__dirname, "..", "dist", "index.js"));

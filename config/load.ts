@@ -218,11 +218,11 @@ export function loadStackConfig({ file, projectKey, ...options }: StackFile): Cl
 }
 
 /**
- * Validates cluster settings that are passed in by a Pulumi program. Relative paths are resolved against the working
- * directory. Throws a ConfigError if the settings are invalid.
+ * Validates cluster settings that are passed in by a Pulumi program.
+ * Throws a ConfigError if the settings are invalid.
  */
 export function loadSettings(settings: Settings): ClusterSpec {
-  return withFiles(parseSettings(settings), diskFiles("settings"), settings.shown);
+  return withFiles(parseSettings(settings), diskFiles(settings.file ?? "settings"), settings.shown);
 }
 
 /** Resolves the paths in a cluster, and inlines its app and resource files. */

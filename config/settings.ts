@@ -19,15 +19,23 @@ export interface Settings {
   readonly secrets: readonly Path[];
   /** The name that error messages use for the settings, instead of a file name. */
   readonly shown: string;
+  /** The file that the settings were read from. Relative paths start at its folder, or else at the working directory. */
+  readonly file?: string | undefined;
   /** The cluster name to use if the settings do not specify one. */
   readonly defaultName: string;
 }
 
 /** Validates settings by the same rules as a cluster file. Throws a ConfigError that lists every problem. */
-export function parseSettings({ value, secrets, shown, defaultName }: Settings): ClusterSpec {
+export function parseSettings({
+  value,
+  secrets,
+  shown,
+  file = "settings",
+  defaultName,
+}: Settings): ClusterSpec {
   // Remove the secrets before parsing, so that no error message can quote a secret.
   const own = readSource(JSON.stringify(withoutEncrypted(value, secrets), null, 2), shown);
-  const { source, cluster } = withComposeFile(own, own, composeOnDisk("settings"));
+  const { source, cluster } = withComposeFile(own, own, composeOnDisk(file));
   // Omit line numbers, because the JSON text was generated from the settings and the user never sees it.
   const refuse = (faults: readonly Fault[]): ConfigError =>
     new ConfigError(

@@ -7,7 +7,6 @@ import { ConfigError } from "../../config/problems/problem";
 import { isClusterSpec } from "../../config/settings";
 import { refusal } from "../clusters/pulumi/program-refusal";
 import { noteProblems } from "../preview/program-notes";
-import { stackClusterOf } from "./stack-config";
 import { checkPlainSettings, type Component, shownName } from "./settings-spec";
 
 /** Validates as much of a `Cluster`'s arguments as is known already. @throws ConfigError */
@@ -17,7 +16,7 @@ export function checkClusterArguments(name: string, args: object): void {
   // Another resource may still have to write a Compose file.
   const containers = valueAt(args, ["containers"]);
   const hasFile = typeof containers === "string" || valueAt(containers, ["file"]) !== undefined;
-  if (hasInputs || hasFile || isClusterSpec(args) || stackClusterOf(args) !== undefined) return;
+  if (hasInputs || hasFile || isClusterSpec(args)) return;
   try {
     checkPlainSettings(component, args);
   } catch (error) {

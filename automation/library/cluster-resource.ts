@@ -14,7 +14,7 @@ import { connectCommandOf } from "../../plan/connect-command";
 import { storePlan } from "../clusters/change/store-plan";
 import { rememberState } from "../clusters/inventory/deployed";
 import { refusal } from "../clusters/pulumi/program-refusal";
-import { stackClusterOf } from "./stack-config";
+import type { StackSettings } from "./stack-config";
 import { configRefusal, isPool } from "./arguments";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf, settled } from "./inputs";
@@ -132,7 +132,7 @@ async function declareChildren(
   pool: GcpHosts | undefined,
 ): Promise<Declared> {
   const spec = await specOf(component, settings);
-  const prepared = await prepareInside(spec, cluster, stackClusterOf(settings)?.owner);
+  const prepared = await prepareInside(spec, cluster, (settings as Partial<StackSettings>).ownership);
   const { args, checked } = withDockerProvider(prepared.args, cluster);
   await checked;
   const hosts = { ...args.hosts };

@@ -10,7 +10,7 @@ import { changeInProgram, type ProgramOwner } from "../clusters/change/change-in
 import { clusterArgs, machinesOf } from "../clusters/change/program";
 import type { ProgramUpdate } from "../clusters/change/program-update";
 import { readRemains } from "../clusters/inventory/deployed";
-import { plannedExpiry } from "../clusters/inventory/planned-expiry";
+import { followsConfig, plannedExpiry } from "../clusters/inventory/planned-expiry";
 import { noteChange } from "../preview/program-notes";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 
@@ -59,19 +59,22 @@ interface Prepared {
 /**
  * Prepares the cluster of a component. Its labels and its machines' URNs stay as they are, whichever form of the
  * component has created them.
- * @param configured the labels from the config of this repository's program
+ * @param configured the labels from the stack's config
  */
 export async function prepareInside(
   spec: ClusterSpec,
   cluster: pulumi.Resource,
-  configured: ProgramOwner | undefined,
+  configured: Pick<ProgramOwner, "run" | "expires"> | undefined,
 ): Promise<Prepared> {
   reserveName(spec.name);
   if (isMocked()) return prepare(spec, {}, cluster);
   const labels = (await readRemains(spec.name))?.labels;
-  const { run, cell } = configured ?? { run: labels?.[LABEL.run], cell: labels?.[LABEL.cell] };
-  const expires = configured?.expires ?? (await plannedExpiry(spec));
-  const atRoot = configured !== undefined || (await resourceHistory(spec.name)).atRoot;
+  const [run, cell] = [labels?.[LABEL.run] ?? configured?.run, labels?.[LABEL.cell]];
+  const wished = followsConfig(spec, labels && { expires: labels[LABEL.expires] })
+    ? configured?.expires
+    : undefined;
+  const expires = wished ?? (await plannedExpiry(spec));
+  const { atRoot } = await resourceHistory(spec.name);
   return prepare(spec, { run, cell, expires }, atRoot ? undefined : cluster);
 }
 

@@ -4,7 +4,7 @@ import "./own-helpers";
 
 export { Cluster } from "./cluster-component";
 export { GcpHosts } from "./gcp-hosts";
-export { readStackSettings } from "./stack-config";
+export { readStackSettings, type StackSettings } from "./stack-config";
 export type * from "./settings/args";
 export type * from "./settings/cluster";
 export type * from "./settings/containers";

@@ -11,7 +11,7 @@ import { keyFile } from "../clusters/hosts/hosts-of-stack";
 import { withoutLines } from "./argument-checks";
 import { type Resolved, resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
-import { stackClusterOf } from "./stack-config";
+import type { StackSettings } from "./stack-config";
 
 /** A component as the user's program has written it. */
 export interface Component {
@@ -42,8 +42,6 @@ export function physicalName(resource: string): string {
  */
 export async function specOf(component: Component, settings: object): Promise<ClusterSpec> {
   if (isClusterSpec(settings)) return settings;
-  const fromStack = stackClusterOf(settings)?.spec;
-  if (fromStack !== undefined) return fromStack;
   const resolved = settingsOf(component, await resolveInputs(settings), isMocked() ? noFile : keyFile);
   return withoutLines(resolved.shown, () => loadSettings(resolved));
 }
@@ -55,10 +53,7 @@ export async function specOf(component: Component, settings: object): Promise<Cl
 export async function inputsOf(component: Component, settings: object): Promise<ClusterInputs | undefined> {
   if (isClusterSpec(settings)) return clusterInputs(settings);
   try {
-    return clusterInputs(
-      stackClusterOf(settings)?.spec ??
-        parseSettings(settingsOf(component, await resolveInputs(settings), noFile)),
-    );
+    return clusterInputs(parseSettings(settingsOf(component, await resolveInputs(settings), noFile)));
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;
@@ -75,8 +70,10 @@ const noFile: typeof keyFile = () => "unwritten-key";
 
 function settingsOf(component: Component, { value, secrets }: Resolved, write: typeof keyFile): Settings {
   const defaultName = physicalName(component.name);
+  const { configFile, ownership: _, ...keys } = value as Partial<StackSettings>;
   return {
-    value: withKeyFiles(value, defaultName, write),
+    value: withKeyFiles(keys, defaultName, write),
+    file: configFile,
     // Do not treat the hosts as secret. Pulumi marks the whole list as secret if it contains a private key,
     // but the hosts' addresses and public keys are not sensitive.
     secrets: secrets.filter((path) => !startsWith(path, ["target", "hosts"])),

@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { diskFiles, loadStackConfig, readConfigText, stackKey, withFiles } from "../../config/load";
 import { valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
-import type { ClusterSpec } from "../../config/spec";
 import { encryptedPaths } from "../../config/stack/encrypted-values";
 import {
   configFileVariable,
@@ -14,49 +13,46 @@ import {
 import { jsonValue } from "../../config/stack/stack";
 import { readSource } from "../../config/yaml/source";
 import { expectedFailure } from "../../engine/failure";
-import type { ProgramOwner } from "../clusters/change/change-in-program";
-import { silenceDebugLog } from "../clusters/pulumi/debug-log";
 import type { ClusterArgs } from "./settings/args";
 
-/** What a stack's config says about its cluster beyond the values of the settings. */
-export interface StackCluster {
-  /** Validated from the config's file, which alone has the folder of relative paths and numbers as they were typed. */
-  readonly spec: ClusterSpec;
-  readonly owner: ProgramOwner;
+/** The arguments of a `Cluster` that a stack's config describes. */
+export interface StackSettings extends ClusterArgs {
+  /** The config's `name`, or else the stack's name. */
+  readonly name: string;
+  /** The file of `--config-file`, if that is in another folder. Relative paths start there. */
+  readonly configFile?: string;
+  /** The values of `mesos-matrix:run` and `mesos-matrix:expires`, if the config has any. */
+  readonly ownership?: { readonly run?: string | undefined; readonly expires?: string | undefined };
 }
-
-const read = new WeakMap<object, StackCluster>();
 
 /**
  * Reads `mesos-matrix:cluster` from the stack's config, as the arguments of a `Cluster`. Unlike Pulumi's `requireObject`, it
- * keeps encrypted values secret, and reads a version such as 1.10 as it was typed. Pass the result on without copying it.
+ * keeps encrypted values secret, and reads a value such as 2020-01-31 as it was typed. You can copy and change the result.
  * @throws RunError with every problem and its line
  * @example
  * ```ts
- * const cluster = new Cluster("mesos", readStackSettings());
+ * const cluster = new Cluster("mesos", { ...readStackSettings(), tls: true });
  * ```
  */
-export function readStackSettings(): ClusterArgs & { readonly name: string } {
-  silenceDebugLog();
+export function readStackSettings(): StackSettings {
   try {
-    const [config, stack] = [new pulumi.Config("mesos-matrix"), pulumi.getStack()];
-    const { spec, value } = clusterOfStack();
-    const settings = Object.freeze({ ...(value as ClusterArgs), name: spec.name });
-    const owner = { run: config.get("run") ?? `stack-${stack}`, cell: stack, expires: config.get("expires") };
-    read.set(settings, { spec, owner });
-    return settings;
+    const config = new pulumi.Config("mesos-matrix");
+    const [run, expires] = [config.get("run"), config.get("expires")];
+    const { name, value, file } = clusterOfStack();
+    return {
+      ...(value as ClusterArgs),
+      name,
+      ...(file !== undefined && path.dirname(path.resolve(file)) !== process.cwd() && { configFile: file }),
+      ...((run ?? expires) !== undefined && { ownership: { run, expires } }),
+    };
   } catch (error) {
     const expected = expectedFailure(error);
     throw expected === undefined ? error : new pulumi.RunError(expected.message);
   }
 }
 
-/** Undefined unless these are the very settings that `readStackSettings` returned. A copy is validated like any other. */
-export function stackClusterOf(settings: object): StackCluster | undefined {
-  return read.get(settings);
-}
-
-function clusterOfStack(): { readonly spec: ClusterSpec; readonly value: unknown } {
+/** Validates the config here, because only its file has line numbers. */
+function clusterOfStack(): { readonly name: string; readonly value: unknown; readonly file?: string } {
   const name = pulumi.getStack();
   const values = pulumi.runtime.allConfig();
   // The SDK has no public function that tells whether a key is secret.
@@ -70,15 +66,19 @@ function clusterOfStack(): { readonly spec: ClusterSpec; readonly value: unknown
   const file = [process.env[configFileVariable] ?? "", usual].find((one) => one !== "" && holds(one, given));
   const decrypted = jsonValue(values[stackKey] ?? "");
   if (file === undefined)
-    return { spec: withFiles(parseGivenConfig(given, name), diskFiles(usual), stackKey), value: decrypted };
+    return {
+      name: withFiles(parseGivenConfig(given, name), diskFiles(usual), stackKey).name,
+      value: decrypted,
+    };
   const spec = loadStackConfig({ file, projectKey: stackKey, decrypted, name });
-  for (const secret of encryptedPaths(
-    valueAt(readSource(readConfigText(file), file).value, ["config", stackKey]),
-  )) {
-    const parent = valueAt(decrypted, secret.slice(0, -1)) as Record<string, unknown>;
+  const written = valueAt(readSource(readConfigText(file), file).value, ["config", stackKey]);
+  // Prefer the file's values, because Pulumi reads some as YAML 1.1 does. The copy separates an alias from its anchor.
+  const value = jsonValue(typeof written === "string" ? written : JSON.stringify(written));
+  for (const secret of encryptedPaths(written)) {
+    const parent = valueAt(value, secret.slice(0, -1)) as Record<string, unknown>;
     parent[String(secret.at(-1))] = pulumi.secret(valueAt(decrypted, secret));
   }
-  return { spec, value: decrypted };
+  return { name: spec.name, value, file };
 }
 
 function holds(file: string, given: GivenConfig): boolean {

@@ -14,12 +14,12 @@ import { planChange } from "../clusters/change/change";
 import { refreshVariable } from "../clusters/change/change-in-program";
 import { readDeployed } from "../clusters/inventory/deployed";
 import { newOwnership } from "../clusters/inventory/ownership";
+import { followsConfig } from "../clusters/inventory/planned-expiry";
 import { located } from "../clusters/inventory/host-addresses";
 import { catchRefusal } from "../clusters/pulumi/program-refusal";
 import { configuredOwnership, findStack, projectStack } from "../clusters/pulumi/stack";
 import { type Agreement, compare } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
-import { shortName } from "./stack-source";
 
 /** A proposed cluster compared with an earlier one. */
 export interface ClusterComparison {
@@ -62,7 +62,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   const stack = source === "cli" ? await findStack(spec.name) : source;
   const ownership = own
     ? (deployed?.ownership ?? newOwnership(spec))
-    : await ownershipInProject(shortName(named), spec, stack, deployed);
+    : await ownershipInProject(spec, stack, deployed);
   // Without a stack, no program runs that would notice a namesake.
   const inProject =
     source === undefined ? { stored: { identity: undefined, proof: { identities: [] } } } : {};
@@ -100,14 +100,19 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
 
 /** Returns the ownership labels for a cluster that is deployed with `pulumi up`, using the same logic as index.ts. */
 async function ownershipInProject(
-  name: string,
-  { ttl }: ClusterSpec,
+  { name, ttl }: ClusterSpec,
   stack: Stack | undefined,
   deployed: Deployed | undefined,
 ): Promise<Ownership> {
-  const expires = ttl === undefined ? undefined : deployed?.ownership?.expires;
-  const usual = { run: `stack-${name}`, cell: name, expires };
-  return stack === undefined ? usual : configuredOwnership(stack, usual);
+  const existing = deployed?.ownership;
+  const usual = {
+    run: `stack-${name}`,
+    cell: name,
+    expires: ttl === undefined ? undefined : existing?.expires,
+  };
+  const configured = stack === undefined ? usual : await configuredOwnership(stack, usual);
+  const { run, cell } = existing ?? configured;
+  return { run, cell, expires: (followsConfig({ ttl }, existing) ? configured : usual).expires };
 }
 
 /** Compares the predicted operations with Pulumi's, given the containers' present states. */

@@ -19,6 +19,17 @@ export async function plannedExpiry(
   return existing === undefined ? clusterExpiry(spec, new Date()) : existing.labels[LABEL.expires];
 }
 
+/**
+ * Whether `mesos-matrix:expires` decides a cluster's expiry. An existing cluster that has none, or has it from its `ttl`,
+ * may have been created without that key: 0.7.0 ignored it in a copy of the stack's settings.
+ */
+export function followsConfig(
+  { ttl }: Pick<ClusterSpec, "ttl">,
+  existing: { readonly expires?: string | undefined } | undefined,
+): boolean {
+  return existing === undefined || (ttl === undefined && existing.expires !== undefined);
+}
+
 /** Finds an object that the stack has created. The state alone cannot tell, because `gc` may have removed them all. */
 async function onThisEngine(name: string): Promise<ClusterObject | undefined> {
   const { proof } = await readIdentity(name, undefined);
