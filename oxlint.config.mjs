@@ -100,6 +100,11 @@ const belowRuns = (rest) => {
   ];
 };
 
+const legacyFor = (room) => ({
+  regex: room === "plan" ? "/legacy/(api/|resources/|data/[^/]*$)" : "/legacy/",
+  message: "Below components/, only plan/ imports from legacy/, and only legacy/data/plans/.",
+});
+
 const noExit = {
   object: "process",
   property: "exit",
@@ -213,10 +218,10 @@ export default defineConfig({
       rules: { "import/no-cycle": ["error", { ignoreExternal: true, ignoreTypes: false }] },
     },
     ...rooms.map((room, i) =>
-      never(
-        `${room}/**/*.ts`,
-        from(room, [...rooms.slice(i + 1), "packages", "bridge", "docker-proxy"], i < 3 ? impure : []),
-      ),
+      never(`${room}/**/*.ts`, [
+        ...from(room, [...rooms.slice(i + 1), "packages", "bridge", "docker-proxy"], i < 3 ? impure : []),
+        ...(i < rooms.indexOf("components") ? [legacyFor(room)] : []),
+      ]),
     ),
     ...folders.slice(0, -1).map((folder) => never(`automation/${folder}/**/*.ts`, inside(folder))),
     never("engine/program.ts", from("engine", rooms.slice(4)), []),

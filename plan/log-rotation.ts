@@ -1,7 +1,5 @@
 import type { LogLimits } from "../config/containers/logging";
-import { withoutEmpty } from "../config/containers/without-empty";
-import { same } from "./changes/same";
-import type { ClusterPlan, ContainerPlan } from "./types";
+import type { ContainerPlan } from "./types";
 
 /** Even just after a rotation, 80 MB remain. That is 4 kB for each of the 20,000 lines that a cell's evidence takes. */
 const usualLimits = { "max-size": "20m", "max-file": "5" };
@@ -37,23 +35,4 @@ export function logSettings(
 
 function totalSize(limits: Required<LogLimits>): string {
   return limits["max-size"].replace(/^[\d.]+/, (size) => String(Number(size) * Number(limits["max-file"])));
-}
-
-/**
- * Keeps the containers of releases that ignored `logging`. Such a container gets its limits when it is next created, or
- * when the user changes them.
- */
-export function keepingEarlierLogs(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
-  const earlier = deployed.containers.filter(({ role, logging }) => role === "user" && logging === undefined);
-  const containers = plan.containers.map((now) => {
-    const old = earlier.find(({ key }) => key === now.key);
-    const stays = old !== undefined && same(old.nextLogging ?? now.logging, now.logging);
-    return stays ? withEarlierLog(now) : now;
-  });
-  return { ...plan, containers };
-}
-
-/** Describes a container as one that was created without its limits. */
-export function withEarlierLog({ logging, ...rest }: ContainerPlan): ContainerPlan {
-  return { ...rest, ...withoutEmpty({ nextLogging: logging }) };
 }

@@ -1,14 +1,8 @@
-import { usesDocker } from "../config/compatibility/settings";
 import type { ClusterSpec } from "../config/spec";
+import { planUpdate } from "../legacy/data/plans/update";
 import { planCluster } from "./cluster";
-import { earlierAgents } from "../legacy/data/plans/agent-rights";
-import { keepingEarlierSettings, withEarlierSettings } from "../legacy/data/plans/container-settings";
-import { hasFixedEnsemble } from "./living-containers";
-import { keepingEarlierLogs } from "./log-rotation";
 import type { Ownership, PlanInputs } from "./inputs";
 import type { ClusterPlan } from "./types";
-import { keepingVarRun } from "./var-run";
-import { userAddressesIn } from "./user-places";
 
 /**
  * A cluster that is ready to be created. Creation, readiness checks, tests and status all use this value instead of
@@ -51,34 +45,4 @@ export function preparedCluster(
 ): PreparedCluster {
   const plan = deployed === undefined ? planCluster(spec, inputs) : planUpdate(deployed, spec, inputs);
   return { spec, ownership: inputs.ownership, plan };
-}
-
-/**
- * Plans an update of a running cluster. Defaults from an earlier mesos-matrix release are kept if changing them would
- * replace a container.
- */
-function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
-  const fixedEnsemble = hasFixedEnsemble(deployed);
-  const earlierDefaults = deployed.mesosDefaults !== true;
-  const asDeployed = { fixedEnsemble, earlierDefaults, userAddresses: userAddressesIn(deployed) };
-  const planWith = (earlier: readonly string[]): ClusterPlan => {
-    const planned = (keepVarRun: readonly string[]): ClusterPlan =>
-      keepingEarlierLogs(
-        planCluster(spec, { ...inputs, ...asDeployed, keepVarRun, earlierAgents: earlier }),
-        deployed,
-      );
-    const keepVarRun = keepingVarRun(deployed, (keys) =>
-      withEarlierSettings(planned(keys), deployed, inputs),
-    );
-    return keepingEarlierSettings(planned(keepVarRun), deployed, inputs);
-  };
-  const plan = planWith(inputs.earlierAgents ?? earlierAgents(deployed, planWith));
-  if (!spec.agents.some((group) => usesDocker(spec, group))) return plan;
-  // Earlier mesos-matrix releases required cgroup v1 for Docker tasks. Keep that requirement, since dropping it would
-  // rerun the host setup scripts.
-  const onV1 = deployed.setups.filter(({ needs }) => needs.cgroupV1).map(({ host }) => host);
-  const setups = plan.setups.map((setup) =>
-    onV1.includes(setup.host) ? { ...setup, needs: { ...setup.needs, cgroupV1: true } } : setup,
-  );
-  return { ...plan, setups };
 }

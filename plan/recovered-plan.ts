@@ -1,7 +1,6 @@
+import { withEarlierLog, hasEarlierDefaults } from "../legacy/data/plans/defaults";
 import { same } from "./changes/same";
-import { hasEarlierDefaults } from "./containers/flags";
 import { LABEL } from "./labels";
-import { withEarlierLog } from "./log-rotation";
 import { logicalName } from "./logical-names";
 import type { ClusterPlan, ContainerPlan, ReadinessNode, ReadinessPlan, Role, UploadPlan } from "./types";
 import { secretVariableFile } from "./containers/user-containers";

@@ -1,3 +1,4 @@
+import { releasedId } from "../../legacy/data/warning-ids";
 import type { CellResult, WarningId } from "./run-report";
 
 /** Something that went wrong in a cell without changing its verdict. Code reads the id, and people read the text. */
@@ -25,17 +26,4 @@ export function warningsOf({ warnings, warningIds }: WarningFields): Warning[] {
 /** Returns the texts of a cell's warnings that have this id. */
 export function warningTexts(cell: WarningFields, wanted: WarningId): string[] {
   return warningsOf(cell).flatMap(({ id, text }) => (id === wanted ? text : []));
-}
-
-/** Reports up to 0.5.0 have no ids. These prefixes are what those releases wrote, so they must not be reworded. */
-const releasedPrefixes: readonly (readonly [string, WarningId])[] = [
-  ["allowed: ", "allowed-rule"],
-  ["the sweep leaves out", "omitted-steps"],
-  ["no framework registered with Mesos while the test ran", "no-framework"],
-  ["test.junit: no file matches", "no-junit"],
-  ["the exchange is encrypted with TLS", "encrypted-exchange"],
-];
-
-function releasedId(text: string): WarningId {
-  return releasedPrefixes.find(([prefix]) => text.startsWith(prefix))?.[1] ?? "other";
 }

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../../engine/helper-command";
 import type { ScriptOrder } from "../../engine/ssh/script-main";
 import { sshHostType } from "../../engine/ssh/stored-login";
+import { disarmRemoteCommand } from "../../legacy/resources/disarmed-command";
 import { firewallVariables, type FirewallPlan } from "../../plan/hosts/firewall";
 import { checkVariables, prepareVariables } from "../../plan/hosts/preparation";
 import type { HostNeeds } from "../../plan/hosts/needs";
@@ -83,25 +84,12 @@ export class SshHost extends pulumi.ComponentResource {
         ...(undo === undefined ? disposable : {}),
       },
     );
-    if (undo !== undefined && adoptRemoteCommands) this.#disarm(name, this.#last);
-  }
-
-  /**
-   * Keeps the remote command of an earlier release, but without any script, once its successor has taken over. Dropping
-   * it would run its delete script, and the provider cannot turn it into a local command. Updating or deleting a command
-   * without scripts does not connect to anything.
-   */
-  #disarm(name: ScriptName, successor: pulumi.Resource): void {
-    new command.remote.Command(
-      `${this.#name}-${name}`,
-      { connection: { host: "unused.invalid" } },
-      {
+    if (undo !== undefined && adoptRemoteCommands)
+      disarmRemoteCommand(`${this.#name}-${name}`, this.#last, {
         parent: this,
         aliases: aliasesFromParent(this.#opts, (former) => `${former}-${name}`),
-        dependsOn: [successor],
-        ...this.#args.onMachine,
-      },
-    );
+        ...onMachine,
+      });
   }
 }
 

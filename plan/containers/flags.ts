@@ -126,13 +126,6 @@ export function agentArgv(
   ]);
 }
 
-/** Whether an agent's arguments contain a default that only earlier mesos-matrix releases set. */
-export function hasEarlierDefaults(running: readonly string[], planned: readonly string[]): boolean {
-  return ["--executor_reregistration_timeout=5secs", "--systemd_enable_support=false"].some(
-    (flag) => running.includes(flag) && !planned.some((other) => other.split("=")[0] === flag.split("=")[0]),
-  );
-}
-
 export const masterProgram = "mesos-master";
 
 /** Returns the agent binary's name: `mesos-agent` from Mesos 1.0 on, and `mesos-slave` before (src/Makefile.am). */

@@ -62,16 +62,7 @@ export function leaderProxyOf({ containers }: Pick<ClusterPlan, "containers">): 
   return containers.find(({ role }) => role === "leader-proxy");
 }
 
-/**
- * Decides whether the cluster gets the proxy, and writes that into the spec for all later steps.
- *
- * An earlier release ignored the name in a container or an app. Such a cluster stays without the proxy until the user
- * asks for it, because masters with TLS would be replaced for the sake of their certificates.
- */
-export function withLeaderDecided(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
-  const use = leaderAddressUse(spec);
-  if (use !== "implied" || deployed === undefined || leaderProxyOf(deployed))
-    return { ...spec, leaderAddress: use !== undefined };
-  const hadName = JSON.stringify([deployed.containers, deployed.apps]).includes(leaderName);
-  return { ...spec, leaderAddress: !hadName };
+/** Decides whether the cluster gets the proxy, and writes that into the spec for all later steps. */
+export function withLeaderDecided(spec: ClusterSpec): ClusterSpec {
+  return { ...spec, leaderAddress: leaderAddressUse(spec) !== undefined };
 }

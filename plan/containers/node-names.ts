@@ -1,7 +1,7 @@
 // Gives the nodes the host names of the Compose services that they replace.
 import { hasLeaderAddress, namesFollowLeader } from "../../config/leader-address";
 import type { ClusterSpec, NodeRole } from "../../config/spec";
-import type { ClusterPlan, ContainerPlan, Role } from "../types";
+import type { ContainerPlan, Role } from "../types";
 
 /** Lists the further names of all nodes of a role, for their certificates. */
 export function namesOfRole({ nodeNames = [] }: ClusterSpec, role: NodeRole): string[] {
@@ -33,12 +33,4 @@ export function withServiceNames(spec: ClusterSpec, nodes: readonly ContainerPla
     const aliases = [...new Set(names)].filter((name) => !taken.has(name));
     return aliases.length === 0 ? node : { ...node, aliases };
   });
-}
-
-/** A new name replaces a node, so a cluster of an earlier release gets none until the user writes the roles. */
-export function keepingWithoutNames(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
-  const { nodeNames = [], ...rest } = spec;
-  if (deployed === undefined || !nodeNames.some(({ isImplied }) => isImplied)) return spec;
-  const hasNames = deployed.containers.some(({ role, aliases }) => role !== "user" && aliases !== undefined);
-  return hasNames || deployed.containers.every(({ role }) => role !== "user") ? spec : rest;
 }

@@ -6,7 +6,7 @@ import type { ClusterSpec } from "../../config/spec";
 import { nodeKey } from "../addresses-and-ports";
 import { imageOf, type PlanInputs } from "../inputs";
 import { Addresses, ipNumber, ipText } from "../subnet";
-import type { ClusterPlan, ContainerPlan } from "../types";
+import type { ContainerPlan } from "../types";
 import { common, type Labels, type Planned } from "./container";
 
 /** Returns the nameserver of tasks, which has the same address on every host. Undefined if the cluster has none. */
@@ -78,10 +78,4 @@ export function usingResolver(container: ContainerPlan, resolver: string | undef
   return resolver !== undefined && uses && settings?.dns === undefined
     ? { ...container, resolver }
     : container;
-}
-
-/** Whether an earlier release gave a cluster Mesos-DNS without a resolver. Adding one would replace its agents. */
-export function lacksResolver(plan: Pick<ClusterPlan, "containers"> | undefined): boolean {
-  const roles = plan?.containers.map(({ role }) => role) ?? [];
-  return roles.includes("mesos-dns") && !roles.includes("resolver");
 }

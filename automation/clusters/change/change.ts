@@ -4,16 +4,19 @@ import type { ClusterSpec } from "../../../config/spec";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { PreconditionError } from "../../../engine/precondition";
 import { withSharedLogins } from "../../../engine/ssh/link";
-import { tlsMode } from "../../../mesos/flags/ssl";
+import {
+  keepingWithoutNames,
+  lacksResolver,
+  keepingWithoutLeader,
+  keptImages,
+} from "../../../legacy/data/plans/withheld-features";
 import { majorityOf } from "../../../mesos/majority";
 import { changesBetween, emptyPlan } from "../../../plan/changes/changes";
 import { dangersOf } from "../../../plan/changes/dangers";
 import { same } from "../../../plan/changes/same";
 import { type HeldBack, holdingBack, stagesOf } from "../../../plan/changes/stages";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
-import { lacksResolver } from "../../../plan/containers/resolver";
 import { withLeaderDecided } from "../../../plan/containers/leader-proxy";
-import { keepingWithoutNames } from "../../../plan/containers/node-names";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
 import { onlyOn } from "../../../plan/hosts/moves";
@@ -81,7 +84,9 @@ export function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise
 
 async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
   const { deployed: before, refresh = false, fixedPorts, say, signal } = options;
-  const spec = withLeaderDecided(keepingWithoutNames(wanted, before?.plan), before?.plan);
+  const spec = withLeaderDecided(
+    keepingWithoutLeader(keepingWithoutNames(wanted, before?.plan), before?.plan),
+  );
   const { identity = options.ownership, proof: known = { identities: [] } } = options.stored ?? before ?? {};
   const ownership = withIdentity(options.ownership, identity);
   const proof = proofWith(known, ownership);
@@ -158,21 +163,6 @@ function stillInStack(before: Deployed | undefined): ClusterPlan | undefined {
   if (left === applied) return applied;
   const apps = applied.apps.filter(({ key }) => untrackedApps.every((app) => app.key !== key));
   return { ...left, apps, readiness: applied.readiness };
-}
-
-/**
- * Returns the deployed images that may be reused. An `apache` image of an earlier mesos-matrix release has no TLS, so it
- * is dropped when TLS is turned on, which replaces its containers anyway.
- */
-function keptImages(spec: ClusterSpec, deployed: ClusterPlan | undefined): PlanInputs["images"] | undefined {
-  if (deployed === undefined || deployed.containers.some(({ env }) => tlsMode(env) !== "off"))
-    return deployed?.images;
-  const outdated = [spec.masters, ...spec.agents].flatMap(({ image, env }, i) =>
-    image.kind === "apache" && (spec.tls === true || tlsMode(env) !== "off")
-      ? [i === 0 ? "masters" : `agents[${i - 1}]`]
-      : [],
-  );
-  return Object.fromEntries(Object.entries(deployed.images).filter(([owner]) => !outdated.includes(owner)));
 }
 
 /**

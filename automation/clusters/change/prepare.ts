@@ -1,6 +1,7 @@
 import { inspectPath } from "../../../config/load";
 import { withMountedPaths } from "../../../config/mounted-paths";
 import type { ClusterSpec } from "../../../config/spec";
+import { keepsEngineSocket } from "../../../legacy/data/engine-socket";
 import { logsKeys } from "../../../plan/containers/key-log";
 import { imageOf, type PlanInputs, type Ownership } from "../../../plan/inputs";
 import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
@@ -21,7 +22,7 @@ import { failingNodes } from "../checks/failing-nodes";
 import { openFilesLimit } from "../checks/open-files";
 import { keyLogs } from "../checks/preloads";
 import { chooseSubnet } from "../checks/subnet";
-import { dockerInputs, keepsEngineSocket } from "../checks/docker-client";
+import { dockerInputs } from "../checks/docker-client";
 import { resolveImages, type ResolveOptions } from "../images/resolve";
 import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
 import { requireSafeMoves } from "./leaving-hosts";

@@ -1,4 +1,3 @@
-import { LABEL } from "../../../plan/labels";
 import { existsSync, realpathSync } from "node:fs";
 import * as path from "node:path";
 import { usesDocker } from "../../../config/compatibility/settings";
@@ -6,11 +5,10 @@ import type { AgentGroupSpec, ClusterSpec } from "../../../config/spec";
 import { imageTraits } from "../../../mesos/images/image-quirks";
 import { isVendor } from "../../../mesos/images/images";
 import type { DockerInputs, PlanInputs } from "../../../plan/inputs";
-import { engineSocket, proxyFolder, wantsDockerProxy } from "../../../plan/containers/docker-tasks";
 import { localHost } from "../../../plan/host-choice";
 import { bindMountArgs } from "../../../engine/bind-mount";
 import { docker, DockerError } from "../../../engine/docker";
-import { engineInfo, inspectContainers, listContainers } from "../../../engine/docker-queries";
+import { engineInfo } from "../../../engine/docker-queries";
 import { PreconditionError } from "../../../engine/precondition";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import type { ClusterPlan } from "../../../plan/types";
@@ -84,28 +82,6 @@ async function localEngine(
     clients,
     socket: await findEngineSocket(withNode.id, options.signal),
   };
-}
-
-/**
- * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were
- * created before mesos-matrix introduced Docker proxies. Adding a proxy would recreate those agents and end their
- * tasks, so a proxy is added only if the user asks for one.
- */
-export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) => void): Promise<boolean> {
-  if (!spec.agents.some((group) => wantsDockerProxy(spec, group))) return false;
-  const agents = await listContainers({ label: [`${LABEL.cluster}=${spec.name}`, `${LABEL.role}=agent`] });
-  const inspected = await inspectContainers(agents.map(({ id }) => id));
-  const mounts = inspected.map(({ Mounts }) => Mounts.map(({ Destination }) => Destination));
-  const keeps =
-    mounts.some((paths) => paths.includes(engineSocket)) &&
-    !mounts.some((paths) => paths.includes(proxyFolder));
-  if (keeps) {
-    say(
-      `${spec.name} was created by an earlier release, so its Docker tasks listen on this machine's address rather than their agents'\n` +
-        "up --refresh-images fixes that; it recreates the agents, which ends their tasks",
-    );
-  }
-  return keeps;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { errorMessage } from "../../../engine/error-message";
 import { HostError } from "../../../engine/ssh/link";
 import type { Deployed } from "../../../plan/cluster-change";
-import { onDefaultCgroupRoot } from "../../../legacy/data/plans/agent-rights";
+import { shareCgroupRoot } from "../../../legacy/data/plans/agent-rights";
 import { changingPrograms } from "../../../plan/living-containers";
 import type { ClusterPlan } from "../../../plan/types";
 import { queryLeader } from "../../../readiness/ask";
@@ -50,12 +50,6 @@ export async function tasksAtRisk(deployed: Deployed, after: ClusterPlan): Promi
         "agents of an earlier release share a cgroup root: each kills the others' tasks when it starts",
       ]
     : unprotected;
-}
-
-function shareCgroupRoot(plan: ClusterPlan): boolean {
-  const keys = onDefaultCgroupRoot(plan);
-  const hosts = plan.containers.filter(({ key }) => keys.includes(key)).map(({ host }) => host);
-  return new Set(hosts).size < hosts.length;
 }
 
 function restartsAgents(before: ClusterPlan, after: ClusterPlan): boolean {

@@ -1,6 +1,7 @@
 // Every command finds its cluster here. The stack's state is the truth, the record points to it and caches it, and the
 // engines show what is left of it.
 import { PreconditionError } from "../../../engine/precondition";
+import { namesNoEngine } from "../../../legacy/data/records";
 import { identityIn } from "../../../plan/identity";
 import { backendAt, backendText, defaultBackend, localBackend } from "../pulumi/backend-choice";
 import { withoutPassword } from "../pulumi/backend-url";
@@ -11,7 +12,7 @@ import { wasOpened } from "../pulumi/stack-folder";
 import { type FindOptions, findStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
 import { type RecordedHost, recordedHosts } from "./host-record";
 import { labelledClusters } from "./labelled-clusters";
-import { namesNoEngine, otherEngineProblem } from "./own-engine";
+import { otherEngineProblem } from "./own-engine";
 import { programPlan } from "./program-record";
 import { lookFor, namesakeText, type Sighting, withoutStateCommand } from "./sighting";
 import { printable } from "../../../config/problems/wording";

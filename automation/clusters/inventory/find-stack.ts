@@ -1,4 +1,5 @@
 // The first half of `findCluster`: which backend has a cluster's stack, and what that stack and the record say.
+import { presumedBackend } from "../../../legacy/data/records";
 import { identityOf, type Proof, proofWith } from "../../../plan/identity";
 import {
   defaultBackend,
@@ -101,12 +102,10 @@ async function chooseStack(
   return { ...(hasCluster(asked) ? asked : own), otherBackend: recorded };
 }
 
-/** A record of an earlier release names no backend, but most of those stacks are in ours. */
 async function recordedBackend(name: string): Promise<string | undefined> {
   const record = readRecord(name);
   if (record === undefined) return undefined;
-  if (record.backend !== undefined) return backendWithPassword(record.backend);
-  return (await readStack(name, localBackend())).kind === "found" ? localBackend() : undefined;
+  return record.backend === undefined ? presumedBackend(name) : backendWithPassword(record.backend);
 }
 
 async function search(name: string, toCreate: boolean): Promise<StackOfCluster | Unknown> {

@@ -1,10 +1,10 @@
 import { realpathSync } from "node:fs";
 import { clientAddress } from "../../../engine/docker-address";
 import { PreconditionError } from "../../../engine/precondition";
+import { requireKnownEngine } from "../../../legacy/data/records";
 import { localHost } from "../../../plan/host-choice";
 import { shellWord } from "../../../plan/hosts/shell";
 import { readRecord } from "./cluster-record";
-import { leftoversOf } from "./engine-labels";
 import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { readWarm } from "./warm-record";
 import { identityOf } from "../../../plan/identity";
@@ -51,23 +51,10 @@ export async function otherEngineProblem(name: string): Promise<string | undefin
   ].join("\n");
 }
 
-/** Whether this is a local cluster of an earlier release, which did not record the engine. */
-export function namesNoEngine(name: string): boolean {
-  const record = readRecord(name);
-  return record?.target === "local" && (record.engine ?? readWarm(name)?.engine) === undefined;
-}
-
 /** @throws PreconditionError unless a removal on the selected engine would really remove the cluster */
 export async function requireRemovableHere(name: string): Promise<void> {
   await requireOwnEngine(name);
-  if (!namesNoEngine(name) || (await leftoversOf(name)).length > 0) return;
-  throw new PreconditionError(
-    [
-      `this Docker engine has nothing of ${name}, and its record names no engine`,
-      "if it runs on another engine, select that one and run this again",
-      `if it is gone: mesos-matrix down ${name} --forget-host ${localHost}`,
-    ].join("\n"),
-  );
+  await requireKnownEngine(name);
 }
 
 /** Follows symbolic links, because tools that provide an engine point /var/run/docker.sock at their own socket. */

@@ -1,3 +1,4 @@
+import { plansInOutputs } from "../../../legacy/data/plan-outputs";
 import type { AppInput } from "../../../components/apps/input";
 import { hasDigest } from "../../../components/short-diff";
 import { noteVariable } from "../../../engine/orphans";
@@ -33,11 +34,7 @@ export interface Updates {
  * of the CLI and of earlier releases are outputs of `MesosCluster`, which `StoredPlan` copies before Pulumi drops them.
  */
 export function plansIn(resources: readonly Resource[]): AppliedPlan[] {
-  const outputOf = (component: string): AppliedPlan[] =>
-    resources.flatMap(({ type, outputs }) =>
-      type === component && outputs?.plan !== undefined ? [{ plan: outputs.plan as ClusterPlan }] : [],
-    );
-  return [...inCommands(resources), ...outputOf("mesos:cluster:MesosCluster"), ...outputOf(storedPlanType)];
+  return [...inCommands(resources), ...plansInOutputs(resources)];
 }
 
 /** Finds the plan of the cluster component with this URN and name, for a caller that does not know the cluster's name. */

@@ -1,11 +1,12 @@
 import { existsSync } from "node:fs";
+import { namesNoEngine } from "../../../legacy/data/records";
 import type { StackOfCluster } from "../inventory/find-stack";
 import { PreconditionError } from "../../../engine/precondition";
 import { withSharedLogins } from "../../../engine/ssh/link";
 import { unlessDiskFull } from "../../system/full-disk";
 import { changeRecord } from "../inventory/cluster-record";
 import { holdCluster, removeStaleHolds } from "../inventory/holds/hold";
-import { namesNoEngine, requireRemovableHere, selectedEngine } from "../inventory/own-engine";
+import { selectedEngine, requireRemovableHere } from "../inventory/own-engine";
 import { changeWarm } from "../inventory/warm-record";
 import { removeStackFolder, stackFolder } from "../pulumi/stack-folder";
 import { isPulumiFailure } from "../pulumi/failure";

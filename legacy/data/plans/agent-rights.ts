@@ -1,12 +1,11 @@
 import type { ClusterSpec } from "../../../config/spec";
 import { planCluster } from "../../../plan/cluster";
-import { renewalNotes } from "./container-settings";
+import { renewalNotes, retainedContainers } from "./container-settings";
 import type { PlanInputs } from "../../../plan/inputs";
 import { rightsOf, usesCgroupRoot } from "../../../mesos/agent-features";
 import { same } from "../../../plan/changes/same";
 import { plannedFlags } from "../../../plan/containers/agent-rights";
 import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
-import { retainedContainers } from "../../../plan/var-run";
 
 // Earlier mesos-matrix releases gave agents fewer privileges, no shared mounts, and a single shared cgroup root. A
 // running container cannot gain privileges, and an agent whose cgroup root moves loses track of its tasks. Such an
@@ -96,4 +95,10 @@ function versionOf({ readiness }: ClusterPlan, { key }: ContainerPlan): string {
 
 function containerOf({ containers }: ClusterPlan, key: string): ContainerPlan | undefined {
   return containers.find((one) => one.key === key);
+}
+
+export function shareCgroupRoot(plan: ClusterPlan): boolean {
+  const keys = onDefaultCgroupRoot(plan);
+  const hosts = plan.containers.filter(({ key }) => keys.includes(key)).map(({ host }) => host);
+  return new Set(hosts).size < hosts.length;
 }

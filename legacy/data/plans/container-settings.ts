@@ -1,10 +1,12 @@
 import { mountedClient } from "../../../plan/containers/docker-tasks";
 import { dockerWrapper } from "../../../plan/containers/docker-wrapper";
 import { logToStderr } from "../../../plan/containers/mesos-dns";
-import { lacksResolver } from "../../../plan/containers/resolver";
-import { retainedContainers } from "../../../plan/var-run";
 import type { PlanInputs } from "../../../plan/inputs";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../plan/types";
+import { changesInPlace, differences } from "../../../plan/changes/differences";
+import { asCreated, withLivingContainers } from "../../../plan/living-containers";
+import { passesVarRun } from "../../../plan/var-run";
+import { lacksResolver } from "./withheld-features";
 
 // Some container settings are outside the user's control, because they come from a newer mesos-matrix release or a
 // host's /etc/hosts. Changes to these settings are applied only when a container is replaced for another reason.
@@ -109,4 +111,39 @@ function withPreviousDefaults(container: ContainerPlan, old: ContainerPlan): Con
     extraHosts: old.extraHosts,
     argv: loggedToFiles ? container.argv.filter((arg) => arg !== logToStderr) : container.argv,
   };
+}
+
+/**
+ * Returns the keys of the deployed containers whose mounts stay under /var/run. The mounts are moved only if the
+ * container is being replaced anyway.
+ * @param plan a function that plans the cluster, leaving the given containers' mounts under /var/run
+ */
+export function keepingVarRun(
+  deployed: ClusterPlan,
+  plan: (keepVarRun: readonly string[]) => ClusterPlan,
+): string[] {
+  const candidates = deployed.containers.filter(({ hostMounts }) => hostMounts.some(passesVarRun));
+  if (candidates.length === 0) return [];
+  const keys = candidates.map(({ key }) => key);
+  return retainedContainers(plan(keys), deployed).filter((key) => keys.includes(key));
+}
+
+/** Keys of the deployed containers that this plan does not replace. */
+export function retainedContainers(plan: ClusterPlan, deployed: ClusterPlan): string[] {
+  const { containers } = withLivingContainers(plan, deployed);
+  const unchanged = deployed.containers.filter((old) =>
+    containers.some((next) => next.key === old.key && needsNoReplacement(old, next)),
+  );
+  // Leave out an agent if its Docker proxy is replaced. The two share a network, so the agent must be replaced too.
+  return unchanged
+    .filter(({ networkOf }) => networkOf === undefined || unchanged.some(({ key }) => key === networkOf))
+    .map(({ key }) => key);
+}
+
+/**
+ * Whether a container can be kept rather than replaced. Published ports are ignored, because fixed ports are added to
+ * the plan later.
+ */
+function needsNoReplacement(old: ContainerPlan, next: ContainerPlan): boolean {
+  return differences(asCreated(old), { ...asCreated(next), publish: old.publish }).every(changesInPlace);
 }

@@ -1,6 +1,7 @@
 import { hasLeaderAddress } from "../../../config/leader-address";
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../config/spec";
+import { keepingWithoutLeader } from "../../../legacy/data/plans/withheld-features";
 import { leaderAmong } from "../../../images/leader/proxy/election";
 import { planCluster } from "../../../plan/cluster";
 import { withLeaderDecided, leaderProxyOf } from "../../../plan/containers/leader-proxy";
@@ -67,7 +68,8 @@ describe("the address of the leading master", () => {
   it("is not added to a cluster that had the name before it meant anything", () => {
     const spec = specOf(uses("leader.mesos:5050"));
     const earlier = planOf(specOf(`leaderAddress: false\n${uses("leader.mesos:5050")}`));
-    const after = (deployed: ClusterPlan): unknown => hasLeaderAddress(withLeaderDecided(spec, deployed));
+    const after = (deployed: ClusterPlan): unknown =>
+      hasLeaderAddress(withLeaderDecided(keepingWithoutLeader(spec, deployed)));
     assert.deepEqual(
       [after(earlier), after(planOf(spec)), after(planOf(specOf(uses("x"))))],
       [false, true, true],

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../config/spec";
+import { lacksResolver } from "../../../legacy/data/plans/withheld-features";
 import { changesBetween } from "../../../plan/changes/changes";
 import { planCluster } from "../../../plan/cluster";
-import { lacksResolver, resolverNetwork } from "../../../plan/containers/resolver";
+import { resolverNetwork } from "../../../plan/containers/resolver";
 import { taskNetworkNotes } from "../../../legacy/data/plans/container-settings";
 import { hostNetworks } from "../../../plan/host-networks";
 import { preparedCluster } from "../../../plan/prepared-cluster";

@@ -1,6 +1,7 @@
 // Recovery from real stack states. test/integration/library-failures.test.ts does it with Pulumi and a running cluster.
 import assert from "node:assert/strict";
-import { recovered, recoveryRefusal } from "../../../automation/clusters/change/lost-plan";
+import { recoveryRefusal } from "../../../legacy/data/plans/lost-plan";
+import { recovered } from "../../../automation/clusters/change/lost-plan";
 import { reconcile } from "../../../automation/clusters/inventory/reconcile";
 import { ownershipIn } from "../../../plan/identity";
 import { remainsIn } from "../../../automation/clusters/inventory/remains";

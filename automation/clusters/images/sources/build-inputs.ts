@@ -3,6 +3,7 @@ import type { Stats } from "node:fs";
 import { docker } from "../../../../engine/docker";
 import { inspectImages } from "../../../../engine/docker-queries";
 import type { DockerImage } from "../../../../engine/docker-types";
+import { isNewerThanInputs } from "../../../../legacy/data/images";
 import { contentHash } from "../content-hash";
 import { findImage, type EngineImage } from "../engine-images";
 
@@ -26,15 +27,7 @@ export async function currentImage(inputs: BuildInputs): Promise<EngineImage | u
     const mark = await markOf(inputs, bases);
     return named.tags.some((tag) => tag.endsWith(mark)) ? named : undefined;
   }
-  // Releases up to 0.5.0 left no mark. A new build could replace a running container without need.
-  const built = Date.parse((await inspectImages([reference]))[0]?.Created ?? "");
-  const times = [
-    ...inputs.stats.flatMap((stat) => (stat.isDirectory() ? [] : stat.ctimeMs)),
-    ...bases
-      .flatMap((base) => [base?.Created, base?.Metadata?.LastTagTime])
-      .map((time) => Date.parse(time ?? "0")),
-  ];
-  if (!times.every((time) => time <= built)) return undefined;
+  if (!(await isNewerThanInputs(reference, inputs.stats, bases))) return undefined;
   await markCurrent(named.id, inputs);
   return named;
 }

@@ -2,6 +2,7 @@ import { referencesFor } from "../../../../../config/images/references";
 import { readdir } from "node:fs/promises";
 import * as path from "node:path";
 import type { ImageSource } from "../../../../../config/spec";
+import { isReusable } from "../../../../../legacy/data/install-tree";
 import type { MesosRole } from "../../../../../mesos/flags/flags";
 import { agentProgram, masterProgram } from "../../../../../plan/containers/flags";
 import { packageRoot } from "../../../../system/paths";
@@ -13,7 +14,7 @@ import { architectureOf, enginePlatform } from "../../platform";
 import { unavailable } from "../../registry/failures";
 import { readTree, type InstallTree } from "./layout";
 import { sharedLibraries } from "./libraries";
-import { hostLibraryFolder, inImage, isReusable, pack, type Packed } from "./pack";
+import { hostLibraryFolder, inImage, pack, type Packed } from "./pack";
 import { found, isFailed, lookUp, type Found, type ImageOptions } from "../../registry/look-up";
 
 /**

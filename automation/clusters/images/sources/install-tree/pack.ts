@@ -15,7 +15,7 @@ import type { InstallTree } from "./layout";
  * libraries.
  */
 export const hostLibraryFolder = "usr/local/lib/mesos-matrix";
-const linkerConfig = "etc/ld.so.conf.d/000-mesos-matrix.conf";
+export const linkerConfig = "etc/ld.so.conf.d/000-mesos-matrix.conf";
 
 /** A local file, and its path in the image without the leading slash. */
 export interface Packed {
@@ -112,19 +112,7 @@ export function inImage({ place }: InstallTree, file: string): string {
   return path.join(place, file).replace(/^\//, "");
 }
 
-/**
- * Whether an existing image can be reused. Older mesos-matrix releases built the image with the user's umask,
- * so its files may be readable only by root. Such an image is rebuilt only on request, because a running
- * cluster may still be using it.
- */
-export async function isReusable(reference: string, { refresh, say }: ImageOptions): Promise<boolean> {
-  const mode = await runIn(reference, "stat", ["-c", "%a", `/${linkerConfig}`]);
-  if ((Number.parseInt(mode, 8) & 0o004) !== 0) return true;
-  if (!refresh) say(`only root can use the files in ${reference}; --refresh-images packs it again`);
-  return !refresh;
-}
-
-function runIn(image: string, program: string, args: readonly string[]): Promise<string> {
+export function runIn(image: string, program: string, args: readonly string[]): Promise<string> {
   return docker(["run", "--rm", "--network", "none", "--entrypoint", program, image, ...args], {
     timeout: 120,
   });

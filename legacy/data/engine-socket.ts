@@ -1,0 +1,26 @@
+import { LABEL } from "../../plan/labels";
+import type { ClusterSpec } from "../../config/spec";
+import { engineSocket, proxyFolder, wantsDockerProxy } from "../../plan/containers/docker-tasks";
+import { inspectContainers, listContainers } from "../../engine/docker-queries";
+
+/**
+ * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were
+ * created before mesos-matrix introduced Docker proxies. Adding a proxy would recreate those agents and end their
+ * tasks, so a proxy is added only if the user asks for one.
+ */
+export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) => void): Promise<boolean> {
+  if (!spec.agents.some((group) => wantsDockerProxy(spec, group))) return false;
+  const agents = await listContainers({ label: [`${LABEL.cluster}=${spec.name}`, `${LABEL.role}=agent`] });
+  const inspected = await inspectContainers(agents.map(({ id }) => id));
+  const mounts = inspected.map(({ Mounts }) => Mounts.map(({ Destination }) => Destination));
+  const keeps =
+    mounts.some((paths) => paths.includes(engineSocket)) &&
+    !mounts.some((paths) => paths.includes(proxyFolder));
+  if (keeps) {
+    say(
+      `${spec.name} was created by an earlier release, so its Docker tasks listen on this machine's address rather than their agents'\n` +
+        "up --refresh-images fixes that; it recreates the agents, which ends their tasks",
+    );
+  }
+  return keeps;
+}

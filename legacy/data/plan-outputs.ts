@@ -1,0 +1,12 @@
+import type { StateResource } from "../../automation/clusters/pulumi/state";
+import { type AppliedPlan, storedPlanType } from "../../plan/applied-plan";
+import type { ClusterPlan } from "../../plan/types";
+
+/** Reads the plans that are outputs of a component, the most reliable first, as if `StoredPlan` had stored them. */
+export function plansInOutputs(resources: readonly Pick<StateResource, "type" | "outputs">[]): AppliedPlan[] {
+  return ["mesos:cluster:MesosCluster", storedPlanType].flatMap((component) =>
+    resources.flatMap(({ type, outputs }) =>
+      type === component && outputs?.plan !== undefined ? [{ plan: outputs.plan as ClusterPlan }] : [],
+    ),
+  );
+}

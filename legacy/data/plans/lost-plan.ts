@@ -1,0 +1,50 @@
+import { printableLines } from "../../../config/problems/wording";
+import type { DangerId } from "../../../mesos/dangers";
+import type { ClusterChange } from "../../../plan/cluster-change";
+import { logicalName } from "../../../plan/logical-names";
+import type { Remains } from "../../../plan/recovered-plan";
+import type { Role } from "../../../plan/types";
+
+/** What the user accepts by letting a container be replaced or removed without the usual precautions. */
+const dangersByRole: Readonly<Partial<Record<Role, readonly DangerId[]>>> = {
+  zookeeper: ["quorum-loss", "zookeeper-data-loss"],
+  master: ["quorum-loss", "registry-loss"],
+  agent: ["tasks-lost"],
+  "docker-proxy": ["tasks-lost"],
+};
+
+/**
+ * Returns the reason to refuse an update of a recovered cluster, or undefined if it may go ahead. A recovered plan is
+ * exact only for the containers that stay, so it cannot tell how to replace or remove the others safely.
+ * @param failing the keys of the containers that do not respond, and so may be replaced
+ */
+export function recoveryRefusal(
+  { after, diff }: Pick<ClusterChange, "after" | "diff">,
+  remains: Remains,
+  failing: ReadonlySet<string>,
+): string | undefined {
+  if (!remains.wasReady) return undefined;
+  const { plan, spec } = after;
+  const planned = new Set(plan.containers.map((container) => logicalName(plan, container)));
+  const broken = plan.containers.filter(({ key }) => failing.has(key)).map((one) => logicalName(plan, one));
+  const fates = [...remains.containers].flatMap(([name, { role }]) => {
+    const open = (dangersByRole[role] ?? []).filter((id) => !spec.confirm.includes(id));
+    if (open.length === 0 || broken.includes(name)) return [];
+    if (!planned.has(name)) return [{ open, line: `${name} would be removed` }];
+    const change = diff.changes.find(({ touched }) =>
+      touched.some(({ key, operation }) => key === name && operation === "replace"),
+    );
+    const reasons = change?.reasons.map(({ what }) => `\n    ${what}`).join("");
+    return reasons === undefined ? [] : [{ open, line: `${name} would be replaced${reasons}` }];
+  });
+  if (fates.length === 0) return undefined;
+  const ids = [...new Set(fates.flatMap(({ open }) => open))].join(", ");
+  return printableLines(
+    [
+      `nothing changed: a failed update lost the plan of ${spec.name}, and without it`,
+      ...fates.map(({ line }) => `  ${line}`),
+      "run `pulumi up` once with the earlier settings, which restores the plan,",
+      `or accept the loss with confirm: [${ids}]`,
+    ].join("\n"),
+  );
+}

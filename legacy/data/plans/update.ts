@@ -1,0 +1,40 @@
+import { usesDocker } from "../../../config/compatibility/settings";
+import type { ClusterSpec } from "../../../config/spec";
+import { keepingEarlierLogs } from "./defaults";
+import { planCluster } from "../../../plan/cluster";
+import { earlierAgents } from "./agent-rights";
+import { keepingEarlierSettings, withEarlierSettings, keepingVarRun } from "./container-settings";
+import { hasFixedEnsemble } from "../../../plan/living-containers";
+import type { PlanInputs } from "../../../plan/inputs";
+import type { ClusterPlan } from "../../../plan/types";
+import { userAddressesIn } from "../../../plan/user-places";
+
+/**
+ * Plans an update of a running cluster. Defaults from an earlier mesos-matrix release are kept if changing them would
+ * replace a container.
+ */
+export function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
+  const fixedEnsemble = hasFixedEnsemble(deployed);
+  const earlierDefaults = deployed.mesosDefaults !== true;
+  const asDeployed = { fixedEnsemble, earlierDefaults, userAddresses: userAddressesIn(deployed) };
+  const planWith = (earlier: readonly string[]): ClusterPlan => {
+    const planned = (keepVarRun: readonly string[]): ClusterPlan =>
+      keepingEarlierLogs(
+        planCluster(spec, { ...inputs, ...asDeployed, keepVarRun, earlierAgents: earlier }),
+        deployed,
+      );
+    const keepVarRun = keepingVarRun(deployed, (keys) =>
+      withEarlierSettings(planned(keys), deployed, inputs),
+    );
+    return keepingEarlierSettings(planned(keepVarRun), deployed, inputs);
+  };
+  const plan = planWith(inputs.earlierAgents ?? earlierAgents(deployed, planWith));
+  if (!spec.agents.some((group) => usesDocker(spec, group))) return plan;
+  // Earlier mesos-matrix releases required cgroup v1 for Docker tasks. Keep that requirement, since dropping it would
+  // rerun the host setup scripts.
+  const onV1 = deployed.setups.filter(({ needs }) => needs.cgroupV1).map(({ host }) => host);
+  const setups = plan.setups.map((setup) =>
+    onV1.includes(setup.host) ? { ...setup, needs: { ...setup.needs, cgroupV1: true } } : setup,
+  );
+  return { ...plan, setups };
+}
