@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { lacksResolver } from "../../../legacy/data/plans/withheld-features";
 import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
 import { readRecord, recordedPlan } from "../../../automation/clusters/inventory/cluster-record";
 import { deployedPlan } from "../../../automation/clusters/inventory/deployed";
@@ -25,7 +26,9 @@ for (const stored of storedStacks) {
 
     it("keeps its pinned images when its config is planned again", () => {
       const asked = Object.entries(applied!.images).map(([owner, image]) => [owner, image.asked]);
-      assert.deepEqual(imageRequestKeys(stored.spec()), Object.fromEntries(asked));
+      const wanted = imageRequestKeys(stored.spec());
+      if (lacksResolver(applied)) delete wanted.resolver;
+      assert.deepEqual(wanted, Object.fromEntries(asked));
     });
 
     it("shows no changes when its unchanged config is planned again", () => {
