@@ -1,6 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { knownValue } from "../../components/known-value";
 import type { Path } from "../../config/problems/fault";
+import { isInState } from "../clusters/inventory/deployed";
+import { isMocked } from "./mocked-cluster";
 
 /** A value whose Pulumi inputs have all been resolved. */
 export interface Resolved {
@@ -40,17 +42,17 @@ export async function settled(output: pulumi.Output<unknown>): Promise<void> {
 }
 
 /**
- * Returns the ids of the custom resources in `dependsOn`. In a preview, the ids of resources that do not
- * exist yet are unknown.
+ * Returns the ids of the custom resources in `dependsOn`. In a preview, the result is unknown if any resource there
+ * does not exist yet. Only the state shows that, because a provider may announce a new resource's id, as a Command's does.
  */
-export function idsOf(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Output<string[]> {
-  return pulumi
-    .output(dependsOn ?? [])
-    .apply((resources) =>
-      pulumi.all(
-        [resources].flat().flatMap((one) => (pulumi.CustomResource.isInstance(one) ? [one.id] : [])),
-      ),
-    );
+export function idsOf(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Output<unknown[]> {
+  const idOf = (resource: pulumi.Resource): pulumi.Output<unknown> =>
+    resource.urn.apply(async (urn) => {
+      const isPreview = pulumi.runtime.isDryRun() && !isMocked();
+      if (isPreview && !(await isInState(urn))) return pulumi.unknown;
+      return pulumi.CustomResource.isInstance(resource) ? resource.id : undefined;
+    });
+  return pulumi.output(dependsOn ?? []).apply((resources) => pulumi.all([resources].flat().map(idOf)));
 }
 
 /** Leaves out the outputs that are undefined, about which Pulumi would warn, and those that are an empty object. */

@@ -126,6 +126,12 @@ export async function rememberState(): Promise<void> {
   await ownState();
 }
 
+/** Whether the running program's stack has a resource. */
+export async function isInState(urn: string): Promise<boolean> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return (await ownState()).some((resource) => resource.urn === urn);
+}
+
 /** Returns the plan that a component of the running program has stored, whichever release wrote it. */
 export async function readStoredFor(urn: string, name: string): Promise<StoredForComponent> {
   const { ownState } = await import("../pulumi/program-state.js");
