@@ -1,13 +1,15 @@
+import * as path from "node:path";
 import type { AnyFile } from "../../config/load";
 import { ConfigError, formatProblem } from "../../config/problems/problem";
 import type { MatrixSpec } from "../../config/spec";
 import { type Base, openBase } from "./base";
 import { type FileChange, FileComparison } from "./file-changes";
-import { UnreadableError } from "./files/file-tree";
+import { type FileTree, UnreadableError } from "./files/file-tree";
 import type { MatrixFileChanges } from "./matrix";
 import { usesOfCluster, usesOfTest } from "./named-files";
 import { withoutHiddenValues } from "./problems";
-import { checkFiles, hasBuild, type LoadedSide, loadSide, shownPath } from "./side";
+import { changedProgram } from "./program-files";
+import { checkFiles, hasBuild, type LoadedSide, loadSide, shownPath, type Side } from "./side";
 
 /** A config and its earlier version, each read from its own files. */
 export interface Versions {
@@ -21,6 +23,8 @@ export interface Versions {
   /** The files of a cluster whose contents changed. */
   readonly clusterFiles?: readonly FileChange[];
   readonly matrixFiles?: MatrixFileChanges;
+  /** The files of a stack's Pulumi program that differ. */
+  readonly changedProgram: readonly string[];
   readonly doubts: readonly string[];
   readonly notCompared: readonly string[];
 }
@@ -36,11 +40,28 @@ export async function readVersions(
   signal: AbortSignal,
 ): Promise<Versions> {
   const base = await openBase(against, file, config, signal);
-  const { name, kind, before, after } = base;
+  const named = new Set<string>();
+  const [before, after] = [base.before && recording(base.before, named), recording(base.after, named)];
+  const versions = await compareConfigs({ ...base, before, after }, file, config);
+  return { ...versions, changedProgram: await changedProgram(base, named, signal) };
+}
+
+/** Adds each path that the config makes a side look up to `named`, relative to the checkout. */
+function recording(side: Side, named: Set<string>): Side {
+  const { tree, top } = side;
+  const find: FileTree["find"] = (file) => (named.add(path.relative(top, file)), tree.find(file));
+  return { ...side, tree: { find, read: (found) => tree.read(found), list: (found) => tree.list(found) } };
+}
+
+async function compareConfigs(
+  { name, kind, before, after }: Base,
+  file: string,
+  config: AnyFile,
+): Promise<Omit<Versions, "changedProgram">> {
   await checkFiles(after, config, file);
   let now = await loadSide(after, file);
   const known = { against: name, kind, after: now.config, notCompared: [] };
-  const absent = (what: string): Versions => ({
+  const absent = (what: string): Omit<Versions, "changedProgram"> => ({
     ...known,
     before: "absent",
     doubts: [`${what}, so everything is shown as new`],

@@ -35,8 +35,8 @@ export function annotate(text: string, file: string, remarks: readonly Remark[])
  * Adds the findings that belong to no key, on the file's first line. Without them, a report with changes could have no
  * annotations, which reads as "no change".
  */
-export function withFileAnnotations(report: PreviewReport): PreviewReport {
-  const { subject: file, doubts, matrix, annotations } = report;
+export function withFileAnnotations(report: PreviewReport, file: string): PreviewReport {
+  const { doubts, matrix, annotations } = report;
   const at =
     (level: Annotation["level"]) =>
     (message: string): Annotation => ({ file, line: 1, level, message });

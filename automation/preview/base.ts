@@ -4,7 +4,7 @@ import { type AnyFile, readConfigText } from "../../config/load";
 import { ConfigError } from "../../config/problems/problem";
 import { PreconditionError } from "../../engine/precondition";
 import { CommitTree } from "./files/commit-tree";
-import { diskTree, isInside } from "./files/file-tree";
+import { diskTree, type FileTree, isInside } from "./files/file-tree";
 import { checkoutOf, Git, GitError } from "./files/git";
 import { movedFrom } from "./files/moved-config";
 import { isIgnored, workTree } from "./files/work-tree";
@@ -17,6 +17,8 @@ export interface Base {
   /** Undefined if the revision does not have the config. */
   readonly before: Side | undefined;
   readonly after: Side;
+  /** The revision's files, even if it does not have the config. */
+  readonly revision?: FileTree;
   readonly kind: "revision" | "checkout" | "file";
 }
 
@@ -54,7 +56,7 @@ export async function openBase(
       ? after.file
       : await movedFrom(git, commit, tree, file, config);
   const before = old === undefined ? undefined : { ...after, tree, file: old };
-  return { name: `${against} (${commit.slice(0, 7)})`, before, after, kind: "revision" };
+  return { name: `${against} (${commit.slice(0, 7)})`, before, after, revision: tree, kind: "revision" };
 }
 
 function existsAsFile(file: string): boolean {

@@ -1,5 +1,4 @@
 import { ConfigError } from "../../config/problems/problem";
-import { PreconditionError } from "../../engine/precondition";
 import { refreshVariable } from "../clusters/change/change-in-program";
 import { projectStack } from "../clusters/pulumi/stack";
 import { guardedFolder } from "../system/temp-folders";
@@ -11,18 +10,17 @@ import { pulumiSteps } from "./pulumi";
 /**
  * Previews a stack whose program declares its clusters itself. Only the program knows their settings, so it plans their
  * changes during Pulumi's preview.
+ * @param project the folder of the stack's project
+ * @returns undefined if there is no such stack
  * @throws ConfigError if a component's arguments are invalid
- * @throws PreconditionError if there is no such stack
  */
 export async function previewProgram(
   name: string,
+  project: string,
   { signal, refresh, yes }: Asked & { readonly yes: boolean },
-): Promise<ProgramPreview> {
-  const stack = await projectStack(name);
-  if (stack === undefined)
-    throw new PreconditionError(
-      `this project has no stack ${name}\ncheck the name and the backend, or create it: pulumi stack init ${name}`,
-    );
+): Promise<ProgramPreview | undefined> {
+  const stack = await projectStack(name, project);
+  if (stack === undefined) return undefined;
   using folder = guardedFolder("preview");
   stack.workspace.envVars = {
     ...stack.workspace.envVars,

@@ -1,4 +1,4 @@
-import { dirname, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { MissingFileError } from "../../config/compose/run";
 import {
   type AnyFile,
@@ -12,8 +12,10 @@ import { stemOf } from "../../config/cluster-file";
 import { noteLine } from "../../config/compatibility/review";
 import { ConfigError, formatProblem } from "../../config/problems/problem";
 import type { ClusterSpec } from "../../config/spec";
+import { PreconditionError } from "../../engine/precondition";
 import { dangersOf } from "../../plan/changes/dangers";
 import type { Change } from "../../plan/changes/types";
+import { list } from "../../plan/changes/wording";
 import { billingNotes, buildNotes } from "../../plan/notes";
 import type { ClusterComparison } from "./against-deployed";
 import { readVersions, type Versions } from "./against-earlier";
@@ -24,7 +26,7 @@ import { annotate, annotateProblems, type Remark, withFileAnnotations } from "./
 import { withoutHiddenValues } from "./problems";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
 import { parsedAmong } from "./side";
-import { hasOwnProgram } from "./stack-source";
+import { describesCluster, ownProject } from "./stack-source";
 
 export interface PreviewRequest {
   /** The config: a cluster file, a matrix file or `Pulumi.<stack>.yaml`. */
@@ -56,23 +58,27 @@ const deployed = "deployed";
  */
 export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;
-  const stack = request.stack ?? (dirname(resolve(file)) === process.cwd() ? stackOf(file) : undefined);
+  const stack = request.stack ?? stackOf(file);
   let subject = file;
   let base = baseOf(request, "Cluster");
   try {
-    if (stack !== undefined && hasOwnProgram(file)) {
-      subject = `stack ${stack}`;
-      return await previewOwnProgram(stack, subject, request);
+    const project = stack === undefined ? undefined : ownProject(file, request.stack !== undefined);
+    if (stack !== undefined && project !== undefined) {
+      if (!describesCluster(file)) subject = `stack ${stack}`;
+      const report = await previewOwnProgram({ stack, project, subject }, request);
+      if (report !== undefined) return report;
     }
     const text = readConfigText(file);
     const written = await parsed(text, request);
     base = baseOf(request, written.kind);
-    const report =
-      written.kind === "Cluster" && base === deployed
-        ? await previewDeployed(withFiles(written.cluster, diskFiles(file), file), request)
-        : await previewEarlier(written, base, request);
-    const annotations = report.cluster === undefined ? [] : annotate(text, file, remarksOf(report.cluster));
-    return withFileAnnotations({ ...report, annotations });
+    if (written.kind !== "Cluster" || base !== deployed)
+      return annotated(await previewEarlier(written, base, request), file);
+    const report = await previewDeployed(withFiles(written.cluster, diskFiles(file), file), request);
+    const notRun = `the program was not run, so this shows only the config; create its stack: pulumi stack init ${stack}`;
+    return annotated(
+      project === undefined ? report : { ...report, doubts: [notRun, ...report.doubts] },
+      file,
+    );
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const shown = withoutHiddenValues(error);
@@ -82,6 +88,11 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
       annotations: subject === file ? annotateProblems(shown) : [],
     };
   }
+}
+
+function annotated(report: PreviewReport, file: string): PreviewReport {
+  const remarks = report.cluster === undefined ? [] : remarksOf(report.cluster);
+  return withFileAnnotations({ ...report, annotations: annotate(readConfigText(file), file, remarks) }, file);
 }
 
 /** A matrix is never deployed, so by default it is compared with the last commit. */
@@ -128,12 +139,18 @@ export async function previewDeployed(spec: ClusterSpec, request: PreviewRequest
   };
 }
 
+/**
+ * Runs a stack's program, which may do anything with its config. Returns undefined if it cannot run, because the stack
+ * does not exist or the base is not what is deployed, but the config has a cluster that can be compared instead.
+ */
 async function previewOwnProgram(
-  stack: string,
-  subject: string,
+  { stack, project, subject }: Readonly<Record<"stack" | "project" | "subject", string>>,
   request: PreviewRequest,
-): Promise<PreviewReport> {
+): Promise<PreviewReport | undefined> {
+  const { file, signal } = request;
+  const hasCluster = describesCluster(file);
   if (baseOf(request, "Cluster") !== deployed) {
+    if (hasCluster) return undefined;
     const message = "its program declares the clusters, so it can only be compared with what is deployed";
     const cure = `leave out --against; in the GitHub Action, set stack: ${stack}`;
     throw new ConfigError([{ place: { file: subject, line: 0, column: 0 }, path: "", message, cure }]);
@@ -142,7 +159,22 @@ async function previewOwnProgram(
     import("./own-program.js"),
     import("./against-deployed.js"),
   ]);
-  return { ...emptyReport(subject, deployedLabel), ...(await previewProgram(stack, request)) };
+  const found = await previewProgram(stack, dirname(project), request).catch(async (error: unknown) => {
+    // If the config is invalid, report its problems with their lines.
+    if (hasCluster && !signal.aborted && !(error instanceof ConfigError)) {
+      const written = await parsed(readConfigText(file), request);
+      if (written.kind === "Cluster") withFiles(written.cluster, diskFiles(file), file);
+    }
+    throw error;
+  });
+  if (found === undefined) {
+    if (hasCluster) return undefined;
+    throw new PreconditionError(
+      `this project has no stack ${stack}\ncheck the name and the backend, or create it: pulumi stack init ${stack}`,
+    );
+  }
+  const report = { ...emptyReport(subject, deployedLabel), ...found };
+  return hasCluster ? annotated(report, file) : withFileAnnotations(report, relative(".", project));
 }
 
 async function previewEarlier(
@@ -152,10 +184,14 @@ async function previewEarlier(
 ): Promise<PreviewReport> {
   const { file, yes, signal } = request;
   const versions = await readVersions(file, config, base, signal);
-  const { before, after, doubts, movedFrom, notCompared } = versions;
+  const { before, after, doubts, movedFrom, notCompared, changedProgram } = versions;
+  const notRun =
+    `the program's files changed (${list(changedProgram, 4)}), and only the configs were compared; ` +
+    "to run the program, use `preview --stack` without `--against`, or the GitHub Action's input `stack`";
   const report = {
+    ...(changedProgram.length === 0 ? {} : { changedProgram }),
     ...emptyReport(file, versions.against),
-    doubts,
+    doubts: changedProgram.length === 0 ? doubts : [notRun, ...doubts],
     ...(before === "unreadable" ? { unreadable: { confirmed: yes } } : {}),
     ...(movedFrom === undefined ? {} : { movedFrom }),
     ...(notCompared.length === 0 ? {} : { notCompared }),

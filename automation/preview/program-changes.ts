@@ -5,7 +5,7 @@ import { count } from "../../plan/changes/wording";
 import { ownerOf } from "../../plan/logical-names";
 import type { Agreement } from "./agreement";
 import type { PlannedNote } from "./program-notes";
-import type { PulumiStep, PulumiSteps } from "./pulumi";
+import { fullName, type PulumiStep, type PulumiSteps } from "./pulumi";
 import type { ClusterPreview } from "./report";
 
 /** The preview of a user's program, with all of its clusters in one. */
@@ -19,13 +19,13 @@ type Compared = PlannedNote & Agreement;
 /** Combines what a program has planned with the rest of Pulumi's preview. Each line names its cluster. */
 export function combine(
   clusters: readonly Compared[],
-  { steps, declared }: PulumiSteps,
+  { steps, declared, unknown }: PulumiSteps,
   yes: boolean,
 ): ProgramPreview {
   const named = (pick: (cluster: Compared) => readonly string[]): string[] =>
     clusters.flatMap((one) => pick(one).map((line) => `${one.plan.cluster}: ${line}`));
   const planned = new Set(clusters.flatMap(({ plan }) => stepsOf(plan.cluster, steps)));
-  const unplanned = declared - clusters.length;
+  const unplanned = declared - unknown.length - clusters.length;
   const rest = otherChanges(
     steps.filter((step) => !planned.has(step)),
     unplanned > 0,
@@ -44,10 +44,12 @@ export function combine(
   const tasksAtRisk = named((one) => one.tasksAtRisk);
   return {
     doubts: [
+      ...unknown.map(
+        (name) =>
+          `the cluster ${name} is unknown until the update: a setting has no value yet, or it depends on a new resource`,
+      ),
       ...(unplanned > 0
-        ? [
-            `the program reported no plan for ${count(unplanned, "cluster")}: a setting is unknown until the update, or its mesos-matrix is older`,
-          ]
+        ? [`the program reported no plan for ${count(unplanned, "cluster")}: its mesos-matrix may be older`]
         : []),
       ...named(({ disagreements }) => disagreements),
     ],
@@ -74,6 +76,7 @@ export function combine(
       ),
       remarks: declared === 0 ? ["the program declares no cluster"] : named(({ remarks }) => remarks),
       ...(tasksAtRisk.length === 0 ? {} : { tasksAtRisk }),
+      ...(unknown.length === 0 ? {} : { unknown }),
       pulumi: steps.map(({ urn, operation }) => ({ ...operation, name: fullName(urn) })),
     },
   };
@@ -164,8 +167,4 @@ function isLoss({ urn, operation: { kind, operation } }: PulumiStep): boolean {
 
 function isOurs(urn: string): boolean {
   return urn.includes("mesos:cluster:");
-}
-
-function fullName(urn: string): string {
-  return urn.split("::").slice(3).join("::");
 }

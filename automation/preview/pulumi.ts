@@ -1,7 +1,7 @@
-import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
+import type { EngineEvent, Stack, StepEventMetadata } from "@pulumi/pulumi/automation";
 import { clusterType } from "../../components/cluster-nodes";
 import type { Operation, ResourceKind } from "../../plan/changes/types";
-import { COMMAND, kindOf, typeAndName } from "../../plan/logical-names";
+import { COMMAND, kindOf, ownerOf, typeAndName } from "../../plan/logical-names";
 import { idOf, isComponent } from "../clusters/inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */
@@ -37,6 +37,8 @@ export interface PulumiSteps {
   readonly steps: readonly PulumiStep[];
   /** The number of clusters that the program has declared. */
   readonly declared: number;
+  /** The resource names of the clusters that the program could not plan. `steps` leaves out their resources. */
+  readonly unknown: readonly string[];
 }
 
 interface Options {
@@ -56,25 +58,54 @@ export async function pulumiPreview(stack: Stack, options: Options): Promise<Pul
 /** Runs `pulumi preview` on any stack. @throws errors from the program or from Pulumi */
 export async function pulumiSteps(stack: Stack, { refresh, signal }: Options): Promise<PulumiSteps> {
   signal.throwIfAborted();
+  const events: StepEventMetadata[] = [];
+  const onEvent = ({ resourcePreEvent }: EngineEvent): void => {
+    if (resourcePreEvent !== undefined && resourcePreEvent.metadata.op !== "refresh")
+      events.push(resourcePreEvent.metadata);
+  };
+  await stack.preview({ refresh, signal, suppressOutputs: true, onEvent });
+
+  // A cluster with unknown inputs declares no container, so Pulumi lists its resources as deleted. The update keeps them.
+  const declared = events.filter(({ op }) => op !== "delete");
+  const clusters = declared.filter(({ type }) => type === clusterType);
+  const containers = declared.filter(({ urn }) => kindOf(...typeAndName(urn)) === "container");
+  const parents = new Map(events.map(({ urn, new: now, old }) => [urn, (now ?? old)?.parent]));
+  const isBelow = (urn: string, cluster: StepEventMetadata): boolean => {
+    const parent = parents.get(urn) ?? "";
+    return (
+      parent !== "" && (parent === cluster.urn || parent === cluster.old?.urn || isBelow(parent, cluster))
+    );
+  };
+  const unknown = clusters.filter((cluster) => !containers.some(({ urn }) => isBelow(urn, cluster)));
+  // A cluster may also have resources outside its component, whose names have the same prefix.
+  const omitted = new Set(
+    events.flatMap(({ urn, op }) =>
+      op === "delete" && unknown.some((cluster) => isBelow(urn, cluster)) ? (ownerOf(urn) ?? []) : [],
+    ),
+  );
   const found = new Map<string, PulumiStep>();
-  const clusters = new Set<string>();
-  await stack.preview({
-    refresh,
-    signal,
-    suppressOutputs: true,
-    onEvent: (event) => {
-      const { urn = "", type, op } = event.resourcePreEvent?.metadata ?? {};
-      if (type === clusterType && op !== "delete" && op !== "refresh") clusters.add(urn);
-      const operation = operationOf(event);
-      if (operation !== undefined) found.set(urn, { urn, operation });
-    },
-  });
-  return { steps: [...found.values()], declared: clusters.size };
+  for (const event of events) {
+    const [{ urn, op }, operation] = [event, operationOf(event)];
+    const isOmitted =
+      op === "delete" &&
+      (unknown.some((cluster) => isBelow(urn, cluster)) ||
+        (urn.includes("mesos:cluster:") && omitted.has(ownerOf(urn) ?? "")));
+    if (operation !== undefined && !isOmitted) found.set(urn, { urn, operation });
+  }
+  return {
+    steps: [...found.values()],
+    declared: clusters.length,
+    unknown: unknown.map(({ urn }) => fullName(urn)).sort(),
+  };
 }
 
-function operationOf(event: EngineEvent): PulumiOperation | undefined {
-  const metadata = event.resourcePreEvent?.metadata;
-  if (metadata === undefined || isComponent(metadata.type)) return undefined;
+/** A resource's name as the program has written it. */
+export function fullName(urn: string): string {
+  return urn.split("::").slice(3).join("::");
+}
+
+function operationOf(metadata: StepEventMetadata): PulumiOperation | undefined {
+  if (isComponent(metadata.type)) return undefined;
   const operation = operations[metadata.op];
   if (operation === undefined) return undefined;
   const [type, name] = typeAndName(metadata.urn);

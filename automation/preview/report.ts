@@ -9,6 +9,8 @@ export const previewSchema = 1;
 /** The data from which every preview format is rendered. The same input always produces the same report. */
 export interface PreviewReport {
   readonly schema: typeof previewSchema;
+  /** Set if only configs were compared, although these files of the stack's Pulumi program differ. */
+  readonly changedProgram?: readonly string[];
   /** The previewed file or stack, as the user named it. */
   readonly subject: string;
   /** The base: `what is deployed`, `main (1a2b3c4)`, or a file. */
@@ -43,6 +45,8 @@ export interface ClusterPreview {
   readonly remarks: readonly string[];
   /** The remarks about running tasks that would be lost although their agents stay. Absent if there are none. */
   readonly tasksAtRisk?: readonly string[];
+  /** The resource names of a program's clusters whose inputs are unknown until the update. Absent if there are none. */
+  readonly unknown?: readonly string[];
   /** The operations in Pulumi's preview, or undefined if it was not run. */
   readonly pulumi: readonly PulumiOperation[] | undefined;
 }

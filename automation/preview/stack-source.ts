@@ -15,24 +15,37 @@ export function stackFile(stack: string, folder = process.cwd()): string {
 }
 
 /**
- * Whether only the project's program knows a stack's clusters, because the stack's config does not describe one.
- * @throws ConfigError if the project's or the stack's file is unreadable
+ * Finds the project file of a stack's config, as Pulumi would from that folder. Returns undefined for the project of
+ * mesos-matrix itself, whose program is known to deploy exactly the config.
+ * @param isNamed whether the user has named the stack. Otherwise, the config must be where the project keeps its configs.
+ * @throws ConfigError if the project's file is unreadable
  */
-export function hasOwnProgram(stackConfig: string, folder = process.cwd()): boolean {
-  const project = projectFile(folder);
-  if (
-    project === undefined ||
-    valueAt(readSource(readConfigText(project), project).value, ["name"]) === "mesos-matrix"
-  )
-    return false;
-  // Do not parse the stack's file, because Pulumi accepts an empty one.
-  return (
-    !existsSync(stackConfig) || !new RegExp(`^[^#\\n]*${stackKey}`, "m").test(readConfigText(stackConfig))
-  );
+export function ownProject(stackConfig: string, isNamed: boolean): string | undefined {
+  const folder = path.dirname(path.resolve(stackConfig));
+  const file = foldersAbove(folder).map(projectFile).find(Boolean);
+  if (file === undefined) return undefined;
+  const { value } = readSource(readConfigText(file), file);
+  const [name, main, configs] = ["name", "main", "stackConfigDir"].map((key) => valueAt(value, [key]));
+  if (name === "mesos-matrix" && String(main).endsWith("bin/program.js")) return undefined;
+  const usual = path.resolve(path.dirname(file), typeof configs === "string" ? configs : ".");
+  return isNamed || usual === folder ? file : undefined;
+}
+
+/** Whether a stack's config has `mesos-matrix:cluster`. @throws ConfigError if it is unreadable */
+export function describesCluster(stackConfig: string): boolean {
+  // Do not parse the file, because Pulumi accepts an empty one.
+  return existsSync(stackConfig) && new RegExp(`^[^#\\n]*${stackKey}`, "m").test(readConfigText(stackConfig));
+}
+
+/** The names that Pulumi accepts for a project's file. */
+export const projectNames = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
+
+/** Returns a folder and its parents, innermost first. For a relative path, the last one is `.`. */
+export function foldersAbove(folder: string): string[] {
+  const parent = path.dirname(folder);
+  return parent === folder ? [folder] : [folder, ...foldersAbove(parent)];
 }
 
 function projectFile(folder: string): string | undefined {
-  return ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"]
-    .map((name) => path.join(folder, name))
-    .find((file) => existsSync(file));
+  return projectNames.map((name) => path.join(folder, name)).find((file) => existsSync(file));
 }

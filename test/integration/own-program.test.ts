@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import { read } from "../helpers/docs/pages";
@@ -80,14 +81,15 @@ describe("a user's own program", function () {
     assert.doesNotMatch(stdout, /incomplete information/);
   });
 
-  it("gets a message that a cluster with an unknown setting could not be planned @soak", async () => {
+  it("gets a cluster with an unknown setting reported as unknown, not as deleted @long", async () => {
     const timings =
       'new (require("@pulumi/command").local.Command)("source", { create: "printf fast" }).stdout';
     const { stdout } = await preview(
       `new mesos.Cluster("ci", { ...${settings({ name })}, timings: ${timings} });`,
-      11,
+      10,
     );
-    assert.match(stdout, /^incomplete information: the program reported no plan for 1 cluster/m);
+    assert.match(stdout, /^stack .*: 1 cluster unknown until the update; otherwise 1 change$/m);
+    assert.doesNotMatch(stdout, /delete|^ +[-!] /m);
   });
 
   it("gets its wrong arguments as problems, and from Pulumi without a stack trace @soak", async () => {
@@ -100,5 +102,55 @@ describe("a user's own program", function () {
 
   it("gets a message that it cannot be compared with a revision", async () => {
     assert.match((await preview(cluster(), 2, "--against", "HEAD")).stdout, /leave out --against/);
+  });
+});
+
+describe("a user's own program that was never deployed", function () {
+  this.timeout(300_000);
+  const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+  const mesos = { version: "1.11.0", image: "apache" };
+  let project: Project;
+  const preview = (cwd: string, ...args: string[]): Promise<Ended> =>
+    cli(["preview", ...args], { cwd, env: { PULUMI_BACKEND_URL: `file://${project.path}` }, seconds: 250 });
+  const write = (body: string, cluster: object = { mesos }): void => {
+    project.file("index.js", `const { Cluster, readStackSettings } = require(${library}); ${body}`);
+    project.file(
+      "Pulumi.dev.yaml",
+      `${salt}config: ${JSON.stringify({ "mesos-matrix:cluster": cluster })}\n`,
+    );
+  };
+  let salt: string;
+
+  before(async () => {
+    project = new Project(uniqueName("new"));
+    await project.must("stack", "init", "dev");
+    salt = readFileSync(path.join(project.path, "Pulumi.dev.yaml"), "utf8");
+  });
+  after(() => project[Symbol.dispose]());
+
+  it("is run by preview --stack, although the stack's config describes a cluster", async () => {
+    write(
+      `new Cluster("ci", { ...readStackSettings(), name: "${project.cluster}", masters: { count: 3 } });`,
+    );
+    const { code, stdout, stderr } = await preview(project.path, "--stack", "dev");
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout, /\+ master-3$/m);
+  });
+
+  it("passes its first preview if a Command has yet to build the cluster's mounted folder", async () => {
+    const containers = { web: { image: "busybox", volumes: ["./built:/site"] } };
+    write(`const build = new (require("@pulumi/command").local.Command)("build", { create: "mkdir built" });
+      new Cluster("ci", ${JSON.stringify({ mesos, containers })}, { dependsOn: [build] });`);
+    // From another folder, the config's path names the project.
+    const { code, stdout, stderr } = await preview(root, path.join(project.path, "Pulumi.dev.yaml"));
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout, /: 1 cluster unknown until the update/);
+  });
+
+  it("gets the problems of its config with their lines @long", async () => {
+    write('new Cluster("ci", readStackSettings());', { mesos, masters: { count: 0 } });
+    const { code, stdout, stderr } = await preview(project.path, "--stack", "dev", "--format", "annotations");
+    assert.equal(code, 2, stdout + stderr);
+    assert.match(stdout, /^::error file=.*Pulumi\.dev\.yaml,line=\d+::.*masters\.count/);
   });
 });

@@ -23,7 +23,7 @@ import { omitSourcePositions } from "./source-positions";
 import { withoutDeadAgent } from "./ssh-agent";
 import { prepareStackFolder } from "./stack-folder";
 import { backendOf, backendText, defaultBackend, isPrivate, variablesFor } from "./backend-choice";
-import { searchBackends, warnOf } from "./backend-search";
+import { projectAround, searchBackends, warnOf } from "./backend-search";
 import { clearLocks, StackLockedError, withStackLock } from "./stack-lock";
 import { readStack, unreadable } from "./stack-state";
 import { concurrentChangeText } from "./up-outcome";
@@ -141,12 +141,12 @@ export async function findStack(name: string, known?: Read): Promise<Stack | und
 }
 
 /**
- * Finds a stack of the Pulumi project in the current folder, where Pulumi would or else in our local backend. The stack
+ * Finds a stack of the Pulumi project in a folder, where Pulumi would or else in our local backend. The stack
  * runs that project's Pulumi program rather than an inline one.
  * @throws PreconditionError if a backend that may have the stack cannot be read
  */
-export async function projectStack(name: string): Promise<Stack | undefined> {
-  const place = { workDir: process.cwd(), pulumiCommand: await pulumiCommand() };
+export async function projectStack(name: string, workDir = process.cwd()): Promise<Stack | undefined> {
+  const place = { workDir, pulumiCommand: await pulumiCommand() };
   const variables = {
     ...helperVariables(),
     ...(await withoutDeadAgent()),
@@ -171,7 +171,7 @@ export async function projectStack(name: string): Promise<Stack | undefined> {
         ? { kind: "absent" }
         : unreadable(`the stack ${name}`, url, error);
     }
-  });
+  }, projectAround(workDir));
   if (answer.kind === "unknown") throw new PreconditionError(answer.why);
   return answer.kind === "found" ? answer.stack : undefined;
 }

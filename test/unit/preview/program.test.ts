@@ -1,0 +1,140 @@
+import assert from "node:assert/strict";
+import * as path from "node:path";
+import type { PreviewOptions, Stack } from "@pulumi/pulumi/automation";
+import { annotationLines } from "../../../automation/preview/formats/github-annotations";
+import { markdownPreview } from "../../../automation/preview/formats/markdown";
+import { textPreview } from "../../../automation/preview/formats/text";
+import { combine } from "../../../automation/preview/program-changes";
+import { pulumiSteps } from "../../../automation/preview/pulumi";
+import { previewExitCode } from "../../../automation/preview/report";
+import { clusterType } from "../../../components/cluster-nodes";
+import { appText, configText, Repository } from "./repository";
+
+const config = "infra/mesos/Pulumi.dev.yaml";
+const cluster = { apps: [{ file: "web.json" }] };
+
+function monorepo(): Repository {
+  return new Repository({
+    ".gitignore": "node_modules\n",
+    "README.md": "shop",
+    "scheduler/main.py": "",
+    "infra/package.json": '{ "workspaces": ["mesos"] }',
+    "infra/any.lock": "1",
+    "infra/mesos/Pulumi.yaml": "name: shop\nruntime: nodejs\nmain: ../../program/index.ts\n",
+    [config]: configText("stack", cluster),
+    "infra/mesos/Pulumi.prod.yaml": configText("stack", {}),
+    "infra/mesos/web.json": appText(32),
+    "program/index.ts":
+      'import "../shared/sizes.js";\nimport "@shop/racks/eu";\nread(`../../zones/${zone}.json`);',
+    "shared/sizes.ts": "require('./deep');",
+    "shared/deep/index.js": "",
+    "shared/unused.ts": "",
+    "zones/a.json": "{}",
+    "libs/racks/package.json": '{ "name": "@shop/racks" }',
+    "libs/racks/eu.js": "",
+  }).commit();
+}
+
+describe("a comparison of a stack's configs", () => {
+  it("says first, in every format, that the program has changed", async () => {
+    using repository = monorepo();
+    repository.write("program/index.ts", "// three masters");
+    const report = await repository.preview(config);
+    for (const output of [textPreview(report), markdownPreview(report), annotationLines(report)]) {
+      assert.match(output.split("\n")[0] ?? "", /the program('s files)? changed/);
+      assert.match(output, /program\/index\.ts/);
+      assert.doesNotMatch(output, /no change/);
+    }
+    assert.match(JSON.stringify(report), /^\{"changedProgram":\["program\/index\.ts"\]/);
+    assert.equal(previewExitCode(report, true), 10);
+
+    repository.write(config, configText("stack", { ...cluster, agents: [{ resources: "cpus:2;mem:512" }] }));
+    const both = await repository.preview(config);
+    assert.match(
+      textPreview(both),
+      /^.*: the program changed, and was not run; the config alone: .*dangerous/,
+    );
+    assert.equal(previewExitCode(both, true), 11);
+  });
+
+  it("finds the program's files through its folder, its main, its imports and its packages", async () => {
+    using repository = monorepo();
+    const edited = ["infra/any.lock", "infra/mesos/untracked.ts", "libs/racks/eu.js", "shared/deep/index.js"];
+    for (const name of edited) repository.write(name, "2");
+    repository.remove("zones/a.json");
+    assert.deepEqual((await repository.preview(config)).changedProgram, [...edited, "zones/a.json"]);
+  });
+
+  it("ignores other stacks, unrelated and ignored files, and what it compares itself", async () => {
+    using repository = monorepo();
+    const names = ["README.md", "scheduler/main.py", "shared/unused.ts", "infra/mesos/node_modules/a.js"];
+    for (const name of [...names, "infra/mesos/Pulumi.prod.yaml"]) repository.write(name, "2");
+    assert.match(textPreview(await repository.preview(config)), /: no change$/m);
+    repository.write("infra/mesos/web.json", appText(64));
+    assert.match(textPreview(await repository.preview(config)), /\): 1 change$/m);
+  });
+
+  it("counts the config's other keys, which only the program reads", async () => {
+    using repository = monorepo();
+    repository.write(config, configText("stack", cluster).replace('"config": {', '$& "shop:agents": 5,'));
+    assert.deepEqual((await repository.preview(config)).changedProgram, [`other keys of ${config}`]);
+  });
+
+  it("notices a deleted program, and a new one", async () => {
+    using repository = monorepo();
+    repository.remove("infra/mesos/Pulumi.yaml");
+    const changed = async (): Promise<unknown> =>
+      (await repository.preview("Pulumi.dev.yaml", "HEAD", "infra/mesos")).changedProgram;
+    assert.deepEqual(await changed(), ["Pulumi.yaml"]);
+    repository.commit().write("infra/mesos/Pulumi.yml", "name: shop\nruntime: nodejs\n");
+    assert.deepEqual(await changed(), ["Pulumi.yml"]);
+  });
+
+  it("compares the program with that of another checkout", async () => {
+    using repository = monorepo();
+    const other = path.join(repository.scratch, "base");
+    repository.git("clone", "--quiet", ".", other);
+    repository.write("shared/sizes.ts", "2");
+    const report = await repository.preview(config, path.join(other, config));
+    assert.deepEqual(report.changedProgram, ["shared/sizes.ts"]);
+  });
+});
+
+describe("a preview of a program whose cluster has unknown inputs", () => {
+  const urnOf = (types: string, name: string): string => `urn:pulumi:dev::shop::${types}::${name}`;
+  const step = (op: string, urn: string, parent = ""): object => {
+    const type = urn.split("::")[2]?.split("$").at(-1);
+    return { op, urn, type, old: { urn, parent } };
+  };
+  const stepsOf = (name: string, op: string): object[] => {
+    const [top, master] = [
+      urnOf(clusterType, name),
+      urnOf(`${clusterType}$mesos:cluster:Master`, `${name}-1a/m`),
+    ];
+    const container = `${clusterType}$mesos:cluster:Master$docker:index/container:Container`;
+    return [
+      step(op, top),
+      step("delete", master, top),
+      step("delete", urnOf(container, `${name}-1a/master-1`), master),
+    ];
+  };
+
+  it("reports it as unknown, and still reports a cluster that is removed", async () => {
+    const preview = ({ onEvent }: PreviewOptions): void => {
+      for (const metadata of [...stepsOf("waiting", "update"), ...stepsOf("gone", "delete")])
+        onEvent?.({ resourcePreEvent: { metadata } } as never);
+    };
+    const options = { refresh: false, signal: new AbortController().signal };
+    const { cluster, doubts } = combine(
+      [],
+      await pulumiSteps({ preview } as unknown as Stack, options),
+      false,
+    );
+    assert.deepEqual(cluster.unknown, ["waiting"]);
+    assert.match(doubts.join("\n"), /^the cluster waiting is unknown until the update[^\n]*$/);
+    assert.deepEqual(
+      cluster.changes.map(({ subject, reasons }) => [subject, reasons[0]?.what]),
+      [["gone-1a", "the cluster is removed or renamed"]],
+    );
+  });
+});
