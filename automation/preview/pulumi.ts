@@ -77,7 +77,7 @@ export async function pulumiSteps(stack: Stack, { refresh, signal }: Options): P
     );
   };
   const unknown = clusters.filter((cluster) => !containers.some(({ urn }) => isBelow(urn, cluster)));
-  // A cluster may also have resources outside its component, whose names have the same prefix.
+  // Its machines and the command that removes its keys may be outside its component, but their names have its prefix.
   const omitted = new Set(
     events.flatMap(({ urn, op }) =>
       op === "delete" && unknown.some((cluster) => isBelow(urn, cluster)) ? (ownerOf(urn) ?? []) : [],
@@ -86,10 +86,10 @@ export async function pulumiSteps(stack: Stack, { refresh, signal }: Options): P
   const found = new Map<string, PulumiStep>();
   for (const event of events) {
     const [{ urn, op }, operation] = [event, operationOf(event)];
+    const isOurs = urn.includes("mesos:cluster:") || operation?.name === "keys";
     const isOmitted =
       op === "delete" &&
-      (unknown.some((cluster) => isBelow(urn, cluster)) ||
-        (urn.includes("mesos:cluster:") && omitted.has(ownerOf(urn) ?? "")));
+      (unknown.some((cluster) => isBelow(urn, cluster)) || (isOurs && omitted.has(ownerOf(urn) ?? "")));
     if (operation !== undefined && !isOmitted) found.set(urn, { urn, operation });
   }
   return {
