@@ -1,7 +1,7 @@
 // The entry point of a worker process. A worker runs one job at a time, so that a crash in one Pulumi program cannot
 // affect other clusters. If the parent process dies, the worker exits too. This leaves the cluster's labelled
 // resources behind, but no running processes.
-import "./system/one-pulumi";
+import "./system/patches";
 import {
   runnerDiedReason,
   stackOf,

@@ -2,7 +2,7 @@
 // Pulumi's entry point (`main` in Pulumi.yaml). Recompiles if needed, and runs index.ts.
 "use strict";
 const path = require("node:path");
-require("../launch/one-pulumi");
+require("../launch/patches");
 const { ensureBuilt, CompileError } = require("../launch/build");
 const { nodeProblem } = require("../launch/node-version");
 
@@ -18,7 +18,4 @@ try {
   const { RunError } = require("@pulumi/pulumi");
   throw new RunError(error.message);
 }
-require(
-  path.join(__dirname, "..", "dist", "automation", "clusters", "pulumi", "debug-log.js"),
-).silenceDebugLog();
 module.exports = require(path.join(__dirname, "..", "dist", "index.js"));

@@ -1,7 +1,7 @@
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { errorMessage } from "./error-message";
+import { errorMessage, isError } from "./error-message";
 import { ConfigError } from "../config/problems/problem";
 import { DockerError } from "./docker";
 import { isPrecondition } from "./precondition";
@@ -30,7 +30,7 @@ const fileProblems: Readonly<Record<string, readonly [problem: string, remedy: s
 
 /** Classifies an error. Returns undefined for an unexpected error, which indicates a bug in mesos-matrix. */
 export function expectedFailure(error: unknown): ExpectedFailure | undefined {
-  if (!(error instanceof Error)) return undefined;
+  if (!isError(error)) return undefined;
   const { message } = error;
   if (error instanceof ConfigError) return { kind: "config", message };
   // Pulumi's CommandError is recognised by its shape, because most commands never load Pulumi's SDK.

@@ -1,7 +1,8 @@
 import { spawn, type ChildProcess, type StdioOptions } from "node:child_process";
+import { environment } from "./own-environment";
 
 export interface ProgramOptions {
-  /** Variables to add to this process's environment. `undefined` removes a variable. */
+  /** Variables to add to `environment()`. `undefined` removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** The program is killed after this many seconds. By default there is no limit. */
   readonly timeout?: number | undefined;
@@ -47,7 +48,7 @@ export function startProgram(
   args: readonly string[],
   { env, timeout, signal, stdio = ["ignore", "pipe", "pipe"], detached = false, keep }: ProgramOptions = {},
 ): StartedProgram {
-  const child = spawn(program, args, { env: { ...process.env, ...env }, stdio, detached });
+  const child = spawn(program, args, { env: { ...environment(), ...env }, stdio, detached });
   if (child.pid !== undefined) running.add(child.once("exit", () => running.delete(child)));
   // Ignore write errors on stdin. They mean that the program exited early, and its exit code and stderr say why.
   child.stdin?.on("error", () => undefined);

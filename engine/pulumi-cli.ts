@@ -1,5 +1,6 @@
 import * as path from "node:path";
 import { type ProgramResult, runProgram } from "./program";
+import { environment } from "./own-environment";
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -11,7 +12,7 @@ export const backendVariables = new Map<string, Variables>();
 
 /** The Pulumi CLI that was chosen at installation, or else the one on PATH. */
 export function pulumiProgram(): string {
-  const { MESOS_MATRIX_PULUMI_ROOT: root = "" } = process.env;
+  const { MESOS_MATRIX_PULUMI_ROOT: root = "" } = environment();
   return root === "" ? "pulumi" : path.join(root, "bin", "pulumi");
 }
 

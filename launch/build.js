@@ -17,8 +17,13 @@ const bundles = {
   "images/leader/proxy": "leader-proxy",
 };
 
-/** The module that is replaced by a bundle of the packages that it imports. Its first comment says why. */
-const googleSdk = "components/hosts/google-sdk";
+/** The modules that are replaced by a bundle of the packages that they import, with a credit. Their first comments say why. */
+const inlined = {
+  "components/hosts/google-sdk":
+    "parts of @pulumi/gcp and @pulumi/tls, by Pulumi Corporation, under Apache-2.0",
+  "automation/terminal/string-width":
+    "string-width and its dependencies, by Sindre Sorhus, under the MIT licence",
+};
 
 /** Programs that stacks name by a path which is no longer their source's: that path -> the source. */
 const storedPaths = {
@@ -120,7 +125,7 @@ function compile(root, args) {
   throw new CompileError(errors + cause);
 }
 
-/** Bundles each program that runs inside an image, and Google's SDK, with their dependencies. @param {string} root */
+/** Bundles each program that runs inside an image, and the inlined modules, with their dependencies. @param {string} root */
 function bundle(root) {
   // Use esbuild's API, because bin/esbuild is either a script or a binary, depending on whether install scripts ran.
   const call = `for (const options of JSON.parse(process.argv[1])) require("esbuild").buildSync(options)`;
@@ -135,16 +140,14 @@ function bundle(root) {
     outExtension: { ".js": ".cjs" },
     target: "node24",
   };
-  const sdk = {
+  const modules = Object.entries(inlined).map(([file, credit]) => ({
     ...common,
-    entryPoints: [`${googleSdk}.ts`],
-    outfile: `dist/${googleSdk}.js`,
+    entryPoints: [`${file}.ts`],
+    outfile: `dist/${file}.js`,
     external: ["@pulumi/pulumi"],
-    banner: {
-      js: "// Contains parts of @pulumi/gcp and @pulumi/tls, by Pulumi Corporation, under Apache-2.0.",
-    },
-  };
-  const result = node(root, ["-e", call, JSON.stringify([programs, sdk])], 60_000);
+    banner: { js: `// Contains ${credit}.` },
+  }));
+  const result = node(root, ["-e", call, JSON.stringify([programs, ...modules])], 60_000);
   if (result.status !== 0) throw new CompileError(result.text);
 }
 

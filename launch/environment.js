@@ -70,13 +70,13 @@ function withoutProxy() {
 }
 
 /**
- * Sets environment variables in this process. The names of newly added variables are recorded in MESOS_MATRIX_OWN_ENV,
- * so that they can be removed again before a test command runs.
+ * Adds MESOS_MATRIX_OWN_ENV to some variables. It names those that are new to this process, so that they can be removed
+ * again before a test command runs.
  * @param {Record<string, string>} variables
  */
-function applyEnvironment(variables) {
+function markedAsOurs(variables) {
   const added = Object.keys(variables).filter((name) => name !== "no_grpc_proxy" || !process.env[name]);
-  Object.assign(process.env, variables, { MESOS_MATRIX_OWN_ENV: added.join(",") });
+  return { ...variables, MESOS_MATRIX_OWN_ENV: added.join(",") };
 }
 
 /**
@@ -140,4 +140,4 @@ if (require.main === module) {
   }
 }
 
-module.exports = { toolchainEnvironment, environmentOf, applyEnvironment, pulumiEnvironment };
+module.exports = { toolchainEnvironment, environmentOf, markedAsOurs, pulumiEnvironment };

@@ -25,8 +25,9 @@ function nodeProblem(version, cure) {
  * @returns {string | undefined} an error message if this Node cannot load our dependencies
  */
 function packageNodeProblem() {
-  if (process.features.require_module) return undefined;
-  return tooOld(process.versions.node, "put a newer node first on PATH");
+  // Go by the version, because Jest turns off `process.features.require_module`.
+  const { node } = process.versions;
+  return /^20\.(?:19|[2-9]\d)\./.test(node) ? undefined : nodeProblem(node, "put a newer node first on PATH");
 }
 
 module.exports = { nodeProblem, packageNodeProblem };

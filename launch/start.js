@@ -5,7 +5,7 @@ const fs = require("node:fs");
 const path = require("node:path");
 const { enableCompileCache } = require("node:module");
 const { ensureBuilt, CompileError } = require("./build");
-const { applyEnvironment, toolchainEnvironment } = require("./environment");
+const { markedAsOurs, toolchainEnvironment } = require("./environment");
 const { nodeProblem } = require("./node-version");
 
 /** Commands that do not need Pulumi, and so work before the setup script has run. */
@@ -73,7 +73,7 @@ function launch(entry) {
     process.exitCode = 3;
     return;
   }
-  applyEnvironment(prepared ?? {});
+  Object.assign(process.env, markedAsOurs(prepared ?? {}));
   enableCompileCache(process.env.NODE_COMPILE_CACHE);
   try {
     ensureBuilt(undefined, () => {

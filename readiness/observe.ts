@@ -7,6 +7,7 @@ import { type HostLink, type HostLinks, linkOf } from "../engine/hosts";
 import { queryMarathon } from "./marathon";
 import type { NodeObservation } from "./observation";
 import { isUserReady } from "./judge-user";
+import { isError } from "../engine/error-message";
 
 type ReportedBuild = Pick<NodeObservation, "version" | "commit" | "tag" | "built">;
 
@@ -131,7 +132,7 @@ export function describeStatus(status: number): string {
 }
 
 export function failureReason(error: unknown): string {
-  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  if (!(cause instanceof Error)) return String(cause);
+  const cause = isError(error) && isError(error.cause) ? error.cause : error;
+  if (!isError(cause)) return String(cause);
   return cause.name === "TimeoutError" ? "no answer in time" : cause.message;
 }

@@ -1,9 +1,8 @@
 #!/usr/bin/env node
 import "./node-check";
-import "../system/one-pulumi";
-import "../system/english-only";
+import "../system/patches";
 import { type Command, CommanderError, InvalidArgumentError } from "commander";
-import { setPulumiEnvironment } from "../clusters/pulumi/environment";
+import { missingVariables } from "../clusters/pulumi/environment";
 import type { ViewOptions } from "./progress/choose";
 import { expectedFailure } from "../../engine/failure";
 import { Interruption } from "./interruption";
@@ -15,7 +14,7 @@ async function main(args: readonly string[]): Promise<number> {
   let code = 0;
   ignoreBrokenPipes();
   const interruption = new Interruption();
-  setPulumiEnvironment();
+  Object.assign(process.env, missingVariables());
   // Commander calls this function to run the parsed command. It records the command's exit code.
   const act: Act = async (work) => {
     try {

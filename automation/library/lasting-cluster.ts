@@ -16,6 +16,7 @@ import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSettings } from "./settings/cluster";
 import { clusterFrom, type ClusterSource } from "./sources";
+import { previewInChild } from "./preview-process";
 
 /** The options of {@link upCluster} and {@link previewCluster}. */
 export interface UpOptions extends ProgressOptions {
@@ -127,13 +128,11 @@ export async function previewCluster(
 ): Promise<PreviewResult> {
   const spec = lastingSpec("previewCluster", cluster, options);
   setPulumiEnvironment();
-  const { previewDeployed } = await import("../preview/preview.js");
   const { textPreview } = await import("../preview/formats/text.js");
   const { markdownPreview } = await import("../preview/formats/markdown.js");
-  const { say, signal } = scriptCaller(options);
   const file = typeof cluster === "string" ? cluster : spec.name;
   const refresh = options.refreshImages === true;
-  const report = await previewDeployed(spec, { file, against: undefined, yes: false, refresh, say, signal });
+  const report = await previewInChild({ spec, file, refresh }, scriptCaller(options));
   const { changes = [], dangers = [], tasksAtRisk = [] } = report.cluster ?? {};
   return {
     name: spec.name,

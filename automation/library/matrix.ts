@@ -70,7 +70,7 @@ async function runInTerminal(
 ): Promise<RunReport> {
   const { stdout, stderr } = process;
   const warn = (line: string): void => void stderr.write(wrapped(`${line}\n`, widthOf(stderr)));
-  ignoreBrokenPipes();
+  const restorePipes = ignoreBrokenPipes();
   const interruption = new Interruption(warn);
   try {
     using _signal = work.signal && addAbortListener(work.signal, interruption.interruptOnce);
@@ -86,6 +86,7 @@ async function runInTerminal(
     return report;
   } finally {
     interruption.close();
+    await restorePipes();
   }
 }
 

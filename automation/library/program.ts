@@ -1,6 +1,6 @@
 /** The exports of `mesos-matrix`: components for your own Pulumi program (docs/library.md). */
 import "./node-check";
-import "./own-helpers";
+import "./link-on-import";
 
 export { Cluster } from "./cluster-component";
 export { GcpHosts } from "./gcp-hosts";

@@ -4,6 +4,7 @@ import { PreconditionError } from "../../engine/precondition";
 import { startProgram } from "../../engine/program";
 import { OutputFile } from "./output-file";
 import { Redactor, type Secrets } from "../../engine/redact";
+import { environment } from "../../engine/own-environment";
 
 /**
  * The name of the environment variable that lists the variables that mesos-matrix sets for Pulumi. The list is used
@@ -129,7 +130,7 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
 
 /** Unsets the environment variables that the launcher set for mesos-matrix's own use of Pulumi. */
 function withoutOwnVariables(): Record<string, undefined> {
-  const names = [ownVariables, stateVariable, ...(process.env[ownVariables] ?? "").split(",")];
+  const names = [ownVariables, stateVariable, ...(environment()[ownVariables] ?? "").split(",")];
   return Object.fromEntries(names.map((name) => [name, undefined]));
 }
 

@@ -4,6 +4,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { closeSync, existsSync, lstatSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { locksFolder } from "./paths";
+import { isError } from "../../engine/error-message";
 
 /** Enough for the few copies of its state that Pulumi writes while it destroys a stack. */
 const neededBytes = 4 * 1024 * 1024;
@@ -12,7 +13,7 @@ const neededBytes = 4 * 1024 * 1024;
 export const spareRoot = existsSync("/dev/shm") ? "/dev/shm" : "/tmp";
 
 export function isDiskFull(error: unknown): boolean {
-  return error instanceof Error && ["ENOSPC", "EDQUOT"].includes((error as NodeJS.ErrnoException).code ?? "");
+  return isError(error) && ["ENOSPC", "EDQUOT"].includes((error as NodeJS.ErrnoException).code ?? "");
 }
 
 /** Runs a write that a removal can do without. Returns undefined if the disk is full. */

@@ -14,7 +14,7 @@ export interface Scripts<Decision = unknown> {
   readonly decision: { readonly readDecision: () => Decision };
   readonly environment: {
     readonly environmentOf: (decision: Decision) => Record<string, string>;
-    readonly applyEnvironment: (variables: Record<string, string>) => void;
+    readonly markedAsOurs: (variables: Record<string, string>) => Record<string, string>;
   };
   readonly lock: {
     readonly tryLock: <Holder>(
@@ -26,7 +26,8 @@ export interface Scripts<Decision = unknown> {
     readonly processExists: (pid: number) => boolean;
   };
   readonly "node-version": { readonly packageNodeProblem: () => string | undefined };
-  readonly "one-pulumi": object;
+  readonly "patches/index": object;
+  readonly "patches/source-positions": object;
   readonly "pinned-node": {
     readonly version: string;
     readonly canFetch: boolean;

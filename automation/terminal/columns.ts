@@ -1,13 +1,13 @@
 import { createRequire } from "node:module";
-import type StringWidth from "string-width";
+import type * as Width from "./string-width";
 
-let stringWidth: typeof StringWidth | undefined;
+let stringWidth: typeof Width.stringWidth | undefined;
 let graphemes: Intl.Segmenter | undefined;
 
 /** Returns the display width of a line in terminal columns. */
 export function columnsOf(line: string): number {
   // Load the module on first use. Loading takes 45 ms, and only terminal output needs it.
-  stringWidth ??= (createRequire(__filename)("string-width") as { default: typeof StringWidth }).default;
+  stringWidth ??= (createRequire(__filename)("./string-width.js") as typeof Width).stringWidth;
   return stringWidth(line);
 }
 

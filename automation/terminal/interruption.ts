@@ -55,10 +55,18 @@ export class Interruption {
 /**
  * Keeps the command running if its terminal or output pipe is closed, for example by `| head -1` or because Ctrl-C
  * killed `tee`. Without an error listener, the next write would crash the process and leave its resources behind.
+ * @returns a function that undoes this, once the output so far is written
  */
-export function ignoreBrokenPipes(): void {
-  for (const stream of [process.stdout, process.stderr])
-    stream.off("error", throwUnlessClosed).on("error", throwUnlessClosed);
+export function ignoreBrokenPipes(): () => Promise<void> {
+  const streams = [process.stdout, process.stderr];
+  for (const stream of streams) stream.on("error", throwUnlessClosed);
+  return async () => {
+    // A failed write emits its error after its callback.
+    await Promise.all(
+      streams.map((stream) => new Promise((done) => stream.write("", () => setImmediate(done)))),
+    );
+    for (const stream of streams) stream.off("error", throwUnlessClosed);
+  };
 }
 
 function throwUnlessClosed(error: NodeJS.ErrnoException): void {

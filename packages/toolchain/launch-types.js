@@ -10,7 +10,8 @@ const scripts = {
   environment: require("../../launch/environment"),
   lock: require("../../launch/lock"),
   "node-version": require("../../launch/node-version"),
-  "one-pulumi": require("../../launch/one-pulumi"),
+  "patches/index": require("../../launch/patches/index"),
+  "patches/source-positions": require("../../launch/patches/source-positions"),
   "pinned-node": require("../../launch/pinned-node"),
   secrets: require("../../launch/secrets"),
 };

@@ -36,6 +36,7 @@ import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../../../plan/containers/user-containers";
 import { withoutEmpty } from "../../../config/containers/without-empty";
 import { imageFor } from "./sources/container-image";
+import { isError } from "../../../engine/error-message";
 
 export interface ResolveOptions extends WorkOptions {
   /** The platform of the cluster's hosts (`targetPlatform`). Undefined for a cluster on the local engine. */
@@ -275,7 +276,7 @@ async function usable(
  * mesos-matrix, so only the cells that need this image should fail.
  */
 function explained(error: unknown, { owner }: ImageRequest): unknown {
-  if (!(error instanceof Error) || error instanceof NoEngineError) return error;
+  if (!isError(error) || error instanceof NoEngineError) return error;
   if (!(error instanceof DockerError) && !("syscall" in error)) return error;
   return new PreconditionError(`${owner}: the image cannot be prepared: ${error.message}`, { cause: error });
 }

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import * as os from "node:os";
 import type { ClusterSpec } from "../../../config/spec";
 import type { Identity, Ownership } from "../../../plan/inputs";
+import { environment } from "../../../engine/own-environment";
 import { newRunId } from "../../system/names";
 import { ownProcess } from "../../system/process-name";
 import { readRecord } from "./cluster-record";
@@ -40,7 +41,7 @@ export function newOwnership(
 
 /** @param stack the full name of a Pulumi program's stack */
 export function newIdentity(stack?: string): Identity {
-  const user = `${process.env.USER ?? "someone"}@${os.hostname()}`;
+  const user = `${environment().USER ?? "someone"}@${os.hostname()}`;
   return {
     id: randomBytes(8).toString("hex"),
     creator: stack === undefined ? user : `${user} with the stack ${stack}`,

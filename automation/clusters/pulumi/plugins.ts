@@ -10,6 +10,7 @@ import { hasSetUp, setUpCommand } from "../../system/set-up-command";
 import { runProgram } from "../../../engine/program";
 import { type Lock, LockedError, takeLock } from "../../system/lock-file";
 import { livenessOf } from "../../system/process-name";
+import { environment } from "../../../engine/own-environment";
 
 /** The versions that the providers' SDKs ask for. */
 export const pluginVersions = { docker: "5.2.0", command: "1.2.1", gcp: "9.37.0", tls: "5.6.1" } as const;
@@ -46,7 +47,7 @@ export async function installPlugins(
 const isSet = (variable: string): boolean => /^(?:1|true)$/i.test(process.env[variable] ?? "");
 
 function pulumiHome(): string {
-  const { PULUMI_HOME: home = "" } = process.env;
+  const { PULUMI_HOME: home = "" } = environment();
   return home === "" ? path.join(os.homedir(), ".pulumi") : home;
 }
 
@@ -82,7 +83,7 @@ async function awaitTurn({ say, signal }: WorkOptions): Promise<Lock | undefined
 async function install(name: Plugin, { say, signal }: WorkOptions): Promise<void> {
   const interrupted = (): boolean => signal?.aborted === true;
   if (interrupted()) return;
-  const root = process.env.MESOS_MATRIX_PULUMI_ROOT;
+  const root = environment().MESOS_MATRIX_PULUMI_ROOT;
   const cli = root === undefined ? "pulumi" : path.join(root, "bin", "pulumi");
   const args = ["plugin", "install", "resource", name, pluginVersions[name]];
   const plugin = `Pulumi's ${name} plugin ${pluginVersions[name]}`;

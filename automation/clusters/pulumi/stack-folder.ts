@@ -13,6 +13,7 @@ import { replaceFile } from "../../system/replace-file";
 import { backendOf, useBackend } from "./backend-choice";
 import { withoutPassword } from "./backend-url";
 import { project, type StackState } from "./state";
+import { environment } from "../../../engine/own-environment";
 
 /** A stack of a user's own Pulumi project. */
 export interface ProgramStack {
@@ -66,7 +67,7 @@ function hasProject(folder: string): boolean {
 /** Spells out a Pulumi command on a cluster's stack, so that it works as typed in any folder. */
 export function pulumiCommandLine(name: string, args: string, program?: ProgramStack): string {
   const url = backendOf(name);
-  const { PULUMI_CONFIG_PASSPHRASE_FILE, PULUMI_HOME } = process.env;
+  const { PULUMI_CONFIG_PASSPHRASE_FILE, PULUMI_HOME } = environment();
   const { MESOS_MATRIX_NODE, MESOS_MATRIX_PACKAGE } = helperVariables();
   const variables = Object.entries({
     PULUMI_BACKEND_URL: withoutPassword(url) === url ? url : "YOUR_URL",
@@ -110,7 +111,7 @@ function settingsFile(name: string): string {
  */
 function forgetSelection(folder: string): void {
   if (!existsSync(folder)) return;
-  const { PULUMI_HOME = "" } = process.env;
+  const { PULUMI_HOME = "" } = environment();
   const home = PULUMI_HOME === "" ? path.join(os.homedir(), ".pulumi") : PULUMI_HOME;
   const hash = createHash("sha1")
     .update(path.join(realpathSync(folder), "Pulumi.yaml"))

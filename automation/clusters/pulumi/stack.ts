@@ -12,14 +12,12 @@ import {
 } from "@pulumi/pulumi/automation";
 import type { Ownership } from "../../../plan/inputs";
 import { typeAndName } from "../../../plan/logical-names";
-import { silenceDebugLog } from "./debug-log";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
 import { PreconditionError } from "../../../engine/precondition";
 import { noPulumi } from "./plugins";
 import { helperVariables } from "../../../engine/helper-command";
 import { catchRefusal, takeRefusal } from "./program-refusal";
-import { omitSourcePositions } from "./source-positions";
 import { withoutDeadAgent } from "./ssh-agent";
 import { prepareStackFolder } from "./stack-folder";
 import { backendOf, backendText, defaultBackend, isPrivate, variablesFor } from "./backend-choice";
@@ -28,6 +26,7 @@ import { clearLocks, StackLockedError, withStackLock } from "./stack-lock";
 import { readStack, unreadable } from "./stack-state";
 import { concurrentChangeText } from "./up-outcome";
 import { project, type StackState } from "./state";
+import { addedVariables, environment } from "../../../engine/own-environment";
 
 /** The `run` method of PulumiCommand, which the SDK's type declarations omit. */
 interface Runner {
@@ -43,7 +42,7 @@ const commands = new Map<string | undefined, Promise<PulumiCommand>>();
 
 /** Returns the Pulumi CLI that was chosen at installation, or else the one on PATH. */
 function pulumiCommand(): Promise<PulumiCommand> {
-  const root = process.env.MESOS_MATRIX_PULUMI_ROOT;
+  const root = environment().MESOS_MATRIX_PULUMI_ROOT;
   prepareState();
   const command =
     commands.get(root) ??
@@ -82,7 +81,7 @@ async function workspaceOf(
   const workspace = await LocalWorkspace.create({
     pulumiCommand: await pulumiCommand(),
     workDir: prepareStackFolder(name, state),
-    envVars: { ...helperVariables(), ...variablesFor(backendOf(name)), ...env },
+    envVars: { ...addedVariables(), ...helperVariables(), ...variablesFor(backendOf(name)), ...env },
     program,
   });
   // This saves a start of the CLI. The stack is known to exist, and every command names it.
@@ -117,8 +116,6 @@ export async function openStack(
   env: Readonly<Record<string, string>> = {},
   known?: Read,
 ): Promise<{ readonly stack: Stack; readonly existed: boolean }> {
-  silenceDebugLog();
-  omitSourcePositions();
   const lock = await clearLocks(name);
   if (typeof lock === "object") throw new StackLockedError(lock.refusal);
   const found = known ?? (await read(name));
@@ -148,6 +145,7 @@ export async function findStack(name: string, known?: Read): Promise<Stack | und
 export async function projectStack(name: string, workDir = process.cwd()): Promise<Stack | undefined> {
   const place = { workDir, pulumiCommand: await pulumiCommand() };
   const variables = {
+    ...addedVariables(),
     ...helperVariables(),
     ...(await withoutDeadAgent()),
     // Put our Node first on PATH. Pulumi runs the project's program with the first Node that it finds,

@@ -1,5 +1,5 @@
 // Cleans up after a process that died while it had a temporary cluster (see guardCluster in lend.ts).
-import "../../system/one-pulumi";
+import "../../system/patches";
 import { waitFor } from "../../../readiness/wait";
 import { removeCluster } from "../../clusters/removal/remove";
 import { readRecord } from "../../clusters/inventory/cluster-record";

@@ -65,6 +65,7 @@ describe("automatic compilation before a run", () => {
       machine.write(`clone/${folder}/main.ts`, "export const started = true;\n");
     }
     machine.write("clone/components/hosts/google-sdk.ts", "export {};\n");
+    machine.write("clone/automation/terminal/string-width.ts", "export {};\n");
     machine.make("clone/node_modules");
     for (const name of ["typescript-native", "esbuild"]) {
       symlinkSync(path.join(root, "node_modules", name), path.join(clone, "node_modules", name));
@@ -139,7 +140,7 @@ describe("automatic compilation before a run", () => {
   });
 
   it("shows only the compile error, without a stack trace, when Pulumi runs the program", async () => {
-    for (const folder of ["bin", "launch"]) {
+    for (const folder of ["bin", "launch", "launch/patches"]) {
       const scripts = readdirSync(path.join(root, folder)).filter((name) => name.endsWith(".js"));
       for (const name of scripts)
         machine.write(`clone/${folder}/${name}`, readFileSync(path.join(root, folder, name), "utf8"));

@@ -264,7 +264,11 @@ describe("Node version check", () => {
   it("explains the problem if the npm package is loaded by a Node that cannot require() ES modules", async () => {
     using machine = new Machine();
     const run = (file: string) =>
-      machine.node(["--no-experimental-require-module", `dist/automation/${file}.js`]);
+      machine.node([
+        "--no-experimental-require-module",
+        "-e",
+        `Object.defineProperty(process.versions, "node", { value: "20.18.3" }); require("./dist/automation/${file}.js")`,
+      ]);
     const command = await run("cli/main");
     assert.equal(command.code, 3);
     assert.match(command.stderr, /^this program needs Node .*\nput a newer node first on PATH\n$/);

@@ -7,7 +7,7 @@ import { packageRoot } from "../../../automation/system/paths";
 
 describe("loading of the Pulumi SDK", () => {
   const run = (code: string): string =>
-    execFileSync(process.execPath, ["-e", `require("./launch/one-pulumi"); ${code}`], {
+    execFileSync(process.execPath, ["-e", `require("./launch/patches"); ${code}`], {
       cwd: packageRoot,
       encoding: "utf8",
       stdio: "pipe",

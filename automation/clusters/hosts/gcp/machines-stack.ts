@@ -1,4 +1,3 @@
-import { pathToFileURL } from "node:url";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { errorMessage } from "../../../../engine/error-message";
 import type { MakeHosts } from "./machines";
@@ -19,7 +18,7 @@ export async function makeHostsStack(
 ): Promise<UpOutcome> {
   const errors: string[] = [];
   try {
-    const { makeHosts } = (await import(pathToFileURL(job.program).href)) as { makeHosts: MakeHosts };
+    const { makeHosts } = (await import(job.program)) as { makeHosts: MakeHosts };
     recordPool(job.name, job.ownership);
     const { stack } = await openStack(
       job.name,

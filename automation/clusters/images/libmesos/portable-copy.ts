@@ -7,6 +7,7 @@ import { PreconditionError } from "../../../../engine/precondition";
 import { cacheDir } from "../../../system/paths";
 import type { ImageOptions } from "../registry/look-up";
 import { apacheImage, apacheReference } from "../sources/apache/apache";
+import { isError } from "../../../../engine/error-message";
 
 /**
  * Unused copies of libmesos are deleted after this many days. Each takes about 80 MB, and every new version
@@ -32,8 +33,7 @@ export async function portableCopy(version: string, options: ImageOptions): Prom
     await utimes(folder, new Date(), new Date()).catch(() => undefined);
     return folder;
   } catch (error) {
-    if (!(error instanceof Error) || !("syscall" in error || /no space left/i.test(error.message)))
-      throw error;
+    if (!isError(error) || !("syscall" in error || /no space left/i.test(error.message))) throw error;
     throw new PreconditionError(
       `libmesos cannot be stored: ${error.message}\nSet XDG_CACHE_HOME to a writable folder with 100 MB free for each release.`,
       { cause: error },

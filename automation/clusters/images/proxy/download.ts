@@ -2,6 +2,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { text } from "node:stream/consumers";
 import { proxySettings } from "./settings";
+import { isError } from "../../../../engine/error-message";
 
 export interface Download {
   readonly status: number;
@@ -60,7 +61,7 @@ async function request(
     return { status: response.statusCode ?? 0, headers: response.headers, body: await text(response) };
   } catch (error) {
     // Redact the message, because Node's errors include the proxy URL, which may contain a password.
-    if (error instanceof Error) error.message = proxy.redact(error.message);
+    if (isError(error)) error.message = proxy.redact(error.message);
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 import { isHosted } from "../../../../config/images/docker-names";
-import { errorMessage } from "../../../../engine/error-message";
+import { errorMessage, isError } from "../../../../engine/error-message";
 import { download, type Download } from "../proxy/download";
 import { basic, hub, registryHost, type Registry } from "./login";
 
@@ -106,5 +106,5 @@ function isLoopback(host: string): boolean {
 }
 
 function reason(error: unknown): string {
-  return errorMessage(error instanceof Error && error.cause instanceof Error ? error.cause : error);
+  return errorMessage(isError(error) && isError(error.cause) ? error.cause : error);
 }

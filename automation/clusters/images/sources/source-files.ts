@@ -5,6 +5,7 @@ import type { MountSpec } from "../../../../config/spec";
 import { contentHash, filesBelow } from "../content-hash";
 import { allFiles, unignoredFiles } from "./build-context";
 import type { Source } from "./user-image";
+import { isError } from "../../../../engine/error-message";
 
 /**
  * Hashes the user's files that an image is made from. Unlike the image's id, the hash is the same on every machine.
@@ -15,7 +16,7 @@ export async function sourceHash(source: Source, isContainer: boolean): Promise<
   try {
     return await contentHash(await sourceFiles(source, isContainer));
   } catch (error) {
-    if (error instanceof Error && "syscall" in error) return undefined;
+    if (isError(error) && "syscall" in error) return undefined;
     throw error;
   }
 }

@@ -2,10 +2,7 @@
 // Spares Pulumi's SDK two costs that it has no setting for. Source of the module names: @pulumi/pulumi 3.259.0.
 // If another version moves them, it is only slower.
 "use strict";
-const Module = require("node:module");
-
-const indexFile = "/@pulumi/pulumi/runtime/index.js";
-const debuggableFile = "/@pulumi/pulumi/runtime/debuggable.js";
+const { onLoad } = require("./on-load");
 
 /** The functions of the serializer that runtime/index.js re-exports, by module. */
 const serializer = new Map([
@@ -49,17 +46,5 @@ function omitPromiseTraces(debuggable) {
   };
 }
 
-/** @type {any} */
-const internal = Module.prototype;
-/** @type {(this: NodeJS.Module, file: string) => void} */
-const evaluate = internal.load;
-
-internal.load = function (/** @type {string} */ file) {
-  if (file.endsWith(indexFile)) deferSerializer(this);
-  evaluate.call(this, file);
-  if (file.endsWith(debuggableFile)) omitPromiseTraces(this.exports);
-};
-
-// In a Pulumi program, the language host has loaded this part of the SDK before us.
-for (const [file, loaded] of Object.entries(require.cache))
-  if (file.endsWith(debuggableFile)) omitPromiseTraces(loaded?.exports);
+onLoad("runtime/index.js", { before: deferSerializer });
+onLoad("runtime/debuggable.js", { after: omitPromiseTraces });

@@ -6,7 +6,6 @@
 "use strict";
 const Module = require("node:module");
 const path = require("node:path");
-require("./lean-pulumi");
 
 const loaded = /^(.*[\\/]node_modules)[\\/]@pulumi[\\/]pulumi[\\/]/;
 
