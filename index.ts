@@ -1,4 +1,4 @@
-import { Cluster } from "./automation/library/cluster-component";
+import { Cluster } from "./components/cluster";
 import { readStackSettings } from "./automation/library/stack-config";
 import { withoutEmpty } from "./automation/library/inputs";
 

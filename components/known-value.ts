@@ -16,3 +16,8 @@ export async function storedInput(command: {
   // A command whose creation was skipped has no id, but reports its inputs as outputs.
   return (await knownValue(command.id)) === undefined ? undefined : knownValue(command.stdin);
 }
+
+/** Resolves once an output's callbacks have run, or once a preview has skipped them because a value is unknown. */
+export async function settled(output: pulumi.Output<unknown>): Promise<void> {
+  await pulumi.isSecret(output);
+}

@@ -1,10 +1,13 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../engine/helper-command";
-import type { AppPlan, ReadinessPlan } from "../plan/types";
-import type { AppSecrets } from "../plan/containers/app-secrets";
+import type { AppPlan, ClusterPlan, ReadinessPlan } from "../plan/types";
+import { type AppSecrets, needsPassword, secretNamesOf } from "../plan/containers/app-secrets";
 import { appInput, secretsVariable } from "./apps/input";
 import { aliasesFromParent } from "./child-names";
+import type { ClientAccess } from "./client-access";
+import type { ClusterInfrastructure } from "./infrastructure";
+import { disposable } from "./protection";
 import { withLogins } from "./hosts/logins";
 import type { ReadinessArgs } from "./readiness";
 import { COMMAND } from "../plan/logical-names";
@@ -53,6 +56,61 @@ export class MarathonApp extends pulumi.ComponentResource {
     );
     this.registerOutputs({});
   }
+}
+
+interface AppsArgs extends Pick<MarathonAppArgs, "hosts" | "marathon" | "ready"> {
+  readonly plan: ClusterPlan;
+  readonly infrastructure: ClusterInfrastructure;
+  readonly access: ClientAccess;
+}
+
+/** Declares a cluster's apps. Returns a command that runs nothing and completes once they are all deployed. */
+export function declareApps(args: AppsArgs, parent: pulumi.Resource): pulumi.Resource | undefined {
+  const { plan, infrastructure, hosts, marathon, ready } = args;
+  const { names } = infrastructure;
+  const images = deliverTaskImage(plan, infrastructure);
+  const apps = plan.apps.map(
+    (app) =>
+      new MarathonApp(
+        names.name(app.key),
+        {
+          plan: app,
+          readiness: plan.readiness,
+          hosts,
+          marathon,
+          ready,
+          images,
+          secrets: secretsOf(app, args),
+        },
+        names.options(app.key, { parent }),
+      ),
+  );
+  if (apps.length === 0) return undefined;
+  return new command.local.Command(
+    names.name(COMMAND.allApps),
+    {},
+    { parent, dependsOn: apps, ...disposable },
+  );
+}
+
+/** Sends the image of `${MESOS_MATRIX_TASK_IMAGE}`, if an app uses it, to every host that has an agent. */
+function deliverTaskImage(plan: ClusterPlan, infrastructure: ClusterInfrastructure): pulumi.Resource[] {
+  const image = plan.images.apps;
+  if (image === undefined) return [];
+  return plan.containers
+    .filter(({ role }) => role === "agent")
+    .flatMap(({ host }) => infrastructure.host(host).image(image.id, image.reference) ?? []);
+}
+
+function secretsOf(
+  app: AppPlan,
+  { infrastructure, access }: AppsArgs,
+): pulumi.Output<AppSecrets> | undefined {
+  if (app.secretEnv === undefined) return undefined;
+  return pulumi.output({
+    secrets: Object.fromEntries(secretNamesOf(app).map((name) => [name, infrastructure.secret(name)])),
+    password: (needsPassword(app) ? access.login?.secret : undefined) ?? "",
+  });
 }
 
 /** Pretty-prints JSON, so that diffs are per line. */

@@ -1,11 +1,82 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { storedPlanType } from "../plan/applied-plan";
+import { ownStack } from "../automation/clusters/hosts/connections";
+import { readStoredFor } from "../automation/clusters/inventory/deployed";
+import type { StoredForComponent } from "../automation/clusters/inventory/stored-plans";
+import { type AppliedPlan, type Outcome, storedPlanType } from "../plan/applied-plan";
+import { same } from "../plan/changes/same";
+import { portablePlan } from "../plan/hosts/logins";
 import { COMMAND, scopedName } from "../plan/logical-names";
 import type { ClusterPlan } from "../plan/types";
+import { knownValue, storedInput } from "./known-value";
 import { disposable } from "./protection";
+import type { Readiness } from "./readiness";
+import { digestEnvironment } from "./short-diff";
+import type { ProgramUpdate } from "./update-start";
 
-export interface StoredPlanArgs {
+/** A cluster whose resources are declared. */
+interface Declaration {
+  readonly plan: ClusterPlan;
+  readonly containers: Readonly<Record<string, pulumi.CustomResource>>;
+  readonly ready: Readiness;
+  readonly update?: ProgramUpdate | undefined;
+}
+
+const nothingStored: StoredForComponent = { applied: undefined, inherited: undefined, hasDigest: false };
+
+/**
+ * Stores a cluster's plan if this update applies all of it, and otherwise keeps the earlier plan.
+ * @param declaration resolves to undefined if the cluster's settings are unknown, as they can be with `--target`
+ * @param isInProgram false if the cluster was planned before Pulumi started, for an update that leaves nothing out
+ * @returns the command that stores it, and the plan that the stack has afterwards, or would have after a previewed update.
+ * The cluster's component keeps a copy of that, because a destroy that fails halfway has already deleted the command.
+ */
+export function storePlan(
+  cluster: pulumi.Resource,
+  name: string,
+  declaration: Promise<Declaration | undefined>,
+  isInProgram: boolean,
+): { readonly command: pulumi.Resource; readonly plan: Promise<ClusterPlan | undefined> } {
+  const isPreview = pulumi.runtime.isDryRun();
+  const earlier = knownValue(cluster.urn).then((urn) =>
+    isInProgram ? readStoredFor(urn ?? "", name) : nothingStored,
+  );
+  const applied = declaration.then(async (one): Promise<AppliedPlan | undefined> =>
+    one?.update === undefined
+      ? one && { plan: one.plan }
+      : one.update.applied(one.plan, await outcomeOf(one)),
+  );
+  const text = async (): Promise<string> => {
+    const [old, now] = [(await earlier).applied, await applied];
+    // Keep the text of an equal plan, whose keys may be in another order.
+    return JSON.stringify((same(old, now) ? old : (now ?? old)) ?? {});
+  };
+  const digest = async (): Promise<Record<string, string> | undefined> => {
+    const [old, now] = [await earlier, await text()];
+    return old.hasDigest || now !== JSON.stringify(old.applied) ? digestEnvironment(now) : undefined;
+  };
+  const whenKnown = <Value>(make: () => Promise<Value>): pulumi.Input<Value> =>
+    isPreview ? pulumi.output(declaration.then(evidenceOf)).apply(make) : make();
+  const { command } = new StoredPlan(
+    name,
+    {
+      applied: whenKnown(text),
+      digest: whenKnown(digest),
+      inherited: earlier.then(({ inherited }) => inherited && portablePlan(inherited, ownStack())),
+      after: declaration.then((declared) => (declared === undefined ? [] : [declared.ready])),
+    },
+    { parent: cluster },
+  );
+  const afterwards = async (): Promise<ClusterPlan | undefined> => {
+    if (isPreview) return (await declaration)?.plan ?? (await earlier).applied?.plan;
+    const stored = JSON.parse((await storedInput(command)) ?? "{}") as Partial<AppliedPlan>;
+    if (same(stored, await applied)) (await declaration)?.update?.stored();
+    return stored.plan ?? (await earlier).applied?.plan;
+  };
+  return { command, plan: afterwards() };
+}
+
+interface StoredPlanArgs {
   /** The `AppliedPlan` as JSON, or an empty object as long as no update has applied a plan. */
   readonly applied: pulumi.Input<string>;
   /** Stands for `applied` in a diff (see short-diff.ts). */
@@ -16,11 +87,11 @@ export interface StoredPlanArgs {
 }
 
 /**
- * Keeps the plan of a cluster in a Pulumi program. The cluster's own outputs cannot: Pulumi drops them when the cluster's
+ * Keeps the plan of a cluster. The cluster's own outputs cannot: Pulumi drops them when the cluster's
  * inputs change, and overwrites them even if the cluster is outside `--target`. So the plan is the input of a command
  * that runs nothing, which Pulumi updates only if the update includes it and gets that far.
  */
-export class StoredPlan extends pulumi.ComponentResource {
+class StoredPlan extends pulumi.ComponentResource {
   readonly command: command.local.Command;
 
   /** @param cluster the name of the cluster's component, because the cluster's own name may not be known yet */
@@ -33,8 +104,23 @@ export class StoredPlan extends pulumi.ComponentResource {
         parent: this,
         dependsOn: args.after,
         hideDiffs: ["stdin"],
+        ...disposable,
       },
     );
     this.registerOutputs({ plan: args.inherited });
   }
+}
+
+async function outcomeOf({ containers, ready, update }: Declaration): Promise<Outcome> {
+  const ids = await Promise.all(
+    Object.entries(containers).map(async ([key, { id }]) => [key, await knownValue(id)] as const),
+  );
+  if (ids.every(([, id]) => id !== undefined)) await update?.containersRecorded();
+  return { containerIds: Object.fromEntries(ids), checked: await knownValue(ready.checked) };
+}
+
+/** Returns the outputs that `outcomeOf` reads. If a preview does not know one, it cannot know what will be stored. */
+function evidenceOf(declared: Declaration | undefined): pulumi.Output<unknown>[] {
+  if (declared === undefined) return [];
+  return [...Object.values(declared.containers).map(({ id }) => id), declared.ready.checked];
 }

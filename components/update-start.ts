@@ -2,7 +2,11 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { storedInput } from "./known-value";
 import { disposable } from "./protection";
+import type { AppliedPlan, Outcome } from "../plan/applied-plan";
 import { idVariable } from "../plan/identity";
+import { COMMAND, scopedName } from "../plan/logical-names";
+import type { ClusterPlan } from "../plan/types";
+import type { HostConnection } from "./hosts/connection";
 
 /** A Pulumi program's steps against orphans on each host (see engine/orphans.ts). Each function takes the host's key. */
 export interface HostSteps {
@@ -24,19 +28,44 @@ export interface UpdateSteps extends HostSteps {
   readonly begin: (() => Promise<void>) | undefined;
 }
 
+/** The part that a Pulumi program plays in the update of one cluster, after planning it. */
+export interface ProgramUpdate extends UpdateSteps {
+  /** Runs once Pulumi has recorded all containers. */
+  readonly containersRecorded: () => Promise<void>;
+  /** Returns what to store of the declared plan, or undefined if Pulumi has left out a part of it. */
+  readonly applied: (plan: ClusterPlan, outcome: Outcome) => Promise<AppliedPlan | undefined>;
+  /** Runs once the plan is stored. */
+  readonly stored: () => void;
+}
+
 /**
  * Takes an update's first step if Pulumi really updates the cluster. A program cannot ask for that: it runs in the same
  * way for `refresh --run-program`, `destroy --run-program` and `up --target` of another resource. So it changes the
  * input of a command that runs nothing, and sees whether Pulumi has stored the new value.
+ * @returns a `dependsOn` that holds a resource back until then
  */
 export async function beginUpdate(
-  name: string,
-  { number, id, begin }: UpdateSteps,
-  options: pulumi.CustomResourceOptions,
-): Promise<void> {
+  {
+    plan,
+    hosts,
+    update,
+  }: { plan: ClusterPlan; hosts: Readonly<Record<string, HostConnection>>; update?: UpdateSteps | undefined },
+  checked: Promise<void>,
+  parent: pulumi.Resource,
+): Promise<pulumi.Resource[]> {
+  if (update === undefined) return checked.then(() => []);
+  const { number, id, begin } = update;
   const stdin = String(number);
   const identity = id === undefined ? {} : { environment: { [idVariable]: id } };
-  const counter = new command.local.Command(name, { stdin, ...identity }, { ...options, ...disposable });
-  if (begin === undefined || pulumi.runtime.isDryRun()) return;
-  if ((await storedInput(counter)) === stdin) await begin();
+  // The first step logs in to the hosts, which Google's firewall may admit only after its own update.
+  const reachable = checked.then(() => Object.values(hosts).flatMap(({ dependsOn = [] }) => dependsOn));
+  const counter = new command.local.Command(
+    scopedName(plan.cluster, COMMAND.update),
+    { stdin, ...identity },
+    { parent, dependsOn: reachable, ...disposable },
+  );
+  await checked;
+  if (begin !== undefined && !pulumi.runtime.isDryRun() && (await storedInput(counter)) === stdin)
+    await begin();
+  return [];
 }

@@ -323,3 +323,8 @@ export function zookeeperUrlAt(servers: readonly string[], path: string): string
 function numbers(count: number): number[] {
   return Array.from({ length: count }, (_, i) => i + 1);
 }
+
+/** The Mesos version that the user has asked for on the masters. */
+export function mastersVersion({ readiness }: ClusterPlan): string {
+  return readiness.nodes.find(({ role }) => role === "master")?.version ?? "";
+}

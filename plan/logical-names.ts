@@ -19,6 +19,9 @@ export function logicalName(
   return `${key}${hostSuffix(found)}`;
 }
 
+/** The Pulumi type of `Cluster`. It is part of the URN of each of a cluster's resources. */
+export const clusterType = "mesos:cluster:MesosCluster";
+
 const kinds: Readonly<Record<string, ResourceKind>> = {
   "docker:index/container:Container": "container",
   "docker:index/volume:Volume": "volume",
@@ -33,8 +36,10 @@ export const COMMAND = {
   orphans: "orphans",
   /** Counts a Pulumi program's updates. */
   update: "update",
-  /** Holds the plan that a Pulumi program has applied. */
+  /** Holds the plan that the last update has applied. */
   appliedPlan: "applied-plan",
+  /** Completes once all apps are deployed. */
+  allApps: "all-apps",
   /** Submits an app to Marathon. */
   app: (app: string): string => `${app}-applied`,
   /** Removes an agent's Docker tasks. */

@@ -1,28 +1,12 @@
 // The checks in a component's constructor, for the mistakes that JavaScript lets a program make.
 import * as pulumi from "@pulumi/pulumi";
-import type { GcpHosts } from "../../components/hosts/gcp-hosts";
-import { isMapping, valueAt } from "../../config/problems/document-part";
+import { isMapping } from "../../config/problems/document-part";
 import { formatPath, type Path } from "../../config/problems/fault";
 import { ConfigError } from "../../config/problems/problem";
 import { isClusterSpec } from "../../config/settings";
 import { refusal } from "../clusters/pulumi/program-refusal";
 import { noteProblems } from "../preview/program-notes";
-import { checkPlainSettings, type Component, shownName } from "./settings-spec";
-
-/** Validates as much of a `Cluster`'s arguments as is known already. @throws ConfigError */
-export function checkClusterArguments(name: string, args: object): void {
-  const component = { kind: "Cluster", name } as const;
-  const { hasInputs } = checkShape(component, args);
-  // Another resource may still have to write a Compose file.
-  const containers = valueAt(args, ["containers"]);
-  const hasFile = typeof containers === "string" || valueAt(containers, ["file"]) !== undefined;
-  if (hasInputs || hasFile || isClusterSpec(args)) return;
-  try {
-    checkPlainSettings(component, args);
-  } catch (error) {
-    throw error instanceof ConfigError ? configRefusal(error) : error;
-  }
-}
+import { type Component, shownName } from "./component-name";
 
 /**
  * Refuses what is neither data nor a Pulumi input. The schema sees the arguments as JSON, which would drop such a value.
@@ -67,7 +51,7 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
 const dataTypes = ["String", "Number", "Boolean", "Array", "Object", "Null", "Undefined"];
 
 /** Recognises a `GcpHosts` without importing it, because that would load Google's SDK for every cluster. */
-export function isPool(value: unknown): value is GcpHosts {
+export function isPool(value: unknown): boolean {
   return pulumi.ComponentResource.isInstance(value) && "pool" in value && "hosts" in value;
 }
 

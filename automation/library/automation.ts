@@ -57,6 +57,7 @@ export type * from "./settings/args";
 export type * from "./settings/cluster";
 export type * from "./settings/containers";
 export type * from "./settings/images";
+export type * from "./settings/inputs";
 export type * from "./settings/messages";
 export type * from "./settings/rule-ids";
 export type * from "./settings/services";

@@ -36,11 +36,6 @@ export async function resolveInputs(input: unknown): Promise<Resolved> {
   return { value: await resolve(input, [], false), secrets };
 }
 
-/** Resolves once an output's callbacks have run, or once a preview has skipped them because a value is unknown. */
-export async function settled(output: pulumi.Output<unknown>): Promise<void> {
-  await pulumi.isSecret(output);
-}
-
 /**
  * Returns the ids of the custom resources in `dependsOn`. In a preview, the result is unknown if any resource there
  * does not exist yet. Only the state shows that, because a provider may announce a new resource's id, as a Command's does.

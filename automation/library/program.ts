@@ -2,13 +2,14 @@
 import "./node-check";
 import "./link-on-import";
 
-export { Cluster } from "./cluster-component";
-export { GcpHosts } from "./gcp-hosts";
+export { Cluster } from "../../components/cluster";
+export { GcpHosts } from "../../components/hosts/gcp-hosts";
 export { readStackSettings, type StackSettings } from "./stack-config";
 export type * from "./settings/args";
 export type * from "./settings/cluster";
 export type * from "./settings/containers";
 export type * from "./settings/images";
+export type * from "./settings/inputs";
 export type * from "./settings/rule-ids";
 export type * from "./settings/services";
 export type * from "./settings/targets";
@@ -16,7 +17,8 @@ export type * from "./settings/values";
 export type { DangerId } from "../../mesos/dangers";
 export type { ClientCertificate, Login } from "../../components/client-access";
 export type { ClusterInputs } from "../../plan/cluster-inputs";
-export type { GcpHostsArgs, MadeHost, PoolHost } from "../../components/hosts/gcp-hosts";
+export type { GcpHostsArgs } from "../../components/hosts/gcp-value";
+export type { MadeHost, PoolHost } from "../../components/hosts/gcp-hosts";
 export { ConfigError, type Problem } from "../../config/problems/problem";
 export { PreconditionError } from "../../engine/precondition";
 
@@ -41,5 +43,6 @@ export { ZookeeperEnsemble, type ZookeeperEnsembleArgs } from "../../components/
 export { SshHost, type SshHostArgs } from "../../components/hosts/ssh-host";
 export type { HostConnection, RemoteShell } from "../../components/hosts/connection";
 
-export * from "./deprecated/mesos-cluster";
+export * from "../../legacy/api/mesos-cluster";
 export type * from "../../legacy/api/settings-types";
+export type * from "../../legacy/api/gcp-hosts-types";

@@ -1,6 +1,3 @@
-import { createHash } from "node:crypto";
-import * as pulumi from "@pulumi/pulumi";
-import { nearestName } from "../../config/fields/name";
 import { loadSettings } from "../../config/load";
 import { isMapping, startsWith, valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
@@ -9,32 +6,11 @@ import type { ClusterSpec } from "../../config/spec";
 import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
 import { keyFile } from "../clusters/hosts/hosts-of-stack";
 import { withoutLines } from "./argument-checks";
+import { type Component, physicalName, shownName } from "./component-name";
+import { checkShape, configRefusal } from "./arguments";
 import { type Resolved, resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
 import type { StackSettings } from "./stack-config";
-
-/** A component as the user's program has written it. */
-export interface Component {
-  readonly kind: "Cluster" | "MesosCluster" | "GcpHosts";
-  readonly name: string;
-}
-
-/** How an error names a component, instead of a file. */
-export function shownName({ kind, name }: Component): string {
-  return `${kind} ${JSON.stringify(name)}`;
-}
-
-/**
- * Builds the default name of a cluster or host pool, such as `ci-3f9a2c1`. As with Pulumi's auto-naming, the suffix
- * lets two stacks of one program share a Docker engine. The suffix is a hash rather than a random value, because no
- * resource exists yet in which a random value could be stored.
- */
-export function physicalName(resource: string): string {
-  const hash = createHash("sha256").update(
-    JSON.stringify([pulumi.getProject(), pulumi.getStack(), resource]),
-  );
-  return `${nearestName(nearestName(resource).slice(0, 32))}-${hash.digest("hex").slice(0, 7)}`;
-}
 
 /**
  * Validates a cluster's settings, once its inputs are known.
@@ -57,6 +33,21 @@ export async function inputsOf(component: Component, settings: object): Promise<
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;
+  }
+}
+
+/** Validates as much of a `Cluster`'s arguments as is known already. @throws ConfigError */
+export function checkClusterArguments(name: string, args: object): void {
+  const component = { kind: "Cluster", name } as const;
+  const { hasInputs } = checkShape(component, args);
+  // Another resource may still have to write a Compose file.
+  const containers = valueAt(args, ["containers"]);
+  const hasFile = typeof containers === "string" || valueAt(containers, ["file"]) !== undefined;
+  if (hasInputs || hasFile || isClusterSpec(args)) return;
+  try {
+    checkPlainSettings(component, args);
+  } catch (error) {
+    throw error instanceof ConfigError ? configRefusal(error) : error;
   }
 }
 

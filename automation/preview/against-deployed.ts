@@ -9,7 +9,7 @@ import { logicalName } from "../../plan/logical-names";
 import type { ClusterPlan, ContainerPlan, HostPlan } from "../../plan/types";
 import { containerStates } from "../../engine/container-state";
 import { linkOf, withHosts } from "../../engine/hosts";
-import { declareCluster } from "../clusters/change/program";
+import { clusterProgram } from "../clusters/change/program";
 import { planChange } from "../clusters/change/change";
 import { refreshVariable } from "../clusters/change/change-in-program";
 import { readDeployed } from "../clusters/inventory/deployed";
@@ -73,7 +73,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
     const remarks = [`there is no stack ${named ?? spec.name} yet: everything will be created`];
     return { ...compared, doubts: [], changes, remarks, pulumi: undefined };
   }
-  if (own) stack.workspace.program = catchRefusal(async () => ({ ...(await declareCluster(change.after)) }));
+  if (own) stack.workspace.program = catchRefusal(async () => ({ ...(await clusterProgram(change.after)) }));
   if (asked.refresh === true)
     stack.workspace.envVars = { ...stack.workspace.envVars, [refreshVariable]: "true" };
   const pulumi = await pulumiPreview(stack, { refresh: !own || change.needsRefresh, signal: asked.signal });

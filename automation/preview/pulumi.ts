@@ -1,7 +1,6 @@
 import type { EngineEvent, Stack, StepEventMetadata } from "@pulumi/pulumi/automation";
-import { clusterType } from "../../components/cluster-nodes";
 import type { Operation, ResourceKind } from "../../plan/changes/types";
-import { COMMAND, kindOf, ownerOf, typeAndName } from "../../plan/logical-names";
+import { clusterType, COMMAND, kindOf, ownerOf, typeAndName } from "../../plan/logical-names";
 import { idOf, isComponent } from "../clusters/inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */
@@ -26,7 +25,12 @@ const operations: Readonly<Record<string, Operation>> = {
 };
 
 /** The commands that run nothing when they are created or updated. */
-const bookkeeping: readonly string[] = [COMMAND.update, COMMAND.appliedPlan, COMMAND.orphans];
+const bookkeeping: readonly string[] = [
+  COMMAND.update,
+  COMMAND.appliedPlan,
+  COMMAND.allApps,
+  COMMAND.orphans,
+];
 
 export interface PulumiStep {
   readonly urn: string;

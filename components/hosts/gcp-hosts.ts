@@ -6,29 +6,13 @@ import { disposable } from "../protection";
 import type { OnMachine } from "./connection";
 import { gcpMachine } from "./gcp-machine";
 import { gcpNetwork, type GcpNetwork } from "./gcp-network";
-import { type GcpValue, machineValue, projectOf } from "./gcp-value";
+import { plannedHosts } from "../../automation/library/gcp-settings";
+import type { GcpMachinesArgs } from "../../automation/library/settings/inputs";
+import type { GcpHostsSettings } from "../../legacy/api/gcp-hosts-types";
+import { type GcpHostsArgs, type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { asUser, script } from "./script";
 import { COMMAND } from "../../plan/logical-names";
 import { Account, PrivateKey } from "./google-sdk";
-
-/** Machines that are already planned. A program passes `GcpMachinesArgs` instead. */
-export interface GcpHostsArgs {
-  readonly plan: GcpPlan;
-  /**
-   * Supplies the values that depend on settings, if `plan` has only the names and addresses.
-   * @hidden
-   */
-  readonly value?: GcpValue;
-  /** IPv4 ranges that may connect over SSH, overriding those in the plan. */
-  readonly sshFrom?: pulumi.Input<string[]>;
-  /**
-   * Whether to adopt the machines that mesos-matrix 0.1 created in this stack, whose resource names lack the pool name
-   * as a prefix. Defaults to true.
-   */
-  readonly adoptUnprefixed?: boolean;
-  /** A precondition check. Nothing is created in Google Cloud until its promise resolves. */
-  readonly check?: (hosts: pulumi.Resource) => Promise<void>;
-}
 
 /** Describes a created machine, using the same fields as a host of the `ssh` target. */
 export interface MadeHost {
@@ -62,7 +46,13 @@ export interface PoolHost extends Pick<MadeHost, "name" | "port" | "user" | "pri
   readonly privateKey: string;
 }
 
-/** A pool of Google Cloud machines with Docker installed, on a dedicated network that admits only SSH from outside. */
+/**
+ * Google Cloud machines with Docker installed, on a dedicated network that admits only ssh connections.
+ * Several clusters can share the machines.
+ * @example
+ * const hosts = new GcpHosts("pool", { region: "europe-west1", count: 3 });
+ * new Cluster("ci", { mesos: "1.11.0", target: { kind: "ssh", hosts } });
+ */
 export class GcpHosts extends pulumi.ComponentResource {
   /** The machines, with their addresses and host keys. */
   readonly hosts: readonly MadeHost[];
@@ -72,15 +62,25 @@ export class GcpHosts extends pulumi.ComponentResource {
   readonly pool: pulumi.Output<PoolHost[]>;
   readonly #names: ChildNames;
 
-  constructor(name: string, args: GcpHostsArgs, opts?: pulumi.ComponentResourceOptions) {
+  /**
+   * @param args a `GcpMachinesArgs`. The other two types are those of earlier releases.
+   * @throws ConfigError with every problem. Arguments with an output are checked later, and then fail the preview or update.
+   */
+  constructor(
+    name: string,
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs pass this type
+    args: GcpMachinesArgs | GcpHostsSettings | GcpHostsArgs,
+    opts?: pulumi.ComponentResourceOptions,
+  ) {
+    const planned = plannedHosts(name, args);
     super("mesos:cluster:GcpHosts", name, {}, opts);
-    const { plan } = args;
-    const value: GcpValue = args.value ?? ((_, pick) => pick(plan));
-    const names = new ChildNames(plan.network, args.adoptUnprefixed);
+    const { plan } = planned;
+    const value: GcpValue = planned.value ?? ((_, pick) => pick(plan));
+    const names = new ChildNames(plan.network, planned.adoptUnprefixed);
     this.#names = names;
     const login = sshKey("login-key", names, this);
     const network = gcpNetwork(
-      { plan, value, sshFrom: args.sshFrom, checked: args.check?.(this) },
+      { plan, value, sshFrom: planned.sshFrom, checked: planned.check?.(this) },
       names,
       this,
     );

@@ -1,8 +1,10 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerPlan } from "../../plan/types";
+import type { ClusterPlan, ContainerPlan, Role } from "../../plan/types";
 import { planContainer, serviceUrl } from "../container";
-import { infrastructureOf, type OnInfrastructure } from "../infrastructure";
+import { type ClusterInfrastructure, infrastructureOf, type OnInfrastructure } from "../infrastructure";
+import { startOrder } from "./start-order";
+import type { ZookeeperEnsemble } from "./zookeeper-ensemble";
 
 /** The Pulumi type token for each role. Do not change these, because they are part of the URNs in existing stacks. */
 const types = {
@@ -64,4 +66,54 @@ export class MesosAgent extends MesosNode {
   constructor(name: string, args: MesosAgentArgs, opts?: pulumi.ComponentResourceOptions) {
     super("agent", name, args, opts);
   }
+}
+
+/** A node with the keys that the plan has for its containers. */
+export interface KeyedNode {
+  readonly key: string;
+  readonly proxyKey: string | undefined;
+  readonly node: MesosNode;
+}
+
+/** Declares all of a cluster's nodes that have one role. */
+export function declareNodes(
+  role: NodeRole,
+  plan: ClusterPlan,
+  infrastructure: ClusterInfrastructure,
+  parent: pulumi.Resource,
+): KeyedNode[] {
+  const { names } = infrastructure;
+  return withRole(plan, role).map((own) => {
+    const proxy = withRole(plan, "docker-proxy").find(({ key }) => key === own.networkOf);
+    const node = new MesosNode(
+      role,
+      names.name(own.key),
+      { plan: own, proxy, infrastructure },
+      { ...names.options(own.key, { parent }), ...startOrder(role, plan, infrastructure) },
+    );
+    return { key: own.key, proxyKey: proxy?.key, node };
+  });
+}
+
+/** Lists a cluster's containers by key: ZooKeeper's, the agents' proxies, and then those of the nodes. */
+export function containersOf(
+  plan: ClusterPlan,
+  { servers }: ZookeeperEnsemble,
+  nodes: readonly KeyedNode[],
+): Record<string, docker.Container> {
+  const entry = (key?: string, container?: docker.Container): [string, docker.Container][] =>
+    key === undefined || container === undefined ? [] : [[key, container]];
+  return Object.fromEntries([
+    ...withRole(plan, "zookeeper").flatMap(({ key }, i) => entry(key, servers[i])),
+    ...nodes.flatMap(({ proxyKey, node }) => entry(proxyKey, node.proxy)),
+    ...nodes.flatMap(({ key, node }) => entry(key, node.container)),
+  ]);
+}
+
+export function urlsOf(nodes: readonly KeyedNode[]): Record<string, pulumi.Output<string>> {
+  return Object.fromEntries(nodes.map(({ key, node }) => [key, node.url]));
+}
+
+export function withRole(plan: ClusterPlan, role: Role): ContainerPlan[] {
+  return plan.containers.filter((container) => container.role === role);
 }

@@ -2,12 +2,12 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- the deprecated forms refer to each other */
 import type * as pulumi from "@pulumi/pulumi";
 import type { GcpHosts } from "../../components/hosts/gcp-hosts";
-import type { DeepInput } from "../../automation/library/settings/args";
+import type { DeepInput } from "../../automation/library/settings/inputs";
+import type { GcpHostsSettings } from "./gcp-hosts-types";
 import type { ClusterConfig } from "./config-types";
 
 type Key<Name extends keyof ClusterConfig> = NonNullable<ClusterConfig[Name]>;
 type Group = Key<"agents">[number];
-type Target = Exclude<Key<"target">, string>;
 
 /** @deprecated Use `ClusterArgs`. */
 export interface MesosClusterSettings {
@@ -94,21 +94,6 @@ export interface SshHostSettings extends SshLoginSettings {
   readonly hostKey?: pulumi.Input<string>;
   readonly privateAddress?: pulumi.Input<string>;
   readonly roles?: DeepInput<string[]>;
-}
-
-/** @deprecated Use `GcpMachinesArgs`. */
-export interface GcpHostsSettings {
-  readonly region: string;
-  readonly project?: string;
-  readonly zones?: readonly string[];
-  readonly count?: number;
-  readonly machineType?: string;
-  readonly machineImage?: string;
-  readonly disk?: NonNullable<Target["disk"]>;
-  readonly spot?: boolean;
-  readonly labels?: Readonly<Record<string, string>>;
-  readonly sshFrom?: readonly string[];
-  readonly ttl?: string;
 }
 
 /** @deprecated Use `GcpTargetArgs`. */

@@ -5,7 +5,7 @@ import { createServer, request } from "node:http";
 import { connect } from "node:net";
 import * as path from "node:path";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
-import { PlannedCluster } from "../../components/mesos-cluster";
+import { plannedCluster } from "../../components/cluster";
 import { planCluster } from "../../plan/cluster";
 import { engineSocket } from "../../plan/containers/docker-tasks";
 import { graphOf } from "../helpers/resource-graph";
@@ -239,7 +239,7 @@ describe("mesos-matrix resource usage", () => {
       const plan = planCluster(clusterSpec({ agents: [agentGroup({ count })] }), planInputs());
       const args = { plan, secrets: {}, files: {}, hosts: {} };
       const graph = await graphOf(() => {
-        new PlannedCluster("test", args);
+        plannedCluster("test", args);
       });
       const state = JSON.stringify([plan, graph.map(({ type, name, inputs }) => [type, name, inputs])]);
       return { resources: graph.length / count, "bytes of state": state.length / count };

@@ -8,6 +8,9 @@ import type { ClusterPlan } from "../../plan/types";
 import { type Ended, root, type Running, Scratch, start } from "./harness";
 import { settings as usual } from "./library-stack";
 
+/** The module that `require("mesos-matrix")` loads. */
+export const library = require.resolve("mesos-matrix");
+
 /** A user's Pulumi project with one `Cluster`, and a backend of its own. */
 export class Project extends Scratch {
   constructor(readonly cluster: string) {
@@ -27,11 +30,10 @@ export class Project extends Scratch {
 
   /** Writes the program. The cluster's `timings` come from another resource, as a host's address would. */
   write(settings: object): void {
-    const library = JSON.stringify(path.join(root, "dist", "automation", "library", "program.js"));
     const all = JSON.stringify({ name: this.cluster, ...usual, ...settings });
     const lines = [
       'const source = new (require("@pulumi/command").local.Command)("source", { create: "printf fast" });',
-      `const cluster = new (require(${library}).Cluster)("ci", { ...${all}, timings: source.stdout });`,
+      `const cluster = new (require(${JSON.stringify(library)}).Cluster)("ci", { ...${all}, timings: source.stdout });`,
       "const { masterUrls, scheme, caCertificate, login } = cluster;",
       "exports.client = { masterUrls, scheme, caCertificate, login };",
     ];

@@ -1,7 +1,8 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import { type Deployment, LocalWorkspace, PulumiCommand, Stack } from "@pulumi/pulumi/automation";
-import { clusterArgs, declareCluster } from "../../automation/clusters/change/program";
+import { clusterArgs } from "../../automation/clusters/change/cluster-args";
+import { clusterProgram } from "../../automation/clusters/change/program";
 import { readDeployed } from "../../automation/clusters/inventory/deployed";
 import { reconcile } from "../../automation/clusters/inventory/reconcile";
 import { MesosCluster } from "../../automation/library/program";
@@ -31,7 +32,7 @@ async function operationsOn(state: Deployment, { spec, madeBy, component }: Stor
         ? reconcile(stored, undefined)
         : await readDeployed(spec().name, "program");
       const prepared = planAgain(spec(), deployed!.plan!);
-      if (component === undefined) await declareCluster(prepared);
+      if (component === undefined) await clusterProgram(prepared);
       else new MesosCluster(component, await clusterArgs(prepared));
     },
   });

@@ -1,4 +1,4 @@
-import type { UpdateSteps } from "../../../components/update-start";
+import type { ProgramUpdate } from "../../../components/update-start";
 import { expectedFailure } from "../../../engine/failure";
 import { linkOf, withHosts } from "../../../engine/hosts";
 import {
@@ -8,7 +8,7 @@ import {
   removeOrphanedNetwork,
   removeOrphans,
 } from "../../../engine/orphans";
-import { type AppliedPlan, appliedPlan, type Outcome } from "../../../plan/applied-plan";
+import { appliedPlan } from "../../../plan/applied-plan";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import { localHost } from "../../../plan/host-choice";
 import { changingPrograms } from "../../../plan/living-containers";
@@ -21,16 +21,6 @@ import { recordProgramPlan } from "../inventory/program-record";
 import { refusal } from "../pulumi/program-refusal";
 import { readyToChange } from "./before-change";
 import { reserveName, releaseName } from "../inventory/name-reservation";
-
-/** The part that a Pulumi program plays in the update of one cluster, after planning it. */
-export interface ProgramUpdate extends UpdateSteps {
-  /** Runs once Pulumi has recorded all containers. */
-  readonly containersRecorded: () => Promise<void>;
-  /** Returns what to store of the declared plan, or undefined if Pulumi has left out a part of it. */
-  readonly applied: (plan: ClusterPlan, outcome: Outcome) => Promise<AppliedPlan | undefined>;
-  /** Runs once the plan is stored. */
-  readonly stored: () => void;
-}
 
 export async function programUpdate(
   change: ClusterChange,

@@ -1,116 +1,30 @@
-import * as pulumi from "@pulumi/pulumi";
-import { earlierCredentials } from "../../../legacy/data/credentials";
-import type { ClusterNodesArgs } from "../../../components/cluster-nodes";
-import { PlannedCluster } from "../../../components/mesos-cluster";
-import type { GcpHosts, PoolHost } from "../../../components/hosts/gcp-hosts";
-import { connectCommandOf } from "../../../plan/connect-command";
+import type { Output } from "@pulumi/pulumi";
+import { plannedCluster } from "../../../components/cluster";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
-import { gcpConnections } from "../hosts/gcp/connections";
-import { declareMachines, type MachineOptions } from "../hosts/gcp/machines";
-import { registryOf } from "../images/registry/look-up";
-import { linkInstallation } from "../../system/installation";
-import { readContents } from "../../system/secrets";
-import { connections, ownStack } from "../hosts/connections";
-import { withKeyRemoval } from "../hosts/key-removal";
-import { withRemoteCommands } from "../../../legacy/resources/remote-commands";
-import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
-import { refuseProtectedRemoval } from "../inventory/resource-history";
-import { contentsOf } from "../../../plan/contents";
-import { portablePlan } from "../../../plan/hosts/logins";
-import { usesTls } from "../../../plan/scheme";
-import { generatedInProgram } from "../security/generated";
-
-/** The outputs of a stack of the CLI, once its cluster is ready. */
-export interface ClusterOutputs {
-  readonly mesos: string;
-  readonly leader: pulumi.Output<string>;
-  readonly zookeeper: string;
-  readonly masters: Readonly<Record<string, pulumi.Output<string>>>;
-  readonly agents: Readonly<Record<string, pulumi.Output<string>>>;
-  /** Absent if the cluster has no Marathon. */
-  readonly marathons?: Readonly<Record<string, pulumi.Output<string>>>;
-  /** The Mesos-DNS HTTP API, if the cluster has one. */
-  readonly mesosDns?: pulumi.Output<string>;
-  /** The load balancer's health page, if the cluster has one. */
-  readonly loadBalancer?: pulumi.Output<string>;
-  /** The command that opens these addresses in a browser. */
-  readonly connect: string;
-  /** The machines that the stack created, which another cluster can use through `hostsFrom`. */
-  readonly hosts?: pulumi.Output<PoolHost[]>;
-}
-
-/** Marks a cluster of the user's own stack, which `pulumi destroy` removes instead of `down`. */
-export interface InOwnStack {
-  /** The component that the cluster's resources belong to, if it exists already. */
-  readonly parent?: pulumi.Resource | undefined;
-}
+import { clusterArgs, machinesOf } from "./cluster-args";
 
 /**
- * Builds the arguments of `declareNodes` for a prepared cluster.
- * @param given the machines for the gcp target, if the caller has created them
- */
-export async function clusterArgs(
-  prepared: PreparedCluster,
-  given?: GcpHosts,
-  own?: InOwnStack,
-): Promise<ClusterNodesArgs> {
-  const { spec, plan } = prepared;
-  if (own !== undefined) await refuseProtectedRemoval(plan);
-  const made = given ?? (await machinesOf(prepared));
-  // Do not record the hosts of a gcp target here, because their addresses are unknown until they are created.
-  if (pulumi.runtime.isDryRun()) relyOnRecordedHosts(spec.name);
-  else if (spec.target.kind !== "gcp") recordHosts(plan);
-  const { secrets, files } = readContents(contentsOf(spec));
-  const generated = await generatedInProgram(prepared);
-  const reached = made === undefined ? await connections(prepared) : gcpConnections(spec.name, made);
-  const hosts = spec.target.kind === "local" ? reached : await withRemoteCommands(spec.name, reached);
-  // Any other cluster leaves only its plan, which has no secret and makes no command wait for a host.
-  const leavesFiles = spec.target.kind !== "local" || usesTls(plan);
-  if (own !== undefined && !pulumi.runtime.isDryRun()) linkInstallation();
-  return {
-    plan: portablePlan(plan, ownStack()),
-    files,
-    secrets: { ...secrets, ...(await earlierCredentials(prepared, secrets)), ...generated?.secrets },
-    generated: generated?.values,
-    hosts: own !== undefined && leavesFiles ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
-    delivery: {
-      cluster: spec.name,
-      registry: registryOf(spec.registry),
-    },
-  };
-}
-
-/**
- * Declares the cluster's resources in a stack of the CLI.
+ * The Pulumi program of the CLI's stacks and a matrix's cells. Returns the stack's outputs.
  * @param isNew true if none of the resources exists yet; the flag is passed to helper programs in `newClusterVariable`
  */
-export async function declareCluster(prepared: PreparedCluster, isNew = false): Promise<ClusterOutputs> {
+export async function clusterProgram(prepared: PreparedCluster, isNew = false): Promise<StackOutputs> {
   const { spec } = prepared;
-  const made = await machinesOf(prepared);
-  const cluster = new PlannedCluster(spec.name, { ...(await clusterArgs(prepared, made)), isNew }).nodes;
+  const machines = await machinesOf(prepared);
+  const cluster = plannedCluster(spec.name, { ...(await clusterArgs(prepared, machines)), machines, isNew });
   return {
-    mesos: spec.masters.version,
+    mesos: cluster.mesosVersion,
     leader: cluster.leader,
     zookeeper: cluster.zookeeper,
     masters: cluster.masterUrls,
     agents: cluster.agentUrls,
-    ...(spec.marathon === undefined ? {} : { marathons: cluster.marathonUrls }),
-    ...(cluster.mesosDns === undefined ? {} : { mesosDns: cluster.mesosDns }),
-    ...(cluster.loadBalancer === undefined ? {} : { loadBalancer: cluster.loadBalancer }),
-    connect: connectCommandOf(spec.name),
-    ...(made === undefined ? {} : { hosts: made.pool }),
+    ...(spec.marathon && { marathons: cluster.marathonUrls }),
+    ...(spec.mesosDns && { mesosDns: cluster.mesosDns }),
+    ...(spec.loadBalancer && { loadBalancer: cluster.loadBalancer }),
+    connect: cluster.connectCommand,
+    ...(machines && { hosts: cluster.hosts }),
   };
 }
 
-/**
- * Declares the machines that the stack creates for its cluster. Returns undefined if it uses existing hosts.
- */
-export async function machinesOf(
-  { spec, ownership, plan }: PreparedCluster,
-  options: MachineOptions = {},
-): Promise<GcpHosts | undefined> {
-  if (spec.target.kind !== "gcp") return undefined;
-  const { name, target } = spec;
-  const cgroupV1 = plan.setups.some(({ needs }) => needs.cgroupV1);
-  return declareMachines(`${name}-hosts`, { name, target, ownership, cgroupV1 }, options);
+export interface StackOutputs extends Readonly<Record<string, Output<unknown>>> {
+  readonly leader: Output<string>;
 }

@@ -20,7 +20,8 @@ import type { StackState } from "../pulumi/state";
 import { forgetDeletedMachines } from "../removal/deleted-machines";
 import { removeOrphanedContainers } from "../removal/forgotten-processes";
 import { requireSafeMoves } from "./leaving-hosts";
-import { declareCluster, machinesOf } from "./program";
+import { machinesOf } from "./cluster-args";
+import { clusterProgram } from "./program";
 import { type Progress } from "./prove-again";
 import { unreachableHostLines } from "./up-failure";
 import { progressOf } from "./up-progress";
@@ -58,7 +59,7 @@ export async function open(
   const program = async (): Promise<Record<string, unknown>> => {
     await opened.first?.();
     repeatGuards(state);
-    const outputs = await declareCluster(prepared, isNew);
+    const outputs = await clusterProgram(prepared, isNew);
     return { ...outputs, leader: outputs.leader.apply((key) => (leader = key)) };
   };
   // Check the ssh agent only for remote clusters, because it may take seconds to respond.

@@ -3,6 +3,7 @@ import { hostsInState, knownFiles, type LoginFiles } from "../../../engine/ssh/s
 import { addressOf } from "../../../plan/hosts/moves";
 import { hostOfResource, kindOf, ownerOf, typeAndName } from "../../../plan/logical-names";
 import type { ClusterPlan, HostLogin, RetirementPlan } from "../../../plan/types";
+import { clusterIn } from "./stored-identity";
 import { ownState, type OwnResource } from "../pulumi/program-state";
 
 /**
@@ -35,6 +36,13 @@ export function protectedRemovals(state: readonly OwnResource[], plan: ClusterPl
 export async function earlierFiles(login: HostLogin): Promise<LoginFiles | undefined> {
   if (login.stored !== undefined) hostsInState(await ownState(), login.stored.cluster);
   return knownFiles(login);
+}
+
+/** Lists a cluster's containers and networks. A volume proves nothing, because Docker hands it to whoever names it. */
+export async function dockerUrnsOf(cluster: string): Promise<string[]> {
+  return (await ownState())
+    .filter((one) => /^docker:.*:(?:Container|Network)$/.test(one.type) && clusterIn([one]) === cluster)
+    .map(({ urn }) => urn);
 }
 
 /** Counts the resources of a type that the current stack already has for a cluster or host pool. */

@@ -1,19 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { GcpHosts } from "../../../components/hosts/gcp-hosts";
 import type { ClusterSettings } from "./cluster";
+import type { Inputs } from "./inputs";
 import type { Registry } from "./images";
-import type { GcpMachines, GcpTarget, Host, LocalTarget, SshTarget } from "./targets";
+import type { GcpTarget, Host, LocalTarget, SshTarget } from "./targets";
 import type { SecretSource } from "./values";
-
-/** A value that may be a Pulumi input, or may contain Pulumi inputs at any depth. */
-export type DeepInput<T> =
-  | pulumi.Input<
-      T extends readonly (infer Item)[] ? readonly DeepInput<Item>[] : T extends object ? Inputs<T> : T
-    >
-  | pulumi.OutputInstance<T>;
-
-/** The keys of `T`, each of which also takes Pulumi inputs. */
-export type Inputs<T> = { readonly [Key in keyof T]: DeepInput<T[Key]> };
 
 /**
  * The arguments of a `Cluster`: the keys of a cluster file, in which any value may be a Pulumi input. A Pulumi secret is
@@ -66,13 +57,4 @@ export interface HostArgs extends Inputs<Host> {
 export interface RegistryArgs extends Inputs<Omit<Registry, "password">> {
   /** The user's password, which must be a secret. Required with `username`. */
   readonly password?: pulumi.Output<string> | Inputs<SecretSource>;
-}
-
-/** The arguments of `GcpHosts`. Any value but `count` may be a Pulumi input. */
-export interface GcpMachinesArgs extends Inputs<Omit<GcpMachines, "count">> {
-  /**
-   * The number of machines. It is a plain number, because a preview must list them.
-   * @default 1
-   */
-  readonly count?: number;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
-import { PlannedCluster } from "../../../components/mesos-cluster";
+import { type Cluster, plannedCluster } from "../../../components/cluster";
 import { planCluster } from "../../../plan/cluster";
 import { withFixedPorts } from "../../../plan/fixed-ports";
 import { withLivingContainers } from "../../../plan/living-containers";
@@ -21,9 +21,9 @@ const spec = clusterSpec({
 const plan = withFixedPorts(planCluster(spec, planInputs()));
 const files = { "masters.flags.acls": '{"permissive":false}' };
 
-describe("PlannedCluster", () => {
+describe("a planned Cluster", () => {
   let graph: Registered[];
-  let cluster: PlannedCluster;
+  let cluster: Cluster;
 
   const of = (type: string): Registered[] => graph.filter((r) => r.type === type);
   const container = (key: string): Registered => {
@@ -35,7 +35,7 @@ describe("PlannedCluster", () => {
   before(async () => {
     graph = await graphOf(() => {
       const secrets = { "masters.env.MESOS_CREDENTIALS": "planted-77aa" };
-      cluster = new PlannedCluster("test", { plan, secrets, files, hosts: {} });
+      cluster = plannedCluster("test", { plan, secrets, files, hosts: {} });
     });
   });
 
@@ -156,18 +156,21 @@ describe("PlannedCluster", () => {
     const secrets = { "masters.env.MESOS_CREDENTIALS": "planted-77aa" };
     await assert.rejects(
       graphOf(() => {
-        new PlannedCluster("test", { plan, secrets, files: {}, hosts: {} });
+        plannedCluster("test", { plan, secrets, files: {}, hosts: {} });
       }),
       /no content was given for the file masters\.flags\.acls/,
     );
   });
 
   it("outputs the master URLs, the agent URLs and the leader", async () => {
-    assert.deepEqual(Object.keys(cluster.nodes.masterUrls), ["master-1", "master-2", "master-3"]);
-    assert.equal(await promiseOf(cluster.nodes.masterUrls["master-1"]!), "http://127.0.0.1:32768");
-    assert.equal(await promiseOf(cluster.nodes.agentUrls["agent-3"]!), "http://127.0.0.1:32768");
-    assert.equal(await promiseOf(cluster.nodes.leader), "master-1");
-    assert.equal(cluster.nodes.zookeeper, "zk://10.192.16.11:2181,10.192.16.12:2181,10.192.16.13:2181/mesos");
+    assert.deepEqual(Object.keys(await promiseOf(cluster.masterUrls)), ["master-1", "master-2", "master-3"]);
+    assert.equal(await promiseOf(cluster.masterUrls["master-1"]!), "http://127.0.0.1:32768");
+    assert.equal(await promiseOf(cluster.agentUrls["agent-3"]!), "http://127.0.0.1:32768");
+    assert.equal(await promiseOf(cluster.leader), "master-1");
+    assert.equal(
+      await promiseOf(cluster.zookeeper),
+      "zk://10.192.16.11:2181,10.192.16.12:2181,10.192.16.13:2181/mesos",
+    );
   });
 
   for (const [ports, planned, url] of [
@@ -175,39 +178,39 @@ describe("PlannedCluster", () => {
     ["random", planCluster(spec, planInputs()), "http://10.192.17.2:5051"],
   ] as const) {
     it(`leaves a node that is restarting to the readiness check, with ${ports} ports`, async () => {
-      let restarting: PlannedCluster | undefined;
+      let restarting: Cluster | undefined;
       const secrets = { "masters.env.MESOS_CREDENTIALS": "planted-77aa" };
       const program = (): void => {
-        restarting = new PlannedCluster("test", { plan: planned, secrets, files, hosts: {} });
+        restarting = plannedCluster("test", { plan: planned, secrets, files, hosts: {} });
       };
       await graphOf(program, { "agent-2": { ports: [] } });
-      assert.equal(await promiseOf(restarting!.nodes.agentUrls["agent-2"]!), url);
-      assert.equal(await promiseOf(restarting!.nodes.leader), "master-1");
+      assert.equal(await promiseOf(restarting!.agentUrls["agent-2"]!), url);
+      assert.equal(await promiseOf(restarting!.leader), "master-1");
     });
   }
 
   it("fails if the value of a required secret is missing", async () => {
     await assert.rejects(
       graphOf(() => {
-        new PlannedCluster("test", { plan, secrets: {}, files, hosts: {} });
+        plannedCluster("test", { plan, secrets: {}, files, hosts: {} });
       }),
       /no value was given for the secret masters\.env\.MESOS_CREDENTIALS/,
     );
   });
 });
 
-describe("PlannedCluster with Marathon", () => {
+describe("a planned Cluster with Marathon", () => {
   const withApps = clusterSpec({
     marathon: marathon({ count: 2 }),
     apps: [{ definition: { id: "/web", cmd: "serve" } }, { definition: { id: "/shop", apps: [] } }],
   });
   const planned = planCluster(withApps, planInputs());
   let graph: Registered[];
-  let cluster: PlannedCluster;
+  let cluster: Cluster;
 
   before(async () => {
     graph = await graphOf(() => {
-      cluster = new PlannedCluster("test", { plan: planned, secrets: {}, files: {}, hosts: {} });
+      cluster = plannedCluster("test", { plan: planned, secrets: {}, files: {}, hosts: {} });
     });
   });
 
@@ -216,7 +219,7 @@ describe("PlannedCluster with Marathon", () => {
       const made = graph.find(({ type, name }) => type === containerType && name === key);
       assert.deepEqual(made?.inputs.command, argv);
       assert.match(made.urn, /mesos:cluster:Marathon\$docker:/);
-      assert.equal(await promiseOf(cluster.nodes.marathonUrls[key]!), "http://127.0.0.1:32768");
+      assert.equal(await promiseOf(cluster.marathonUrls[key]!), "http://127.0.0.1:32768");
     }
   });
 
@@ -243,7 +246,7 @@ describe("PlannedCluster with Marathon", () => {
       const args = { plan: planCluster(clusterSpec(), planInputs()), secrets: {}, files: {} };
       const hosts = { local: { engine: undefined, openFiles } };
       const made = await graphOf(() => {
-        new PlannedCluster("test", { ...args, hosts });
+        plannedCluster("test", { ...args, hosts });
       });
       return made.find(({ type }) => type === containerType)?.inputs.ulimits;
     };
@@ -275,13 +278,13 @@ describe("PlannedCluster with Marathon", () => {
   });
 });
 
-describe("PlannedCluster with agents that run Docker tasks", () => {
+describe("a planned Cluster with agents that run Docker tasks", () => {
   const docker = agentGroup({ count: 1, flags: { containerizers: "docker,mesos" } });
   const planned = planCluster(clusterSpec({ agents: [docker] }), planInputs());
 
   it("removes the agent first, then its task containers, and finally its sandbox volume", async () => {
     const graph = await graphOf(() => {
-      new PlannedCluster("test", { plan: planned, secrets: {}, files: {}, hosts: {} });
+      plannedCluster("test", { plan: planned, secrets: {}, files: {}, hosts: {} });
     });
     const made = graph.filter(({ name }) => name.endsWith("-tasks"));
     assert.deepEqual(
@@ -303,7 +306,7 @@ describe("PlannedCluster with agents that run Docker tasks", () => {
   });
 });
 
-describe("PlannedCluster after a change in place", () => {
+describe("a planned Cluster after a change in place", () => {
   const planOf = (version: string, count: number, before?: ClusterPlan): ClusterPlan => {
     const masters = { ...clusterSpec().masters, version, count, image: { kind: "apache" } } as const;
     const own = clusterSpec({ masters });
@@ -311,7 +314,7 @@ describe("PlannedCluster after a change in place", () => {
   };
   const master = async (key: string, planned: ClusterPlan): Promise<Registered> => {
     const graph = await graphOf(() => {
-      new PlannedCluster("test", { plan: planned, secrets: {}, files, hosts: {} });
+      plannedCluster("test", { plan: planned, secrets: {}, files, hosts: {} });
     });
     return graph.find(({ type, name }) => type === containerType && name === key)!;
   };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { filesToStore } from "../../../automation/clusters/hosts/connections";
-import { declareNodes } from "../../../components/cluster-nodes";
+import { declareCluster } from "../../../components/cluster";
 import { hostsInState, sshHostType } from "../../../engine/ssh/stored-login";
 import { planCluster } from "../../../plan/cluster";
 import { portableLogin } from "../../../plan/hosts/logins";
@@ -46,14 +46,22 @@ describe("a program's connections to its hosts", () => {
     const spec = clusterSpec({ target: sshTarget() });
     const plan = planCluster(spec, unresolvedInputs(spec));
     const nothing = (): Promise<void> => Promise.resolve();
-    const update = { note: "note", number: 1, begin: undefined, clearHost: nothing, noteContainers: nothing };
+    const steps = { clearHost: nothing, noteContainers: nothing, containersRecorded: nothing };
+    const update = {
+      note: "note",
+      number: 1,
+      begin: undefined,
+      ...steps,
+      applied: () => Promise.resolve(undefined),
+      stored: () => undefined,
+    };
     let prepared!: pulumi.Resource;
     const graph = await graphOf(() => {
       prepared = new command.local.Command("prepared", {});
       const hosts = Object.fromEntries(
         plan.hosts.map(({ key }) => [key, { engine: "ssh://h", dependsOn: [prepared] }]),
       );
-      declareNodes(
+      declareCluster(
         { plan, secrets: {}, files: {}, hosts, update },
         new pulumi.ComponentResource("test:test:Parent", "c"),
       );

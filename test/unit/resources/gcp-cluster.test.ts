@@ -3,7 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
-import { declareCluster, machinesOf, type ClusterOutputs } from "../../../automation/clusters/change/program";
+import { machinesOf } from "../../../automation/clusters/change/cluster-args";
+import { clusterProgram, type StackOutputs } from "../../../automation/clusters/change/program";
 import { updateSshRule, sshRule } from "../../../automation/clusters/hosts/gcp/ssh-access";
 import { recordedHosts } from "../../../automation/clusters/inventory/host-record";
 import { packageRoot } from "../../../automation/system/paths";
@@ -26,7 +27,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
   let graph: Registered[];
   let state: string;
   let plan: ClusterPlan;
-  let outputs: ClusterOutputs;
+  let outputs: StackOutputs;
   const home = process.env.XDG_STATE_HOME;
 
   const of = (type: string): Registered[] => graph.filter((r) => r.type === type);
@@ -41,7 +42,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     graph = await graphOf(async () => {
       const prepared = preparedCluster(spec, { ...inputs, remote: gcpPorts(spec) });
       plan = prepared.plan;
-      outputs = await declareCluster(prepared);
+      outputs = await clusterProgram(prepared);
     });
   });
   after(() => {
@@ -128,7 +129,9 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
 
   it("exports its machines so that other clusters can use them", async () => {
     assert.ok(outputs.hosts);
-    const names = (await promiseOf(outputs.hosts)).map(({ name, address }) => `${name} ${address}`);
+    const names = ((await promiseOf(outputs.hosts)) as Record<string, string>[]).map(
+      ({ name, address }) => `${name} ${address}`,
+    );
     assert.deepEqual(names, ["h1 198.51.100.1", "h2 198.51.100.2", "h3 198.51.100.3"]);
   });
 

@@ -66,12 +66,13 @@ describe("resource naming in a stack with several components", () => {
 
   it("adds aliases for the old, unprefixed resource names only if `adoptUnprefixed` is set", async () => {
     const args = planned("a", { marathon: "1.8.222", apps: [{ id: "/web", cmd: "sleep 9" }] });
+    const isNewer = /StoredPlan|all-apps/;
     const children = async (adoptUnprefixed: boolean): Promise<Registered[]> =>
       (
         await graphOf(() => {
           new MesosCluster("mesos", { ...args, adoptUnprefixed });
         })
-      ).filter(({ name }) => name !== "mesos");
+      ).filter(({ name, urn }) => name !== "mesos" && !isNewer.test(urn));
     for (const { name, options } of await children(true)) assert.deepEqual(options.aliases, [{ name }]);
     assert.deepEqual(
       (await children(false)).flatMap(({ options }) => options.aliases ?? []),
@@ -86,7 +87,8 @@ describe("resource naming in a stack with several components", () => {
           new MesosCluster(name, planned("a"));
         })
       )
-        .filter((one) => one.name !== name)
+        // The stored plan has the component's name, and is simply stored again.
+        .filter((one) => one.name !== name && !one.urn.includes("StoredPlan"))
         .map(({ urn }) => urn)
         .sort();
     assert.deepEqual(await urns("before"), await urns("after"));

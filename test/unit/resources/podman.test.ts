@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
-import { PlannedCluster } from "../../../components/mesos-cluster";
+import { plannedCluster } from "../../../components/cluster";
 import { planCluster } from "../../../plan/cluster";
 import type { PlanInputs } from "../../../plan/inputs";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
@@ -19,7 +19,7 @@ async function agentOn(onPodman: boolean, change: Partial<PlanInputs> = {}): Pro
   const plan = planCluster(clusterSpec({ agents: [group] }), planInputs(1, { images, ...change }));
   const hosts = { local: { engine: undefined, onPodman } };
   const graph = await graphOf(() => {
-    new PlannedCluster("test", { plan, secrets: {}, files: {}, hosts });
+    plannedCluster("test", { plan, secrets: {}, files: {}, hosts });
   });
   const agent = graph.find(({ type, name }) => type.startsWith("docker:") && name === "agent-1");
   const cleanup = graph.find(({ name, inputs }) => name.includes("agent-1") && inputs.delete === "remove");

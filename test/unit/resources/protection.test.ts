@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { protectedRemovals } from "../../../automation/clusters/inventory/resource-history";
-import { PlannedCluster } from "../../../components/mesos-cluster";
+import { plannedCluster } from "../../../components/cluster";
 import { planCluster } from "../../../plan/cluster";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
 import { clusterSpec, sshTarget } from "../fixtures";
@@ -13,11 +13,7 @@ async function commands(options: { protect?: boolean; retainOnDelete?: boolean }
   const shell = { host: "192.0.2.10", port: 22, user: "root", privateKey: undefined, hostKey: undefined };
   const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h", shell }]));
   const graph = await graphOf(() => {
-    new PlannedCluster(
-      "c",
-      { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } },
-      options,
-    );
+    plannedCluster("c", { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } }, options);
   });
   return graph.filter(({ type }) => type === "command:local:Command");
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Resource } from "@pulumi/pulumi";
-import { PlannedCluster } from "../../../components/mesos-cluster";
+import { plannedCluster } from "../../../components/cluster";
 import { planCluster } from "../../../plan/cluster";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
@@ -18,7 +18,7 @@ apps: [{ id: /web, container: { type: DOCKER, docker: { image: "\${MESOS_MATRIX_
     const plan = planCluster(spec, unresolvedInputs(spec));
     const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h" }]));
     const graph = await graphOf(() => {
-      new PlannedCluster("c", { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } });
+      plannedCluster("c", { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } });
     });
     const app = graph.find(({ inputs }) => inputs.create === "apply");
     assert.ok(app);

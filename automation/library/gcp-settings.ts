@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { GcpHosts as PlannedHosts, type GcpHostsArgs } from "../../components/hosts/gcp-hosts";
-import type { GcpValue } from "../../components/hosts/gcp-value";
+import type { GcpHostsArgs, GcpValue } from "../../components/hosts/gcp-value";
 import { knownValue } from "../../components/known-value";
 import { isMapping } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
@@ -13,40 +12,20 @@ import { sshRanges } from "../clusters/hosts/gcp/ports";
 import { checkProject } from "../clusters/hosts/gcp/project-check";
 import { refusal } from "../clusters/pulumi/program-refusal";
 import { checkShape, configRefusal } from "./arguments";
-import type { GcpHostsSettings } from "../../legacy/api/settings-types";
 import { type Resolved, resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
 import { inJavaScript } from "./script-hints";
-import { physicalName, shownName } from "./settings-spec";
-import type { GcpMachinesArgs } from "./settings/args";
-
-/**
- * Google Cloud machines with Docker installed, on a dedicated network that admits only ssh connections.
- * Several clusters can share the machines.
- * @example
- * const hosts = new GcpHosts("pool", { region: "europe-west1", count: 3 });
- * new Cluster("ci", { mesos: "1.11.0", target: { kind: "ssh", hosts } });
- */
-export class GcpHosts extends PlannedHosts {
-  /**
-   * @param args a `GcpMachinesArgs`. The other two types are those of earlier releases.
-   * @throws ConfigError with every problem. Arguments with an output are checked later, and then fail the preview or update.
-   */
-  constructor(
-    name: string,
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs pass this type
-    args: GcpMachinesArgs | GcpHostsSettings | GcpHostsArgs,
-    opts?: pulumi.ComponentResourceOptions,
-  ) {
-    super(name, isPlanned(args) ? args : planned(name, args as GcpMachinesArgs), opts);
-  }
-}
+import { physicalName, shownName } from "./component-name";
+import type { GcpMachinesArgs } from "./settings/inputs";
 
 function isPlanned(args: unknown): args is GcpHostsArgs {
   return isMapping(args) && "plan" in args;
 }
 
-function planned(name: string, args: GcpMachinesArgs): GcpHostsArgs {
+/** Plans the machines of a `GcpHosts`, unless they are planned already. @throws ConfigError */
+export function plannedHosts(name: string, given: object): GcpHostsArgs {
+  if (isPlanned(given)) return given;
+  const args = given as GcpMachinesArgs;
   if (checkShape({ kind: "GcpHosts", name }, args).hasInputs) return withInputs(name, args);
   const target = targetOf(name, { value: args, secrets: [] });
   return {

@@ -1,0 +1,123 @@
+// Connects a cluster's component, whose outputs must exist at once, with its children, which follow once it is planned.
+import type * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import type { ClientAccess } from "./client-access";
+import type { GcpHosts } from "./hosts/gcp-hosts";
+import type { ClusterInfrastructureArgs } from "./infrastructure";
+import { settled } from "./known-value";
+import type { Readiness } from "./readiness";
+import { storePlan } from "./stored-plan";
+import type { ProgramUpdate } from "./update-start";
+
+/** Everything that it takes to declare a cluster's resources. */
+export interface PlannedCluster extends ClusterInfrastructureArgs {
+  /** Set in a Pulumi program. */
+  readonly update?: ProgramUpdate | undefined;
+  /** Whether a diff shows only a digest of the readiness check. Default: false. */
+  readonly shortDiff?: boolean;
+  /** The machines that were declared for `target: gcp`. */
+  readonly machines?: GcpHosts | undefined;
+}
+
+/** A cluster's resources. `Cluster` documents the properties that it publishes. */
+export interface DeclaredCluster extends ClientAccess {
+  readonly masterUrls: Readonly<Record<string, pulumi.Output<string>>>;
+  readonly agentUrls: Readonly<Record<string, pulumi.Output<string>>>;
+  readonly marathonUrls: Readonly<Record<string, pulumi.Output<string>>>;
+  readonly mesosDns: pulumi.Output<string> | undefined;
+  readonly loadBalancer: pulumi.Output<string> | undefined;
+  readonly zookeeper: string;
+  readonly leader: pulumi.Output<string>;
+  readonly containers: Readonly<Record<string, docker.Container>>;
+  readonly network: docker.Network | undefined;
+  readonly ready: Readiness;
+  /** Completes once all apps are deployed, and is never replaced. Undefined without apps. */
+  readonly apps: pulumi.Resource | undefined;
+}
+
+/** Where a cluster's plan comes from, and how its component is registered. */
+export interface ClusterSource {
+  readonly inputs: pulumi.Inputs;
+  readonly options: pulumi.ComponentResourceOptions;
+  /** Whether the cluster is planned inside Pulumi, whose update may then leave out parts of it, as with `--target`. */
+  readonly isInProgram: boolean;
+  /** Calls `declare` once the cluster is planned. In a preview, the result is unknown if the settings are. */
+  readonly whenPlanned: (
+    cluster: pulumi.Resource,
+    declare: (planned: PlannedCluster) => void,
+  ) => pulumi.Output<void>;
+}
+
+/** The source of a cluster that was planned before Pulumi started. */
+export class AlreadyPlanned implements ClusterSource {
+  readonly inputs = {};
+  readonly isInProgram = false;
+
+  constructor(
+    private readonly planned: PlannedCluster,
+    readonly options: pulumi.ComponentResourceOptions = {},
+  ) {}
+
+  whenPlanned(_: pulumi.Resource, declare: (planned: PlannedCluster) => void): pulumi.Output<void> {
+    declare(this.planned);
+    return pulumi.output(undefined);
+  }
+}
+
+type Deployed = PlannedCluster & DeclaredCluster;
+
+interface Deployment {
+  /** Makes an output that resolves once the cluster is ready. */
+  readonly output: <T>(pick: (cluster: Deployed) => T | pulumi.Output<T>) => pulumi.Output<T>;
+  /** Resolves once the children are declared, or a preview has left them out. */
+  readonly declared: Promise<void>;
+  /** The outputs that the state has of the component. */
+  readonly registered: pulumi.Inputs;
+}
+
+/** Declares a cluster's children once it is planned, and stores its plan once they are ready. */
+export function deploy(
+  cluster: pulumi.Resource,
+  name: string,
+  source: ClusterSource,
+  declare: (planned: PlannedCluster, parent: pulumi.Resource) => DeclaredCluster,
+): Deployment {
+  // The result is no value of the output, which would be unknown or secret as a whole if any of its parts were.
+  let result: Deployed | undefined;
+  const done = source.whenPlanned(cluster, (planned) => {
+    result = { ...planned, ...declare(planned, cluster) };
+  });
+  const lift = <T>(pick: (found: Deployed) => T | pulumi.Output<T>): pulumi.Output<T> =>
+    done.apply(() => result && pick(result)) as pulumi.Output<T>;
+  // After a refusal, which the outputs report, the stored plan stays as it is.
+  const declaration = settled(done).then(
+    () => result,
+    () => undefined,
+  );
+  const stored = storePlan(cluster, name, declaration, source.isInProgram);
+  const last = declaration.then((found) => found?.apps ?? stored.command);
+  return {
+    output: (pick) => dependingOnlyOn(last, () => lift(pick)),
+    declared: settled(done),
+    registered: { plan: stored.plan, leader: lift(({ leader }) => leader) },
+  };
+}
+
+/**
+ * Replaces an output's dependencies. Before Pulumi deletes a container to replace it, it deletes every resource with an
+ * input that depends on the container, even if that input's value stays the same. So our outputs depend only on a command
+ * that waits for all containers and is never replaced. That still orders creation and deletion.
+ */
+function dependingOnlyOn<T>(
+  resource: Promise<pulumi.Resource>,
+  make: () => pulumi.Output<T>,
+): pulumi.Output<T> {
+  return pulumi.output(resource.then(({ urn }) => urn)).apply(async () => {
+    const output = make();
+    let known: { readonly value: T } | undefined;
+    const isSecret = await pulumi.isSecret(output.apply((value) => void (known = { value })));
+    // Pulumi stores no dependencies of a value that it does not know.
+    if (known === undefined) return output;
+    return isSecret ? pulumi.secret(known.value) : known.value;
+  }) as pulumi.Output<T>;
+}
