@@ -57,6 +57,7 @@ const table: readonly (readonly [command: string, ...answers: (Answer | undefine
   ["drill NAME agent-restarts --when now", [0, /agent-restarts/], unread, locked, gone],
   ["kill NAME agent-2", [0, /agent-2 was killed/], unread, locked, gone],
   ["start NAME agent-2", [0, /is ready/], cached(3), locked, gone],
+  ["forget-host NAME h1", [3, /h1 answers, and \S+ still uses it/], unread, locked, gone],
   ["down NAME", undefined, unread, [1, /incorrect passphrase/], [0, /there is no cluster/]],
   ["up FILE", [2, /tasks-lost/], unread, locked, [0, /is ready/]],
 ];

@@ -49,7 +49,11 @@ needsLinux.describe("the leftover processes of a cell", function () {
       const site = { cluster: isOwn ? cell : "other", hosts: [] } as unknown as Parameters<
         typeof withFaults
       >[1];
-      const found = await withFaults([], site, () => Promise.resolve(leftoverProcessesOf(cell)));
+      const found = await withFaults([], site, async () => {
+        // A process has no environment in /proc until its exec has finished.
+        if (isOwn) await until("the watchdog", () => leftoverProcessesOf(cell)[0]);
+        return leftoverProcessesOf(cell);
+      });
       assert.equal(found.length, isOwn ? 1 : 0);
     });
 });
