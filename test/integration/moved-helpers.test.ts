@@ -1,3 +1,5 @@
+// A worker applies these before it opens a stack.
+import "../../automation/system/patches";
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import * as os from "node:os";

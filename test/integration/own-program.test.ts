@@ -51,6 +51,11 @@ describe("a user's own program", function () {
     await project.must("up", "--yes", "--skip-preview", "--expect-no-changes");
   });
 
+  it("keeps its labels when its settings begin to carry the stack's run and expiry", async () => {
+    write(cluster({ ownership: { run: "other", expires: "2100-01-01T00:00:00Z" } }));
+    await project.must("preview", "--expect-no-changes");
+  });
+
   it("has a diff of at most 150 lines for another version, which names both", async () => {
     write(cluster({ mesos: { version: "1.8.1", image: "apache" } }));
     const diff = await project.must("preview", "--diff");

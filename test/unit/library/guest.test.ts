@@ -11,8 +11,6 @@ async function script(code: string, home: Scratch, flags: string[] = []): Promis
     HOME: home.path,
     PATH: "",
     DOCKER_HOST: `unix://${home.path}/none.sock`,
-    // With a proxy, Pulumi needs one more variable.
-    http_proxy: "http://127.0.0.1:9",
     PULUMI_CONFIG: JSON.stringify({ "mesos-matrix:cluster": '{ "mesos": "1.11.0" }' }),
   };
   const inHome = `process.chdir(process.env.HOME); ${code}`;
