@@ -2,6 +2,7 @@ import { z } from "zod";
 import { allVersions, versionPattern } from "../mesos/versions";
 import { mesosEnvNameRule } from "./fields/env-names";
 import { countSchema, durationSchema, envSchema, flagsSchema, ttlSchema } from "./fields/field-schemas";
+import { isMapping } from "./problems/document-part";
 import { customIssue, field, withRule, recordWithKeyRule } from "./problems/hints";
 import { mesosImageSchema } from "./images/image-schema";
 import { commitFaults, commitRule } from "./fields/mesos-commit";
@@ -272,6 +273,9 @@ function allowRemedy(value: unknown): string | undefined {
 
 function groupsRemedy(value: unknown): string | undefined {
   if (typeof value === "number") return `[{ count: ${value} }]`;
-  const isMapping = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isMapping ? "a list: put - before the group's first key" : undefined;
+  if (!isMapping(value)) return undefined;
+  // The other keys are not quoted, because they may contain a password.
+  const { count, ...others } = value;
+  if (typeof count !== "number") return "[{ ... }]";
+  return `[{ count: ${count}${Object.keys(others).length > 0 ? ", ..." : ""} }]`;
 }

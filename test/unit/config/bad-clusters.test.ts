@@ -126,7 +126,11 @@ const cases: readonly Case[] = [
   [
     "a mapping of agents instead of a list",
     `${MESOS}\nagents: «{ count: 2 }`,
-    { path: "agents", message: /a mapping was given, but agents must be a list/, cure: /put - before/ },
+    {
+      path: "agents",
+      message: /a mapping was given, but agents must be a list/,
+      cure: /^write agents: \[\{ count: \d \}\]$/,
+    },
   ],
   [
     "an empty list of agents",
