@@ -1,6 +1,8 @@
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
 import { isClusterSpec } from "../../config/settings";
+import { registryOf } from "../clusters/images/registry/look-up";
+import { located } from "../clusters/inventory/host-addresses";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 import { callback, checkArgument, flag, inSeconds, objectOf, seconds, text } from "./argument-checks";
@@ -36,6 +38,13 @@ export interface StartClusterOptions extends ProgressOptions {
    * @default none
    */
   readonly evidence?: string;
+  /**
+   * Whether a test that runs in a matrix, or under `connect` or `up -- CMD`, gets that cluster instead of a new one. The
+   * settings, `reuse` and `evidence` then have no effect. `stop` restarts killed nodes and removes nothing, and
+   * `saveEvidence` only returns the cell's folder, because the matrix saves the evidence.
+   * @default false, with a warning in a matrix
+   */
+  readonly useCell?: boolean;
 }
 
 /** The options of {@link withCluster}. */
@@ -47,6 +56,7 @@ const startOptions = objectOf<StartClusterOptions>(
     reuse: flag,
     idleTimeout: seconds,
     evidence: text,
+    useCell: flag,
   },
   { timeout: 'write readyTimeout: "5m" in the settings, or pass a signal', onEvent: "pass onProgress" },
 );
@@ -54,7 +64,7 @@ const startOptions = objectOf<StartClusterOptions>(
 /**
  * Starts a temporary cluster, and resolves when Mesos is ready. The cluster gets a unique name, so several can run at
  * once. It is removed by `stop`, or when this process ends, even if it is killed.
- * @param cluster - the path of a cluster file, or its settings. The result of `readClusterFile` or `clusterSpec` works too.
+ * @param cluster - the path of a cluster file or of a `Pulumi.<stack>.yaml`, or settings. The result of `readClusterFile` or `clusterSpec` works too.
  * @example
  * ```ts
  * await using cluster = await startCluster({ mesos: { version: "1.11.0", image: "apache" } });
@@ -120,9 +130,29 @@ async function start(
   checkArgument(call, "options", options, startOptions, isClusterSpec(cluster) ? "warn" : "refuse");
   setPulumiEnvironment();
   const caller = scriptCaller(options);
+  const { MESOS_MATRIX_CLUSTER_FILE: cellFile = "", MESOS_MATRIX_CELL: cell = "" } = process.env;
+  if (cellFile !== "" && options.useCell === true) {
+    caller.signal.throwIfAborted();
+    const { cellCluster } = await import("./lending/cell.js");
+    return startedCluster(cellCluster(process.env, caller), caller);
+  }
+  if (cellFile !== "" && options.useCell === undefined)
+    process.emitWarning(
+      `${call} starts its own cluster with Mesos ${spec.masters.version}, so it does not test ${cell}\n` +
+        "pass the option { useCell: true } to test that cluster, or false to keep your own",
+      "ConfigWarning",
+    );
   const idleTimeout = inSeconds(options.idleTimeout) ?? defaultIdleTimeout;
   const reuse = options.reuse === true ? { folder: process.cwd(), idleTimeout } : undefined;
   const evidence = typeof options.evidence === "string" ? path.resolve(options.evidence) : undefined;
-  const loan = await keepOpen<Loan>((use) => lendCluster(spec, use, { ...caller, reuse, evidence }));
-  return startedCluster(loan, caller);
+  const { value: loan, close } = await keepOpen<Loan>((use) =>
+    lendCluster(spec, use, { ...caller, reuse, evidence }),
+  );
+  const value = {
+    ...loan,
+    name: loan.cluster.spec.name,
+    plan: () => Promise.resolve(located(loan.cluster.plan)),
+    registry: () => registryOf(loan.cluster.spec.registry),
+  };
+  return startedCluster({ value, close }, caller);
 }

@@ -4,9 +4,10 @@ import { visiblePlan } from "../clusters/inventory/deployed";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import { manualTest } from "../operations/manual-test";
 import { checkArgument, objectOf } from "./argument-checks";
-import { checkClusterName } from "./lasting-cluster";
+import { lastingName } from "./lasting-cluster";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
+import type { ClusterSource } from "./sources";
 
 /** A way into a lasting cluster. Its tunnels keep this process running until `close`. */
 export interface ClusterConnection {
@@ -24,6 +25,7 @@ export interface ClusterConnection {
 
 /**
  * Connects to a running cluster, like `mesos-matrix connect`. It opens tunnels if the cluster is on other machines.
+ * @param cluster - its name, the path of its file, or its settings
  * @example
  * ```ts
  * await using connection = await connectCluster("staging");
@@ -33,10 +35,10 @@ export interface ClusterConnection {
  * @throws PreconditionError if the cluster is unknown, out of reach, or has no leader
  */
 export async function connectCluster(
-  name: string,
+  cluster: ClusterSource,
   options: ProgressOptions = {},
 ): Promise<ClusterConnection> {
-  checkClusterName("connectCluster", name);
+  const name = lastingName("connectCluster", cluster);
   checkArgument("connectCluster", "options", options, objectOf<ProgressOptions>(progressKinds));
   const caller = scriptCaller(options);
   caller.signal.throwIfAborted();

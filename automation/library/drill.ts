@@ -4,11 +4,9 @@ import type { ClaimId, DrillMoment, DrillName, DrillSpec } from "../../config/dr
 import { ConfigError } from "../../config/problems/problem";
 import { checkSchema } from "../../config/problems/schema-check";
 import { readSource } from "../../config/yaml/source";
-import type { PreparedCluster } from "../../plan/prepared-cluster";
+import type { ClusterPlan } from "../../plan/types";
 import { drillDoubt, drillProblem } from "../drills/problem";
 import { drillCluster, type SiteOptions } from "../drills/running-cluster";
-import { registryOf } from "../clusters/images/registry/look-up";
-import { located } from "../clusters/inventory/host-addresses";
 import type { DrillResult } from "../report/run-report";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import { requirePlain, withoutLines } from "./argument-checks";
@@ -79,17 +77,16 @@ export class DrillError extends Error {
  * the failure.
  */
 export async function drillInProgram(
-  { spec, plan }: PreparedCluster,
+  plan: ClusterPlan,
   words: DrillConfig,
-  { strict = false, ...options }: Omit<SiteOptions, "registry"> & DrillOptions,
+  { strict = false, ...options }: SiteOptions & DrillOptions,
 ): Promise<DrillResult> {
   const { say } = options;
   const outcome = await drillCluster(
-    located(plan),
+    plan,
     withoutLines("drill", () => checked(words)),
     {
       ...options,
-      registry: registryOf(spec.registry),
       onStep: say,
       onWaiting: say,
     },

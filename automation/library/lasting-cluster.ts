@@ -1,7 +1,9 @@
 // Manages a cluster that outlives the script, with the functions behind `mesos-matrix preview`, `up` and `down`.
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
+import { parseCluster, stemOf } from "../../config/cluster-file";
 import { nameRule } from "../../config/fields/name";
+import { loadClusterFile, readConfigText, stackOf } from "../../config/load";
 import { ConfigError } from "../../config/problems/problem";
 import type { ClusterSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
@@ -11,7 +13,16 @@ import { type Endpoints, urlOf } from "../clusters/access/endpoints";
 import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import { applyUp, planUp, readyEndpoints } from "../operations/up";
 import * as removal from "../worker/destroy";
-import { argumentProblem, checkArgument, choice, flag, listOf, objectOf, text } from "./argument-checks";
+import {
+  argumentProblem,
+  checkArgument,
+  choice,
+  flag,
+  isObject,
+  listOf,
+  objectOf,
+  text,
+} from "./argument-checks";
 import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSettings } from "./settings/cluster";
@@ -187,12 +198,13 @@ export async function upCluster(cluster: ClusterSource, options: UpOptions = {})
 
 /**
  * Removes a cluster with its data and its stack, like `mesos-matrix down`.
+ * @param cluster - its name, or what was passed to {@link upCluster}: the path of its file, or its settings
  * @returns whether the cluster existed
  * @throws PreconditionError if it is in use, out of reach, or another stack's
  * @throws ClusterError if something could not be removed
  */
-export async function destroyCluster(name: string, options: DestroyOptions = {}): Promise<boolean> {
-  checkClusterName("destroyCluster", name);
+export async function destroyCluster(cluster: ClusterSource, options: DestroyOptions = {}): Promise<boolean> {
+  const name = lastingName("destroyCluster", cluster);
   checkArgument("destroyCluster", "options", options, destroyOptions);
   const { signal, giveUp, warn, working } = scriptCaller(options);
   signal.throwIfAborted();
@@ -210,15 +222,25 @@ export async function destroyCluster(name: string, options: DestroyOptions = {})
   throw new ClusterError("not-removed", `could not be removed: ${left.join(", ")}`);
 }
 
-export function checkClusterName(call: string, name: string): void {
+/** Finds the name that `upCluster` gave a cluster. Its mounts and secrets are not read, because they may be gone by now. */
+export function lastingName(call: string, cluster: ClusterSource): string {
+  const isPath = typeof cluster === "string" && /[./]/.test(cluster);
+  const name = isPath ? nameInFile(cluster) : isObject(cluster) ? cluster.name : cluster;
   checkArgument(call, "name", name, {
-    wanted: "the cluster's name, as upCluster returns it",
+    wanted: "the cluster's name, the path of its file, or settings with a name",
     accepts: (value) => typeof value === "string" && nameRule(value) === undefined,
   });
+  return name as string;
+}
+
+function nameInFile(file: string): string {
+  return parseCluster(readConfigText(file), file, { defaultName: stemOf(file) }).name;
 }
 
 function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): ClusterSpec {
-  const spec = clusterFrom(call, cluster, upOptions);
+  // A stack's config is refused, because its cluster belongs to `pulumi up`.
+  const isStack = typeof cluster === "string" && stackOf(cluster) !== undefined;
+  const spec = isStack ? loadClusterFile(cluster) : clusterFrom(call, cluster, upOptions);
   // With a default name, two scripts would overwrite each other's cluster.
   if (typeof cluster !== "string" && cluster.name === undefined)
     throw new ConfigError([

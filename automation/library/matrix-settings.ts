@@ -38,11 +38,27 @@ export interface MatrixSettings {
   readonly test: TestSettings | ServiceTestSettings;
 }
 
+/** The settings of {@link runMatrix}, which may take the cluster from a file. */
+export interface RunMatrixSettings extends Omit<MatrixSettings, "cluster"> {
+  /**
+   * The settings that all cells share, or the path of a cluster file or of a `Pulumi.<stack>.yaml` without encrypted values.
+   * All relative paths are then looked up beside that file first.
+   * @default one master and one agent on this machine
+   */
+  readonly cluster?: string | Partial<ClusterSettings>;
+}
+
 /** The name of an axis: `drill`, a key of the cluster, or a path such as `agents[0].version` or `agents.*.image`. */
-export type AxisName = "drill" | VariableKey | `${VariableKey}${"." | "["}${string}`;
+export type AxisName = "drill" | Exclude<VariableKey, CollectionKey> | `${VariableKey}${"." | "["}${string}`;
 
 /** @inline */
 type VariableKey = Exclude<keyof ClusterSettings, "name" | "target">;
+
+/**
+ * An axis sets single values, so these need a path.
+ * @inline
+ */
+type CollectionKey = "masters" | "agents" | "containers" | "apps" | "flags" | "allow" | "confirm";
 
 /** The values of each axis. Any other {@link AxisName} is a key too. */
 export type Axes = {

@@ -10,7 +10,7 @@ import { runWithProgress } from "../terminal/run-with-progress";
 import { leftoverLines, summaryFor } from "../terminal/summary";
 import { widthOf, wrapped } from "../terminal/wrap";
 import { argumentProblem, checkArgument, inSeconds, text } from "./argument-checks";
-import type { MatrixSettings } from "./matrix-settings";
+import type { RunMatrixSettings } from "./matrix-settings";
 import { type RunMatrixOptions, type RunOptions, runOptions } from "./run-options";
 import { isMatrixSpec, matrixFrom, type MatrixSource } from "./sources";
 
@@ -26,7 +26,7 @@ import { isMatrixSpec, matrixFrom, type MatrixSource } from "./sources";
  * @throws ConfigError if an argument or a file is wrong, or no cell is selected
  * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
  */
-export function runMatrix(matrix: string | MatrixSettings, options?: RunMatrixOptions): Promise<RunReport>;
+export function runMatrix(matrix: string | RunMatrixSettings, options?: RunMatrixOptions): Promise<RunReport>;
 /**
  * Runs a matrix that has been read already. This released form also accepts our internal options.
  * @hidden
@@ -38,6 +38,7 @@ export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions 
   checkArgument("runMatrix", "options", options, runOptions, isMatrixSpec(matrix) ? "warn" : "refuse");
   const reporter = options.reporter ?? "silent";
   const work: runner.RunOptions = {
+    confirm: "runMatrix(matrix, { retries: 1 })",
     ...options,
     idleTimeout: inSeconds(options.idleTimeout),
     onEvent: (event) => {

@@ -1,6 +1,7 @@
 // Turns what a script passes for a cluster or a matrix into a spec.
 import { existsSync } from "node:fs";
-import { loadClusterFile, loadMatrixFile, loadSettings, withDiskFiles } from "../../config/load";
+import { composeOnDisk } from "../../config/compose/run";
+import { loadMatrixFile, loadSettings, withDiskFiles } from "../../config/load";
 import { parseMatrix } from "../../config/matrix";
 import { ConfigError } from "../../config/problems/problem";
 import { isClusterSpec } from "../../config/settings";
@@ -15,14 +16,15 @@ import {
   text,
   withoutLines,
 } from "./argument-checks";
-import type { MatrixSettings } from "./matrix-settings";
+import { loadClusterOrStack, settingsIn } from "./cluster-in-file";
+import type { RunMatrixSettings } from "./matrix-settings";
 import type { ClusterSettings } from "./settings/cluster";
 
 /** A cluster: the path of its file, its settings, or the result of `readClusterFile` or `clusterSpec`. */
 export type ClusterSource = string | ClusterSettings | ClusterSpec;
 
 /** A matrix: the path of its file, its settings, or the result of `readMatrixFile` or `matrixSpec`. */
-export type MatrixSource = string | MatrixSettings | ReleasedMatrix;
+export type MatrixSource = string | RunMatrixSettings | ReleasedMatrix;
 
 const source: Kind = {
   wanted: "the path of a file, or an object with the settings",
@@ -33,7 +35,7 @@ const source: Kind = {
 export function clusterFrom(call: string, cluster: ClusterSource, options?: Kind): ClusterSpec {
   checkArgument(call, "cluster", cluster, source);
   refuseVersion(call, "cluster", cluster, (version) => `{ mesos: ${version} }`);
-  if (typeof cluster === "string") return loadClusterFile(cluster);
+  if (typeof cluster === "string") return loadClusterOrStack(cluster);
   if (isClusterSpec(cluster)) return cluster;
   refuseOptions(call, cluster, options);
   requirePlain(call, cluster);
@@ -55,9 +57,19 @@ export function matrixFrom(call: string, matrix: MatrixSource, options?: Kind): 
   if (isMatrixSpec(matrix)) return fromReleased(matrix);
   refuseOptions(call, matrix, options);
   requirePlain(call, matrix);
-  const { name = "matrix", cluster = {} } = matrix;
-  const document = { apiVersion: "mesos-matrix/v1", kind: "Matrix", ...matrix, name, cluster };
-  return withoutLines(call, () => withDiskFiles(parseMatrix(JSON.stringify(document, null, 2), call), call));
+  const { name = "matrix", cluster: given = {} } = matrix;
+  refuseVersion(call, "cluster", given, (version) => `{ mesos: ${version} }`);
+  // Relative paths start beside the file. Its name is dropped, because each cell gets its own.
+  const [file, cluster] =
+    typeof given === "string" ? [given, { ...settingsIn(given), name: undefined }] : [call, given];
+  const text = JSON.stringify(
+    { apiVersion: "mesos-matrix/v1", kind: "Matrix", ...matrix, name, cluster },
+    null,
+    2,
+  );
+  return withoutLines(call, () =>
+    withDiskFiles(parseMatrix(text, call, { compose: composeOnDisk(file) }), file),
+  );
 }
 
 function refuseVersion(

@@ -1,6 +1,5 @@
 /* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
 import { type ClusterOverrides, parseCluster } from "../../config/cluster-file";
-import { loadClusterFile } from "../../config/load";
 import { parseMatrix } from "../../config/matrix";
 import { valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
@@ -17,6 +16,7 @@ import {
   withoutLines,
 } from "./argument-checks";
 import { asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
+import { loadClusterOrStack } from "./cluster-in-file";
 import type { ClusterConfig, MatrixConfig } from "../../legacy/api/config-types";
 import type { MatrixSettings } from "./matrix-settings";
 import type { ClusterSettings } from "./settings/cluster";
@@ -67,7 +67,7 @@ export function matrixSpec(matrix: object): ReleasedMatrix {
 }
 
 /**
- * Reads and validates a `kind: Cluster` file.
+ * Reads and validates a `kind: Cluster` file, or the cluster in a `Pulumi.<stack>.yaml` that has no encrypted value.
  * @param overrides - a `version`, `image` or `name` to use instead of the file's
  * @throws ConfigError with every problem
  */
@@ -75,7 +75,7 @@ export function readClusterFile(path: string, overrides?: ClusterOverrides): Clu
   checkArgument("readClusterFile", "path", path, text);
   // A released script may call `files.map(readClusterFile)`, which passes an index here.
   if (isObject(overrides)) checkArgument("readClusterFile", "overrides", overrides, overrideKinds, "warn");
-  return loadClusterFile(path, overrides ?? {});
+  return loadClusterOrStack(path, overrides ?? {});
 }
 
 /** Refuses only the values that JSON fails on, because released scripts may pass others that it drops or converts. */

@@ -2,13 +2,12 @@ import * as path from "node:path";
 import { ConfigError } from "../../config/problems/problem";
 import { PreconditionError } from "../../engine/precondition";
 import type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
-import { located } from "../clusters/inventory/host-addresses";
 import type { Caller } from "../operations/caller";
 import type { DrillResult } from "../report/run-report";
 import { argumentProblem, checkArgument, count, flag, objectOf, text } from "./argument-checks";
 import type { DrillConfig, DrillOptions } from "./drill";
 import { ClusterError } from "./lending/cluster-error";
-import type { Loan } from "./lending/lend";
+import type { BorrowedCluster } from "./lending/lend";
 import type { Opened } from "./lending/open";
 
 /** A cluster that is ready. */
@@ -116,13 +115,15 @@ const logOptions = objectOf<LogOptions>({
 });
 
 /** The operations are loaded on first use, so that a warm cluster is lent sooner. */
-export function startedCluster({ value: loan, close }: Opened<Loan>, script: Caller): StartedCluster {
-  const { cluster, reused } = loan;
-  const { name } = cluster.spec;
+export function startedCluster(
+  { value: loan, close }: Opened<BorrowedCluster>,
+  script: Caller,
+): StartedCluster {
+  const { name, reused } = loan;
   const stopping = new AbortController();
   const caller = { ...script, signal: AbortSignal.any([script.signal, stopping.signal]) };
   const pending = new Set<Promise<unknown>>();
-  let access: Pick<Loan, "endpoints" | "env"> = loan;
+  let access: Pick<BorrowedCluster, "endpoints" | "env"> = loan;
   // A lookup does not show that these are down: it needs a leader, and opens tunnels to stopped nodes too.
   const killed = new Set<string>();
 
@@ -183,7 +184,7 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
         checkArgument("killNode", "options", options, objectOf<KillOptions>({ whenTaskRuns: flag }));
         const { killNode } = await import("../operations/kill.js");
         const request = { node, whenTaskRuns: options.whenTaskRuns === true, restart: false };
-        const outcome = await killNode(located(cluster.plan), request, caller);
+        const outcome = await killNode(await loan.plan(), request, caller);
         if (outcome.kind === "timeout") throw new ClusterError("not-ready", outcome.message);
         killed.add(outcome.killed);
         update(access);
@@ -194,7 +195,7 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
       whileRunning(async () => {
         if (node !== undefined) checkArgument("startNode", "node", node, text);
         const { startNodes } = await import("../operations/start.js");
-        const { problem } = await startNodes({ plan: located(cluster.plan) }, node, caller);
+        const { problem } = await startNodes({ plan: await loan.plan() }, node, caller);
         if (node === undefined) killed.clear();
         else killed.delete(node);
         caller.signal.throwIfAborted();
@@ -206,9 +207,12 @@ export function startedCluster({ value: loan, close }: Opened<Loan>, script: Cal
         checkArgument("drill", "options", options, objectOf<DrillOptions>({ strict: flag }), "warn");
         const { drillInProgram } = await import("./drill.js");
         const { signal, say } = caller;
-        return drillInProgram(cluster, config, { signal, say, strict: options.strict === true }).finally(
-          followLeader,
-        );
+        return drillInProgram(await loan.plan(), config, {
+          signal,
+          say,
+          registry: loan.registry(),
+          strict: options.strict === true,
+        }).finally(followLeader);
       }),
     saveEvidence: (parent) =>
       whileRunning(async () => {

@@ -22,6 +22,7 @@ import {
   uniqueName,
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters } from "../helpers/needs";
 
 const settings: ClusterSettings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
 const objectsOf = (name: string): Promise<string[]> => labelled(`mesos-matrix.cluster=${name}`);
@@ -49,6 +50,15 @@ describe("the manual's script for a matrix", () => {
     assert.match(stdout, /mesos=1\.11\.0 +failed/);
   });
 
+  needsClusters(2).it("names a script's option for confirming a lead @long", async () => {
+    using project = new Scratch();
+    const command = ["node", path.join(root, "examples", "deploy-web.js")];
+    project.file("matrix.yaml", matrixFile({ command, versions: ["1.4.3", "1.11.0"] }));
+    const { stdout } = await runScript(project, script).ended;
+    assert.match(stdout, /to confirm it: runMatrix\(matrix, \{ retries: 1 \}\)/);
+    assert.doesNotMatch(stdout, /--retry/);
+  });
+
   it("removes its cluster on Ctrl-C, and then exits with 130 @soak", async () => {
     using project = new Scratch();
     project.file("matrix.yaml", matrixFile({ command: ["sh", "-c", "touch began; sleep 300"] }));
@@ -64,6 +74,25 @@ describe("the manual's script for a matrix", () => {
 });
 
 describe("startCluster", () => {
+  it("tests the cell's cluster with useCell, and leaves it ready for the next call @long", async () => {
+    using project = new Scratch();
+    const test = `import assert from "node:assert/strict";
+      import { withCluster } from "mesos-matrix/automation";
+      const inCell = (work) => withCluster({ mesos: "1.11.0" }, work, { useCell: true });
+      await inCell(async (cluster) => {
+        await cluster.killNode("agent-1");
+        assert.match(await cluster.logs("leader"), /Version: 1\\.4\\.3/);
+        assert.equal(cluster.env.MESOS_MATRIX_OUT, await cluster.saveEvidence());
+      });
+      const state = await inCell(async ({ leaderUrl }) => (await fetch(leaderUrl + "/state")).json());
+      assert.deepEqual([state.version, state.activated_slaves], ["1.4.3", 1]);`;
+    const command = ["node", project.file("test.mjs", test)];
+    project.file("matrix.yaml", matrixFile({ command, versions: ["1.4.3"], test: { framework: false } }));
+    const [script = ""] = codeBlocks(read("docs/scripts.md"), "js");
+    const { code, stdout, stderr } = await runScript(project, script).ended;
+    assert.equal(code, 0, stdout + stderr);
+  });
+
   it("keeps a killed leader down, follows the new one, and stops with its scope @long", async () => {
     const cluster = await startCluster({ ...settings, name: uniqueName("hooks"), masters: { count: 3 } });
     {
@@ -178,7 +207,7 @@ describe("a script's lasting cluster", () => {
     await upCluster(withAgents(1), { confirm: ["tasks-lost"] });
     assert.ok(!(await objectsOf(name)).includes(`${name}-agent-2`));
 
-    assert.deepEqual([await destroyCluster(name), await destroyCluster(name)], [true, false]);
+    assert.deepEqual([await destroyCluster(withAgents(1)), await destroyCluster(name)], [true, false]);
     assert.deepEqual(await objectsOf(name), []);
   });
 });

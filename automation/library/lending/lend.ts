@@ -2,10 +2,11 @@ import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterSpec } from "../../../config/spec";
 import { clientAddress } from "../../../engine/docker-address";
-import { expectedFailure } from "../../../engine/failure";
 import { LABEL } from "../../../plan/labels";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
+import type { ClusterPlan } from "../../../plan/types";
+import type { Registry } from "../../clusters/images/registry/login";
 import { type ClusterAccess, withAccess } from "../../clusters/access/access";
 import { requireOpenssl } from "../../clusters/security/authority";
 import type { Endpoints } from "../../clusters/access/endpoints";
@@ -23,7 +24,7 @@ import { startApps } from "../../clusters/change/prove-again";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { ClusterError } from "./cluster-error";
 import type { FailedLoan, SavedEvidence } from "./evidence";
-import { keepOpen, type Opened } from "./open";
+import { Reconnections } from "./reconnections";
 import { holdNew, holdWarm, type HeldCluster, type Reuse } from "./source";
 
 /** A ready cluster, as its borrower sees it. */
@@ -40,6 +41,13 @@ export interface Loan {
   readonly reconnect: () => Promise<ClusterAccess | undefined>;
   /** Saves the evidence under `parent`, or in the folder that the options name, if any. Never rejects. */
   readonly saveEvidence: (parent?: string) => Promise<SavedEvidence>;
+}
+
+/** A cluster that was lent to this process, or that belongs to its cell. */
+export interface BorrowedCluster extends Omit<Loan, "cluster"> {
+  readonly name: string;
+  readonly plan: () => Promise<ClusterPlan>;
+  readonly registry: () => Registry | undefined;
 }
 
 export interface LendOptions {
@@ -187,24 +195,10 @@ async function lendReady<Result>(
       saved.notes.forEach(warn);
       return saved;
     };
-    const later: Opened<ClusterAccess>[] = [];
-    const reconnect = async (): Promise<ClusterAccess | undefined> => {
-      try {
-        const access = await keepOpen<ClusterAccess>((work) =>
-          withAccess(plan, { ...borrower, leader: undefined }, work),
-        );
-        later.push(access);
-        return access.value;
-      } catch (error) {
-        if (error instanceof ClusterError) return undefined;
-        const failure = expectedFailure(error);
-        if (failure === undefined) throw error;
-        warn(`the addresses of ${spec.name} may be out of date: ${failure.message}`);
-        return undefined;
-      }
-    };
+    const reconnections = new Reconnections(warn);
+    const reconnect: Loan["reconnect"] = () => reconnections.open(plan, { ...borrower, leader: undefined });
     const result = await use({ cluster, endpoints, env, reused, reconnect, saveEvidence }).finally(() =>
-      Promise.all(later.map(({ close }) => close())),
+      reconnections.close(),
     );
     if (!signal.aborted) for (const text of await containerWarnings(plan, failed.since)) warn(text);
     return result;

@@ -32,8 +32,9 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
     [{ ...cluster, name: "a" }, { confirm: ["task-lost"] }],
     "previewCluster: options.confirm: ",
   ],
-  ["connectCluster", [cluster], "connectCluster: name: a value of type Object"],
-  ["destroyCluster", [cluster], "destroyCluster: name: a value of type Object"],
+  ["connectCluster", [cluster], "connectCluster: name: undefined was given"],
+  ["destroyCluster", [cluster], "destroyCluster: name: undefined was given"],
+  ["destroyCluster", ["no-such.yaml"], "no-such.yaml: there is no such file"],
   ["clusterSpec", [{ ...cluster, timings: "slow" }], "cluster: cluster.timings: "],
   ["matrixSpec", [{ ...matrix, cluster: {}, test: {} }], "matrix: test.command: "],
   ["clusterSpec", [circular], "clusterSpec: cluster.masters: this object contains itself"],
@@ -45,6 +46,9 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
 
 const remedies: typeof mistakes = [
   ["runMatrix", [new URL("file:///matrix.yaml")], "fileURLToPath(url)"],
+  ["startCluster", [{ ...cluster, agents: { count: 2 } }], "write agents: [{ count: 2 }]"],
+  ["startCluster", [{ ...cluster, agents: { count: 2, java: true } }], "write agents: [{ count: 2, ... }]"],
+  ["runMatrix", [{ ...matrix, cluster: "1.11.0" }], 'pass { mesos: "1.11.0" }'],
   ["startCluster", ["1.11.0"], 'pass { mesos: "1.11.0" }'],
   ["startCluster", [{ ...cluster, readyTimeout: 60000 }], 'write "60s" if you meant milliseconds'],
   ["startCluster", [{ ...cluster, readyTimeout: 60 }], 'write "60s" for seconds'],

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import ts from "typescript";
 import { packageRoot } from "../../../automation/system/paths";
+import { axisTargets } from "../../../config/axes/axis-names";
+import { clusterSchema } from "../../../config/cluster-schema";
 import { matrixFileSchema } from "../../../config/file-schema";
 import { keysOf, schemasAt } from "../../../config/problems/schema-walk";
 
@@ -53,6 +55,11 @@ describe("the types of mesos-matrix/automation", function () {
     const axes = `{ mesos: [">=1.8", { range: ">=1.10", rc: "include" }, { version: mesos, image: { installTree: "rc" } }],
       "agents[0].count": [1, 2], "agents.*.image": ["apache"], tls: [true, false], drill: ["none"] }`;
     assert.deepEqual(errorsIn(`mm.runMatrix({ axes: ${axes}, exclude: [{ mesos, tls: true }], test })`), []);
+  });
+
+  it("offer every name of an axis that needs no path, and no other", () => {
+    const accepted = [...keysOf(clusterSchema), "drill"].filter((key) => Array.isArray(axisTargets(key, {})));
+    assert.deepEqual(completions('const name: mm.AxisName = "|"'), accepted.sort());
   });
 
   it("accept annotated settings for a spec", () => {
