@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { readReport } from "../../automation/runs/results/run-folder";
-import { codeBlocks, read } from "../helpers/docs/pages";
+import { codeBlocks, read, withoutCodeBlocks } from "../helpers/docs/pages";
 import { load } from "../unit/setup/machine";
 import { githubLines } from "../helpers/ci-examples";
 import { labelled, root, Scratch, uniqueName } from "../helpers/harness";
@@ -59,6 +59,19 @@ describe("the npm package installed in an empty project", function () {
   });
 
   after(() => scratch[Symbol.dispose]());
+
+  it("has every file that its pages for users link to", () => {
+    const cwd = path.join(project, "node_modules", "mesos-matrix");
+    // Contributors work in a clone.
+    const pages = globSync("**/*.md", { cwd }).filter((page) => !/contributing|^node_modules/i.test(page));
+    assert.ok(pages.includes("docs/library.md"));
+    const dead = pages.flatMap((page) =>
+      [...withoutCodeBlocks(readFileSync(path.join(cwd, page), "utf8")).matchAll(/\]\((?!https?:)([^)#]+)/g)]
+        .filter(([, file = ""]) => !existsSync(path.join(cwd, path.dirname(page), file)))
+        .map(([, file = ""]) => `${page}: ${file}`),
+    );
+    assert.deepEqual(dead, []);
+  });
 
   it("leaves the project's scripts on the project's own Node", async () => {
     const which = ["node", "--print", "process.execPath"];
@@ -210,6 +223,20 @@ describe("the npm package installed in an empty project", function () {
     assert.match(await runExample("matrix.mjs"), /mesos=1\.4\.3 +passed[^]*mesos=1\.11\.0 +passed/);
     assert.match(readFileSync(path.join(project, "summary.md"), "utf8"), /2 of 2 cells passed/);
   });
+
+  needsClusters(2).it(
+    "runs the example that deploys its own resources onto each cell's cluster @long",
+    async () => {
+      const folder = path.join(project, "own-resources");
+      cpSync(example("scripts"), folder, { recursive: true });
+      const run = ["npx", "--no", "--", "mesos-matrix", "run", "own-resources.yaml", "--strict"];
+      const { code, stdout, stderr } = await outside(folder, run, {
+        PULUMI_HOME: process.env.PULUMI_HOME ?? "",
+      });
+      assert.equal(code, 0, stderr + stdout);
+      assert.match(stdout, /mesos=1\.4\.3 +passed[^]*mesos=1\.11\.0 +passed/);
+    },
+  );
 
   it("runs the Mocha example, which starts a cluster for each of two versions @soak", async () => {
     assert.match(await runExample("cluster.test.mjs", mocha), /4 passing/);

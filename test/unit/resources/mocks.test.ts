@@ -96,6 +96,12 @@ describe("a MesosCluster in a user's unit test", function () {
       /name: the result of readClusterFile is already validated/,
     ));
 
+  it("passes the example of a unit test", async () => {
+    const args = ["--test", "--test-reporter=tap", "examples/unit-test/index.test.js"];
+    const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: root, env: { PATH: "" } });
+    assert.match(stdout, /^# pass 1$/m);
+  });
+
   it("can run on a pool of Google Cloud machines", async () => {
     const { outputs } = await unitTest(`new MesosCluster("ci", {
       mesos: "1.11.0", target: { kind: "ssh", hosts: new GcpHosts("pool", { region: "europe-west1", count: 2 }) },
