@@ -40,7 +40,7 @@ const subjects = {
   "Pulumi.": ["mesos", named("full-cluster"), "released-stacks"],
   "action.yml": ["install"],
   "index.ts": [...quick, ...stored, named("stack-config")],
-  "package.json": [named("package ci-install"), "install"],
+  "package.json": [named("package ci-install sdk-range"), "install"],
   "package-lock.json": [
     ...quick,
     "e2e",
@@ -156,6 +156,7 @@ const subjects = {
   "examples/marathon/": [named("marathon-example")],
   "examples/containers/": [containers, named("message-drills"), "sweeps"],
   "examples/frameworks/": [named("frameworks jvm"), "frameworks", "framework-drills", "secured"],
+  "examples/unit-test/": [named("sdk-range")],
   "examples/node-framework/": [named("drills\\. mistakes"), "releases", "drills"],
   "images/": ["mesos", "task-programs", "images", "arm64"],
   "images/docker-tasks/": [named("docker-task task-names"), ...engines],
