@@ -96,7 +96,11 @@ const subjects = {
   "automation/doctor/": [named("host-facts workplace"), "podman"],
   "automation/drills/": drills,
   "automation/drills/gate/": ["tls"],
-  "automation/library/": [named("library own-program package scripts"), "components", "api"],
+  "automation/library/": [
+    named("installed-library library own-program package scripts"),
+    "components",
+    "api",
+  ],
   "automation/library/lending/": [named("lend fixtures")],
   "automation/observation/claims/": drills,
   "automation/observation/evidence/": [
@@ -169,7 +173,7 @@ const subjects = {
   "images/mesos-dns/": [services],
   "images/resolver/": [services],
   "images/preload/": [named("cgroup-v2"), "tls"],
-  "launch/": [...quick, named("package pulumi-"), "install", "current"],
+  "launch/": [...quick, named("package pulumi- installed-library"), "install", "current"],
   "legacy/": [...quick, ...stored, "components"],
   "legacy/api/": [named("library own-program package scripts"), "api"],
   "legacy/data/compose-mesos": [named("compose")],
