@@ -76,7 +76,7 @@ needsRoot("mount a file system").describe("a warm cluster on a small disk", func
       containers.map(({ HostConfig }) => HostConfig.LogConfig?.Config),
       [
         { "max-size": "20m", "max-file": "5" },
-        { "max-size": "1m", "max-file": "1" },
+        { "max-size": "1m", "max-file": "1", compress: "false" },
       ],
     );
   });

@@ -24,7 +24,7 @@ describe("the Docker proxy with an emulated Docker Engine 29", function () {
     const engine = engine29(engineSocket).listen(path.join(folder, "engine.sock"));
     await once(engine, "listening");
     const settings = {
-      ...{ agent: `${name}-agent-1`, proxy: `${name}-agent-1`, address: "127.0.0.1", gateway: "127.0.0.1" },
+      ...{ agent: `${name}-agent-1`, proxy: `${name}-agent-1`, address: "10.171.0.31", gateway: "10.171.0.1" },
       ...{ engine: path.join(folder, "engine.sock"), folder, folderOnHost: folder },
     };
     const program = path.join(packageRoot, "dist", "docker-proxy.cjs");
@@ -46,6 +46,8 @@ describe("the Docker proxy with an emulated Docker Engine 29", function () {
         },
       ],
       timings: "fast",
+      // The proxy starts first, and must know the subnet to give the task an address in it.
+      target: { kind: "local", subnet: "10.171.0.0/20" },
     };
     const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
     try {
