@@ -65,7 +65,8 @@ export type * from "./settings/targets";
 export type * from "./settings/values";
 export type { ClusterSource, MatrixSource } from "./sources";
 export type { ClusterSpec, TestSpec } from "../../config/spec";
-export { clusterSpec, matrixSpec, readClusterFile } from "./specs";
+export { clusterSpec, readClusterFile } from "./cluster-spec";
+export { matrixSpec } from "./specs";
 export type * from "../../legacy/api/config-types";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
 export type { RunOptions } from "./run-options";

@@ -24,7 +24,7 @@ export { PreconditionError } from "../../engine/precondition";
 
 // The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
 // inspect the plan or declare nodes themselves.
-export { clusterSpec, readClusterFile } from "./specs";
+export { clusterSpec, readClusterFile } from "./cluster-spec";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
 export type { ClusterConfig, ClusterWords } from "../../legacy/api/config-types";
 export type { ClusterSpec } from "../../config/spec";

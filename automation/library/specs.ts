@@ -1,56 +1,10 @@
 /* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
-import { type ClusterOverrides, parseCluster } from "../../config/cluster-file";
 import { parseMatrix } from "../../config/matrix";
-import { valueAt } from "../../config/problems/document-part";
-import { ConfigError } from "../../config/problems/problem";
-import { show } from "../../config/problems/wording";
-import type { ClusterSpec } from "../../config/spec";
-import {
-  argumentProblem,
-  checkArgument,
-  internal,
-  isObject,
-  objectOf,
-  requirePlain,
-  text,
-  withoutLines,
-} from "./argument-checks";
+import type { MatrixConfig } from "../../legacy/api/config-types";
 import { asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
-import { loadClusterOrStack } from "./cluster-in-file";
-import type { ClusterConfig, MatrixConfig } from "../../legacy/api/config-types";
+import { withoutLines } from "./argument-checks";
+import { apiVersion, jsonOf } from "./cluster-spec";
 import type { MatrixSettings } from "./matrix-settings";
-import type { ClusterSettings } from "./settings/cluster";
-
-const apiVersion = "mesos-matrix/v1";
-
-const overrideKinds = objectOf<ClusterOverrides>({
-  version: text,
-  name: text,
-  image: { ...text, accepts: (value) => text.accepts(value) || isObject(value) },
-  isUpgrade: internal,
-  build: internal,
-});
-
-/**
- * Validates the keys of a cluster file and builds a spec.
- * @param name - Default: the `name` in the settings, or `cluster`.
- * @throws ConfigError with every problem
- */
-export function clusterSpec(cluster: ClusterSettings, name?: string): ClusterSpec;
-/** @hidden */
-export function clusterSpec(cluster: ClusterConfig, name?: string): ClusterSpec;
-export function clusterSpec(cluster: object, name?: string): ClusterSpec {
-  if (name !== undefined) checkArgument("clusterSpec", "name", name, text);
-  const own = valueAt(cluster, ["name"]);
-  if (name !== undefined && typeof own === "string" && own !== name) {
-    const message = `${show(name)} was given, but the settings name the cluster ${show(own)}`;
-    throw new ConfigError([argumentProblem("clusterSpec", ["name"], message, "keep one of the two names")]);
-  }
-  const document = { apiVersion, kind: "Cluster", name, cluster };
-  return withoutLines("cluster", () =>
-    parseCluster(jsonOf("clusterSpec", document), "cluster", { defaultName: name ?? "cluster" }),
-  );
-}
 
 /**
  * Validates the keys of a matrix file and builds a spec.
@@ -64,26 +18,4 @@ export function matrixSpec(
 export function matrixSpec(matrix: object): ReleasedMatrix {
   const json = jsonOf("matrixSpec", { apiVersion, kind: "Matrix", name: "matrix", cluster: {}, ...matrix });
   return asReleasedMatrix(withoutLines("matrix", () => parseMatrix(json, "matrix")));
-}
-
-/**
- * Reads and validates a `kind: Cluster` file, or the cluster in a `Pulumi.<stack>.yaml` that has no encrypted value.
- * @param overrides - a `version`, `image` or `name` to use instead of the file's
- * @throws ConfigError with every problem
- */
-export function readClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
-  checkArgument("readClusterFile", "path", path, text);
-  // A released script may call `files.map(readClusterFile)`, which passes an index here.
-  if (isObject(overrides)) checkArgument("readClusterFile", "overrides", overrides, overrideKinds, "warn");
-  return loadClusterOrStack(path, overrides ?? {});
-}
-
-/** Refuses only the values that JSON fails on, because released scripts may pass others that it drops or converts. */
-function jsonOf(call: string, document: object): string {
-  try {
-    return JSON.stringify(document, null, 2);
-  } catch (error) {
-    requirePlain(call, document);
-    throw error;
-  }
 }

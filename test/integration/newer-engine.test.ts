@@ -24,7 +24,12 @@ describe("the Docker proxy with an emulated Docker Engine 29", function () {
     const engine = engine29(engineSocket).listen(path.join(folder, "engine.sock"));
     await once(engine, "listening");
     const settings = {
-      ...{ agent: `${name}-agent-1`, proxy: `${name}-agent-1`, address: "10.171.0.31", gateway: "10.171.0.1" },
+      ...{
+        agent: `${name}-agent-1`,
+        proxy: `${name}-agent-1`,
+        address: "10.171.0.31",
+        gateway: "10.171.0.1",
+      },
       ...{ engine: path.join(folder, "engine.sock"), folder, folderOnHost: folder },
     };
     const program = path.join(packageRoot, "dist", "docker-proxy.cjs");

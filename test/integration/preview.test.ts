@@ -4,7 +4,7 @@ import { parseCluster } from "../../config/cluster-file";
 import type { ClusterSpec } from "../../config/spec";
 import { takeDown } from "../../automation/clusters/removal/down";
 import type { ClusterSettings } from "../../automation/library/settings/cluster";
-import { clusterSpec } from "../../automation/library/specs";
+import { clusterSpec } from "../../automation/library/cluster-spec";
 import { againstDeployed, type ClusterComparison } from "../../automation/preview/against-deployed";
 import { changesBetween } from "../../plan/changes/changes";
 import { planCluster } from "../../plan/cluster";

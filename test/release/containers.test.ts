@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { withCluster } from "../../automation/library/cluster";
-import { clusterSpec } from "../../automation/library/specs";
+import { clusterSpec } from "../../automation/library/cluster-spec";
 import { privateState } from "../../automation/clusters/pulumi/stack-state";
 import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
 import { docker } from "../../engine/docker";

@@ -7,7 +7,7 @@ import type { z } from "zod";
 import type * as library from "../../../automation/library/program";
 import { physicalName } from "../../../automation/library/component-name";
 import { checkPlainSettings, specOf } from "../../../automation/library/settings-spec";
-import { clusterSpec } from "../../../automation/library/specs";
+import { clusterSpec } from "../../../automation/library/cluster-spec";
 import type { clusterSchema } from "../../../config/cluster-schema";
 import type { ContainerInput } from "../../../config/containers/container-schema";
 import type { ignoredShape } from "../../../config/containers/container-settings";

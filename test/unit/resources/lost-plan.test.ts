@@ -5,7 +5,7 @@ import { recovered } from "../../../automation/clusters/change/lost-plan";
 import { reconcile } from "../../../automation/clusters/inventory/reconcile";
 import { ownershipIn } from "../../../plan/identity";
 import { remainsIn } from "../../../automation/clusters/inventory/remains";
-import { clusterSpec } from "../../../automation/library/specs";
+import { clusterSpec } from "../../../automation/library/cluster-spec";
 import type { StackState } from "../../../automation/clusters/pulumi/state";
 import type { ClusterSpec } from "../../../config/spec";
 import { changesBetween } from "../../../plan/changes/changes";
