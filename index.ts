@@ -1,6 +1,6 @@
 import { Cluster } from "./components/cluster";
-import { readStackSettings } from "./automation/library/stack-config";
-import { withoutEmpty } from "./automation/library/inputs";
+import { readStackSettings } from "./components/program/stack-config";
+import { withoutEmpty } from "./components/program/resolve-inputs";
 
 /** The Pulumi program: one cluster, as `mesos-matrix:cluster` in the stack's config describes it. */
 export = (): Promise<object> => {

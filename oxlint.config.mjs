@@ -1,22 +1,32 @@
+import * as path from "node:path";
 import { defineConfig } from "oxlint";
 
-// The layers, lowest first. A layer may import only from itself and from lower layers.
-const rooms = ["mesos", "config", "plan", "engine", "readiness", "components", "automation"];
-// The layers inside automation/.
-const below = (group, names) => names.split(" ").map((name) => `${group}/${name}`);
-const folders = [
-  "system",
-  ...below("clusters", "pulumi inventory images hosts checks security access removal change warm"),
-  ...["observation/exchange", "report", ...below("observation", "recorder claims evidence")],
-  ...["worker", "drills", "runs", "operations", "doctor", "explain", "preview", "terminal", "library", "cli"],
+const below = (parent, names) => names.split(" ").map((name) => `${parent}/${name}`);
+const pure = below("core", "mesos config plan");
+/** The layers, lowest first. A layer may import only from itself and from lower layers. */
+const layers = [
+  ...pure,
+  ...below("core", "engine readiness apps system pulumi inventory images hosts checks security change"),
+  "components",
+  ...below("automation/clusters", "access removal machines update warm"),
+  ...below("automation", "observation/exchange report"),
+  ...below("automation/observation", "recorder claims evidence"),
+  ...below("automation", "worker drills runs operations doctor explain preview terminal library cli"),
 ];
+/** Each folder of legacy/ serves a range of layers. Only those may import it, and it imports nothing above them. */
+const legacy = {
+  "legacy/data/plans": ["core/plan", "core/plan"],
+  "legacy/data": ["core/inventory", "core/change"],
+  "legacy/resources": ["components", "components"],
+  "legacy/api": ["components", "automation/runs"],
+};
 const impure = ["@pulumi/*", "child_process", "node:child_process", "node:http", "node:net", "node:os"];
 
 // Restricted imports: some modules are reserved for the planner and others for the state reader (see CONTRIBUTING.md).
 const planning = [
   {
     regex: "(^|/)change/prepare(\\.js)?$",
-    message: "Call planChange: only automation/clusters/change/change.ts prepares a cluster.",
+    message: "Call planChange: only core/change/change.ts prepares a cluster.",
   },
 ];
 const planningNextDoor = [{ ...planning[0], regex: "^\\./prepare(\\.js)?$" }];
@@ -24,32 +34,31 @@ const reading = [
   {
     regex: "/(stack-state|cluster-record|program-state|state-check)(\\.js)?$",
     importNames: ["privateState", "recordedPlan", "ownState", "checkState"],
-    message: "Call readDeployed: only automation/clusters/inventory/deployed.ts reads what is deployed.",
+    message: "Call readDeployed: only core/inventory/deployed.ts reads what is deployed.",
   },
 ];
 
 const processes = {
   regex: "^(node:)?child_process$",
   allowTypeImports: true,
-  message: "Call runProgram or startProgram: only engine/program.ts starts processes.",
+  message: "Call runProgram or startProgram: only core/engine/program.ts starts processes.",
 };
 
 // One module holds a cluster, and one function removes it.
 const removing = {
-  regex: "(^|/)(down|removal|engine-labels|stack-state)(\\.js)?$",
+  regex: "(^|/)(take-down|destroy-stack|engine-labels|stack-state)(\\.js)?$",
   importNames: ["takeDown", "forgetCluster", "removeEverywhere", "removeLeftovers", "removeStack"],
-  message: "Call removeCluster: only automation/clusters/removal/remove.ts removes a cluster.",
+  message: "Call removeCluster: only automation/clusters/removal/remove-cluster.ts removes a cluster.",
 };
 const locking = {
   regex: "/lock-file(\\.js)?$",
   importNames: ["takeLock", "freeLock", "waitForLock"],
-  message: "Call holdCluster: only automation/clusters/inventory/holds/hold.ts locks a cluster.",
+  message: "Call holdCluster: only core/inventory/holds/hold.ts locks a cluster.",
 };
 const expiring = {
   regex: "/expiry(\\.js)?$",
   importNames: ["cellExpiry"],
-  message:
-    "Call newOwnership: only automation/clusters/inventory/ownership.ts decides how long a temporary cluster lives.",
+  message: "Call newOwnership: only core/inventory/ownership.ts decides how long a temporary cluster lives.",
 };
 const owning = [removing, locking, expiring];
 const stateFiles = {
@@ -60,49 +69,33 @@ const restricted = [...planning, ...reading, ...owning, processes, stateFiles];
 const allowing = (...patterns) => restricted.filter((pattern) => !patterns.includes(pattern));
 
 // A later override replaces the patterns of an earlier override, so each must list every pattern that applies.
-const never = (files, patterns, reserved = restricted) => ({
+const never = (files, patterns) => ({
   files: [files].flat(),
-  rules: { "no-restricted-imports": ["error", { patterns: [...patterns, ...reserved] }] },
+  rules: { "no-restricted-imports": ["error", { patterns }] },
 });
 
-const from = (room, rest, packages = []) => [
-  {
-    group: rest.flatMap((other) => [`**/${other}/*`, `**/${other}/**`]),
-    message: `${room} may not import from these rooms: arrows point one way (CONTRIBUTING.md).`,
-  },
-  ...(packages.length > 0
-    ? [{ group: packages, message: `${room} is pure: no Pulumi, no processes, no network.` }]
-    : []),
-];
+const upwards = "Imports point one way: automation/, components/, core/ (CONTRIBUTING.md).";
 
-// A relative path names a folder's group only if it comes from outside that group.
-const inside = (folder) => [
-  ...from("automation", ["packages", "bridge", "docker-proxy"]),
-  {
-    regex: `^(\\.\\./)+(${folders
-      .slice(folders.indexOf(folder) + 1)
-      .map((name) => name.replace(/^(.*\/)/, "($1)?"))
-      .join("|")})/`,
-    message: "Arrows point one way inside automation/, too (CONTRIBUTING.md).",
-  },
-];
+/** Limits the imports of files at one depth of a layer. A relative path means something else at every depth. */
+function limit(files, reserved = restricted) {
+  const folder = [...layers, ...Object.keys(legacy)].find((name) => files.startsWith(`${name}/`));
+  const level = layers.indexOf(legacy[folder]?.[1] ?? folder);
+  const relative = (other) => path.posix.relative(path.posix.dirname(files), other).replaceAll(".", "\\.");
+  const closed = Object.keys(legacy).filter((name) => layers.indexOf(legacy[name][0]) > level);
+  const regex = [
+    ...[...layers.slice(level + 1), "packages", "images"].map((other) => `^${relative(other)}/`),
+    ...closed.map((other) => `^${relative(other)}/[^/]*$`),
+  ].join("|");
+  const purity = { group: impure, message: `${folder} is pure: no Pulumi, no processes, no network.` };
+  return never(files, [{ regex, message: upwards }, ...(level < pure.length ? [purity] : []), ...reserved]);
+}
 
-/** Gives some files of a folder in automation/ their own reserved imports. */
-const within = (folder, files, reserved, more = []) =>
-  never(`automation/${folder}/${files}.ts`, [...inside(folder), ...more], reserved);
+const atEveryDepth = (folder) => [0, 1, 2, 3].map((depth) => limit(`${folder}/${"*/".repeat(depth)}*.ts`));
 
-/** What a Pulumi program loads from legacy/ may use only the lowest folders of automation/. */
-const belowRuns = (rest) => {
-  const higher = folders.filter((name) => !/^(system|clusters)/.test(name));
-  return [
-    ...from("legacy", [...rest, ...higher.map((name) => `automation/${name}`), "packages"]),
-    { regex: "^\\.\\./api/", message: "Only the library and the terminal import legacy/api/." },
-  ];
-};
-
-const legacyFor = (room) => ({
-  regex: room === "plan" ? "/legacy/(api/|resources/|data/[^/]*$)" : "/legacy/",
-  message: "Below components/, only plan/ imports from legacy/, and only legacy/data/plans/.",
+/** For the programs that are bundled into images. */
+const standalone = (allowed) => ({
+  regex: `^(\\.\\./)+(core/(${layers.flatMap((name) => (name.startsWith("core/") && name !== allowed ? name.slice(5) : [])).join("|")})|components|automation|legacy|packages)/`,
+  message: "This program runs inside an image, and must not import the product.",
 });
 
 const noExit = {
@@ -180,8 +173,8 @@ export default defineConfig({
       },
     },
     {
-      files: ["index.ts", "automation/**/*.ts", "legacy/**/*.ts"],
-      excludeFiles: ["automation/clusters/inventory/deployed.ts"],
+      files: ["index.ts", "{core,components,automation,legacy}/**/*.ts"],
+      excludeFiles: ["core/inventory/deployed.ts"],
       rules: {
         "no-restricted-properties": [
           "error",
@@ -194,7 +187,7 @@ export default defineConfig({
       // Every feature touches these paths, which should go on reading from top to bottom.
       files: [
         "automation/runs/{cell,attempt}/**/*.ts",
-        "automation/{cli/cluster,operations,clusters/change}/{up,up-test,abandoned}.ts",
+        "automation/{cli/cluster,operations,clusters/update}/{up,up-test,abandoned}.ts",
       ],
       rules: { complexity: ["error", 15] },
     },
@@ -211,56 +204,51 @@ export default defineConfig({
     {
       files: [
         "index.ts",
-        ...[...rooms, "legacy"].map((room) => `${room}/**/*.ts`),
+        "{core,components,automation,legacy}/**/*.ts",
         "packages/simulator/src/**/*.ts",
         "images/**/*.ts",
       ],
       rules: { "import/no-cycle": ["error", { ignoreExternal: true, ignoreTypes: false }] },
     },
-    ...rooms.map((room, i) =>
-      never(`${room}/**/*.ts`, [
-        ...from(room, [...rooms.slice(i + 1), "packages", "bridge", "docker-proxy"], i < 3 ? impure : []),
-        ...(i < rooms.indexOf("components") ? [legacyFor(room)] : []),
-      ]),
-    ),
-    ...folders.slice(0, -1).map((folder) => never(`automation/${folder}/**/*.ts`, inside(folder))),
-    never("engine/program.ts", from("engine", rooms.slice(4)), []),
-    never("config/compose/run.ts", from("config", rooms.slice(2)), []),
-    never("index.ts", []),
-    within("clusters/change", "*", restricted, planningNextDoor),
-    within("clusters/change", "change", allowing(...planning)),
+    ...layers.flatMap(atEveryDepth),
+    ...Object.keys(legacy).map((folder) => limit(`${folder}/*.ts`)),
+    never("index.ts", [{ regex: "^\\./automation/", message: upwards }, ...restricted]),
+    limit("core/engine/program.ts", []),
+    never("core/config/compose/run.ts", [{ regex: "^\\.\\./\\.\\./(?:[^m])", message: upwards }]),
+    limit("core/change/*.ts", [...restricted, ...planningNextDoor]),
+    limit("core/change/change.ts", allowing(...planning)),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
-    within("clusters/removal", "{remove,down,removal,without-state}", allowing(removing)),
-    within("clusters/warm", "reset", allowing(removing)),
-    within("clusters/inventory", "ownership", allowing(expiring)),
-    within("clusters/inventory", "{holds/hold,login-files}", allowing(locking)),
-    // These lock something other than a cluster: an image build, an upload, a run's folder, and the caretakers' slots.
-    within("clusters/pulumi", "plugins", allowing(locking)),
-    within("clusters/images", "{one-builder,upload/spool}", allowing(locking)),
-    within("runs", "run-context", allowing(locking)),
-    within("clusters/warm", "{slots,caretaker-main}", allowing(locking)),
-    // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
-    within("clusters/inventory", "{deployed,find-stack,reconcile,resource-history}", allowing(...reading)),
-    within("clusters/pulumi", "{stack-state,stack-lock}", allowing(stateFiles)),
-    never("legacy/api/*.ts", from("legacy", ["packages"])),
-    never("legacy/resources/*.ts", belowRuns([]), allowing(...reading)),
-    never("legacy/data/*.ts", belowRuns(["components", "resources"])),
-    never("legacy/data/locks.ts", belowRuns(["components", "resources"]), allowing(locking)),
-    never("legacy/data/plans/*.ts", from("legacy/data/plans", [...rooms.slice(3), "packages"], impure)),
-    never(
-      "packages/simulator/{src,bench}/**/*.ts",
-      from("the simulator", [...rooms.slice(1), "bridge", "docker-proxy"]),
-      [],
+    limit(
+      "automation/clusters/removal/{remove-cluster,take-down,destroy-stack,without-state}.ts",
+      allowing(removing),
     ),
-    never("images/load-balancer/bridge/**/*.ts", from("the bridge", [...rooms, "packages"]), []),
+    limit("automation/clusters/warm/reset.ts", allowing(removing)),
+    limit("core/inventory/ownership.ts", allowing(expiring)),
+    ...["core/inventory/holds/hold.ts", "core/inventory/login-files.ts", "legacy/data/locks.ts"].map((file) =>
+      limit(file, allowing(locking)),
+    ),
+    // These lock something other than a cluster: an image build, an upload, a run's folder, and the caretakers' slots.
+    ...[
+      "core/pulumi/plugins.ts",
+      "core/images/one-builder.ts",
+      "core/images/upload/spool.ts",
+      "automation/runs/run-context.ts",
+      "automation/clusters/warm/{slots,caretaker-main}.ts",
+    ].map((files) => limit(files, allowing(locking))),
+    // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
+    limit("core/inventory/{deployed,find-stack,reconcile,resource-history}.ts", allowing(...reading)),
+    limit("legacy/resources/*.ts", allowing(...reading)),
+    limit("core/pulumi/{stack-state,stack-lock}.ts", allowing(stateFiles)),
+    never("packages/simulator/{src,bench}/**/*.ts", [standalone("core/mesos")]),
     never(
-      ["images/docker-tasks/docker-proxy/**/*.ts", "images/leader/proxy/**/*.ts"],
-      from("the proxy", [...rooms, "packages"]),
-      [],
+      below("images", "load-balancer/bridge docker-tasks/docker-proxy leader/proxy").map(
+        (folder) => `${folder}/**/*.ts`,
+      ),
+      [standalone()],
     ),
     {
-      files: ["mesos/**/*.ts", "config/**/*.ts", "plan/**/*.ts", "legacy/data/plans/*.ts"],
-      excludeFiles: ["config/load.ts", "config/compose/run.ts"],
+      files: ["core/mesos/**/*.ts", "core/config/**/*.ts", "core/plan/**/*.ts", "legacy/data/plans/*.ts"],
+      excludeFiles: ["core/config/load.ts", "core/config/compose/run.ts"],
       rules: {
         "no-restricted-globals": ["error", "process", "Date"],
         "no-restricted-properties": ["error", { object: "Date", property: "now" }],

@@ -1,7 +1,7 @@
 // The entry point of a worker process. A worker runs one job at a time, so that a crash in one Pulumi program cannot
 // affect other clusters. If the parent process dies, the worker exits too. This leaves the cluster's labelled
 // resources behind, but no running processes.
-import "./system/patches";
+import "../core/system/patches";
 import {
   runnerDiedReason,
   stackOf,
@@ -12,15 +12,15 @@ import {
   type Job,
   type UpJob,
 } from "./worker/protocol";
-import type { Namesake } from "./clusters/inventory/sighting";
-import type { UpOutcome } from "./clusters/pulumi/up-outcome";
+import type { Namesake } from "../core/inventory/sighting";
+import type { UpOutcome } from "../core/pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
-import { checkedApiVariable } from "../engine/docker";
-import { expectedFailure } from "../engine/failure";
-import { removeCluster, type RemoveOptions } from "./clusters/removal/remove";
+import { checkedApiVariable } from "../core/engine/docker";
+import { expectedFailure } from "../core/engine/failure";
+import { removeCluster, type RemoveOptions } from "./clusters/removal/remove-cluster";
 import { outcomeOf } from "./runs/cell/judge";
-import { ClusterHeldError, holdCluster, workFor } from "./clusters/inventory/holds/hold";
-import { identityOf } from "../plan/identity";
+import { ClusterHeldError, holdCluster, workFor } from "../core/inventory/holds/hold";
+import { identityOf } from "../core/plan/identity";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
 
@@ -72,7 +72,7 @@ function remove(name: string, options: RemoveOptions, { progress }: JobContext):
 
 async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   const { signal, progress, warn } = context;
-  const { bringUp } = await import("./clusters/change/up.js");
+  const { bringUp } = await import("./clusters/update/up.js");
   let { change } = job;
   const outcome = await bringUp(change, {
     signal,
@@ -98,7 +98,7 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
  */
 async function hosts(job: HostsJob, context: JobContext): Promise<UpOutcome> {
   const { signal, progress } = context;
-  const { makeHostsStack } = await import("./clusters/hosts/gcp/machines-stack.js");
+  const { makeHostsStack } = await import("./clusters/machines/machines-stack.js");
   const onProgress = (text: string): void => progress("create", text);
   const up = await makeHostsStack(job, { signal, onProgress });
   if (up.kind === "ready" || up.kind === "locked" || signal.reason === runnerDiedReason) return up;
@@ -122,6 +122,6 @@ serveJobs({
   preload: (cluster) =>
     Promise.all([
       import("./runs/cell/run.js"),
-      cluster === "new" ? import("./clusters/change/up.js") : checkedApiVariable(),
+      cluster === "new" ? import("./clusters/update/up.js") : checkedApiVariable(),
     ]),
 });

@@ -9,8 +9,8 @@ const load = (/** @type {string} */ name) => require(path.join(__dirname, "..", 
 
 async function main() {
   // There is no setting for the base image.
-  load("automation/clusters/images/debian-base").localBase = base;
-  const { cells, test } = load("config/load").loadMatrixFile("examples/quickstart.yaml");
+  load("core/images/debian-base").localBase = base;
+  const { cells, test } = load("core/config/load").loadMatrixFile("examples/quickstart.yaml");
   const chosen = cells.map((/** @type {unknown} */ cell, /** @type {number} */ index) => ({ cell, index }));
   const say = (/** @type {string} */ line) => console.error(`${process.uptime().toFixed(1)} s  ${line}`);
   const { prepareCells } = load("automation/runs/preparation");

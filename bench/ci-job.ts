@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../automation/clusters/images/debian-base";
-import { packageRoot } from "../automation/system/paths";
+import { localBase } from "../core/images/debian-base";
+import { packageRoot } from "../core/system/paths";
 import { execute, limits, progress, text } from "./common";
 import { newBase } from "./new-base";
 import { alternate, fewRounds } from "./rounds";
@@ -49,7 +49,7 @@ export async function measureCiJob(bench: Bench): Promise<void> {
 async function repositoryOn(base: string, { folder }: Bench): Promise<string> {
   const repository = path.join(folder, "repository");
   await execute("git", ["clone", "--quiet", packageRoot, repository], limits);
-  const file = path.join(repository, "automation", "clusters", "images", "debian-base.ts");
+  const file = path.join(repository, "core", "images", "debian-base.ts");
   writeFileSync(file, readFileSync(file, "utf8").replace(localBase, base));
   const author = ["-c", "user.name=bench", "-c", "user.email=bench@localhost"];
   const commit = ["commit", "--quiet", "--no-gpg-sign", "--all", "--message", "Use another base image"];

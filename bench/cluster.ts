@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../automation/system/paths";
+import { packageRoot } from "../core/system/paths";
 import { cli, execute, limits, progress, specOf, text } from "./common";
 import { composeCommand, measureCompose } from "./compose";
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";

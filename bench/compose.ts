@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { networkName } from "../plan/network-name";
-import type { ClusterPlan } from "../plan/types";
+import { networkName } from "../core/plan/network-name";
+import type { ClusterPlan } from "../core/plan/types";
 import { copyUploads, untilReady } from "./docker-baseline";
 import type { Samples } from "./samples";
 

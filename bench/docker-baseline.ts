@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { planChange } from "../automation/clusters/change/change";
-import type { ClusterSpec } from "../config/spec";
-import type { ClusterPlan, ContainerPlan } from "../plan/types";
-import { docker } from "../engine/docker";
-import { proveReady } from "../readiness/prove";
+import { planChange } from "../core/change/change";
+import type { ClusterSpec } from "../core/config/spec";
+import type { ClusterPlan, ContainerPlan } from "../core/plan/types";
+import { docker } from "../core/engine/docker";
+import { proveReady } from "../core/readiness/prove";
 
 /** Plans the baseline cluster, which the benchmark starts with the plain docker client instead of Pulumi. */
 export async function floorPlan(spec: ClusterSpec): Promise<ClusterPlan> {

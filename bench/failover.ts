@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { removeLeftovers } from "../automation/clusters/inventory/engine-labels";
-import { parseCluster } from "../config/cluster-file";
-import type { ContainerPlan } from "../plan/types";
-import { docker } from "../engine/docker";
+import { removeLeftovers } from "../core/inventory/engine-labels";
+import { parseCluster } from "../core/config/cluster-file";
+import type { ContainerPlan } from "../core/plan/types";
+import { docker } from "../core/engine/docker";
 import { bringUpByDocker, floorPlan } from "./docker-baseline";
 
 /**

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { packageRoot } from "../automation/system/paths";
+import { packageRoot } from "../core/system/paths";
 import { execute, limits } from "./common";
 import { newBase } from "./new-base";
 import { alternate, fewRounds } from "./rounds";

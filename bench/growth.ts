@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { planned } from "../automation/cli/info/plan";
-import { privateState } from "../automation/clusters/pulumi/stack-state";
+import { privateState } from "../core/pulumi/stack-state";
 import { cli, row, specOf, text } from "./common";
 
 /**

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
-import { readRecord } from "../automation/clusters/inventory/cluster-record";
-import { readWarm } from "../automation/clusters/inventory/warm-record";
-import { waitFor } from "../readiness/wait";
+import { readRecord } from "../core/inventory/cluster-record";
+import { readWarm } from "../core/inventory/warm-record";
+import { waitFor } from "../core/readiness/wait";
 import { cli, cliProgram, limits, progress, text } from "./common";
 import type { Bench } from "./samples";
 

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../automation/clusters/images/debian-base";
-import { buildReference, builtImage, findImage } from "../automation/clusters/images/engine-images";
+import { localBase } from "../core/images/debian-base";
+import { buildReference, builtImage, findImage } from "../core/images/engine-images";
 import { recorderContext } from "../automation/observation/recorder/image";
-import { docker } from "../engine/docker";
+import { docker } from "../core/engine/docker";
 
 const slow = { timeout: 300 };
 

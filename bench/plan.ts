@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../automation/system/paths";
+import { packageRoot } from "../core/system/paths";
 import { planned } from "../automation/cli/info/plan";
-import { parseMatrix } from "../config/matrix";
+import { parseMatrix } from "../core/config/matrix";
 
 /**
  * `npm run bench -- plan [RUNS]` measures the time to read, validate and plan a matrix of 200 cells with 12
@@ -37,7 +37,7 @@ function planAll(): number {
 }
 
 function main(): void {
-  const flags = readFileSync(path.join(packageRoot, "mesos", "data", "flags.json"), "utf8");
+  const flags = readFileSync(path.join(packageRoot, "core", "mesos", "data", "flags.json"), "utf8");
   if (planAll() !== cells) throw new Error(`the matrix does not have ${cells} cells`);
   const ours = Array.from({ length: runs }, () => seconds(planAll));
   const floor = Array.from({ length: runs }, () => seconds(() => JSON.parse(flags)));

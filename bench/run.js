@@ -15,4 +15,4 @@ const programs = new Map([
 
 const program = programs.get(process.argv[2] ?? "");
 if (program !== undefined) process.argv.splice(2, 1);
-require("../launch/start").launch(program ?? "bench/main.js");
+require("../core/launch/start").launch(program ?? "bench/main.js");

@@ -1,4 +1,4 @@
-import { workerProgram } from "../automation/system/leftover-processes";
+import { workerProgram } from "../core/system/leftover-processes";
 import { allProcesses, family, totalRss, type Process } from "./processes";
 
 export interface Sample {

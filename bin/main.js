@@ -1,4 +1,4 @@
 // @ts-check
 // The CLI's entry point when it is run from a git clone.
 "use strict";
-require("../launch/start").launch("automation/cli/main.js");
+require("../core/launch/start").launch("automation/cli/main.js");

@@ -2,9 +2,9 @@
 // Pulumi's entry point (`main` in Pulumi.yaml). Recompiles if needed, and runs index.ts.
 "use strict";
 const path = require("node:path");
-require("../launch/patches");
-const { ensureBuilt, CompileError } = require("../launch/build");
-const { nodeProblem } = require("../launch/node-version");
+require("../core/launch/patches");
+const { ensureBuilt, CompileError } = require("../core/launch/build");
+const { nodeProblem } = require("../core/launch/node-version");
 
 const problem = nodeProblem(process.versions.node, "use bin/pulumi, or put a newer node first on PATH");
 if (problem !== undefined) throw new Error(problem);

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { parseCredentials } from "../mesos/flags/credentials";
-import { sslSetting } from "../mesos/flags/ssl";
-import { flagFilePath } from "../plan/containers/user-flags";
-import { schemeOf } from "../plan/scheme";
-import type { ClusterPlan, UploadPlan } from "../plan/types";
+import { parseCredentials } from "../core/mesos/flags/credentials";
+import { sslSetting } from "../core/mesos/flags/ssl";
+import { flagFilePath } from "../core/plan/containers/user-flags";
+import { schemeOf } from "../core/plan/scheme";
+import type { ClusterPlan, UploadPlan } from "../core/plan/types";
 import { contentOf } from "./container";
 import type { ClusterInfrastructure } from "./infrastructure";
 

@@ -1,11 +1,11 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { fromSettings } from "../automation/library/from-settings";
-import type { ClusterArgs } from "../automation/library/settings/args";
-import type { ClusterSpec } from "../config/spec";
-import { mastersVersion, zookeeperUrl } from "../plan/cluster";
-import { connectCommandOf } from "../plan/connect-command";
-import { clusterType } from "../plan/logical-names";
+import { fromSettings } from "./program/from-settings";
+import type { ClusterArgs } from "./settings/args";
+import type { ClusterSpec } from "../core/config/spec";
+import { mastersVersion, zookeeperUrl } from "../core/plan/cluster";
+import { connectCommandOf } from "../core/plan/connect-command";
+import { clusterType } from "../core/plan/logical-names";
 import { ChildNames } from "./child-names";
 import { clientAccess, type ClientCertificate, type Login } from "./client-access";
 import { AlreadyPlanned, type DeclaredCluster, deploy, type PlannedCluster } from "./deployment";

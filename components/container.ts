@@ -1,11 +1,11 @@
-import { LABEL } from "../plan/labels";
+import { LABEL } from "../core/plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { serviceAddress } from "../plan/cluster";
-import { privateEnvFile, privateVariables } from "../plan/containers/user-containers";
-import { asCreated, asRecreated } from "../plan/living-containers";
-import { logSettings } from "../plan/log-rotation";
-import type { ContainerPlan, Role, UploadPlan } from "../plan/types";
+import { serviceAddress } from "../core/plan/cluster";
+import { privateEnvFile, privateVariables } from "../core/plan/containers/user-containers";
+import { asCreated, asRecreated } from "../core/plan/living-containers";
+import { logSettings } from "../core/plan/log-rotation";
+import type { ContainerPlan, Role, UploadPlan } from "../core/plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
 import type { ImageDelivery } from "./hosts/image-delivery";

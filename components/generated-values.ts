@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { generatedType } from "../plan/generated";
+import { generatedType } from "../core/plan/generated";
 
 /**
  * Keeps a cluster's generated keys, certificates and passwords in the stack's state, encrypted, so that the next update

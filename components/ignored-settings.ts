@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ContainerPlan } from "../plan/types";
+import type { ContainerPlan } from "../core/plan/types";
 import { settingsArguments } from "./user-container";
 
 /** How to keep Pulumi from replacing a container whose settings the provider reads back in another form. */

@@ -1,9 +1,9 @@
-import { LABEL } from "../plan/labels";
+import { LABEL } from "../core/plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { clientScheme } from "../plan/scheme";
-import { retirementPlan, taskRemoval as taskRemovalPlan } from "../plan/removals";
-import type { ClusterPlan, ContainerPlan, HostPlan } from "../plan/types";
+import { clientScheme } from "../core/plan/scheme";
+import { retirementPlan, taskRemoval as taskRemovalPlan } from "../core/plan/removals";
+import type { ClusterPlan, ContainerPlan, HostPlan } from "../core/plan/types";
 import { ChildNames } from "./child-names";
 import { labelList, DockerHost, type Delivery } from "./hosts/docker-host";
 import type { HostConnection } from "./hosts/connection";
@@ -14,9 +14,9 @@ import { orphanRemoval } from "./orphan-removal";
 import { retirement } from "./retirement";
 import { taskRemoval } from "./task-removal";
 import type { HostSteps } from "./update-start";
-import { COMMAND } from "../plan/logical-names";
-import { hostNetworks, type HostNetwork } from "../plan/host-networks";
-import { hostTag } from "../plan/identity";
+import { COMMAND } from "../core/plan/logical-names";
+import { hostNetworks, type HostNetwork } from "../core/plan/host-networks";
+import { hostTag } from "../core/plan/identity";
 
 export interface ClusterInfrastructureArgs {
   readonly plan: ClusterPlan;

@@ -1,16 +1,16 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../engine/helper-command";
-import type { AppPlan, ClusterPlan, ReadinessPlan } from "../plan/types";
-import { type AppSecrets, needsPassword, secretNamesOf } from "../plan/containers/app-secrets";
-import { appInput, secretsVariable } from "./apps/input";
+import { helperCommand } from "../core/engine/helper-command";
+import type { AppPlan, ClusterPlan, ReadinessPlan } from "../core/plan/types";
+import { type AppSecrets, needsPassword, secretNamesOf } from "../core/plan/containers/app-secrets";
+import { appInput, secretsVariable } from "../core/apps/input";
 import { aliasesFromParent } from "./child-names";
 import type { ClientAccess } from "./client-access";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { disposable } from "./protection";
 import { withLogins } from "./hosts/logins";
 import type { ReadinessArgs } from "./readiness";
-import { COMMAND } from "../plan/logical-names";
+import { COMMAND } from "../core/plan/logical-names";
 
 export interface MarathonAppArgs {
   readonly plan: AppPlan;

@@ -1,12 +1,12 @@
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../engine/helper-command";
-import { noteVariable } from "../engine/orphans";
+import { helperCommand } from "../core/engine/helper-command";
+import { noteVariable } from "../core/engine/orphans";
 import type { DockerHost } from "./hosts/docker-host";
 import { withLogins } from "./hosts/logins";
 
 /**
- * Deleting this resource removes the containers that a killed update left on a host (see engine/orphans.ts). Pulumi
+ * Deleting this resource removes the containers that a killed update left on a host (see core/engine/orphans.ts). Pulumi
  * does that after it has deleted the containers that it knows. Creating the resource does nothing.
  * @param used the networks and volumes, which cannot be deleted while an orphan uses them
  */

@@ -1,14 +1,14 @@
 import * as command from "@pulumi/command";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../engine/helper-command";
-import type { ReadinessPlan } from "../plan/types";
+import { helperCommand } from "../core/engine/helper-command";
+import type { ReadinessPlan } from "../core/plan/types";
 import type { ChildNames } from "./child-names";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
 import { rerunOn } from "./protection";
-import { digestEnvironment } from "./short-diff";
-import { COMMAND } from "../plan/logical-names";
+import { digestEnvironment } from "../core/pulumi/short-diff";
+import { COMMAND } from "../core/plan/logical-names";
 
 export interface ReadinessArgs {
   readonly plan: ReadinessPlan;

@@ -1,7 +1,7 @@
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../engine/helper-command";
-import type { RetirementPlan } from "../plan/types";
+import { helperCommand } from "../core/engine/helper-command";
+import type { RetirementPlan } from "../core/plan/types";
 import { isProtected, rerunOn } from "./protection";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";

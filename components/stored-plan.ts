@@ -1,17 +1,17 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { ownStack } from "../automation/clusters/hosts/connections";
-import { readStoredFor } from "../automation/clusters/inventory/deployed";
-import type { StoredForComponent } from "../automation/clusters/inventory/stored-plans";
-import { type AppliedPlan, type Outcome, storedPlanType } from "../plan/applied-plan";
-import { same } from "../plan/changes/same";
-import { portablePlan } from "../plan/hosts/logins";
-import { COMMAND, scopedName } from "../plan/logical-names";
-import type { ClusterPlan } from "../plan/types";
+import { ownStack } from "./hosts/connections";
+import { readStoredFor } from "../core/inventory/deployed";
+import type { StoredForComponent } from "../core/inventory/stored-plans";
+import { type AppliedPlan, type Outcome, storedPlanType } from "../core/plan/applied-plan";
+import { same } from "../core/plan/changes/same";
+import { portablePlan } from "../core/plan/hosts/logins";
+import { COMMAND, scopedName } from "../core/plan/logical-names";
+import type { ClusterPlan } from "../core/plan/types";
 import { knownValue, storedInput } from "./known-value";
 import { disposable } from "./protection";
 import type { Readiness } from "./readiness";
-import { digestEnvironment } from "./short-diff";
+import { digestEnvironment } from "../core/pulumi/short-diff";
 import type { ProgramUpdate } from "./update-start";
 
 /** A cluster whose resources are declared. */

@@ -2,13 +2,13 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { storedInput } from "./known-value";
 import { disposable } from "./protection";
-import type { AppliedPlan, Outcome } from "../plan/applied-plan";
-import { idVariable } from "../plan/identity";
-import { COMMAND, scopedName } from "../plan/logical-names";
-import type { ClusterPlan } from "../plan/types";
+import type { AppliedPlan, Outcome } from "../core/plan/applied-plan";
+import { idVariable } from "../core/plan/identity";
+import { COMMAND, scopedName } from "../core/plan/logical-names";
+import type { ClusterPlan } from "../core/plan/types";
 import type { HostConnection } from "./hosts/connection";
 
-/** A Pulumi program's steps against orphans on each host (see engine/orphans.ts). Each function takes the host's key. */
+/** A Pulumi program's steps against orphans on each host (see core/engine/orphans.ts). Each function takes the host's key. */
 export interface HostSteps {
   /** The name of the note that an update leaves on a host while it creates containers. */
   readonly note: string;

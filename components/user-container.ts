@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
-import { bytes, entriesOf, milliseconds, hostEntries } from "../config/containers/compose-syntax";
-import { withoutEmpty } from "../config/containers/without-empty";
-import type { ContainerPlan } from "../plan/types";
+import { bytes, entriesOf, milliseconds, hostEntries } from "../core/config/containers/compose-syntax";
+import { withoutEmpty } from "../core/config/containers/without-empty";
+import type { ContainerPlan } from "../core/plan/types";
 
 /** Returns the arguments that only the user's containers have. The readiness check starts them. */
 export function userArguments(plan: ContainerPlan): Partial<docker.ContainerArgs> {

@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 import "./node-check";
-import "../system/patches";
+import "../../core/system/patches";
 import { type Command, CommanderError, InvalidArgumentError } from "commander";
-import { missingVariables } from "../clusters/pulumi/environment";
+import { missingVariables } from "../../core/pulumi/environment";
 import type { ViewOptions } from "./progress/choose";
-import { expectedFailure } from "../../engine/failure";
+import { expectedFailure } from "../../core/engine/failure";
 import { Interruption } from "./interruption";
 import type { Act } from "./options";
 import { ignoreBrokenPipes, rest, configureLogger, warn } from "./messages";

@@ -1,5 +1,5 @@
 // Import this first: an old Node fails with ERR_REQUIRE_ESM as soon as one of our dependencies is loaded.
-import { launchScript } from "../system/launch";
+import { launchScript } from "../../core/system/launch";
 
 const problem = launchScript("node-version").packageNodeProblem();
 if (problem !== undefined) {

@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import { InvalidArgumentError, Option } from "commander";
-import { nameRule } from "../../config/fields/name";
-import { ConfigError } from "../../config/problems/problem";
+import { nameRule } from "../../core/config/fields/name";
+import { ConfigError } from "../../core/config/problems/problem";
 import type { Interruption } from "./interruption";
-import { durationRule, parseDuration, ttlRule } from "../../config/fields/duration";
-import type { Rule } from "../../config/problems/fault";
+import { durationRule, parseDuration, ttlRule } from "../../core/config/fields/duration";
+import type { Rule } from "../../core/config/problems/fault";
 import { parseShard, type Shard } from "../runs/shard";
 
 /** Runs a command's implementation, which returns the exit code. */

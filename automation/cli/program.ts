@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import { packageVersion } from "../system/paths";
+import { packageVersion } from "../../core/system/paths";
 import { logFormats } from "./progress/choose";
 import { addClusterCommands } from "./cluster/commands";
 import { addHelp } from "./help";

@@ -1,5 +1,5 @@
-import { shellWord } from "../../plan/hosts/shell";
-import { withoutPassword } from "../clusters/pulumi/backend-url";
+import { shellWord } from "../../core/plan/hosts/shell";
+import { withoutPassword } from "../../core/pulumi/backend-url";
 
 /**
  * How this program was invoked: `mesos-matrix` if that is on the PATH, otherwise a path or `npx

@@ -1,8 +1,8 @@
-import type { WorkOptions } from "../../engine/docker-stream";
-import { failureMessage } from "../../engine/failure";
-import { baseImage } from "../clusters/images/debian-base";
-import { installEmulator, NoEmulationError, requireRunnable } from "../clusters/images/emulation";
-import { enginePlatform, x86 } from "../clusters/images/platform";
+import type { WorkOptions } from "../../core/engine/docker-stream";
+import { failureMessage } from "../../core/engine/failure";
+import { baseImage } from "../../core/images/debian-base";
+import { installEmulator, NoEmulationError, requireRunnable } from "../../core/images/emulation";
+import { enginePlatform, x86 } from "../../core/images/platform";
 import { good, warn, type Finding } from "./finding";
 
 /** Runs an x86-64 program on the engine. Returns undefined if the engine needs no emulation for that. */

@@ -1,10 +1,10 @@
 import { gte, valid } from "semver";
-import { PodmanClientError } from "../../engine/podman";
-import { cgroupV1Boot, hostNeeds, refusesOldClients } from "../../mesos/host-needs";
+import { PodmanClientError } from "../../core/engine/podman";
+import { cgroupV1Boot, hostNeeds, refusesOldClients } from "../../core/mesos/host-needs";
 import { block, good, warn, type Finding } from "./finding";
 import type { Engine, Machine } from "./machine";
 import { podmanFindings } from "./podman";
-import { setUpCommand } from "../system/set-up-command";
+import { setUpCommand } from "../../core/system/set-up-command";
 
 const GIB = 2 ** 30;
 const oldestNode = "22.12.0";

@@ -1,15 +1,15 @@
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { findCompose } from "../../config/compose/run";
-import { errorMessage } from "../../engine/error-message";
-import { answersPing, engineInfo, engineVersion } from "../../engine/docker-queries";
-import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../engine/podman";
-import { runProgram } from "../../engine/program";
-import { cgroupV1Boot } from "../../mesos/host-needs";
-import { firstAnswerSeconds } from "../clusters/checks/engine-review";
-import { availableMemory } from "../system/available-memory";
-import { stateDir } from "../system/paths";
+import { findCompose } from "../../core/config/compose/run";
+import { errorMessage } from "../../core/engine/error-message";
+import { answersPing, engineInfo, engineVersion } from "../../core/engine/docker-queries";
+import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../core/engine/podman";
+import { runProgram } from "../../core/engine/program";
+import { cgroupV1Boot } from "../../core/mesos/host-needs";
+import { firstAnswerSeconds } from "../../core/checks/engine-review";
+import { availableMemory } from "../../core/system/available-memory";
+import { stateDir } from "../../core/system/paths";
 
 /** Facts about this machine that matter to clusters. Undefined means that a value could not be determined. */
 export interface Machine {

@@ -1,5 +1,5 @@
 import { coerce, lt } from "semver";
-import type { PodmanFacts } from "../../engine/podman";
+import type { PodmanFacts } from "../../core/engine/podman";
 import { warn, type Finding } from "./finding";
 import type { Engine } from "./machine";
 

@@ -1,11 +1,11 @@
 import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import { labelList } from "../../components/hosts/docker-host";
-import { engineAddress } from "../../engine/docker-address";
-import { PreconditionError } from "../../engine/precondition";
-import { networkName } from "../../plan/network-name";
-import { Addresses } from "../../plan/subnet";
-import { errorText, openStack } from "../clusters/pulumi/stack";
+import { engineAddress } from "../../core/engine/docker-address";
+import { PreconditionError } from "../../core/engine/precondition";
+import { networkName } from "../../core/plan/network-name";
+import { Addresses } from "../../core/plan/subnet";
+import { errorText, openStack } from "../../core/pulumi/stack";
 
 /**
  * The plan for the test deployment that `doctor` runs: one network and one container, set up as in a real

@@ -1,26 +1,26 @@
 import * as path from "node:path";
-import { defaultCluster } from "../../config/load";
-import type { ClusterSpec } from "../../config/spec";
-import { containerStates } from "../../engine/container-state";
-import { docker } from "../../engine/docker";
-import type { WorkOptions } from "../../engine/docker-stream";
-import { failureMessage } from "../../engine/failure";
-import { httpGet } from "../../engine/http-get";
-import { LocalLink } from "../../engine/local-link";
-import { isRouted } from "../../engine/routed";
-import { LABEL } from "../../plan/labels";
-import { Addresses } from "../../plan/subnet";
-import { waitFor } from "../../readiness/wait";
-import { prepareAccess } from "../clusters/checks/engine-access";
-import { throwIfRefused, reviewForLocalEngine } from "../clusters/checks/engine-review";
-import { chooseSubnet } from "../clusters/checks/subnet";
-import { baseImage } from "../clusters/images/debian-base";
-import { buildOnce } from "../clusters/images/engine-images";
-import { resolveImages } from "../clusters/images/resolve";
-import { relayImage } from "../clusters/images/sources/relay";
-import { newRunId } from "../system/names";
-import { packageRoot } from "../system/paths";
-import { ownProcess } from "../system/process-name";
+import { defaultCluster } from "../../core/config/load";
+import type { ClusterSpec } from "../../core/config/spec";
+import { containerStates } from "../../core/engine/container-state";
+import { docker } from "../../core/engine/docker";
+import type { WorkOptions } from "../../core/engine/docker-stream";
+import { failureMessage } from "../../core/engine/failure";
+import { httpGet } from "../../core/engine/http-get";
+import { LocalLink } from "../../core/engine/local-link";
+import { isRouted } from "../../core/engine/routed";
+import { LABEL } from "../../core/plan/labels";
+import { Addresses } from "../../core/plan/subnet";
+import { waitFor } from "../../core/readiness/wait";
+import { prepareAccess } from "../../core/checks/engine-access";
+import { throwIfRefused, reviewForLocalEngine } from "../../core/checks/engine-review";
+import { chooseSubnet } from "../../core/checks/subnet";
+import { baseImage } from "../../core/images/debian-base";
+import { buildOnce } from "../../core/images/engine-images";
+import { resolveImages } from "../../core/images/resolve";
+import { relayImage } from "../../core/images/sources/relay";
+import { newRunId } from "../../core/system/names";
+import { packageRoot } from "../../core/system/paths";
+import { ownProcess } from "../../core/system/process-name";
 import { tryEmulation } from "./emulation";
 import { block, good, warn, type Finding } from "./finding";
 import type { TrialPlan } from "./trial-stack";
@@ -158,7 +158,7 @@ function imagesOf({ masters }: ClusterSpec): string {
 }
 
 async function remove(name: string, image: string, { say }: Work): Promise<void> {
-  const { removeCluster } = await import("../clusters/removal/remove.js");
+  const { removeCluster } = await import("../clusters/removal/remove-cluster.js");
   const left = await removeCluster(name, { onProgress: say, isTemporary: true }).catch((error: unknown) => [
     failureMessage(error),
   ]);

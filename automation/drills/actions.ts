@@ -1,13 +1,13 @@
-import { docker, DockerError } from "../../engine/docker";
-import { inspectContainers, listVolumes } from "../../engine/docker-queries";
-import { cleanAfterAgents } from "../../engine/host-cleanup";
-import { linkOf } from "../../engine/hosts";
-import { removeTaskContainers } from "../../engine/task-containers";
-import type { NodeFault } from "../../plan/drills/faults";
-import { allowAll, dropRules } from "../../plan/drills/packet-rules";
-import { LABEL } from "../../plan/labels";
-import type { ReadinessNode } from "../../plan/types";
-import { resumeProgram, signalProgram, stopProgram } from "../../readiness/keeper";
+import { docker, DockerError } from "../../core/engine/docker";
+import { inspectContainers, listVolumes } from "../../core/engine/docker-queries";
+import { cleanAfterAgents } from "../../core/engine/host-cleanup";
+import { linkOf } from "../../core/engine/hosts";
+import { removeTaskContainers } from "../../core/engine/task-containers";
+import type { NodeFault } from "../../core/plan/drills/faults";
+import { allowAll, dropRules } from "../../core/plan/drills/packet-rules";
+import { LABEL } from "../../core/plan/labels";
+import type { ReadinessNode } from "../../core/plan/types";
+import { resumeProgram, signalProgram, stopProgram } from "../../core/readiness/keeper";
 import { applyRules, setSocketsBlocked, type FaultSite, runHelperContainer } from "./network-tools";
 
 export async function cause(fault: NodeFault, site: FaultSite): Promise<unknown> {

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from "node:timers/promises";
-import type { DrillMoment, MessageMoment } from "../../config/drills/drill-spec";
-import { numberedStep } from "../../config/drills/message-moment";
-import type { HostLinks } from "../../engine/hosts";
-import { PreconditionError } from "../../engine/precondition";
-import { within } from "../../engine/within";
-import type { ReadinessPlan } from "../../plan/types";
+import type { DrillMoment, MessageMoment } from "../../core/config/drills/drill-spec";
+import { numberedStep } from "../../core/config/drills/message-moment";
+import type { HostLinks } from "../../core/engine/hosts";
+import { PreconditionError } from "../../core/engine/precondition";
+import { within } from "../../core/engine/within";
+import type { ReadinessPlan } from "../../core/plan/types";
 import type { OpenGate } from "./gate/open";
 import { type LeaderView, leaderView } from "./leader-view";
 import { clusterNotReady, isMomentReached, momentTexts, type Subject } from "./moment";

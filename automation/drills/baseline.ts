@@ -1,6 +1,6 @@
 // Runs beside a test that gets no fault, in place of its drill.
-import type { DrillSpec } from "../../config/drills/drill-spec";
-import { lingerSeconds } from "../../plan/drills/linger";
+import type { DrillSpec } from "../../core/config/drills/drill-spec";
+import { lingerSeconds } from "../../core/plan/drills/linger";
 import { type BaselineFacts, stepsIn } from "../observation/claims/baseline-facts";
 import { launchedIn } from "../observation/claims/fields";
 import type { Footprint } from "../observation/claims/outcome/footprint";

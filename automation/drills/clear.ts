@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { withHosts } from "../../engine/hosts";
-import type { NodeFault } from "../../plan/drills/faults";
-import { undoText } from "../../plan/drills/wording";
+import { withHosts } from "../../core/engine/hosts";
+import type { NodeFault } from "../../core/plan/drills/faults";
+import { undoText } from "../../core/plan/drills/wording";
 import { undo } from "./actions";
 import { abandonedEntries, type JournalEntry } from "./journal";
 import type { FaultSite } from "./network-tools";

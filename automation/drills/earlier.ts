@@ -3,14 +3,14 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { withHosts } from "../../engine/hosts";
-import { PreconditionError } from "../../engine/precondition";
-import { beforeAll, type Earlier } from "../../plan/drills/earlier";
-import type { ClusterPlan } from "../../plan/types";
-import { located } from "../clusters/inventory/host-addresses";
-import { stackFolder } from "../clusters/pulumi/stack-folder";
-import { livenessOf, ownProcess } from "../system/process-name";
-import { replaceFile } from "../system/replace-file";
+import { withHosts } from "../../core/engine/hosts";
+import { PreconditionError } from "../../core/engine/precondition";
+import { beforeAll, type Earlier } from "../../core/plan/drills/earlier";
+import type { ClusterPlan } from "../../core/plan/types";
+import { located } from "../../core/inventory/host-addresses";
+import { stackFolder } from "../../core/pulumi/stack-folder";
+import { livenessOf, ownProcess } from "../../core/system/process-name";
+import { replaceFile } from "../../core/system/replace-file";
 import { leaderView } from "./leader-view";
 import { poll } from "./poll";
 

@@ -1,10 +1,10 @@
-import type { DrillName } from "../../config/drills/drill-spec";
-import type { HostLinks } from "../../engine/hosts";
-import { factsOfPlan, masterSessionSeconds } from "../../plan/drills/facts";
-import type { NodeFault } from "../../plan/drills/faults";
-import type { ClusterPlan, ReadinessNode } from "../../plan/types";
-import { findLeader } from "../../readiness/ask";
-import { observe } from "../../readiness/observe";
+import type { DrillName } from "../../core/config/drills/drill-spec";
+import type { HostLinks } from "../../core/engine/hosts";
+import { factsOfPlan, masterSessionSeconds } from "../../core/plan/drills/facts";
+import type { NodeFault } from "../../core/plan/drills/faults";
+import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
+import { findLeader } from "../../core/readiness/ask";
+import { observe } from "../../core/readiness/observe";
 import { type LeaderView, leaderView } from "./leader-view";
 
 /**

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { NodeFault } from "../../plan/drills/faults";
-import type { HostPlan } from "../../plan/types";
-import { journalFolder } from "../clusters/inventory/fault-log";
-import { livenessOf, isFromAnotherBoot, ownProcess } from "../system/process-name";
-import { replaceFile } from "../system/replace-file";
+import type { NodeFault } from "../../core/plan/drills/faults";
+import type { HostPlan } from "../../core/plan/types";
+import { journalFolder } from "../../core/inventory/fault-log";
+import { livenessOf, isFromAnotherBoot, ownProcess } from "../../core/system/process-name";
+import { replaceFile } from "../../core/system/replace-file";
 import type { FaultSite } from "./network-tools";
 
 /**

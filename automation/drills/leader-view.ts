@@ -1,7 +1,7 @@
-import type { HostLinks } from "../../engine/hosts";
-import type { Earlier, TaskId } from "../../plan/drills/earlier";
-import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
-import { findLeader } from "../../readiness/ask";
+import type { HostLinks } from "../../core/engine/hosts";
+import type { Earlier, TaskId } from "../../core/plan/drills/earlier";
+import type { ReadinessNode, ReadinessPlan } from "../../core/plan/types";
+import { findLeader } from "../../core/readiness/ask";
 import { queryState } from "../observation/claims/visibility";
 
 /** What the leading master reports about agents, frameworks and tasks. */

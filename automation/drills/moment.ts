@@ -1,5 +1,5 @@
-import type { DrillMoment } from "../../config/drills/drill-spec";
-import { type Earlier, isOwnFramework, isOwnTask } from "../../plan/drills/earlier";
+import type { DrillMoment } from "../../core/config/drills/drill-spec";
+import { type Earlier, isOwnFramework, isOwnTask } from "../../core/plan/drills/earlier";
 import type { LeaderView } from "./leader-view";
 
 /** Describes which frameworks and tasks are the test's. */

@@ -1,9 +1,9 @@
-import { docker } from "../../engine/docker";
-import { type HostLinks, linkOf } from "../../engine/hosts";
-import { connectionsOf, frameworkConnections } from "../../plan/drills/connections";
-import type { Connection } from "../../plan/drills/faults";
-import { LABEL } from "../../plan/labels";
-import type { ClusterPlan, ReadinessNode } from "../../plan/types";
+import { docker } from "../../core/engine/docker";
+import { type HostLinks, linkOf } from "../../core/engine/hosts";
+import { connectionsOf, frameworkConnections } from "../../core/plan/drills/connections";
+import type { Connection } from "../../core/plan/drills/faults";
+import { LABEL } from "../../core/plan/labels";
+import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
 
 /** Everything needed to reach a cluster's containers in order to inject or undo a fault. */
 export interface FaultSite {

@@ -1,11 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { type DrillMoment, type DrillSpec, isAtMessage } from "../../config/drills/drill-spec";
-import { momentText, stepText } from "../../config/drills/message-moment";
-import { PreconditionError } from "../../engine/precondition";
-import { leaderProxyOf } from "../../plan/containers/leader-proxy";
-import { faultsOf, schedulerOf } from "../../plan/drills/faults";
-import { faultText, undoText } from "../../plan/drills/wording";
-import type { ClusterPlan } from "../../plan/types";
+import { type DrillMoment, type DrillSpec, isAtMessage } from "../../core/config/drills/drill-spec";
+import { momentText, stepText } from "../../core/config/drills/message-moment";
+import { PreconditionError } from "../../core/engine/precondition";
+import { leaderProxyOf } from "../../core/plan/containers/leader-proxy";
+import { faultsOf, schedulerOf } from "../../core/plan/drills/faults";
+import { faultText, undoText } from "../../core/plan/drills/wording";
+import type { ClusterPlan } from "../../core/plan/types";
 import { monitorCluster } from "../observation/claims/monitor";
 import { requireFullView } from "../observation/claims/visibility";
 import type { Witness } from "../observation/claims/witness";

@@ -1,7 +1,7 @@
-import { isPrecondition } from "../../engine/precondition";
-import type { Registry } from "../clusters/images/registry/login";
-import { registryOf } from "../clusters/images/registry/look-up";
-import { readRecord } from "../clusters/inventory/cluster-record";
+import { isPrecondition } from "../../core/engine/precondition";
+import type { Registry } from "../../core/images/registry/login";
+import { registryOf } from "../../core/images/registry/look-up";
+import { readRecord } from "../../core/inventory/cluster-record";
 
 /**
  * Returns the registry that a running cluster was created with. The login is left out if its password is not

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { PreconditionError } from "../../engine/precondition";
-import { runProgram } from "../../engine/program";
-import { parentOf } from "../system/process-name";
+import { PreconditionError } from "../../core/engine/precondition";
+import { runProgram } from "../../core/engine/program";
+import { parentOf } from "../../core/system/process-name";
 
 /** The file in the test's output folder that has the process id of a scheduler without a container. */
 export const pidFile = "scheduler.pid";

@@ -1,5 +1,5 @@
-import type { DrillMoment } from "../../config/drills/drill-spec";
-import { isOwnFramework } from "../../plan/drills/earlier";
+import type { DrillMoment } from "../../core/config/drills/drill-spec";
+import { isOwnFramework } from "../../core/plan/drills/earlier";
 import { statusIn } from "../observation/claims/fields";
 import type { Recording } from "../observation/exchange/recording";
 import type { Subject } from "./moment";

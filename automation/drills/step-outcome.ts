@@ -1,5 +1,5 @@
 // Follows the claim `outcome` through a drill at a message, and on to the end of its test.
-import type { DrillSpec } from "../../config/drills/drill-spec";
+import type { DrillSpec } from "../../core/config/drills/drill-spec";
 import { type Finding, notChecked } from "../observation/claims/facts";
 import type { Fault } from "../observation/claims/outcome/fault";
 import {

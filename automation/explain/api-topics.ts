@@ -3,11 +3,11 @@ import {
   capabilitySource,
   frameworkCapabilities,
   masterCapabilities,
-} from "../../mesos/api/capabilities";
-import { everyCall, type CallApi } from "../../mesos/api/calls";
-import { everyField } from "../../mesos/api/fields";
-import { wireChanges } from "../../mesos/changes/wire";
-import { allVersions } from "../../mesos/versions";
+} from "../../core/mesos/api/capabilities";
+import { everyCall, type CallApi } from "../../core/mesos/api/calls";
+import { everyField } from "../../core/mesos/api/fields";
+import { wireChanges } from "../../core/mesos/changes/wire";
+import { allVersions } from "../../core/mesos/versions";
 import { rangeText } from "./ranges";
 import type { Subject } from "./topic";
 

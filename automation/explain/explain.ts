@@ -1,5 +1,5 @@
-import { nearestOf } from "../../config/problems/nearest";
-import { COMMON_MISTAKES } from "../../config/flags/known-flags";
+import { nearestOf } from "../../core/config/problems/nearest";
+import { COMMON_MISTAKES } from "../../core/config/flags/known-flags";
 import { callSubject, capabilitySubject, fieldSubject } from "./api-topics";
 import { flagSubject, variableSubject } from "./flag-topic";
 import { imageSubject } from "./image-topic";

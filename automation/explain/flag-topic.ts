@@ -1,11 +1,11 @@
-import { presets } from "../../plan/containers/presets";
-import { RESERVED } from "../../config/flags/flag-names";
-import { everyEnvRule } from "../../mesos/flags/env-rules";
-import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
-import { flagBuildOption, flagStatus } from "../../mesos/flags/flag-history";
-import { flagValueFault } from "../../mesos/flags/flag-values";
-import { everyFlagName, flagRow, flagType, type FlagRow, type MesosRole } from "../../mesos/flags/flags";
-import { atLeast, allVersions, inRange } from "../../mesos/versions";
+import { presets } from "../../core/plan/containers/presets";
+import { RESERVED } from "../../core/config/flags/flag-names";
+import { everyEnvRule } from "../../core/mesos/flags/env-rules";
+import { flagFileForm, flagFileIsSecret } from "../../core/mesos/flags/flag-files";
+import { flagBuildOption, flagStatus } from "../../core/mesos/flags/flag-history";
+import { flagValueFault } from "../../core/mesos/flags/flag-values";
+import { everyFlagName, flagRow, flagType, type FlagRow, type MesosRole } from "../../core/mesos/flags/flags";
+import { atLeast, allVersions, inRange } from "../../core/mesos/versions";
 import { rangeText } from "./ranges";
 import type { Fact, Subject, Topic } from "./topic";
 

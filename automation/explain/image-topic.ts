@@ -1,13 +1,13 @@
-import { apacheRules } from "../../config/compatibility/apache";
-import { clusterdRules } from "../../config/compatibility/clusterd";
-import { imageTraits, misspeltTag } from "../../mesos/images/image-quirks";
-import { apacheVersions } from "../../mesos/images/apache";
-import { apacheDifferences } from "../../mesos/images/apache-differences";
-import { clusterdVersions } from "../../mesos/images/clusterd";
-import { vendorImage, vendors, vendorVersions, type ImageVendor } from "../../mesos/images/images";
-import { marathonKnownBad } from "../../mesos/services/marathon";
-import { allVersions, findVersion, twinOf } from "../../mesos/versions";
-import { presets, presetText } from "../../plan/containers/presets";
+import { apacheRules } from "../../core/config/compatibility/apache";
+import { clusterdRules } from "../../core/config/compatibility/clusterd";
+import { imageTraits, misspeltTag } from "../../core/mesos/images/image-quirks";
+import { apacheVersions } from "../../core/mesos/images/apache";
+import { apacheDifferences } from "../../core/mesos/images/apache-differences";
+import { clusterdVersions } from "../../core/mesos/images/clusterd";
+import { vendorImage, vendors, vendorVersions, type ImageVendor } from "../../core/mesos/images/images";
+import { marathonKnownBad } from "../../core/mesos/services/marathon";
+import { allVersions, findVersion, twinOf } from "../../core/mesos/versions";
+import { presets, presetText } from "../../core/plan/containers/presets";
 import type { Fact, Subject, Topic } from "./topic";
 
 const roles = ["master", "agent"] as const;

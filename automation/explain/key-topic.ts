@@ -1,4 +1,4 @@
-import { fileJsonSchema } from "../../config/json-schema";
+import { fileJsonSchema } from "../../core/config/json-schema";
 import type { Fact, Subject, Topic } from "./topic";
 
 interface Node {

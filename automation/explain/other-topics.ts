@@ -1,22 +1,22 @@
-import { allRules, findRule } from "../../config/compatibility/rules";
-import { dangers, findDanger } from "../../mesos/dangers";
-import { endpointGuard, everyEndpoint, type EndpointRow } from "../../mesos/api/endpoints";
-import { loadBalancer, loadBalancers } from "../../mesos/services/load-balancers";
+import { allRules, findRule } from "../../core/config/compatibility/rules";
+import { dangers, findDanger } from "../../core/mesos/dangers";
+import { endpointGuard, everyEndpoint, type EndpointRow } from "../../core/mesos/api/endpoints";
+import { loadBalancer, loadBalancers } from "../../core/mesos/services/load-balancers";
 import {
   marathonKnownBad,
   marathonLibmesos,
   marathonLine,
   marathonLines,
-} from "../../mesos/services/marathon";
+} from "../../core/mesos/services/marathon";
 import {
   mesosDnsBuilt,
   mesosDnsKeys,
   mesosDnsRelease,
   mesosDnsReleases,
-} from "../../mesos/services/mesos-dns";
-import { metrics } from "../../mesos/api/metrics";
-import { zookeeperLine, zookeeperLines, zookeeperGuarantee } from "../../mesos/services/zookeeper";
-import { allVersions, findVersion, inRange } from "../../mesos/versions";
+} from "../../core/mesos/services/mesos-dns";
+import { metrics } from "../../core/mesos/api/metrics";
+import { zookeeperLine, zookeeperLines, zookeeperGuarantee } from "../../core/mesos/services/zookeeper";
+import { allVersions, findVersion, inRange } from "../../core/mesos/versions";
 import { rangeText } from "./ranges";
 import type { Subject } from "./topic";
 

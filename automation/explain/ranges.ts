@@ -1,4 +1,4 @@
-import { allVersions } from "../../mesos/versions";
+import { allVersions } from "../../core/mesos/versions";
 
 /**
  * Formats version ranges as a comma-separated list, such as `in every version`, `since 1.5.0-rc1`, `until

@@ -1,22 +1,22 @@
-import { amongKnownVersions, versionInName } from "../../config/axes/version-order";
+import { amongKnownVersions, versionInName } from "../../core/config/axes/version-order";
 import {
   agentCapabilities,
   capabilitySource,
   frameworkCapabilities,
   masterCapabilities,
-} from "../../mesos/api/capabilities";
-import { everyEndpoint, type EndpointRow } from "../../mesos/api/endpoints";
-import { everyCall } from "../../mesos/api/calls";
-import { fieldsAdded } from "../../mesos/api/fields";
-import { envRules, type EnvRule } from "../../mesos/flags/env-rules";
-import { dockerCliMinimum, hostNeeds, wantsOldDockerCli } from "../../mesos/host-needs";
-import { apacheLibrary } from "../../mesos/images/apache";
-import { clusterdPackages } from "../../mesos/images/clusterd";
-import { vendorImage, vendors } from "../../mesos/images/images";
-import { isolatorsOf, isolatorSource } from "../../mesos/isolators";
-import { marathonLines } from "../../mesos/services/marathon";
-import { metrics } from "../../mesos/api/metrics";
-import { upgradesBetween } from "../../mesos/upgrades";
+} from "../../core/mesos/api/capabilities";
+import { everyEndpoint, type EndpointRow } from "../../core/mesos/api/endpoints";
+import { everyCall } from "../../core/mesos/api/calls";
+import { fieldsAdded } from "../../core/mesos/api/fields";
+import { envRules, type EnvRule } from "../../core/mesos/flags/env-rules";
+import { dockerCliMinimum, hostNeeds, wantsOldDockerCli } from "../../core/mesos/host-needs";
+import { apacheLibrary } from "../../core/mesos/images/apache";
+import { clusterdPackages } from "../../core/mesos/images/clusterd";
+import { vendorImage, vendors } from "../../core/mesos/images/images";
+import { isolatorsOf, isolatorSource } from "../../core/mesos/isolators";
+import { marathonLines } from "../../core/mesos/services/marathon";
+import { metrics } from "../../core/mesos/api/metrics";
+import { upgradesBetween } from "../../core/mesos/upgrades";
 import {
   allVersions,
   atLeast,
@@ -28,9 +28,9 @@ import {
   rulesOf,
   twinOf,
   type MesosVersion,
-} from "../../mesos/versions";
-import { wireChanges } from "../../mesos/changes/wire";
-import { bundledZookeeperClient } from "../../mesos/services/zookeeper";
+} from "../../core/mesos/versions";
+import { wireChanges } from "../../core/mesos/changes/wire";
+import { bundledZookeeperClient } from "../../core/mesos/services/zookeeper";
 import { flagChanges } from "./flag-topic";
 import type { Fact, Subject, Topic } from "./topic";
 

@@ -2,7 +2,7 @@
  * Matrices and clusters for scripts and tests. Start with {@link runMatrix}, {@link startCluster} or {@link upCluster}.
  * @packageDocumentation
  */
-import "./node-check";
+import "../../core/system/node-check";
 
 export { readMatrixFile, runMatrix } from "./matrix";
 export type * from "./matrix-settings";
@@ -31,7 +31,7 @@ export type {
   DrillMoment,
   DrillName,
   Guarantee,
-} from "../../config/drills/drill-spec";
+} from "../../core/config/drills/drill-spec";
 export type { Endpoints, NodeEndpoint, ServiceEndpoint } from "../clusters/access/endpoints";
 
 export {
@@ -45,28 +45,28 @@ export {
   type UpResult,
 } from "./lasting-cluster";
 export { connectCluster, type ClusterConnection } from "./connection";
-export type { Danger, DangerId } from "../../mesos/dangers";
-export type { Change } from "../../plan/changes/types";
+export type { Danger, DangerId } from "../../core/mesos/dangers";
+export type { Change } from "../../core/plan/changes/types";
 
-export { ConfigError, type Problem } from "../../config/problems/problem";
-export { PreconditionError } from "../../engine/precondition";
+export { ConfigError, type Problem } from "../../core/config/problems/problem";
+export { PreconditionError } from "../../core/engine/precondition";
 export { ClusterError } from "./lending/cluster-error";
 
 export type { ProgressOptions } from "./progress";
-export type * from "./settings/args";
-export type * from "./settings/cluster";
-export type * from "./settings/containers";
-export type * from "./settings/images";
-export type * from "./settings/inputs";
-export type * from "./settings/messages";
-export type * from "./settings/rule-ids";
-export type * from "./settings/services";
-export type * from "./settings/targets";
-export type * from "./settings/values";
-export type { ClusterSource, MatrixSource } from "./sources";
-export type { ClusterSpec, TestSpec } from "../../config/spec";
-export { clusterSpec, readClusterFile } from "./cluster-spec";
-export { matrixSpec } from "./specs";
+export type * from "../../components/settings/args";
+export type * from "../../components/settings/cluster";
+export type * from "../../components/settings/containers";
+export type * from "../../components/settings/images";
+export type * from "../../components/settings/inputs";
+export type * from "../../components/settings/messages";
+export type * from "../../components/settings/rule-ids";
+export type * from "../../components/settings/services";
+export type * from "../../components/settings/targets";
+export type * from "../../components/settings/values";
+export type { ClusterSource, MatrixSource } from "./spec-from-argument";
+export type { ClusterSpec, TestSpec } from "../../core/config/spec";
+export { clusterSpec, readClusterFile } from "../../components/program/cluster-spec";
+export { matrixSpec } from "./matrix-spec";
 export type * from "../../legacy/api/config-types";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
 export type { RunOptions } from "./run-options";

@@ -1,16 +1,24 @@
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
-import { isClusterSpec } from "../../config/settings";
-import { registryOf } from "../clusters/images/registry/look-up";
-import { located } from "../clusters/inventory/host-addresses";
-import { setPulumiEnvironment } from "../clusters/pulumi/environment";
+import { isClusterSpec } from "../../core/config/settings";
+import { registryOf } from "../../core/images/registry/look-up";
+import { located } from "../../core/inventory/host-addresses";
+import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
-import { callback, checkArgument, flag, inSeconds, objectOf, seconds, text } from "./argument-checks";
+import {
+  callback,
+  checkArgument,
+  flag,
+  inSeconds,
+  objectOf,
+  seconds,
+  text,
+} from "../../core/system/argument-checks";
 import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
-import type { ClusterSettings } from "./settings/cluster";
-import { clusterFrom, type ClusterSource } from "./sources";
+import type { ClusterSettings } from "../../components/settings/cluster";
+import { clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { type StartedCluster, startedCluster } from "./started-cluster";
 
 /** The options of {@link startCluster} and {@link withCluster}. */

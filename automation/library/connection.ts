@@ -1,13 +1,13 @@
 import { type ClusterAccess, withAccess } from "../clusters/access/access";
 import { type Endpoints, urlOf } from "../clusters/access/endpoints";
-import { visiblePlan } from "../clusters/inventory/deployed";
-import { setPulumiEnvironment } from "../clusters/pulumi/environment";
+import { visiblePlan } from "../../core/inventory/deployed";
+import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { manualTest } from "../operations/manual-test";
-import { checkArgument, objectOf } from "./argument-checks";
+import { checkArgument, objectOf } from "../../core/system/argument-checks";
 import { lastingName } from "./lasting-cluster";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
-import type { ClusterSource } from "./sources";
+import type { ClusterSource } from "./spec-from-argument";
 
 /** A way into a lasting cluster. Its tunnels keep this process running until `close`. */
 export interface ClusterConnection {

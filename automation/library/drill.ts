@@ -1,15 +1,15 @@
 import { z } from "zod";
-import { buildDrill, drillInput, drillSchema } from "../../config/drills/drill-schema";
-import type { ClaimId, DrillMoment, DrillName, DrillSpec } from "../../config/drills/drill-spec";
-import { ConfigError } from "../../config/problems/problem";
-import { checkSchema } from "../../config/problems/schema-check";
-import { readSource } from "../../config/yaml/source";
-import type { ClusterPlan } from "../../plan/types";
+import { buildDrill, drillInput, drillSchema } from "../../core/config/drills/drill-schema";
+import type { ClaimId, DrillMoment, DrillName, DrillSpec } from "../../core/config/drills/drill-spec";
+import { ConfigError } from "../../core/config/problems/problem";
+import { checkSchema } from "../../core/config/problems/schema-check";
+import { readSource } from "../../core/config/yaml/source";
+import type { ClusterPlan } from "../../core/plan/types";
 import { drillDoubt, drillProblem } from "../drills/problem";
 import { drillCluster, type SiteOptions } from "../drills/running-cluster";
 import type { DrillResult } from "../report/run-report";
 import type { DrillOutcome } from "../observation/evidence/facts";
-import { requirePlain, withoutLines } from "./argument-checks";
+import { requirePlain, withoutLines } from "../../core/system/argument-checks";
 
 /** A drill in the same format as `test.drill` in a matrix file. */
 export type DrillConfig = DrillName | DrillSettings;

@@ -1,16 +1,16 @@
 // Manages a cluster that outlives the script, with the functions behind `mesos-matrix preview`, `up` and `down`.
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
-import { parseCluster, stemOf } from "../../config/cluster-file";
-import { nameRule } from "../../config/fields/name";
-import { loadClusterFile, readConfigText, stackOf } from "../../config/load";
-import { ConfigError } from "../../config/problems/problem";
-import type { ClusterSpec } from "../../config/spec";
-import { PreconditionError } from "../../engine/precondition";
-import { type Danger, type DangerId, dangers as allDangers } from "../../mesos/dangers";
-import type { Change } from "../../plan/changes/types";
+import { parseCluster, stemOf } from "../../core/config/cluster-file";
+import { nameRule } from "../../core/config/fields/name";
+import { loadClusterFile, readConfigText, stackOf } from "../../core/config/load";
+import { ConfigError } from "../../core/config/problems/problem";
+import type { ClusterSpec } from "../../core/config/spec";
+import { PreconditionError } from "../../core/engine/precondition";
+import { type Danger, type DangerId, dangers as allDangers } from "../../core/mesos/dangers";
+import type { Change } from "../../core/plan/changes/types";
 import { type Endpoints, urlOf } from "../clusters/access/endpoints";
-import { setPulumiEnvironment } from "../clusters/pulumi/environment";
+import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { applyUp, planUp, readyEndpoints } from "../operations/up";
 import * as removal from "../worker/destroy";
 import {
@@ -22,11 +22,11 @@ import {
   listOf,
   objectOf,
   text,
-} from "./argument-checks";
+} from "../../core/system/argument-checks";
 import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
-import type { ClusterSettings } from "./settings/cluster";
-import { clusterFrom, type ClusterSource } from "./sources";
+import type { ClusterSettings } from "../../components/settings/cluster";
+import { clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { previewInChild } from "./preview-process";
 
 /** The options of {@link upCluster} and {@link previewCluster}. */

@@ -4,11 +4,11 @@ import type {
   DrillMoment,
   DrillName,
   Guarantee,
-} from "../../config/drills/drill-spec";
-import type { ClusterSettings, MesosBuild } from "./settings/cluster";
-import type { ContainerBuild } from "./settings/containers";
-import type { SchedulerCall, SchedulerEvent, TaskState } from "./settings/messages";
-import type { Duration, Environment, Mount } from "./settings/values";
+} from "../../core/config/drills/drill-spec";
+import type { ClusterSettings, MesosBuild } from "../../components/settings/cluster";
+import type { ContainerBuild } from "../../components/settings/containers";
+import type { SchedulerCall, SchedulerEvent, TaskState } from "../../components/settings/messages";
+import type { Duration, Environment, Mount } from "../../components/settings/values";
 
 /** The keys of a matrix file (docs/matrix.md). Relative paths start at the working directory. */
 export interface MatrixSettings {

@@ -1,7 +1,7 @@
 import { addAbortListener } from "node:events";
-import { loadMatrixFile } from "../../config/load";
-import { ConfigError, type Problem } from "../../config/problems/problem";
-import type { MatrixSpec } from "../../config/spec";
+import { loadMatrixFile } from "../../core/config/load";
+import { ConfigError, type Problem } from "../../core/config/problems/problem";
+import type { MatrixSpec } from "../../core/config/spec";
 import type { RunReport } from "../report/run-report";
 import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import * as runner from "../runs/run";
@@ -9,10 +9,10 @@ import { ignoreBrokenPipes, Interruption } from "../terminal/interruption";
 import { runWithProgress } from "../terminal/run-with-progress";
 import { leftoverLines, summaryFor } from "../terminal/summary";
 import { widthOf, wrapped } from "../terminal/wrap";
-import { argumentProblem, checkArgument, inSeconds, text } from "./argument-checks";
+import { argumentProblem, checkArgument, inSeconds, text } from "../../core/system/argument-checks";
 import type { RunMatrixSettings } from "./matrix-settings";
 import { type RunMatrixOptions, type RunOptions, runOptions } from "./run-options";
-import { isMatrixSpec, matrixFrom, type MatrixSource } from "./sources";
+import { isMatrixSpec, matrixFrom, type MatrixSource } from "./spec-from-argument";
 
 /**
  * Runs the test against a cluster for each cell of a matrix. Every run writes `junit.xml` and `report.json` in the

@@ -1,8 +1,8 @@
 // Runs one preview for `previewCluster`. Pulumi's inline program needs variables and patches that the caller must not get.
-import "../system/patches";
-import { ConfigError } from "../../config/problems/problem";
-import { errorMessage } from "../../engine/error-message";
-import { expectedFailure } from "../../engine/failure";
+import "../../core/system/patches";
+import { ConfigError } from "../../core/config/problems/problem";
+import { errorMessage } from "../../core/engine/error-message";
+import { expectedFailure } from "../../core/engine/failure";
 import { previewDeployed } from "../preview/preview";
 import type { PreviewJob, PreviewMessage } from "./preview-process";
 

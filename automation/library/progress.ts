@@ -1,5 +1,5 @@
 import type { Caller } from "../operations/caller";
-import { abortSignal, callback } from "./argument-checks";
+import { abortSignal, callback } from "../../core/system/argument-checks";
 
 /** The options of every function that works on one cluster. */
 export interface ProgressOptions {

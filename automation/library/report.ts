@@ -1,7 +1,7 @@
 import type { RunReport } from "../report/run-report";
 import { readResults } from "../runs/results/previous-runs";
 import { type ReportFormat, renderers } from "../runs/results/renderers";
-import { checkArgument, choice, text } from "./argument-checks";
+import { checkArgument, choice, text } from "../../core/system/argument-checks";
 import { runReport } from "./run-options";
 
 /** Formats a run's report, like `mesos-matrix report --format`. */

@@ -15,7 +15,7 @@ import {
   objectOf,
   seconds,
   text,
-} from "./argument-checks";
+} from "../../core/system/argument-checks";
 
 /** The options of {@link runMatrix}. */
 export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> {

@@ -1,10 +1,17 @@
 import * as path from "node:path";
-import { ConfigError } from "../../config/problems/problem";
-import { PreconditionError } from "../../engine/precondition";
+import { ConfigError } from "../../core/config/problems/problem";
+import { PreconditionError } from "../../core/engine/precondition";
 import type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
 import type { Caller } from "../operations/caller";
 import type { DrillResult } from "../report/run-report";
-import { argumentProblem, checkArgument, count, flag, objectOf, text } from "./argument-checks";
+import {
+  argumentProblem,
+  checkArgument,
+  count,
+  flag,
+  objectOf,
+  text,
+} from "../../core/system/argument-checks";
 import type { DrillConfig, DrillOptions } from "./drill";
 import { ClusterError } from "./lending/cluster-error";
 import type { BorrowedCluster } from "./lending/lend";

@@ -1,12 +1,12 @@
-import { PreconditionError } from "../../engine/precondition";
-import type { Deployed } from "../../plan/cluster-change";
-import { identityOf } from "../../plan/identity";
-import { readRecord } from "../clusters/inventory/cluster-record";
-import { readDeployed } from "../clusters/inventory/deployed";
-import { holdCluster } from "../clusters/inventory/holds/hold";
-import { inventory, type KnownCluster } from "../clusters/inventory/known-clusters";
-import { requireRemovableHere } from "../clusters/inventory/own-engine";
-import { livenessOf } from "../system/process-name";
+import { PreconditionError } from "../../core/engine/precondition";
+import type { Deployed } from "../../core/plan/cluster-change";
+import { identityOf } from "../../core/plan/identity";
+import { readRecord } from "../../core/inventory/cluster-record";
+import { readDeployed } from "../../core/inventory/deployed";
+import { holdCluster } from "../../core/inventory/holds/hold";
+import { inventory, type KnownCluster } from "../../core/inventory/known-clusters";
+import { requireRemovableHere } from "../../core/inventory/own-engine";
+import { livenessOf } from "../../core/system/process-name";
 import type { Caller } from "./caller";
 
 /**

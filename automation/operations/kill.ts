@@ -1,21 +1,21 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { type HostLinks, withHosts } from "../../engine/hosts";
-import { PreconditionError } from "../../engine/precondition";
-import { marathonSessionSeconds } from "../../plan/marathon-session";
-import type { ClusterPlan, ReadinessNode } from "../../plan/types";
-import { hasFinished } from "../../readiness/judge-user";
-import { findLeader } from "../../readiness/ask";
-import { observeContainers } from "../../readiness/observe";
+import { type HostLinks, withHosts } from "../../core/engine/hosts";
+import { PreconditionError } from "../../core/engine/precondition";
+import { marathonSessionSeconds } from "../../core/plan/marathon-session";
+import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
+import { hasFinished } from "../../core/readiness/judge-user";
+import { findLeader } from "../../core/readiness/ask";
+import { observeContainers } from "../../core/readiness/observe";
 import { unknownNode } from "../clusters/access/leader";
-import { downLines, findDownNodes } from "../clusters/access/stopped-nodes";
-import { logFault } from "../clusters/inventory/fault-log";
+import { downLines, findDownNodes } from "../../core/checks/stopped-nodes";
+import { logFault } from "../../core/inventory/fault-log";
 import { cause } from "../drills/actions";
 import { readEarlier } from "../drills/earlier";
 import { leaderView } from "../drills/leader-view";
 import { isMomentReached } from "../drills/moment";
 import { poll } from "../drills/poll";
 import { asPrecondition, withFaults } from "../drills/with-faults";
-import { holdCluster } from "../clusters/inventory/holds/hold";
+import { holdCluster } from "../../core/inventory/holds/hold";
 import type { Caller } from "./caller";
 
 export interface KillRequest {

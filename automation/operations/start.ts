@@ -1,17 +1,17 @@
-import { docker, DockerError } from "../../engine/docker";
-import { linkOf, withHosts } from "../../engine/hosts";
-import { PreconditionError } from "../../engine/precondition";
-import { hasFinished } from "../../readiness/judge-user";
-import { proveReady } from "../../readiness/prove";
-import { observeContainers } from "../../readiness/observe";
-import { downLines, findDownNodes } from "../clusters/access/stopped-nodes";
-import { awaitApps } from "../clusters/change/app-readiness";
-import type { VisibleDeployment } from "../clusters/inventory/deployed";
-import { restoreFirewalls } from "../clusters/hosts/restore-firewalls";
+import { docker, DockerError } from "../../core/engine/docker";
+import { linkOf, withHosts } from "../../core/engine/hosts";
+import { PreconditionError } from "../../core/engine/precondition";
+import { hasFinished } from "../../core/readiness/judge-user";
+import { proveReady } from "../../core/readiness/prove";
+import { observeContainers } from "../../core/readiness/observe";
+import { downLines, findDownNodes } from "../../core/checks/stopped-nodes";
+import { awaitApps } from "../../core/change/app-readiness";
+import type { VisibleDeployment } from "../../core/inventory/deployed";
+import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
 import { clearDrills } from "../drills/clear";
-import { holdCluster } from "../clusters/inventory/holds/hold";
+import { holdCluster } from "../../core/inventory/holds/hold";
 import type { Caller } from "./caller";
-import { testNodeIn } from "../../plan/user-dependencies";
+import { testNodeIn } from "../../core/plan/user-dependencies";
 
 export interface StartOutcome {
   readonly started: readonly string[];

@@ -1,35 +1,35 @@
 // Creates or updates a named cluster, in two steps. Between them, the caller decides about the change's dangers.
-import type { ClusterSpec } from "../../config/spec";
-import type { TestLibmesos } from "../../plan/test-libmesos";
-import type { ClusterChange } from "../../plan/cluster-change";
-import type { PreparedCluster } from "../../plan/prepared-cluster";
-import { engineFacts } from "../clusters/checks/engine-review";
-import { pullOnHosts, restartOutdatedApps } from "../clusters/change/app-images";
-import { planChange } from "../clusters/change/change";
-import { prepareLibmesos } from "../clusters/checks/libmesos";
-import type { StageOptions } from "../clusters/change/in-stages";
-import { proveAgain } from "../clusters/change/prove-again";
-import { changeRecord, type GivenCluster } from "../clusters/inventory/cluster-record";
-import { isStillDeployed, localPlan } from "../clusters/inventory/deployed";
-import { same } from "../../plan/changes/same";
-import { clusterNotes } from "../../plan/notes";
-import { PreconditionError } from "../../engine/precondition";
-import { installPlugins } from "../clusters/pulumi/plugins";
+import type { ClusterSpec } from "../../core/config/spec";
+import type { TestLibmesos } from "../../core/plan/test-libmesos";
+import type { ClusterChange } from "../../core/plan/cluster-change";
+import type { PreparedCluster } from "../../core/plan/prepared-cluster";
+import { engineFacts } from "../../core/checks/engine-review";
+import { pullOnHosts, restartOutdatedApps } from "../../core/change/app-images";
+import { planChange } from "../../core/change/change";
+import { prepareLibmesos } from "../../core/checks/libmesos";
+import type { StageOptions } from "../clusters/update/in-stages";
+import { proveAgain } from "../clusters/update/prove-again";
+import { changeRecord, type GivenCluster } from "../../core/inventory/cluster-record";
+import { isStillDeployed, localPlan } from "../../core/inventory/deployed";
+import { same } from "../../core/plan/changes/same";
+import { clusterNotes } from "../../core/plan/notes";
+import { PreconditionError } from "../../core/engine/precondition";
+import { installPlugins } from "../../core/pulumi/plugins";
 import { requireEndpoints } from "../clusters/access/connect";
 import { requireNeverWarm } from "../clusters/warm/blueprint";
-import { newOwnership } from "../clusters/inventory/ownership";
-import { after } from "../clusters/inventory/expiry";
-import { extendCluster } from "../clusters/inventory/lease";
-import { holdCluster, requireHoldable } from "../clusters/inventory/holds/hold";
-import { located } from "../clusters/inventory/host-addresses";
-import { requireOpenssl } from "../clusters/security/authority";
+import { newOwnership } from "../../core/inventory/ownership";
+import { after } from "../../core/inventory/expiry";
+import { extendCluster } from "../../core/inventory/lease";
+import { holdCluster, requireHoldable } from "../../core/inventory/holds/hold";
+import { located } from "../../core/inventory/host-addresses";
+import { requireOpenssl } from "../../core/security/authority";
 import type { UpJob } from "../worker/protocol";
-import { concurrentChangeOutcome, type UpOutcome } from "../clusters/pulumi/up-outcome";
+import { concurrentChangeOutcome, type UpOutcome } from "../../core/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 import { deployedUnlessAbandoned } from "./abandoned";
 import type { Endpoints } from "../clusters/access/endpoints";
 import type { Caller } from "./caller";
-import type { Ownership } from "../../plan/inputs";
+import type { Ownership } from "../../core/plan/inputs";
 
 export interface UpRequest {
   /** Where the spec came from, so that `upgrade` can read it again. Undefined for a script's settings. */
@@ -180,7 +180,7 @@ async function upgrade(
   apply: StageOptions["apply"],
   { signal, say }: Caller,
 ): Promise<UpOutcome> {
-  const { applyInStages, findStages } = await import("../clusters/change/in-stages.js");
+  const { applyInStages, findStages } = await import("../clusters/update/in-stages.js");
   const stages = await findStages(change, signal);
   if (stages.length === 0) return apply(change);
   const { name, masters } = change.after.spec;

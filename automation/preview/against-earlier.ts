@@ -1,7 +1,7 @@
 import * as path from "node:path";
-import type { AnyFile } from "../../config/load";
-import { ConfigError, formatProblem } from "../../config/problems/problem";
-import type { MatrixSpec } from "../../config/spec";
+import type { AnyFile } from "../../core/config/load";
+import { ConfigError, formatProblem } from "../../core/config/problems/problem";
+import type { MatrixSpec } from "../../core/config/spec";
 import { type Base, openBase } from "./base";
 import { type FileChange, FileComparison } from "./file-changes";
 import { type FileTree, UnreadableError } from "./files/file-tree";

@@ -1,8 +1,8 @@
-import type { Change, ResourceOperation } from "../../plan/changes/types";
-import type { ContainerPlan } from "../../plan/types";
+import type { Change, ResourceOperation } from "../../core/plan/changes/types";
+import type { ContainerPlan } from "../../core/plan/types";
 import type { PulumiOperation } from "./pulumi";
-import { idOf } from "../clusters/inventory/resource-ids";
-import { COMMAND } from "../../plan/logical-names";
+import { idOf } from "../../core/inventory/resource-ids";
+import { COMMAND } from "../../core/plan/logical-names";
 
 const machineType = "gcp:compute/instance:Instance";
 

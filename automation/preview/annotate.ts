@@ -1,8 +1,8 @@
-import { formatPath, type Path } from "../../config/problems/fault";
-import { readSource, type Source } from "../../config/yaml/source";
-import { valueAt } from "../../config/problems/document-part";
-import { type ConfigError, problemText } from "../../config/problems/problem";
-import { stackKey, stackOf } from "../../config/load";
+import { formatPath, type Path } from "../../core/config/problems/fault";
+import { readSource, type Source } from "../../core/config/yaml/source";
+import { valueAt } from "../../core/config/problems/document-part";
+import { type ConfigError, problemText } from "../../core/config/problems/problem";
+import { stackKey, stackOf } from "../../core/config/load";
 import { baseNotes, headline } from "./formats/summary";
 import { type Annotation, isEmpty, type PreviewReport } from "./report";
 

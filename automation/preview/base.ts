@@ -1,8 +1,8 @@
 import { statSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, readConfigText } from "../../config/load";
-import { ConfigError } from "../../config/problems/problem";
-import { PreconditionError } from "../../engine/precondition";
+import { type AnyFile, readConfigText } from "../../core/config/load";
+import { ConfigError } from "../../core/config/problems/problem";
+import { PreconditionError } from "../../core/engine/precondition";
 import { CommitTree } from "./files/commit-tree";
 import { diskTree, type FileTree, isInside } from "./files/file-tree";
 import { checkoutOf, Git, GitError } from "./files/git";

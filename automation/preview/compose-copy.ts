@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { filesNamedIn, type NamedFile } from "../../config/compose/file-text";
-import { MissingFileError } from "../../config/compose/run";
-import { guardedFolder } from "../system/temp-folders";
+import { filesNamedIn, type NamedFile } from "../../core/config/compose/file-text";
+import { MissingFileError } from "../../core/config/compose/run";
+import { guardedFolder } from "../../core/system/temp-folders";
 import type { FileTree } from "./files/file-tree";
 
 /**

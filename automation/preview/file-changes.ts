@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { list } from "../../plan/changes/wording";
+import { list } from "../../core/plan/changes/wording";
 import { type Entry, type Found, isInside, type Listing, UnreadableError } from "./files/file-tree";
 import { unlisted } from "./files/unlisted";
 import type { FileUse } from "./named-files";

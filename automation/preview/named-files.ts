@@ -1,12 +1,12 @@
 import * as path from "node:path";
-import { hasPrivateValue } from "../../config/compose/private-values";
-import type { ClusterSpec, MountSpec, TestSpec } from "../../config/spec";
-import { getsTextCredentials, hasSecretsInBase64 } from "../../mesos/flags/credentials";
-import { credentialsIn } from "../../mesos/flags/flag-files";
-import { type Content, contentsOf, secretVariables } from "../../plan/contents";
-import type { Source } from "../clusters/images/sources/user-image";
+import { hasPrivateValue } from "../../core/config/compose/private-values";
+import type { ClusterSpec, MountSpec, TestSpec } from "../../core/config/spec";
+import { getsTextCredentials, hasSecretsInBase64 } from "../../core/mesos/flags/credentials";
+import { credentialsIn } from "../../core/mesos/flags/flag-files";
+import { type Content, contentsOf, secretVariables } from "../../core/plan/contents";
+import type { Source } from "../../core/images/sources/user-image";
 import { isUrl } from "./side";
-import { sectionOf } from "../../plan/containers/user-containers";
+import { sectionOf } from "../../core/plan/containers/user-containers";
 
 /** One use of a local file, a folder or a secret, whose contents are not part of the spec. */
 export interface FileUse {

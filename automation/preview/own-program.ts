@@ -1,10 +1,10 @@
-import { ConfigError } from "../../config/problems/problem";
-import { refreshVariable } from "../clusters/change/change-in-program";
-import { projectStack } from "../clusters/pulumi/stack";
-import { guardedFolder } from "../system/temp-folders";
+import { ConfigError } from "../../core/config/problems/problem";
+import { refreshVariable } from "../../components/program/plan-in-program";
+import { projectStack } from "../../core/pulumi/stack";
+import { guardedFolder } from "../../core/system/temp-folders";
 import { agreementOf, type Asked } from "./against-deployed";
 import { combine, type ProgramPreview, stepsOf } from "./program-changes";
-import { notesVariable, readNotes } from "./program-notes";
+import { notesVariable, readNotes } from "../../components/program/preview-notes";
 import { pulumiSteps } from "./pulumi";
 
 /**

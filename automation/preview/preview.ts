@@ -1,5 +1,5 @@
 import { dirname, relative, resolve } from "node:path";
-import { MissingFileError } from "../../config/compose/run";
+import { MissingFileError } from "../../core/config/compose/run";
 import {
   type AnyFile,
   diskFiles,
@@ -7,16 +7,16 @@ import {
   readConfigText,
   stackOf,
   withFiles,
-} from "../../config/load";
-import { stemOf } from "../../config/cluster-file";
-import { noteLine } from "../../config/compatibility/review";
-import { ConfigError, formatProblem } from "../../config/problems/problem";
-import type { ClusterSpec } from "../../config/spec";
-import { PreconditionError } from "../../engine/precondition";
-import { dangersOf } from "../../plan/changes/dangers";
-import type { Change } from "../../plan/changes/types";
-import { list } from "../../plan/changes/wording";
-import { billingNotes, buildNotes } from "../../plan/notes";
+} from "../../core/config/load";
+import { stemOf } from "../../core/config/cluster-file";
+import { noteLine } from "../../core/config/compatibility/review";
+import { ConfigError, formatProblem } from "../../core/config/problems/problem";
+import type { ClusterSpec } from "../../core/config/spec";
+import { PreconditionError } from "../../core/engine/precondition";
+import { dangersOf } from "../../core/plan/changes/dangers";
+import type { Change } from "../../core/plan/changes/types";
+import { list } from "../../core/plan/changes/wording";
+import { billingNotes, buildNotes } from "../../core/plan/notes";
 import type { ClusterComparison } from "./against-deployed";
 import { readVersions, type Versions } from "./against-earlier";
 import { againstSpec } from "./against-spec";

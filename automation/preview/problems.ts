@@ -1,5 +1,5 @@
-import { composeSays } from "../../config/compose/run";
-import { ConfigError, type Problem } from "../../config/problems/problem";
+import { composeSays } from "../../core/config/compose/run";
+import { ConfigError, type Problem } from "../../core/config/problems/problem";
 
 /** The key paths that lead to the value of a variable, a label or a Docker parameter. */
 const hiddenPath = /(?:^|\.)(?:env|environment|labels|parameters|executor_environment_variables)\b/;

@@ -1,10 +1,10 @@
-import { type DangerId, dangers } from "../../mesos/dangers";
-import { dangersOf } from "../../plan/changes/dangers";
-import type { Change } from "../../plan/changes/types";
-import { count } from "../../plan/changes/wording";
-import { ownerOf } from "../../plan/logical-names";
+import { type DangerId, dangers } from "../../core/mesos/dangers";
+import { dangersOf } from "../../core/plan/changes/dangers";
+import type { Change } from "../../core/plan/changes/types";
+import { count } from "../../core/plan/changes/wording";
+import { ownerOf } from "../../core/plan/logical-names";
 import type { Agreement } from "./agreement";
-import type { PlannedNote } from "./program-notes";
+import type { PlannedNote } from "../../components/program/preview-notes";
 import { fullName, type PulumiStep, type PulumiSteps } from "./pulumi";
 import type { ClusterPreview } from "./report";
 

@@ -2,10 +2,10 @@
 import { lstatSync, readFileSync, readlinkSync, realpathSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { stackKey, stackOf } from "../../config/load";
-import { isMapping, valueAt } from "../../config/problems/document-part";
-import { ConfigError } from "../../config/problems/problem";
-import { readSource } from "../../config/yaml/source";
+import { stackKey, stackOf } from "../../core/config/load";
+import { isMapping, valueAt } from "../../core/config/problems/document-part";
+import { ConfigError } from "../../core/config/problems/problem";
+import { readSource } from "../../core/config/yaml/source";
 import type { Base } from "./base";
 import { type FileTree, type Listing, UnreadableError } from "./files/file-tree";
 import { Git } from "./files/git";

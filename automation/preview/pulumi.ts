@@ -1,7 +1,7 @@
 import type { EngineEvent, Stack, StepEventMetadata } from "@pulumi/pulumi/automation";
-import type { Operation, ResourceKind } from "../../plan/changes/types";
-import { clusterType, COMMAND, kindOf, ownerOf, typeAndName } from "../../plan/logical-names";
-import { idOf, isComponent } from "../clusters/inventory/resource-ids";
+import type { Operation, ResourceKind } from "../../core/plan/changes/types";
+import { clusterType, COMMAND, kindOf, ownerOf, typeAndName } from "../../core/plan/logical-names";
+import { idOf, isComponent } from "../../core/inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */
 export interface PulumiOperation {

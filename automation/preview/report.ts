@@ -1,6 +1,6 @@
-import type { Danger } from "../../mesos/dangers";
-import type { Change } from "../../plan/changes/types";
-import type { RuleNote } from "../../config/spec";
+import type { Danger } from "../../core/mesos/dangers";
+import type { Change } from "../../core/plan/changes/types";
+import type { RuleNote } from "../../core/config/spec";
 import type { PulumiOperation } from "./pulumi";
 
 /** The JSON format version. Increment it when an older reader would misread a preview. */
@@ -37,7 +37,7 @@ export interface ClusterPreview {
   readonly name: string;
   readonly changes: readonly Change[];
   readonly steps: readonly string[];
-  /** The risks that the changes carry, such as losing tasks or data. They are ordered as in mesos/dangers.ts. */
+  /** The risks that the changes carry, such as losing tasks or data. They are ordered as in core/mesos/dangers.ts. */
   readonly dangers: readonly (Danger & { readonly confirmed: boolean })[];
   /** The results of checking the changed cluster against the compatibility rules. */
   readonly notes: readonly RuleNote[];

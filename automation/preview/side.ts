@@ -1,11 +1,11 @@
 import { homedir } from "node:os";
 import * as path from "node:path";
-import type { RunCompose } from "../../config/compose/request";
-import { runCompose } from "../../config/compose/run";
-import { withHome } from "../../config/files-beside";
-import { withoutUnbuiltFiles } from "../../config/build-outputs";
-import { locatedMounts, locatedValues, type Locate, withLocatedFiles } from "../../config/files-beside";
-import { isResourceFile } from "../../config/fields/resources";
+import type { RunCompose } from "../../core/config/compose/request";
+import { runCompose } from "../../core/config/compose/run";
+import { withHome } from "../../core/config/files-beside";
+import { withoutUnbuiltFiles } from "../../core/config/build-outputs";
+import { locatedMounts, locatedValues, type Locate, withLocatedFiles } from "../../core/config/files-beside";
+import { isResourceFile } from "../../core/config/fields/resources";
 import {
   type AnyFile,
   diskFiles,
@@ -14,11 +14,11 @@ import {
   stackKey,
   stackOf,
   withNamedFiles,
-} from "../../config/load";
-import { isMapping, valueAt } from "../../config/problems/document-part";
-import { ConfigError } from "../../config/problems/problem";
-import type { ClusterSpec } from "../../config/spec";
-import { readSource } from "../../config/yaml/source";
+} from "../../core/config/load";
+import { isMapping, valueAt } from "../../core/config/problems/document-part";
+import { ConfigError } from "../../core/config/problems/problem";
+import type { ClusterSpec } from "../../core/config/spec";
+import { readSource } from "../../core/config/yaml/source";
 import { withComposeCopies } from "./compose-copy";
 import { type FileTree, type Found, isInside, UnreadableError } from "./files/file-tree";
 

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { readConfigText, stackKey } from "../../config/load";
-import { valueAt } from "../../config/problems/document-part";
-import { readSource } from "../../config/yaml/source";
+import { readConfigText, stackKey } from "../../core/config/load";
+import { valueAt } from "../../core/config/problems/document-part";
+import { readSource } from "../../core/config/yaml/source";
 
 /** A stack's name without its organization and project, as its config file and its program know it. */
 export function shortName(stack: string): string {

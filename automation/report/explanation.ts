@@ -1,8 +1,8 @@
 // The lines that say why a cell did not pass. A difference is a cause only if two attempts failed at it.
-import { count } from "../../plan/changes/wording";
+import { count } from "../../core/plan/changes/wording";
 import type { Case } from "../observation/exchange/difference/cases";
 import { withoutIds } from "../observation/exchange/mask";
-import { groupBy } from "../system/group-by";
+import { groupBy } from "../../core/system/group-by";
 import type { CellDifference, CellResult } from "./run-report";
 import { badCases, unknownCause } from "./summary";
 

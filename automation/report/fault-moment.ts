@@ -1,8 +1,8 @@
 // Ties a fault at a message to the record. The gate and the recorder number messages independently, and the record is
 // made on the scheduler's side of the gate: it has the calls that were lost, but not the events and answers.
 import { isDeepStrictEqual } from "node:util";
-import type { MessageMoment } from "../../config/drills/drill-spec";
-import { momentText } from "../../config/drills/message-moment";
+import type { MessageMoment } from "../../core/config/drills/drill-spec";
+import { momentText } from "../../core/config/drills/message-moment";
 import { listAt, textAt, valueAt } from "../observation/exchange/json";
 import type { Message } from "../observation/exchange/message";
 import type { DrillResult, FaultMoment, HeldMessage } from "./run-report";

@@ -1,7 +1,7 @@
 // The report's types are written out, because those that zod infers have neither names nor descriptions in an editor.
 // test/unit/library/report-types.ts compares them with the schema in run-report.ts.
 /* eslint-disable @typescript-eslint/consistent-type-definitions -- released scripts may assign these to a Record, which an interface does not allow */
-import type { ClaimId } from "../../config/drills/drill-spec";
+import type { ClaimId } from "../../core/config/drills/drill-spec";
 
 /** The results of a run, as in its `report.json`. Times are in UTC, such as `2025-01-31T12:00:00.000Z`. */
 export type RunReport = {

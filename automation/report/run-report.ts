@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { claimIds } from "../../config/drills/drill-spec";
+import { claimIds } from "../../core/config/drills/drill-spec";
 import { caseName, quote, sentence, verbatim } from "./free-text";
 
 /** The report format's version. Increment it when an older reader would misread a report. */

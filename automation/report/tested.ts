@@ -1,4 +1,4 @@
-import { groupBy } from "../system/group-by";
+import { groupBy } from "../../core/system/group-by";
 import { agentTexts } from "./agents";
 import type { Build, CellResult } from "./run-report";
 import { oneLine } from "./text";

@@ -1,4 +1,4 @@
-import { printable } from "../../config/problems/wording";
+import { printable } from "../../core/config/problems/wording";
 
 /**
  * Terminal escape sequences (ECMA-48): control sequences, strings such as window titles, and two-character

@@ -1,10 +1,10 @@
-import { noteLine, refusedCell } from "../../config/compatibility/review";
-import type { MatrixSpec } from "../../config/spec";
-import { printableLines } from "../../config/problems/wording";
+import { noteLine, refusedCell } from "../../core/config/compatibility/review";
+import type { MatrixSpec } from "../../core/config/spec";
+import { printableLines } from "../../core/config/problems/wording";
 import type { RunOptions } from "./run";
 import { longestFirst } from "./scheduling/order";
-import { candidates } from "../../plan/subnet-choice";
-import { cellMemory, machineCapacity } from "../clusters/checks/capacity";
+import { candidates } from "../../core/plan/subnet-choice";
+import { cellMemory, machineCapacity } from "../../core/checks/capacity";
 import { testSlots } from "./scheduling/schedule";
 import { chooseCells } from "./selection";
 

@@ -1,4 +1,4 @@
-import { endSparedProcesses } from "../system/leftover-processes";
+import { endSparedProcesses } from "../../core/system/leftover-processes";
 import type { PreparedRun } from "./prepare-run";
 
 /**

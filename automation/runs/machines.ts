@@ -1,13 +1,13 @@
 import * as path from "node:path";
-import type { CellSpec, GcpTargetSpec, SshTarget } from "../../config/spec";
-import { machinePools, poolKey, type MachinePool } from "../../plan/hosts/pools";
-import { keepCluster } from "../clusters/inventory/lease";
-import { newOwnership } from "../clusters/inventory/ownership";
-import { cellName } from "../system/names";
+import type { CellSpec, GcpTargetSpec, SshTarget } from "../../core/config/spec";
+import { machinePools, poolKey, type MachinePool } from "../../core/plan/hosts/pools";
+import { keepCluster } from "../../core/inventory/lease";
+import { newOwnership } from "../../core/inventory/ownership";
+import { cellName } from "../../core/system/names";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 
 /** The module that creates the cloud machines. Tests may substitute a different module. */
-export const hostsProgram = path.join(__dirname, "..", "clusters", "hosts", "gcp", "machines.js");
+export const hostsProgram = path.join(__dirname, "..", "..", "components", "hosts", "declare-machines.js");
 
 /** Machines for the cells of a run. */
 export interface Pool {

@@ -1,4 +1,4 @@
-import type { CellSpec } from "../../config/spec";
+import type { CellSpec } from "../../core/config/spec";
 import type { Expectation, Judged } from "../worker/protocol";
 import type { StoredCell } from "./results/differences";
 

@@ -1,4 +1,4 @@
-import { runProgram } from "../../engine/program";
+import { runProgram } from "../../core/engine/program";
 import type { CellResult } from "../report/run-report";
 
 /**

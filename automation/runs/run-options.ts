@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import type { CellResult } from "../report/run-report";
-import { defaultOut } from "../system/paths";
+import { defaultOut } from "../../core/system/paths";
 import type { RunEvent } from "./events";
 import type { Timings } from "./scheduling/order";
 import type { LookAhead } from "./scheduling/overlap";

@@ -1,11 +1,11 @@
 // A run, from top to bottom. attempt/attempt.ts continues with one cell, and cell/run.ts with that cell's worker.
 import { addAbortListener } from "node:events";
-import { ignoredKeyNotes } from "../../config/containers/ignored-keys";
-import { ConfigError } from "../../config/problems/problem";
-import type { MatrixSpec } from "../../config/spec";
-import { errorMessage } from "../../engine/error-message";
-import { isPrecondition } from "../../engine/precondition";
-import { LABEL } from "../../plan/labels";
+import { ignoredKeyNotes } from "../../core/config/containers/ignored-keys";
+import { ConfigError } from "../../core/config/problems/problem";
+import type { MatrixSpec } from "../../core/config/spec";
+import { errorMessage } from "../../core/engine/error-message";
+import { isPrecondition } from "../../core/engine/precondition";
+import { LABEL } from "../../core/plan/labels";
 import { listenToEngine } from "../observation/evidence/engine-events";
 import type { CellResult, RunReport } from "../report/run-report";
 import { attemptCell } from "./attempt/attempt";

@@ -1,8 +1,8 @@
-import { stepAxis, withoutStep } from "../../config/axes/axis-names";
-import { nearest } from "../../config/problems/nearest";
-import { ConfigError } from "../../config/problems/problem";
-import type { CellSpec, MatrixSpec } from "../../config/spec";
-import { oneOf, show } from "../../config/problems/wording";
+import { stepAxis, withoutStep } from "../../core/config/axes/axis-names";
+import { nearest } from "../../core/config/problems/nearest";
+import { ConfigError } from "../../core/config/problems/problem";
+import type { CellSpec, MatrixSpec } from "../../core/config/spec";
+import { oneOf, show } from "../../core/config/problems/wording";
 import type { RunReport } from "../report/run-report";
 import { mayRunAgain } from "./results/verdicts";
 import type { RunCell } from "./planned-cells";

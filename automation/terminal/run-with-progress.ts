@@ -1,4 +1,4 @@
-import type { MatrixSpec } from "../../config/spec";
+import type { MatrixSpec } from "../../core/config/spec";
 import { runMatrix, type RunOptions } from "../runs/run";
 import type { RunReport } from "../report/run-report";
 import type { Interruption } from "./interruption";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { leftoversOf } from "../clusters/inventory/engine-labels";
+import { leftoversOf } from "../../core/inventory/engine-labels";
 import { verdictTable } from "../report/formats/table";
 import type { CellResult, RunReport } from "../report/run-report";
 import { markOf } from "./lines";

@@ -1,9 +1,9 @@
-import type { ClusterSpec } from "../../config/spec";
-import { expectedFailure } from "../../engine/failure";
-import { PreconditionError } from "../../engine/precondition";
-import { localHost } from "../../plan/host-choice";
-import { readRecord } from "../clusters/inventory/cluster-record";
-import { leftoversOf } from "../clusters/inventory/engine-labels";
+import type { ClusterSpec } from "../../core/config/spec";
+import { expectedFailure } from "../../core/engine/failure";
+import { PreconditionError } from "../../core/engine/precondition";
+import { localHost } from "../../core/plan/host-choice";
+import { readRecord } from "../../core/inventory/cluster-record";
+import { leftoversOf } from "../../core/inventory/engine-labels";
 import {
   type AbsentCluster,
   findCluster,
@@ -11,19 +11,19 @@ import {
   isOnAnotherMachine,
   requireChangeable,
   stackOf,
-} from "../clusters/inventory/find-cluster";
-import { findStackOf, hasMachines } from "../clusters/inventory/find-stack";
-import { holdCluster, holdWhenIdle } from "../clusters/inventory/holds/hold";
-import { requireRemovableHere } from "../clusters/inventory/own-engine";
-import { namesakeText, withoutStateCommand } from "../clusters/inventory/sighting";
-import { readWarm } from "../clusters/inventory/warm-record";
-import { shellWord } from "../../plan/hosts/shell";
+} from "../../core/inventory/find-cluster";
+import { findStackOf, hasMachines } from "../../core/inventory/find-stack";
+import { holdCluster, holdWhenIdle } from "../../core/inventory/holds/hold";
+import { requireRemovableHere } from "../../core/inventory/own-engine";
+import { namesakeText, withoutStateCommand } from "../../core/inventory/sighting";
+import { readWarm } from "../../core/inventory/warm-record";
+import { shellWord } from "../../core/plan/hosts/shell";
 import { requireRemovable } from "../clusters/removal/facts";
-import { giveUpCluster } from "../clusters/removal/remove";
-import { workerOf } from "../system/leftover-processes";
+import { giveUpCluster } from "../clusters/removal/remove-cluster";
+import { workerOf } from "../../core/system/leftover-processes";
 import type { DownJob, Removal } from "./protocol";
 import { startWorker, withSignalForwarding } from "./spawn";
-import { recordedHosts } from "../clusters/inventory/host-record";
+import { recordedHosts } from "../../core/inventory/host-record";
 
 interface Work {
   readonly signal: AbortSignal;

@@ -1,6 +1,6 @@
 // The checks that a worker makes before it takes another job.
-import { runningPrograms } from "../../engine/program";
-import { heldLocks } from "../system/lock-file";
+import { runningPrograms } from "../../core/engine/program";
+import { heldLocks } from "../../core/system/lock-file";
 
 /** These bound what leaks unnoticed, in Pulumi's SDK for example. */
 export const workerLimits = { jobs: 20, bytes: 300 * 1024 * 1024 };

@@ -1,19 +1,19 @@
 // The jobs of a worker process, and the messages between it and its parent.
-import type { DrillSpec } from "../../config/drills/drill-spec";
-import type { ClusterSpec, TestSpec } from "../../config/spec";
-import type { ClusterChange } from "../../plan/cluster-change";
-import type { Learned } from "../../plan/hidden/filter";
-import type { PlanInputs } from "../../plan/inputs";
-import type { TestLibmesos } from "../../plan/test-libmesos";
+import type { DrillSpec } from "../../core/config/drills/drill-spec";
+import type { ClusterSpec, TestSpec } from "../../core/config/spec";
+import type { ClusterChange } from "../../core/plan/cluster-change";
+import type { Learned } from "../../core/plan/hidden/filter";
+import type { PlanInputs } from "../../core/plan/inputs";
+import type { TestLibmesos } from "../../core/plan/test-libmesos";
 import type { ExpectedOutcome } from "../observation/claims/outcome/claim";
-import type { StackOfCluster } from "../clusters/inventory/find-stack";
-import type { DownOptions } from "../clusters/removal/down";
+import type { StackOfCluster } from "../../core/inventory/find-stack";
+import type { DownOptions } from "../clusters/removal/take-down";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
-import type { HostsOrder } from "../clusters/hosts/gcp/hosts-order";
-import type { UpOutcome } from "../clusters/pulumi/up-outcome";
+import type { HostsOrder } from "../../core/hosts/gcp/hosts-order";
+import type { UpOutcome } from "../../core/pulumi/up-outcome";
 import type { Build, CellResult } from "../report/run-report";
-import type { Namesake } from "../clusters/inventory/sighting";
+import type { Namesake } from "../../core/inventory/sighting";
 import type { Warning } from "../report/warnings";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */

@@ -1,10 +1,10 @@
 // A worker's side of the protocol.
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
-import { failureMessage } from "../../engine/failure";
-import { directAgent } from "../../engine/http-get";
-import type { Learned } from "../../plan/hidden/filter";
-import { markWorker } from "../system/leftover-processes";
+import { failureMessage } from "../../core/engine/failure";
+import { directAgent } from "../../core/engine/http-get";
+import type { Learned } from "../../core/plan/hidden/filter";
+import { markWorker } from "../../core/system/leftover-processes";
 import { footprint, isWornOut } from "./fitness";
 import {
   type Answers,

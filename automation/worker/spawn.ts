@@ -1,14 +1,14 @@
 import { addAbortListener } from "node:events";
 import * as path from "node:path";
-import { startProgram, type StartedProgram } from "../../engine/program";
-import type { Learned } from "../../plan/hidden/filter";
+import { startProgram, type StartedProgram } from "../../core/engine/program";
+import type { Learned } from "../../core/plan/hidden/filter";
 import {
   endLeftoverPlugins,
   roomForTitle,
   workerProgram,
   workerVariable,
-} from "../system/leftover-processes";
-import { ownProcess } from "../system/process-name";
+} from "../../core/system/leftover-processes";
+import { ownProcess } from "../../core/system/process-name";
 import {
   stackOf,
   type Answers,
@@ -20,8 +20,8 @@ import {
   type Progress,
   type ToWorker,
 } from "./protocol";
-import { stateDir } from "../system/paths";
-import { stateVariable } from "../system/child-process";
+import { stateDir } from "../../core/system/paths";
+import { stateVariable } from "../../core/system/child-process";
 
 /** How long a worker may take to exit, or to become idle, after sending its result. */
 const exitSeconds = 10;

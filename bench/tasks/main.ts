@@ -3,7 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { exchangeFile, readExchange } from "../../automation/observation/exchange/message";
 import type { RunReport } from "../../automation/report/run-report";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 import { cli, cliProgram, execute, limits, progress, row, text } from "../common";
 import { allProcesses, cpuOfEndedChildren, family, type Process } from "../processes";
 

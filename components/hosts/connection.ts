@@ -1,8 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import type { StoredHost } from "../../engine/ssh/stored-login";
-import type { EngineTraits } from "../../plan/prepared-cluster";
-import type { HostLogin, StoredIn } from "../../plan/types";
+import type { StoredHost } from "../../core/engine/ssh/stored-login";
+import type { EngineTraits } from "../../core/plan/prepared-cluster";
+import type { HostLogin, StoredIn } from "../../core/plan/types";
 
 /**
  * Pulumi options that tie a resource to its machine. The resource is deleted with the machine, and recreated if the

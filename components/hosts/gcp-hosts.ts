@@ -1,18 +1,18 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { gcpUser, type GcpMachinePlan, type GcpPlan } from "../../plan/hosts/gcp";
+import { gcpUser, type GcpMachinePlan, type GcpPlan } from "../../core/plan/hosts/gcp";
 import { ChildNames } from "../child-names";
 import { disposable } from "../protection";
 import type { OnMachine } from "./connection";
 import { gcpMachine } from "./gcp-machine";
 import { gcpNetwork, type GcpNetwork } from "./gcp-network";
-import { plannedHosts } from "../../automation/library/gcp-settings";
-import type { GcpMachinesArgs } from "../../automation/library/settings/inputs";
+import { plannedHosts } from "../program/gcp-settings";
+import type { GcpMachinesArgs } from "../settings/inputs";
 import type { GcpHostsSettings } from "../../legacy/api/gcp-hosts-types";
 import { type GcpHostsArgs, type GcpValue, machineValue, projectOf } from "./gcp-value";
-import { asUser, script } from "./script";
-import { COMMAND } from "../../plan/logical-names";
-import { Account, PrivateKey } from "./google-sdk";
+import { asUser, script } from "../../core/hosts/script";
+import { COMMAND } from "../../core/plan/logical-names";
+import { Account, PrivateKey } from "../../core/hosts/gcp/google-sdk";
 
 /** Describes a created machine, using the same fields as a host of the `ssh` target. */
 export interface MadeHost {

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
-import { nameOn, type GcpPlan } from "../../plan/hosts/gcp";
+import { nameOn, type GcpPlan } from "../../core/plan/hosts/gcp";
 import type { ChildNames } from "../child-names";
 import { type GcpValue, projectOf } from "./gcp-value";
-import { Firewall, Network, Subnetwork } from "./google-sdk";
+import { Firewall, Network, Subnetwork } from "../../core/hosts/gcp/google-sdk";
 
 interface GcpNetworkArgs {
   readonly plan: GcpPlan;

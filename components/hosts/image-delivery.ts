@@ -1,7 +1,7 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../../engine/helper-command";
-import type { SshHostPlan } from "../../plan/types";
+import { helperCommand } from "../../core/engine/helper-command";
+import type { SshHostPlan } from "../../core/plan/types";
 import { aliasesFromParent } from "../child-names";
 import { disposable } from "../protection";
 import type { HostConnection } from "./connection";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { HostPlan } from "../../plan/types";
+import type { HostPlan } from "../../core/plan/types";
 import type { HostConnection } from "./connection";
 
 /**

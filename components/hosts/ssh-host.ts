@@ -1,16 +1,16 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../../engine/helper-command";
-import type { ScriptOrder } from "../../engine/ssh/script-main";
-import { sshHostType } from "../../engine/ssh/stored-login";
+import { helperCommand } from "../../core/engine/helper-command";
+import type { ScriptOrder } from "../../core/engine/ssh/script-main";
+import { sshHostType } from "../../core/engine/ssh/stored-login";
 import { disarmRemoteCommand } from "../../legacy/resources/disarmed-command";
-import { firewallVariables, type FirewallPlan } from "../../plan/hosts/firewall";
-import { checkVariables, prepareVariables } from "../../plan/hosts/preparation";
-import type { HostNeeds } from "../../plan/hosts/needs";
+import { firewallVariables, type FirewallPlan } from "../../core/plan/hosts/firewall";
+import { checkVariables, prepareVariables } from "../../core/plan/hosts/preparation";
+import type { HostNeeds } from "../../core/plan/hosts/needs";
 import { aliasesFromParent } from "../child-names";
 import { disposable } from "../protection";
 import type { OnMachine, RemoteShell } from "./connection";
-import { asRoot, asUser, script, sshPort, type ScriptName } from "./script";
+import { asRoot, asUser, script, sshPort, type ScriptName } from "../../core/hosts/script";
 
 export interface SshHostArgs {
   /** The host's name in messages. */

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { ClusterPlan, Role } from "../../plan/types";
+import type { ClusterPlan, Role } from "../../core/plan/types";
 import { imageDelivery } from "../container";
 import type { ClusterInfrastructure } from "../infrastructure";
 import { knownValue } from "../known-value";

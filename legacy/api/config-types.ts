@@ -1,10 +1,10 @@
 // The released types of plain settings, which zod infers from the schemas.
 /* eslint-disable @typescript-eslint/no-deprecated -- the deprecated forms refer to each other */
 import type { z } from "zod";
-import type { clusterSchema } from "../../config/cluster-schema";
-import type { ComposeKeys } from "../../config/compose/request";
-import type { containersSchema } from "../../config/containers/container-schema";
-import type { matrixFileSchema } from "../../config/file-schema";
+import type { clusterSchema } from "../../core/config/cluster-schema";
+import type { ComposeKeys } from "../../core/config/compose/request";
+import type { containersSchema } from "../../core/config/containers/container-schema";
+import type { matrixFileSchema } from "../../core/config/file-schema";
 
 /** @deprecated Use `ClusterSettings`. */
 export type ClusterConfig = Omit<z.input<typeof clusterSchema>, "containers"> & {

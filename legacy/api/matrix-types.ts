@@ -1,7 +1,7 @@
 // Release 0.5.0 kept a run's own state in the types of the config and in the events, where programs can see it. These
 // types and functions translate it, for the library and for `--log-format json`.
-import type { DrillSpec } from "../../config/drills/drill-spec";
-import type { CellSpec, MatrixSpec } from "../../config/spec";
+import type { DrillSpec } from "../../core/config/drills/drill-spec";
+import type { CellSpec, MatrixSpec } from "../../core/config/spec";
 import type { ExpectedOutcome } from "../../automation/observation/claims/outcome/claim";
 import type { Footprint } from "../../automation/observation/claims/outcome/footprint";
 import type { Launch } from "../../automation/observation/claims/outcome/launches";

@@ -1,16 +1,16 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- the deprecated forms refer to each other */
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { withDockerProvider } from "../../automation/library/docker-provider";
-import { fromSettings, refuse } from "../../automation/library/from-settings";
-import { refuseMove } from "../../automation/library/moved-cluster";
-import type { MesosClusterArgs } from "../../automation/library/prepare-cluster";
+import { withDockerProvider } from "../../components/program/docker-provider";
+import { fromSettings, refuse } from "../../components/program/from-settings";
+import { refuseMove } from "../../components/program/moved-cluster";
+import type { MesosClusterArgs } from "../../components/program/prepare-cluster";
 import type { ClientAccess, ClientCertificate, Login } from "../../components/client-access";
 import { declareCluster } from "../../components/cluster";
 import { deploy } from "../../components/deployment";
 import { storePlan } from "../../components/stored-plan";
-import { isMapping } from "../../config/problems/document-part";
-import { clusterType } from "../../plan/logical-names";
+import { isMapping } from "../../core/config/problems/document-part";
+import { clusterType } from "../../core/plan/logical-names";
 import type { MesosClusterSettings } from "./settings-types";
 
 type ArgumentKey = keyof MesosClusterArgs | keyof MesosClusterSettings;

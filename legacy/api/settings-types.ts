@@ -2,7 +2,7 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- the deprecated forms refer to each other */
 import type * as pulumi from "@pulumi/pulumi";
 import type { GcpHosts } from "../../components/hosts/gcp-hosts";
-import type { DeepInput } from "../../automation/library/settings/inputs";
+import type { DeepInput } from "../../components/settings/inputs";
 import type { GcpHostsSettings } from "./gcp-hosts-types";
 import type { ClusterConfig } from "./config-types";
 

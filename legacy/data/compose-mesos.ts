@@ -1,9 +1,9 @@
-import { usableName } from "../../config/containers/names";
-import { stringsOf } from "../../config/problems/scalars";
-import type { ClusterSpec } from "../../config/spec";
-import { flowEntries } from "../../config/yaml/flow-text";
-import { PreconditionError } from "../../engine/precondition";
-import type { ClusterPlan } from "../../plan/types";
+import { usableName } from "../../core/config/containers/names";
+import { stringsOf } from "../../core/config/problems/scalars";
+import type { ClusterSpec } from "../../core/config/spec";
+import { flowEntries } from "../../core/config/yaml/flow-text";
+import { PreconditionError } from "../../core/engine/precondition";
+import type { ClusterPlan } from "../../core/plan/types";
 
 /**
  * Earlier releases started a Compose file's Mesos like any other service. Recognising it must not remove containers

@@ -1,10 +1,10 @@
-import { readsTextCredentials, parseCredentials } from "../../mesos/flags/credentials";
-import { credentialsIn } from "../../mesos/flags/flag-files";
-import { same } from "../../plan/changes/same";
-import { flagFilePath, flagFiles } from "../../plan/containers/user-flags";
-import { logicalName } from "../../plan/logical-names";
-import type { PreparedCluster } from "../../plan/prepared-cluster";
-import { readRemains } from "../../automation/clusters/inventory/deployed";
+import { readsTextCredentials, parseCredentials } from "../../core/mesos/flags/credentials";
+import { credentialsIn } from "../../core/mesos/flags/flag-files";
+import { same } from "../../core/plan/changes/same";
+import { flagFilePath, flagFiles } from "../../core/plan/containers/user-flags";
+import { logicalName } from "../../core/plan/logical-names";
+import type { PreparedCluster } from "../../core/plan/prepared-cluster";
+import { readRemains } from "../../core/inventory/deployed";
 
 type Texts = Readonly<Record<string, string>>;
 

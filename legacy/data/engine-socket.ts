@@ -1,7 +1,7 @@
-import { LABEL } from "../../plan/labels";
-import type { ClusterSpec } from "../../config/spec";
-import { engineSocket, proxyFolder, wantsDockerProxy } from "../../plan/containers/docker-tasks";
-import { inspectContainers, listContainers } from "../../engine/docker-queries";
+import { LABEL } from "../../core/plan/labels";
+import type { ClusterSpec } from "../../core/config/spec";
+import { engineSocket, proxyFolder, wantsDockerProxy } from "../../core/plan/containers/docker-tasks";
+import { inspectContainers, listContainers } from "../../core/engine/docker-queries";
 
 /**
  * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were

@@ -1,7 +1,7 @@
 import type { Stats } from "node:fs";
-import { inspectImages } from "../../engine/docker-queries";
-import type { DockerImage } from "../../engine/docker-types";
-import { launchScript } from "../../automation/system/launch";
+import { inspectImages } from "../../core/engine/docker-queries";
+import type { DockerImage } from "../../core/engine/docker-types";
+import { launchScript } from "../../core/system/launch";
 
 /**
  * Stands for the binary in an image's tag, so that finding the image needs no download. Releases up to 0.6.0 hashed

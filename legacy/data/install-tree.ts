@@ -1,5 +1,5 @@
-import type { ImageOptions } from "../../automation/clusters/images/registry/look-up";
-import { linkerConfig, runIn } from "../../automation/clusters/images/sources/install-tree/pack";
+import type { ImageOptions } from "../../core/images/registry/look-up";
+import { linkerConfig, runIn } from "../../core/images/sources/install-tree/pack";
 
 /**
  * Whether an existing image can be reused. Older mesos-matrix releases built the image with the user's umask,

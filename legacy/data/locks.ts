@@ -2,16 +2,10 @@
 // cluster's caretaker outlives an update of this package, and two projects may use different releases.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
-import {
-  LockedError,
-  lockHolderOf,
-  takeLock,
-  type Lock,
-  type LockHolder,
-} from "../../automation/system/lock-file";
-import { locksFolder, warmFolder } from "../../automation/system/paths";
-import { isPurpose, type Holder, type Purpose } from "../../automation/clusters/inventory/holds/purpose";
+import { stackFolder } from "../../core/pulumi/stack-folder";
+import { LockedError, lockHolderOf, takeLock, type Lock, type LockHolder } from "../../core/system/lock-file";
+import { locksFolder, warmFolder } from "../../core/system/paths";
+import { isPurpose, type Holder, type Purpose } from "../../core/inventory/holds/purpose";
 
 /** The purposes of the stack lock, by the first word of its `work`. Any other word means an update. */
 const stackWork: Readonly<Record<string, Purpose>> = { cell: "test", down: "removal", reset: "reset" };

@@ -1,6 +1,6 @@
-import type { StateResource } from "../../automation/clusters/pulumi/state";
-import { type AppliedPlan, storedPlanType } from "../../plan/applied-plan";
-import type { ClusterPlan } from "../../plan/types";
+import type { StateResource } from "../../core/pulumi/state";
+import { type AppliedPlan, storedPlanType } from "../../core/plan/applied-plan";
+import type { ClusterPlan } from "../../core/plan/types";
 
 /** Reads the plans that are outputs of a component, the most reliable first, as if `StoredPlan` had stored them. */
 export function plansInOutputs(resources: readonly Pick<StateResource, "type" | "outputs">[]): AppliedPlan[] {

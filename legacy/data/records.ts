@@ -1,10 +1,10 @@
-import { PreconditionError } from "../../engine/precondition";
-import { localHost } from "../../plan/host-choice";
-import { readRecord } from "../../automation/clusters/inventory/cluster-record";
-import { leftoversOf } from "../../automation/clusters/inventory/engine-labels";
-import { readWarm } from "../../automation/clusters/inventory/warm-record";
-import { localBackend } from "../../automation/clusters/pulumi/backend-choice";
-import { readStack } from "../../automation/clusters/pulumi/stack-state";
+import { PreconditionError } from "../../core/engine/precondition";
+import { localHost } from "../../core/plan/host-choice";
+import { readRecord } from "../../core/inventory/cluster-record";
+import { leftoversOf } from "../../core/inventory/engine-labels";
+import { readWarm } from "../../core/inventory/warm-record";
+import { localBackend } from "../../core/pulumi/backend-choice";
+import { readStack } from "../../core/pulumi/stack-state";
 
 /** Whether this is a local cluster of an earlier release, which did not record the engine. */
 export function namesNoEngine(name: string): boolean {

@@ -1,10 +1,10 @@
-import { hasDigest } from "../../components/short-diff";
-import { same } from "../../plan/changes/same";
-import { LABEL } from "../../plan/labels";
-import { kindOf, ownerOf, scopedName, typeAndName } from "../../plan/logical-names";
-import type { ClusterPlan, ReadinessPlan } from "../../plan/types";
-import { ownState, type OwnResource } from "../../automation/clusters/pulumi/program-state";
-import { isOurs } from "../../automation/clusters/inventory/resource-history";
+import { hasDigest } from "../../core/pulumi/short-diff";
+import { same } from "../../core/plan/changes/same";
+import { LABEL } from "../../core/plan/labels";
+import { kindOf, ownerOf, scopedName, typeAndName } from "../../core/plan/logical-names";
+import type { ClusterPlan, ReadinessPlan } from "../../core/plan/types";
+import { ownState, type OwnResource } from "../../core/pulumi/program-state";
+import { isOurs } from "../../core/inventory/resource-history";
 
 /** Finds out how earlier updates of the current stack declared a cluster's resources. */
 export async function resourceHistory(

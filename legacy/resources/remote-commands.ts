@@ -1,6 +1,6 @@
 import type { HostConnection } from "../../components/hosts/connection";
-import { ownerOf } from "../../plan/logical-names";
-import { ownState } from "../../automation/clusters/pulumi/program-state";
+import { ownerOf } from "../../core/plan/logical-names";
+import { ownState } from "../../core/pulumi/program-state";
 
 /** Tells each connection whether an earlier release has set up the cluster's hosts, with remote commands. */
 export async function withRemoteCommands(

@@ -3,8 +3,8 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { cacheDir, root } = require("../../launch/layout");
-const { must, run } = require("../../launch/run");
+const { cacheDir, root } = require("../../core/launch/layout");
+const { must, run } = require("../../core/launch/run");
 const debian = require("./debian");
 const { requireRoot } = require("./lab-base");
 

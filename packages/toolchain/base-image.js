@@ -2,9 +2,9 @@
 // Provides the Debian base image. A missing image is pulled, or built with debootstrap if no registry is
 // reachable.
 "use strict";
-const { run, must } = require("../../launch/run");
+const { run, must } = require("../../core/launch/run");
 const debian = require("./debian");
-const { Precondition } = require("../../launch/precondition");
+const { Precondition } = require("../../core/launch/precondition");
 
 const baseImage = "mesos-matrix/debian:bookworm";
 const official = "debian:bookworm-slim";

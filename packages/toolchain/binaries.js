@@ -2,7 +2,7 @@
 // Programs that can be built from Go modules if the official downloads are unreachable.
 "use strict";
 const path = require("node:path");
-const { root, versions } = require("../../launch/layout");
+const { root, versions } = require("../../core/launch/layout");
 
 /**
  * The linker flags that set the version of the Pulumi CLI and its language host. The two versions must match,

@@ -3,7 +3,7 @@
 const crypto = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
-const { root } = require("../../launch/layout");
+const { root } = require("../../core/launch/layout");
 
 const generated = [".git", ".mesos-matrix", "dist", "node_modules"];
 

@@ -3,7 +3,7 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { must } = require("../../launch/run");
+const { must } = require("../../core/launch/run");
 const { baseImage } = require("./base-image");
 
 /** @typedef {import("./cache-archives").Part} Part */

@@ -6,9 +6,9 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { isBuilt, markBuilt } = require("../../launch/build");
-const { root, ownPulumiHome } = require("../../launch/layout");
-const { packagesPresent } = require("../../launch/packages");
+const { isBuilt, markBuilt } = require("../../core/launch/build");
+const { root, ownPulumiHome } = require("../../core/launch/layout");
+const { packagesPresent } = require("../../core/launch/packages");
 const { restorePart, savePart } = require("./cache-archives");
 const { currentKey } = require("./cache-key");
 const { cacheableImages, folderPart, imagesPart } = require("./cache-parts");

@@ -1,7 +1,7 @@
 // @ts-check
 // Compiles the product and the tests. On failure, prints the errors to stderr and exits with 1.
 "use strict";
-const { buildTests, CompileError } = require("../../launch/build");
+const { buildTests, CompileError } = require("../../core/launch/build");
 
 try {
   buildTests();

@@ -1,7 +1,7 @@
 // @ts-check
 "use strict";
-const { Precondition } = require("../../launch/precondition");
-const { must, run } = require("../../launch/run");
+const { Precondition } = require("../../core/launch/precondition");
+const { must, run } = require("../../core/launch/run");
 
 /**
  * Installs packages from conda-forge into a folder of their own.

@@ -3,9 +3,9 @@
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
-const { cacheDir } = require("../../launch/layout");
-const { run, must } = require("../../launch/run");
-const { Precondition } = require("../../launch/precondition");
+const { cacheDir } = require("../../core/launch/layout");
+const { run, must } = require("../../core/launch/run");
+const { Precondition } = require("../../core/launch/precondition");
 
 const isRoot = () => process.getuid?.() === 0;
 

@@ -2,14 +2,14 @@
 // Reports why Pulumi's CLI or one of its plugins could not be downloaded.
 "use strict";
 const { stripVTControlCharacters } = require("node:util");
-const { Precondition } = require("../../launch/precondition");
-const { run } = require("../../launch/run");
+const { Precondition } = require("../../core/launch/precondition");
+const { run } = require("../../core/launch/run");
 
 const maxLines = 6;
 
 /**
  * Returns the end of a program's errors, indented. The last line alone is often just "Command failed".
- * @param {import("../../launch/run").Ended} ended
+ * @param {import("../../core/launch/run").Ended} ended
  */
 function errorLines({ code, stdout, stderr }) {
   const lines = stripVTControlCharacters(`${stdout}\n${stderr}`)

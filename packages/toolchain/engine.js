@@ -5,11 +5,11 @@ const fs = require("node:fs");
 const path = require("node:path");
 const { spawn } = require("node:child_process");
 const { setTimeout: pause } = require("node:timers/promises");
-const { cacheDir } = require("../../launch/layout");
-const { run, must } = require("../../launch/run");
+const { cacheDir } = require("../../core/launch/layout");
+const { run, must } = require("../../core/launch/run");
 const debian = require("./debian");
 const { dockerdRuns, removeStalePidFiles } = require("./engine-leftovers");
-const { Precondition } = require("../../launch/precondition");
+const { Precondition } = require("../../core/launch/precondition");
 
 const readySeconds = 60;
 

@@ -4,7 +4,7 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { root } = require("../../launch/layout");
+const { root } = require("../../core/launch/layout");
 const { buildGoBinary, goBinaryPath } = require("./go-build");
 const { binaries } = require("./binaries");
 const { pythonPath, makePython } = require("./python");

@@ -4,9 +4,9 @@
 const crypto = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
-const { cacheDir, root } = require("../../launch/layout");
-const { Precondition } = require("../../launch/precondition");
-const { run } = require("../../launch/run");
+const { cacheDir, root } = require("../../core/launch/layout");
+const { Precondition } = require("../../core/launch/precondition");
+const { run } = require("../../core/launch/run");
 const { installFromConda } = require("./conda");
 const debian = require("./debian");
 const { buildGoBinary, goBinaryPath } = require("./go-build");

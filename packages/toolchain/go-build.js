@@ -4,9 +4,9 @@
 const fs = require("node:fs");
 const path = require("node:path");
 const crypto = require("node:crypto");
-const { cacheDir } = require("../../launch/layout");
-const { run, must } = require("../../launch/run");
-const { Precondition } = require("../../launch/precondition");
+const { cacheDir } = require("../../core/launch/layout");
+const { run, must } = require("../../core/launch/run");
+const { Precondition } = require("../../core/launch/precondition");
 const { writeOverlay } = require("./overlay");
 
 /**

@@ -5,10 +5,10 @@
 const fs = require("node:fs");
 const crypto = require("node:crypto");
 const path = require("node:path");
-const { cacheDir } = require("../../launch/layout");
-const { run, must } = require("../../launch/run");
+const { cacheDir } = require("../../core/launch/layout");
+const { run, must } = require("../../core/launch/run");
 const debian = require("./debian");
-const { Precondition } = require("../../launch/precondition");
+const { Precondition } = require("../../core/launch/precondition");
 
 /**
  * The Debian packages for emulated test hosts. One list imitates a typical rented server, and the other adds Docker.

@@ -4,8 +4,8 @@
 const crypto = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
-const { cacheDir, nodeBinary } = require("../../launch/layout");
-const { must } = require("../../launch/run");
+const { cacheDir, nodeBinary } = require("../../core/launch/layout");
+const { must } = require("../../core/launch/run");
 const debian = require("./debian");
 const { installInto, requireRoot, serverPackages } = require("./lab-base");
 

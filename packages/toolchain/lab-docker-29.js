@@ -4,7 +4,7 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { cacheDir, root } = require("../../launch/layout");
+const { cacheDir, root } = require("../../core/launch/layout");
 const { installFromConda } = require("./conda");
 const { buildGoBinary, goBinaryPath } = require("./go-build");
 

@@ -1,19 +1,19 @@
 // @ts-check
-// This file is only type-checked, never run. The check fails if the types in automation/system/launch.ts do not
-// match the scripts in launch/.
+// This file is only type-checked, never run. The check fails if the types in core/system/launch.ts do not
+// match the scripts in core/launch/.
 "use strict";
 
-/** @type {import("../../automation/system/launch").Scripts<import("../../launch/decision").Decision | undefined>} */
+/** @type {import("../../core/system/launch").Scripts<import("../../core/launch/chosen-tools").Decision | undefined>} */
 const scripts = {
-  backend: require("../../launch/backend"),
-  decision: require("../../launch/decision"),
-  environment: require("../../launch/environment"),
-  lock: require("../../launch/lock"),
-  "node-version": require("../../launch/node-version"),
-  "patches/index": require("../../launch/patches/index"),
-  "patches/source-positions": require("../../launch/patches/source-positions"),
-  "pinned-node": require("../../launch/pinned-node"),
-  secrets: require("../../launch/secrets"),
+  backend: require("../../core/launch/backend"),
+  "chosen-tools": require("../../core/launch/chosen-tools"),
+  environment: require("../../core/launch/environment"),
+  lock: require("../../core/launch/lock"),
+  "node-version": require("../../core/launch/node-version"),
+  "patches/index": require("../../core/launch/patches/index"),
+  "patches/source-positions": require("../../core/launch/patches/source-positions"),
+  "pinned-node": require("../../core/launch/pinned-node"),
+  secrets: require("../../core/launch/secrets"),
 };
 
 module.exports = { scripts };

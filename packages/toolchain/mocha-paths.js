@@ -2,7 +2,7 @@
 // Finds out which of our tests Mocha's command line asks for.
 "use strict";
 const path = require("node:path");
-const { root } = require("../../launch/layout");
+const { root } = require("../../core/launch/layout");
 
 /** @type {{loadOptions: (args: string[]) => {_: string[], watch?: boolean}}} */
 const { loadOptions } = require(require.resolve("mocha/lib/cli/options.cjs"));

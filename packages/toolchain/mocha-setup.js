@@ -5,7 +5,7 @@
 const { spawnSync } = require("node:child_process");
 const { registerHooks } = require("node:module");
 const path = require("node:path");
-const { root } = require("../../launch/layout");
+const { root } = require("../../core/launch/layout");
 const { ownTests } = require("./mocha-paths");
 const { usesLab } = require("./test-jobs");
 const { enterSandbox } = require("./test-sandbox");

@@ -4,7 +4,7 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { must } = require("../../launch/run");
+const { must } = require("../../core/launch/run");
 
 /** Source files that the slim Pulumi build omits entirely: Pulumi Cloud commands and desktop key stores. */
 const leftOut = [

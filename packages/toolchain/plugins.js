@@ -3,12 +3,12 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { cacheDir, ownPulumiHome, versions } = require("../../launch/layout");
-const { run } = require("../../launch/run");
+const { cacheDir, ownPulumiHome, versions } = require("../../core/launch/layout");
+const { run } = require("../../core/launch/run");
 const { buildGoBinary, goBinaryPath, placeBinary } = require("./go-build");
 const { binaries } = require("./binaries");
 const { errorLines, requireGo } = require("./download-failure");
-const { Precondition } = require("../../launch/precondition");
+const { Precondition } = require("../../core/launch/precondition");
 
 /** @typedef {import("./binaries").Plugin} Plugin */
 

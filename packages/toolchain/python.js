@@ -4,8 +4,8 @@
 const crypto = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
-const { cacheDir } = require("../../launch/layout");
-const { run, must } = require("../../launch/run");
+const { cacheDir } = require("../../core/launch/layout");
+const { run, must } = require("../../core/launch/run");
 const debian = require("./debian");
 
 /**

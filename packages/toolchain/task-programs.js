@@ -2,7 +2,7 @@
 // Runs the linter, type checker and tests of the Python programs that run tasks on a real Mesos.
 "use strict";
 const path = require("node:path");
-const { root, cacheDir } = require("../../launch/layout");
+const { root, cacheDir } = require("../../core/launch/layout");
 const { pythonPath, pythonPresent, makePython } = require("./python");
 
 const folder = path.join(root, "images", "mesos", "tasks");

@@ -4,7 +4,7 @@
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
-const { root, nodeBinary } = require("../../launch/layout");
+const { root, nodeBinary } = require("../../core/launch/layout");
 const { goSettings } = require("./go-build");
 const { countsIn } = require("./test-counts");
 const { mostProcesses } = require("./test-clusters");
@@ -14,7 +14,7 @@ const { mostProcesses } = require("./test-clusters");
 
 /**
  * @typedef {object} Context
- * @property {typeof import("../../launch/run").run} run runs a command as part of this test run
+ * @property {typeof import("../../core/launch/run").run} run runs a command as part of this test run
  * @property {string | undefined} grep selects tests by title
  * @property {string[]} files the suite's test files that were selected
  * @property {string[]} args the arguments for a suite's script

@@ -2,7 +2,7 @@
 // Every Mocha process loads this file before its tests.
 "use strict";
 require("./test-seed");
-require("../../launch/patches/lean-pulumi");
+require("../../core/launch/patches/lean-pulumi");
 
 // Stack traces name lines of the .ts files. The maps of our dependencies would only slow down the start.
 require("node:module").setSourceMapsSupport(true, { nodeModules: false });

@@ -4,7 +4,7 @@
 const fs = require("node:fs");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
-const { root } = require("../../launch/layout");
+const { root } = require("../../core/launch/layout");
 const {
   isIn,
   filesOf,

@@ -6,10 +6,10 @@ const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
 const { setTimeout: pause } = require("node:timers/promises");
-const { backendUrl } = require("../../launch/backend");
-const { pulumiEnvironment } = require("../../launch/environment");
-const { root, nodeBinary } = require("../../launch/layout");
-const { run } = require("../../launch/run");
+const { backendUrl } = require("../../core/launch/backend");
+const { pulumiEnvironment } = require("../../core/launch/environment");
+const { root, nodeBinary } = require("../../core/launch/layout");
+const { run } = require("../../core/launch/run");
 const { isolatedEnvironment } = require("./test-isolation");
 
 /** Names the run's folder. Every process of the run inherits it, which is how they are found (see test/helpers/ledger.ts). */
@@ -44,7 +44,7 @@ function enterSandbox(usesDocker) {
   }
   // These modules have read the user's state folder from the environment.
   for (const file of Object.keys(require.cache))
-    if (path.dirname(file) === path.join(root, "launch")) delete require.cache[file];
+    if (path.dirname(file) === path.join(root, "core", "launch")) delete require.cache[file];
 
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => process.exit(130));
   // Block while another process cleans up, so that an interrupted test cannot start anything new.

@@ -4,8 +4,8 @@
 const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const path = require("node:path");
-const { root } = require("../../launch/layout");
-const { run } = require("../../launch/run");
+const { root } = require("../../core/launch/layout");
+const { run } = require("../../core/launch/run");
 const faults = require("../../test/soak/faults/faults.json");
 const { hasTag } = require("./test-jobs");
 const { subjects } = require("./test-subjects");

@@ -3,7 +3,7 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { root } = require("../../launch/layout");
+const { root } = require("../../core/launch/layout");
 const { total, countsLine, skippedLines } = require("./test-counts");
 
 /** @typedef {import("./test-queue").Result} Result */

@@ -4,9 +4,9 @@
 "use strict";
 const { setMaxListeners } = require("node:events");
 const path = require("node:path");
-const { nodeBinary } = require("../../launch/layout");
-const { packagesPresent } = require("../../launch/packages");
-const { run } = require("../../launch/run");
+const { nodeBinary } = require("../../core/launch/layout");
+const { packagesPresent } = require("../../core/launch/packages");
+const { run } = require("../../core/launch/run");
 const { mostProcesses } = require("./test-clusters");
 const { check } = require("./test-jobs");
 const { suiteList } = require("./test-list");

@@ -3,7 +3,7 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { must } = require("../../launch/run");
+const { must } = require("../../core/launch/run");
 const { installFromConda } = require("./conda");
 
 /** The example's matrix file mounts this folder, so it cannot be in our cache. */

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, truncateSync, writeFileSync } from 
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import fc from "fast-check";
-import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
-import { docker } from "../../engine/docker";
+import { leftoverProcessesOf } from "../../core/system/leftover-processes";
+import { docker } from "../../core/engine/docker";
 import { inOrder } from "../helpers/in-order";
 import { until } from "../helpers/until";
 import { readNode, writeNode } from "../helpers/zookeeper-client";

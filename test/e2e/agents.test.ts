@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import {
   AgentCluster,
   finishes,

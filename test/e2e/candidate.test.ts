@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { localBase } from "../../core/images/debian-base";
+import { apacheImage } from "../../core/images/sources/apache/apache";
 import { readReport } from "../../automation/runs/results/run-folder";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { inOrder } from "../helpers/in-order";
 import { addressOf } from "../helpers/mesos";
 import { clusterdPackage, PackageRepository } from "../helpers/package-repository";

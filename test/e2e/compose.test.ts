@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { chmodSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { privateState } from "../../automation/clusters/pulumi/stack-state";
-import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
-import { docker } from "../../engine/docker";
+import { privateState } from "../../core/pulumi/stack-state";
+import { stackFolder } from "../../core/pulumi/stack-folder";
+import { docker } from "../../core/engine/docker";
 import { inOrder } from "../helpers/in-order";
 import { TestScheduler } from "../helpers/scheduler";
 import { clusterImages } from "../lab/images";

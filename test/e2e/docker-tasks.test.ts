@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { TestScheduler } from "../helpers/scheduler";
 import { TestStack } from "../helpers/stack";
 import { matrixFile } from "../helpers/matrix-file";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
-import { docker } from "../../engine/docker";
+import { localBase } from "../../core/images/debian-base";
+import { removeLeftovers } from "../../core/inventory/engine-labels";
+import { docker } from "../../core/engine/docker";
 import { run } from "../lab/run";
 import { type Ended, labelled, Scratch, start, uniqueName } from "../helpers/harness";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { cli, labelled, objectsOfRun, root, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";

@@ -12,14 +12,14 @@ import {
   readExchange,
 } from "../../automation/observation/exchange/message";
 import type { Recorder } from "../../automation/observation/exchange/recording";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { apacheImage } from "../../core/images/sources/apache/apache";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
-import { readDeployed } from "../../automation/clusters/inventory/deployed";
-import { intendedFaults } from "../../automation/clusters/inventory/fault-log";
+import { readDeployed } from "../../core/inventory/deployed";
+import { intendedFaults } from "../../core/inventory/fault-log";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
-import { docker } from "../../engine/docker";
-import { listContainers } from "../../engine/docker-queries";
-import type { ClusterPlan } from "../../plan/types";
+import { docker } from "../../core/engine/docker";
+import { listContainers } from "../../core/engine/docker-queries";
+import type { ClusterPlan } from "../../core/plan/types";
 import { until } from "../helpers/until";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";

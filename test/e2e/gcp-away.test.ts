@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { readRecord, recordCluster, recordPool } from "../../automation/clusters/inventory/cluster-record";
-import { recordedHosts, recordMadeHost } from "../../automation/clusters/inventory/host-record";
-import { ownProcess } from "../../automation/system/process-name";
-import { preparedCluster } from "../../plan/prepared-cluster";
+import { readRecord, recordCluster, recordPool } from "../../core/inventory/cluster-record";
+import { recordedHosts, recordMadeHost } from "../../core/inventory/host-record";
+import { ownProcess } from "../../core/system/process-name";
+import { preparedCluster } from "../../core/plan/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
 import { gcpTarget } from "../unit/gcp-fixtures";
 import { cli, Scratch, uniqueName } from "../helpers/harness";

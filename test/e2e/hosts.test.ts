@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { stateDir } from "../../automation/system/paths";
+import { stateDir } from "../../core/system/paths";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import type { LabHost } from "../lab/host";

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { ownProcess } from "../../automation/system/process-name";
-import { findImage } from "../../automation/clusters/images/engine-images";
-import { docker } from "../../engine/docker";
+import { localBase } from "../../core/images/debian-base";
+import { ownProcess } from "../../core/system/process-name";
+import { findImage } from "../../core/images/engine-images";
+import { docker } from "../../core/engine/docker";
 import { cli, labelled, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 

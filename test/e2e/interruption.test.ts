@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { RunReport } from "../../automation/report/run-report";
-import { leftoverProcessesOf, workerOf } from "../../automation/system/leftover-processes";
+import { leftoverProcessesOf, workerOf } from "../../core/system/leftover-processes";
 import { eventually } from "../helpers/mesos";
 import { needsClusters, needsRoot } from "../helpers/needs";
 import { cli, clustersIn, objectsOfRun, Scratch, start } from "../helpers/harness";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { withJava } from "../../automation/clusters/images/sources/java";
+import { apacheImage } from "../../core/images/sources/apache/apache";
+import { withJava } from "../../core/images/sources/java";
 import { withCluster } from "../../automation/library/cluster";
 import type { RunReport } from "../../automation/report/run-report";
-import { parseCluster } from "../../config/cluster-file";
+import { parseCluster } from "../../core/config/cluster-file";
 import { finish } from "../lab/run";
 import { needsRoot } from "../helpers/needs";
 import { cli, quietOptions, root, Scratch, start, uniqueName } from "../helpers/harness";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { readRecord } from "../../automation/clusters/inventory/cluster-record";
-import { docker } from "../../engine/docker";
+import { readRecord } from "../../core/inventory/cluster-record";
+import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import { Project } from "../helpers/warm-project";
 import { Borrower } from "../helpers/borrower";

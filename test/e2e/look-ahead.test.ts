@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/clusters/images/debian-base";
+import { localBase } from "../../core/images/debian-base";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
-import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
-import { docker } from "../../engine/docker";
+import { leftoverProcessesOf } from "../../core/system/leftover-processes";
+import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import {
   cli,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { RunReport } from "../../automation/report/run-report";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { addressOf, eventually } from "../helpers/mesos";
 import { TestStack } from "../helpers/stack";
 import { cli, labelled, objectsOfRun, patient, Scratch, uniqueName } from "../helpers/harness";

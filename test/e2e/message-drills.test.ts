@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import * as path from "node:path";
-import { allWarm } from "../../automation/clusters/inventory/warm-record";
+import { allWarm } from "../../core/inventory/warm-record";
 import type { CellResult } from "../../automation/report/run-report";
-import { workerOf } from "../../automation/system/leftover-processes";
-import { docker } from "../../engine/docker";
-import { waitFor } from "../../readiness/wait";
+import { workerOf } from "../../core/system/leftover-processes";
+import { docker } from "../../core/engine/docker";
+import { waitFor } from "../../core/readiness/wait";
 import { cli, labelled, patient, root, Scratch, start } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import {

@@ -50,7 +50,7 @@ describe("the npm package installed in an empty project", function () {
     // Install the package once for all these tests, although each job in the CI examples installs it
     // separately.
     // Pin the SDK, so that a release of Pulumi cannot fail CI. The suite `install` tries both ends of its range.
-    const sdk = `@pulumi/pulumi@${(load("launch/layout.js") as { versions: { pulumi: string } }).versions.pulumi}`;
+    const sdk = `@pulumi/pulumi@${(load("core/launch/layout.js") as { versions: { pulumi: string } }).versions.pulumi}`;
     const install = ["npm", "install", "--no-audit", "--no-fund", tarball, sdk, "typescript@5.9.3"];
     const { code, stderr } = await outside(project, install);
     assert.equal(code, 0, stderr);

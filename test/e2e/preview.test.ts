@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import type { PreviewReport } from "../../automation/preview/report";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { cli, labelled, neverRegisters, Scratch, uniqueName, vendorMesos } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, leadingState } from "../helpers/mesos";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { StackState } from "../../automation/clusters/pulumi/state";
-import { docker } from "../../engine/docker";
+import type { StackState } from "../../core/pulumi/state";
+import { docker } from "../../core/engine/docker";
 import { cli, type Ended, labelled, Scratch, start, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { clusterFile } from "../helpers/team";

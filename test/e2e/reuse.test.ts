@@ -3,13 +3,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import * as path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { RunReport } from "../../automation/report/run-report";
-import { cellMemory } from "../../automation/clusters/checks/capacity";
+import { cellMemory } from "../../core/checks/capacity";
 import { WarmClusters } from "../../automation/clusters/warm/warm-clusters";
-import { loadMatrixFile } from "../../config/load";
+import { loadMatrixFile } from "../../core/config/load";
 import { withEnv } from "../helpers/with-env";
-import { livenessOf, processName } from "../../automation/system/process-name";
-import { docker } from "../../engine/docker";
-import { inspectContainers, listContainers } from "../../engine/docker-queries";
+import { livenessOf, processName } from "../../core/system/process-name";
+import { docker } from "../../core/engine/docker";
+import { inspectContainers, listContainers } from "../../core/engine/docker-queries";
 import { killWithWatchdog, marksOn } from "../helpers/drills/marks";
 import { TestScheduler } from "../helpers/scheduler";
 import { until } from "../helpers/until";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
-import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
-import { stateDir } from "../../automation/system/paths";
+import { simulatorImage } from "../../core/images/sources/simulator";
+import { removeLeftovers } from "../../core/inventory/engine-labels";
+import { stateDir } from "../../core/system/paths";
 import type { RunReport } from "../../automation/report/run-report";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";

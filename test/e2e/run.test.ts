@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { apacheImage } from "../../core/images/sources/apache/apache";
 import type { RunReport } from "../../automation/report/run-report";
-import { leftoverProcessesOf, workerOf } from "../../automation/system/leftover-processes";
-import { docker } from "../../engine/docker";
+import { leftoverProcessesOf, workerOf } from "../../core/system/leftover-processes";
+import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import {
   cli,

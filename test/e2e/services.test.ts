@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
 import { services, serviceSteps, split } from "../helpers/service-steps";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { docker, lastLines } from "../../engine/docker";
-import { inspectContainers } from "../../engine/docker-queries";
+import { docker, lastLines } from "../../core/engine/docker";
+import { inspectContainers } from "../../core/engine/docker-queries";
 import { inOrder } from "../helpers/in-order";
 import { until } from "../helpers/until";
 import { clusterImages } from "../lab/images";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { readDeployed } from "../../automation/clusters/inventory/deployed";
+import { localBase } from "../../core/images/debian-base";
+import { readDeployed } from "../../core/inventory/deployed";
 import { createTestContainer, removeTestContainer } from "../../automation/runs/test/test-container";
-import { docker } from "../../engine/docker";
-import { Addresses } from "../../plan/subnet";
-import type { ClusterPlan } from "../../plan/types";
+import { docker } from "../../core/engine/docker";
+import { Addresses } from "../../core/plan/subnet";
+import type { ClusterPlan } from "../../core/plan/types";
 import { cli, labelled, root, Scratch, uniqueName } from "../helpers/harness";
 import { split } from "../helpers/service-steps";
 import { nameSteps, probe, probedCluster, type Caller } from "../helpers/task-names";

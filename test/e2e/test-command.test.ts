@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { assertValidJunit } from "../unit/report/junit-schema";
 import { cli, objectsOfRun, processesNamed, root, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { apacheImage } from "../../core/images/sources/apache/apache";
 import { OwnEngine } from "../lab/own-engine";
 import { needsClusters, needsRoot } from "../helpers/needs";
 import { cli, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { TestScheduler, type TaskStatus } from "./scheduler";
 import { until } from "./until";
 import { cli, type Ended, Scratch, uniqueName } from "./harness";

@@ -3,7 +3,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import { parentOf } from "../../automation/system/process-name";
+import { parentOf } from "../../core/system/process-name";
 import { until } from "./until";
 import type { Project } from "./warm-project";
 import { root, type Ended } from "./harness";

@@ -2,7 +2,7 @@
 // state folders do not name may be someone else's, and stays.
 import { existsSync, globSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { cli, root, Scratch } from "./harness";
 import { sweep } from "../lab/lab";
 import { tolerant } from "../lab/run";

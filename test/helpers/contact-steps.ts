@@ -4,10 +4,10 @@ import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { recordExchange } from "../../automation/observation/recorder/recording";
 import type { Reach } from "../../automation/observation/exchange/recording";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
-import { readDeployed } from "../../automation/clusters/inventory/deployed";
-import { withHosts } from "../../engine/hosts";
-import type { ClusterPlan } from "../../plan/types";
-import { observe } from "../../readiness/observe";
+import { readDeployed } from "../../core/inventory/deployed";
+import { withHosts } from "../../core/engine/hosts";
+import type { ClusterPlan } from "../../core/plan/types";
+import { observe } from "../../core/readiness/observe";
 import { readNode, writeNode } from "./zookeeper-client";
 import { quietOptions } from "./harness";
 

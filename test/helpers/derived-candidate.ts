@@ -3,8 +3,8 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { docker } from "../../engine/docker";
+import { apacheImage } from "../../core/images/sources/apache/apache";
+import { docker } from "../../core/engine/docker";
 import { quietOptions, uniqueName, type Scratch } from "./harness";
 
 /** The commit of Mesos 1.11.0. */

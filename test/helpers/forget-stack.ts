@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { findStackOf } from "../../automation/clusters/inventory/find-stack";
-import { forgetCluster } from "../../automation/clusters/removal/down";
+import { findStackOf } from "../../core/inventory/find-stack";
+import { forgetCluster } from "../../automation/clusters/removal/take-down";
 
 /** Deletes a stack that a test has opened itself, whatever resources it has. */
 export async function forgetStack(name: string): Promise<void> {

@@ -3,10 +3,10 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { ImageOptions } from "../../automation/clusters/images/registry/look-up";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { packageRoot } from "../../automation/system/paths";
-import { docker } from "../../engine/docker";
+import type { ImageOptions } from "../../core/images/registry/look-up";
+import { apacheImage } from "../../core/images/sources/apache/apache";
+import { packageRoot } from "../../core/system/paths";
+import { docker } from "../../core/engine/docker";
 import { record } from "./ledger";
 
 export const root = packageRoot;

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { finish } from "../lab/run";
 
 export interface HandMadeImage {

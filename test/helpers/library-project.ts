@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { plansIn } from "../../automation/clusters/inventory/stored-plans";
-import type { StackState } from "../../automation/clusters/pulumi/state";
-import { listContainers } from "../../engine/docker-queries";
-import type { ClusterPlan } from "../../plan/types";
+import { plansIn } from "../../core/inventory/stored-plans";
+import type { StackState } from "../../core/pulumi/state";
+import { listContainers } from "../../core/engine/docker-queries";
+import type { ClusterPlan } from "../../core/plan/types";
 import { type Ended, root, type Running, Scratch, start } from "./harness";
 import { settings as usual } from "./library-stack";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Stack } from "@pulumi/pulumi/automation";
-import { takeDown } from "../../automation/clusters/removal/down";
+import { takeDown } from "../../automation/clusters/removal/take-down";
 
 export const settings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" } as const;
 

@@ -1,9 +1,9 @@
 import { createServer, get, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { loadBalancerImage } from "../../automation/clusters/images/sources/load-balancer";
-import { docker } from "../../engine/docker";
-import { waitFor } from "../../readiness/wait";
+import { loadBalancerImage } from "../../core/images/sources/load-balancer";
+import { docker } from "../../core/engine/docker";
+import { waitFor } from "../../core/readiness/wait";
 import { quietOptions, Scratch, uniqueName } from "./harness";
 import { addressOf } from "./mesos";
 

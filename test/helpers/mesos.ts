@@ -1,4 +1,4 @@
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { until } from "./until";
 
 /** The parts of a master's state that tests use. */
@@ -30,7 +30,7 @@ export async function leadingState(
 ): Promise<(MasterState & { address: string }) | undefined> {
   for (const address of masters) {
     // Query /health first, because Mesos can crash if its metrics are requested before it has finished
-    // starting (see readiness/observe.ts).
+    // starting (see core/readiness/observe.ts).
     if ((await get(`http://${address}/health`).catch(() => undefined))?.status !== 200) continue;
     const metrics = await getJson(`http://${address}/metrics/snapshot`);
     if ((metrics as Record<string, number> | undefined)?.["master/elected"] !== 1) continue;

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import type { AsyncFunc, Func, Suite, Test } from "mocha";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 
 const { waitForClusters } = createRequire(__filename)(
   path.join(packageRoot, "packages/toolchain/test-clusters.js"),

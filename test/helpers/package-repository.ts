@@ -6,8 +6,8 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { findVersion } from "../../mesos/versions";
-import { docker } from "../../engine/docker";
+import { findVersion } from "../../core/mesos/versions";
+import { docker } from "../../core/engine/docker";
 import { Scratch } from "./harness";
 
 const run = promisify(execFile);

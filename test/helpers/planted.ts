@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { ClusterSpec } from "../../config/spec";
-import { planChange } from "../../automation/clusters/change/change";
-import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
-import type { ClusterPlan, ContainerPlan } from "../../plan/types";
-import { docker } from "../../engine/docker";
+import type { ClusterSpec } from "../../core/config/spec";
+import { planChange } from "../../core/change/change";
+import { removeLeftovers } from "../../core/inventory/engine-labels";
+import type { ClusterPlan, ContainerPlan } from "../../core/plan/types";
+import { docker } from "../../core/engine/docker";
 
 /** A fault to inject into a container by overriding parts of its plan. */
 export interface Fault {

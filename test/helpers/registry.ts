@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { finish } from "../lab/run";
 import { freePort } from "./free-port";
 import { eventually } from "./mesos";

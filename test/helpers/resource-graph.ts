@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { typeAndName } from "../../plan/logical-names";
+import { typeAndName } from "../../core/plan/logical-names";
 
 /** A resource that a Pulumi program registered with the mocks. */
 export interface Registered {

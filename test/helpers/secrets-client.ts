@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { type EventEmitter, on, once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 
 const places = [
   ...(["variable", "secretVariable", "label", "frameworkLabel", "portLabel", "reservation"] as const),

@@ -1,4 +1,4 @@
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { apacheImage } from "../../core/images/sources/apache/apache";
 import { quietOptions } from "./harness";
 
 /** A container that runs a shell script, in an image with curl and Mesos 1.4.3. */

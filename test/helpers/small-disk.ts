@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { spareLocksFolder, unlessDiskFull } from "../../automation/system/full-disk";
+import { spareLocksFolder, unlessDiskFull } from "../../core/system/full-disk";
 import { Scratch } from "./harness";
 import { withEnv } from "./with-env";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import type { KnownCluster } from "../../automation/clusters/inventory/known-clusters";
-import { allWarm, readWarm, warmStatus } from "../../automation/clusters/inventory/warm-record";
+import type { KnownCluster } from "../../core/inventory/known-clusters";
+import { allWarm, readWarm, warmStatus } from "../../core/inventory/warm-record";
 import { caretakerLock } from "../../automation/clusters/warm/caretaker";
-import { lockHolderOf } from "../../automation/system/lock-file";
+import { lockHolderOf } from "../../core/system/lock-file";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { type Ended, patient, type Running, Scratch, start } from "./harness";
 import { matrixFile } from "./matrix-file";

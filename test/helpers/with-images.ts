@@ -1,5 +1,5 @@
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
+import { apacheImage } from "../../core/images/sources/apache/apache";
+import { zookeeperImage } from "../../core/images/sources/zookeeper";
 import { quietOptions } from "./harness";
 
 /** Builds the images of `npm start` if they are missing, so that the first build does not count against a test's timeout. */

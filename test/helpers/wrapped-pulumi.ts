@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 
 /**
  * Returns the environment in which mesos-matrix runs a shell script before each start of the real Pulumi CLI.
@@ -10,7 +10,7 @@ import { packageRoot } from "../../automation/system/paths";
 export function beforeEachPulumi(folder: string, script: string): Record<string, string> {
   // The setup script has recorded the CLI's location in a file of the cache.
   const { cacheDir, decisionFile } = createRequire(__filename)(
-    path.join(packageRoot, "launch", "layout.js"),
+    path.join(packageRoot, "core", "launch", "layout.js"),
   ) as { readonly cacheDir: string; readonly decisionFile: string };
   const decision = JSON.parse(readFileSync(decisionFile, "utf8")) as { readonly pulumiRoot: string };
   const [cache, bin] = [path.join(folder, "mesos-matrix"), path.join(folder, "bin")];

@@ -1,5 +1,5 @@
-import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
-import { docker } from "../../engine/docker";
+import { zookeeperImage } from "../../core/images/sources/zookeeper";
+import { docker } from "../../core/engine/docker";
 import { quietOptions, Scratch, uniqueName } from "./harness";
 import { addressOf } from "./mesos";
 import { readNode } from "./zookeeper-client";

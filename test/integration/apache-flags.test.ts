@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { docker } from "../../engine/docker";
-import type { MesosRole } from "../../mesos/flags/flags";
-import { presets } from "../../plan/containers/presets";
+import { docker } from "../../core/engine/docker";
+import type { MesosRole } from "../../core/mesos/flags/flags";
+import { presets } from "../../core/plan/containers/presets";
 import { cli, Scratch, uniqueName } from "../helpers/harness";
 import { addressOf } from "../helpers/mesos";
 

@@ -3,15 +3,11 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { findImage } from "../../automation/clusters/images/engine-images";
-import {
-  libraryOrder,
-  programsImage,
-  releaseImage,
-} from "../../automation/clusters/images/sources/apache/apache";
-import { pipFailure } from "../../automation/clusters/images/sources/apache/pip-failures";
-import { apacheLibrary } from "../../mesos/images/apache";
-import { PreconditionError } from "../../engine/precondition";
+import { findImage } from "../../core/images/engine-images";
+import { libraryOrder, programsImage, releaseImage } from "../../core/images/sources/apache/apache";
+import { pipFailure } from "../../core/images/sources/apache/pip-failures";
+import { apacheLibrary } from "../../core/mesos/images/apache";
+import { PreconditionError } from "../../core/engine/precondition";
 import { quietOptions, uniqueName } from "../helpers/harness";
 
 const library = apacheLibrary("1.4.3")!;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { findImage } from "../../automation/clusters/images/engine-images";
-import { docker } from "../../engine/docker";
+import { findImage } from "../../core/images/engine-images";
+import { docker } from "../../core/engine/docker";
 import { root, Scratch, uniqueName } from "../helpers/harness";
 import { pack } from "../helpers/image-archive";
 

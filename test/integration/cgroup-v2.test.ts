@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { preloadLibrary } from "../../automation/clusters/images/sources/preload";
+import { localBase } from "../../core/images/debian-base";
+import { preloadLibrary } from "../../core/images/sources/preload";
 import { cli, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
 import { addressOf } from "../helpers/mesos";
 

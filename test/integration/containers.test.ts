@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { exampleContainers } from "../helpers/containers-example";
 import { cli, root, Scratch } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { engineRequest } from "../../engine/docker-api";
+import { engineRequest } from "../../core/engine/docker-api";
 import { withEnv } from "../helpers/with-env";
 
 describe("an API request to a Docker engine without a local socket", () => {

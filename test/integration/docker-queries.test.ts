@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, request } from "node:http";
 import * as path from "node:path";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { docker, NoEngineError } from "../../engine/docker";
-import { clientSocket } from "../../engine/docker-address";
+import { localBase } from "../../core/images/debian-base";
+import { docker, NoEngineError } from "../../core/engine/docker";
+import { clientSocket } from "../../core/engine/docker-address";
 import {
   engineVersion,
   inspectContainers,
@@ -14,8 +14,8 @@ import {
   listNetworks,
   listVolumes,
   liveStates,
-} from "../../engine/docker-queries";
-import { LABEL } from "../../plan/labels";
+} from "../../core/engine/docker-queries";
+import { LABEL } from "../../core/plan/labels";
 import { Scratch, uniqueName } from "../helpers/harness";
 import { withEnv } from "../helpers/with-env";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
+import { simulatorImage } from "../../core/images/sources/simulator";
 import { quietOptions } from "../helpers/harness";
 import { OwnEngine } from "../lab/own-engine";
 import { needsRoot } from "../helpers/needs";
@@ -15,7 +15,7 @@ const tcp = { DOCKER_HOST: "tcp://127.0.0.1:2375" };
 const find = `
 const other = require("node:http").createServer((_, answer) => answer.writeHead(404).end());
 other.listen("/var/run/docker.sock", () =>
-  require("./dist/automation/clusters/checks/engine-socket").findEngineSocket(process.argv[1])
+  require("./dist/core/checks/engine-socket").findEngineSocket(process.argv[1])
     .then(console.log, (error) => console.log(error.name + ": " + error.message))
     .finally(() => other.close()));`;
 

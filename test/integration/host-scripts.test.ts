@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { asRoot, asUser, script, sshPort, type ScriptName } from "../../components/hosts/script";
-import { firewallVariables, type FirewallPlan } from "../../plan/hosts/firewall";
-import { checkVariables, prepareVariables } from "../../plan/hosts/preparation";
-import type { HostNeeds } from "../../plan/hosts/needs";
+import { asRoot, asUser, script, sshPort, type ScriptName } from "../../core/hosts/script";
+import { firewallVariables, type FirewallPlan } from "../../core/plan/hosts/firewall";
+import { checkVariables, prepareVariables } from "../../core/plan/hosts/preparation";
+import type { HostNeeds } from "../../core/plan/hosts/needs";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { closedPorts, listeners, openPorts } from "../lab/ports";

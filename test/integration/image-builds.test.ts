@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { buildOnce, findImage } from "../../automation/clusters/images/engine-images";
-import { userBuild } from "../../automation/clusters/images/sources/user-build";
-import { docker } from "../../engine/docker";
-import { PreconditionError } from "../../engine/precondition";
+import { localBase } from "../../core/images/debian-base";
+import { buildOnce, findImage } from "../../core/images/engine-images";
+import { userBuild } from "../../core/images/sources/user-build";
+import { docker } from "../../core/engine/docker";
+import { PreconditionError } from "../../core/engine/precondition";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { withEnv } from "../helpers/with-env";
 

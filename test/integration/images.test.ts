@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { chmodSync, existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { resolveImages, type ResolveOptions } from "../../automation/clusters/images/resolve";
-import { loadClusterFile } from "../../config/load";
-import type { ClusterSpec, ImageSource, RegistrySpec } from "../../config/spec";
-import type { PlanInputs } from "../../plan/inputs";
-import { docker } from "../../engine/docker";
+import { resolveImages, type ResolveOptions } from "../../core/images/resolve";
+import { loadClusterFile } from "../../core/config/load";
+import type { ClusterSpec, ImageSource, RegistrySpec } from "../../core/config/spec";
+import type { PlanInputs } from "../../core/plan/inputs";
+import { docker } from "../../core/engine/docker";
 import { Scratch, uniqueName } from "../helpers/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { LocalRegistry, robot, tinyImage } from "../helpers/registry";

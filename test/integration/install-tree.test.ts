@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { installTreeImage } from "../../automation/clusters/images/sources/install-tree/install-tree";
-import { docker } from "../../engine/docker";
+import { installTreeImage } from "../../core/images/sources/install-tree/install-tree";
+import { docker } from "../../core/engine/docker";
 import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
 
 /**

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { needsLab } from "../helpers/needs";

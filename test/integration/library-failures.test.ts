@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { labelled, neverRegisters, patient, uniqueName } from "../helpers/harness";
 import { withPlan } from "../fixtures/stored/lost-plan";
 import { stateOf } from "../fixtures/stored/stacks";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { mock } from "node:test";
-import { GcpHosts, Cluster } from "../../automation/library/program";
+import { GcpHosts, Cluster } from "../../components/index";
 import { graphOf } from "../helpers/resource-graph";
 import { Scratch, uniqueName } from "../helpers/harness";
 import { Lab } from "../lab/lab";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as https from "node:https";
 import { setTimeout } from "node:timers/promises";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { addressOf, leadingState } from "../helpers/mesos";
 import { labelled, type Running, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import {
   Balancer,

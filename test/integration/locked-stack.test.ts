@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { removeCluster } from "../../automation/clusters/removal/remove";
-import { stateDir } from "../../automation/system/paths";
-import { openStack } from "../../automation/clusters/pulumi/stack";
+import { removeCluster } from "../../automation/clusters/removal/remove-cluster";
+import { stateDir } from "../../core/system/paths";
+import { openStack } from "../../core/pulumi/stack";
 import { forgetStack } from "../helpers/forget-stack";
 import { uniqueName } from "../helpers/harness";
 

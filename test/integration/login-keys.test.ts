@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { refuseDeadAgent, withoutDeadAgent } from "../../automation/clusters/pulumi/ssh-agent";
+import { refuseDeadAgent, withoutDeadAgent } from "../../core/pulumi/ssh-agent";
 import { Scratch } from "../helpers/harness";
 import { eventually } from "../helpers/mesos";
 

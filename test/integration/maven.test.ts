@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { downloadJars } from "../../automation/clusters/images/sources/maven/jars";
-import { packagedZookeeper } from "../../automation/clusters/images/sources/zookeeper";
-import { zookeeperRelease } from "../../mesos/services/zookeeper-jars";
+import { downloadJars } from "../../core/images/sources/maven/jars";
+import { packagedZookeeper } from "../../core/images/sources/zookeeper";
+import { zookeeperRelease } from "../../core/mesos/services/zookeeper-jars";
 import { quietOptions } from "../helpers/harness";
 
 /** Downloads ZooKeeper 3.5 from a mirror that requires a login, and serves the same few bytes for every jar. */

@@ -1,14 +1,14 @@
 // A worker applies these before it opens a stack.
-import "../../automation/system/patches";
+import "../../core/system/patches";
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { removeCluster } from "../../automation/clusters/removal/remove";
-import { openStack } from "../../automation/clusters/pulumi/stack";
-import { helperCommand } from "../../engine/helper-command";
+import { removeCluster } from "../../automation/clusters/removal/remove-cluster";
+import { openStack } from "../../core/pulumi/stack";
+import { helperCommand } from "../../core/engine/helper-command";
 import { root, Scratch, uniqueName } from "../helpers/harness";
 
 describe("the state of one of the CLI's stacks", () => {

@@ -19,7 +19,7 @@ describe("a user's own program", function () {
   let project: Project;
 
   const write = (body: string): void => {
-    const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+    const library = JSON.stringify(path.join(root, "dist/components/index.js"));
     project.file("index.js", `const mesos = require(${library}); module.exports = async () => { ${body} };`);
   };
   const preview = async (body: string, expected: number, ...options: string[]): Promise<Ended> => {
@@ -112,7 +112,7 @@ describe("a user's own program", function () {
 
 describe("a user's own program that was never deployed", function () {
   this.timeout(300_000);
-  const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+  const library = JSON.stringify(path.join(root, "dist/components/index.js"));
   const mesos = { version: "1.11.0", image: "apache" };
   let project: Project;
   const preview = (cwd: string, ...args: string[]): Promise<Ended> =>

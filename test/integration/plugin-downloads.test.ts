@@ -5,9 +5,9 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
-import { pluginVersions } from "../../automation/clusters/pulumi/plugins";
-import { packageRoot } from "../../automation/system/paths";
-import { collect, startProgram } from "../../engine/program";
+import { pluginVersions } from "../../core/pulumi/plugins";
+import { packageRoot } from "../../core/system/paths";
+import { collect, startProgram } from "../../core/engine/program";
 import { cli, Scratch, uniqueName } from "../helpers/harness";
 import { until } from "../helpers/until";
 
@@ -46,7 +46,7 @@ describe("downloading Pulumi's plugins", () => {
   /** Installs the plugins for a target in another process. */
   function install(target: string): { said: () => string; done: Promise<void> } {
     const code = `require(process.argv[1]).installPlugins([process.argv[2]], { say: console.log })`;
-    const module = path.join(__dirname, "..", "..", "automation", "clusters", "pulumi", "plugins.js");
+    const module = path.join(__dirname, "..", "..", "core", "pulumi", "plugins.js");
     const { child, ended } = startProgram(process.execPath, ["-e", code, module, target], { env });
     return { said: collect(child.stdout), done: ended.then((end) => assert.equal(end.code, 0, end.stderr)) };
   }

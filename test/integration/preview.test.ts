@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { parseCluster } from "../../config/cluster-file";
-import type { ClusterSpec } from "../../config/spec";
-import { takeDown } from "../../automation/clusters/removal/down";
-import type { ClusterSettings } from "../../automation/library/settings/cluster";
-import { clusterSpec } from "../../automation/library/cluster-spec";
+import { parseCluster } from "../../core/config/cluster-file";
+import type { ClusterSpec } from "../../core/config/spec";
+import { takeDown } from "../../automation/clusters/removal/take-down";
+import type { ClusterSettings } from "../../components/settings/cluster";
+import { clusterSpec } from "../../components/program/cluster-spec";
 import { againstDeployed, type ClusterComparison } from "../../automation/preview/against-deployed";
-import { changesBetween } from "../../plan/changes/changes";
-import { planCluster } from "../../plan/cluster";
-import { unresolvedInputs } from "../../plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../plan/types";
+import { changesBetween } from "../../core/plan/changes/changes";
+import { planCluster } from "../../core/plan/cluster";
+import { unresolvedInputs } from "../../core/plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan } from "../../core/plan/types";
 import { cli, labelled, Scratch, uniqueName, vendorImage } from "../helpers/harness";
 import { services, servicesScenes } from "../unit/plan/change-scenes-services";
 import {

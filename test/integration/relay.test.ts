@@ -4,13 +4,13 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { chooseSubnet } from "../../automation/clusters/checks/subnet";
-import { relayImage } from "../../automation/clusters/images/sources/relay";
-import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
-import { docker } from "../../engine/docker";
-import { Relay, type ClusterNetwork } from "../../engine/relay/relay";
-import { RelayTunnels } from "../../engine/relay/tunnels";
-import { Addresses } from "../../plan/subnet";
+import { chooseSubnet } from "../../core/checks/subnet";
+import { relayImage } from "../../core/images/sources/relay";
+import { removeLeftovers } from "../../core/inventory/engine-labels";
+import { docker } from "../../core/engine/docker";
+import { Relay, type ClusterNetwork } from "../../core/engine/relay/relay";
+import { RelayTunnels } from "../../core/engine/relay/tunnels";
+import { Addresses } from "../../core/plan/subnet";
 import { labelled, quietOptions, uniqueName } from "../helpers/harness";
 import { finish } from "../lab/run";
 import { until } from "../helpers/until";
@@ -115,7 +115,7 @@ describe("the cluster network relay", function () {
 
   it("stops when its owner process is killed, even with an open connection", async () => {
     const before = await labelled(label);
-    const script = `require(${JSON.stringify(require.resolve("../../engine/relay/relay"))})
+    const script = `require(${JSON.stringify(require.resolve("../../core/engine/relay/relay"))})
       .Relay.open(${JSON.stringify(network)}, "${image}")
       .then((relay) => relay.connect("${server}", 7)).then(() => console.log("open"))`;
     const owner = spawn(process.execPath, ["-e", script], { stdio: ["ignore", "pipe", "inherit"] });

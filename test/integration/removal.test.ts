@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, request } from "node:http";
 import * as path from "node:path";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
-import { docker } from "../../engine/docker";
-import { defaultSocket } from "../../engine/docker-address";
-import { LABEL } from "../../plan/labels";
+import { localBase } from "../../core/images/debian-base";
+import { removeLeftovers } from "../../core/inventory/engine-labels";
+import { docker } from "../../core/engine/docker";
+import { defaultSocket } from "../../core/engine/docker-address";
+import { LABEL } from "../../core/plan/labels";
 import { labelled, Scratch, uniqueName } from "../helpers/harness";
 
 /**

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { local } from "@pulumi/command";
-import { openStack } from "../../automation/clusters/pulumi/stack";
+import { openStack } from "../../core/pulumi/stack";
 import { forgetStack } from "../helpers/forget-stack";
 import { Scratch, uniqueName } from "../helpers/harness";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { docker } from "../../engine/docker";
-import { withLinks } from "../../engine/hosts";
-import { withSharedLogins } from "../../engine/ssh/link";
+import { docker } from "../../core/engine/docker";
+import { withLinks } from "../../core/engine/hosts";
+import { withSharedLogins } from "../../core/engine/ssh/link";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
 

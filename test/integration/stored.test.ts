@@ -1,13 +1,13 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import { type Deployment, LocalWorkspace, PulumiCommand, Stack } from "@pulumi/pulumi/automation";
-import { clusterArgs } from "../../automation/clusters/change/cluster-args";
-import { clusterProgram } from "../../automation/clusters/change/program";
-import { readDeployed } from "../../automation/clusters/inventory/deployed";
-import { reconcile } from "../../automation/clusters/inventory/reconcile";
-import { MesosCluster } from "../../automation/library/program";
+import { clusterArgs } from "../../components/cluster-args";
+import { clusterProgram } from "../../automation/clusters/update/program";
+import { readDeployed } from "../../core/inventory/deployed";
+import { reconcile } from "../../core/inventory/reconcile";
+import { MesosCluster } from "../../components/index";
 import { pulumiPreview } from "../../automation/preview/pulumi";
-import type { StackState } from "../../automation/clusters/pulumi/state";
+import type { StackState } from "../../core/pulumi/state";
 import { Scratch } from "../helpers/harness";
 import { planAgain, stateOf, type StoredStack, storedStacks } from "../fixtures/stored/stacks";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { globSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
-import { docker } from "../../engine/docker";
+import { leftoverProcessesOf } from "../../core/system/leftover-processes";
+import { docker } from "../../core/engine/docker";
 import { labelled, root, Scratch, start, uniqueName } from "../helpers/harness";
 import { eventually } from "../helpers/mesos";
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { docker } from "../../engine/docker";
+import { localBase } from "../../core/images/debian-base";
+import { docker } from "../../core/engine/docker";
 import type { HostOptions, LabHost, Release } from "./host";
 import { Lab } from "./lab";
 import { startPodman } from "./podman";

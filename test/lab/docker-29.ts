@@ -1,7 +1,7 @@
 import { copyFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 import type { LabHost } from "./host";
 
 const { docker29Programs } = createRequire(__filename)(

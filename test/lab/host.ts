@@ -13,7 +13,7 @@ import { createRequire } from "node:module";
 import { connect } from "node:net";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 import { imageStore, stock } from "./images";
 import type { LabNetwork } from "./network";
 import { finish, run, tolerant, type Finished } from "./run";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import type { MakeHosts } from "../../automation/clusters/hosts/gcp/machines";
+import type { MakeHosts } from "../../components/hosts/declare-machines";
 import type { PoolHost } from "../../components/hosts/gcp-hosts";
 
 /**

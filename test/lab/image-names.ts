@@ -1,7 +1,7 @@
 // Prints the names of the Mesos and ZooKeeper images on the local Docker engine. The names depend on the base
 // image's id, which differs between image stores.
-import { apacheReference } from "../../automation/clusters/images/sources/apache/apache";
-import { packagedZookeeperReference } from "../../automation/clusters/images/sources/zookeeper";
+import { apacheReference } from "../../core/images/sources/apache/apache";
+import { packagedZookeeperReference } from "../../core/images/sources/zookeeper";
 import { quietOptions } from "../helpers/harness";
 
 async function main(version: string): Promise<void> {

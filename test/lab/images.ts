@@ -4,20 +4,20 @@ import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { withBuildLock } from "../../automation/clusters/images/one-builder";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { loadBalancerImage } from "../../automation/clusters/images/sources/load-balancer";
-import { mesosDnsImage } from "../../automation/clusters/images/sources/mesos-dns";
-import { resolverImage } from "../../automation/clusters/images/sources/resolver";
-import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
-import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
-import { packageRoot } from "../../automation/system/paths";
-import { docker } from "../../engine/docker";
+import { localBase } from "../../core/images/debian-base";
+import { withBuildLock } from "../../core/images/one-builder";
+import { apacheImage } from "../../core/images/sources/apache/apache";
+import { loadBalancerImage } from "../../core/images/sources/load-balancer";
+import { mesosDnsImage } from "../../core/images/sources/mesos-dns";
+import { resolverImage } from "../../core/images/sources/resolver";
+import { simulatorImage } from "../../core/images/sources/simulator";
+import { zookeeperImage } from "../../core/images/sources/zookeeper";
+import { packageRoot } from "../../core/system/paths";
+import { docker } from "../../core/engine/docker";
 import { quietOptions } from "../helpers/harness";
 import { run } from "./run";
 
-const { cacheDir } = createRequire(__filename)(path.join(packageRoot, "launch", "layout.js")) as {
+const { cacheDir } = createRequire(__filename)(path.join(packageRoot, "core", "launch", "layout.js")) as {
   cacheDir: string;
 };
 

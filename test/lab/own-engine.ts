@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 import { clusterImages, imageStore, stock } from "./images";
 import { finish, type Finished } from "./run";
 

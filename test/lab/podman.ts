@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 import type { LabHost } from "./host";
 
 /** The addresses of the two Podman services on the lab's machine. Root's is also linked to Docker's default socket. */

@@ -1,8 +1,8 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
-import { packageRoot } from "../../automation/system/paths";
+import { apacheImage } from "../../core/images/sources/apache/apache";
+import { zookeeperImage } from "../../core/images/sources/zookeeper";
+import { packageRoot } from "../../core/system/paths";
 import { quietOptions } from "../helpers/harness";
 import { CurrentMachine } from "./current-machine";
 import type { Release } from "./host";
@@ -22,9 +22,9 @@ export function startWithProject(release: Release): Promise<CurrentMachine> {
     copy(
       [
         "package.json",
-        "launch",
+        "core/launch",
         "images",
-        "components",
+        "core/hosts/scripts",
         "packages/toolchain",
         "test/fixtures/clients",
         "test/helpers/build-tools/requirements",

@@ -2,9 +2,9 @@ import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as os from "node:os";
 import * as path from "node:path";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 
-const launch = createRequire(path.join(packageRoot, "launch", "layout.js"));
+const launch = createRequire(path.join(packageRoot, "core", "launch", "layout.js"));
 const { versions } = launch("./layout") as { versions: Record<"pulumi" | "docker" | "command", string> };
 const { readDecision } = launch("./decision") as {
   readDecision: () => { pulumiRoot: string; pulumiHome: string | null } | undefined;

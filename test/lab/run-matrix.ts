@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { Interruption } from "../../automation/cli/interruption";
 import { runMatrix } from "../../automation/runs/run";
-import { loadMatrixFile } from "../../config/load";
+import { loadMatrixFile } from "../../core/config/load";
 import { plainView } from "../../automation/terminal/plain";
 
 /**

@@ -128,10 +128,10 @@ export class Workstation {
     for (const part of [
       "package.json",
       "bin/mesos-matrix",
-      "components/hosts/scripts",
+      "core/hosts/scripts",
       "dist",
       "images",
-      "launch",
+      "core/launch",
     ])
       cpSync(path.join(root, part), path.join(this.#package, part), { recursive: true, filter });
     const { dependencies } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as {

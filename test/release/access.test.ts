@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { apacheImage } from "../../core/images/sources/apache/apache";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { clusterdImage } from "../../automation/clusters/images/sources/clusterd";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import type { ClusterdSource } from "../../config/spec";
-import { docker } from "../../engine/docker";
+import { apacheImage } from "../../core/images/sources/apache/apache";
+import { clusterdImage } from "../../core/images/sources/clusterd";
+import { localBase } from "../../core/images/debian-base";
+import type { ClusterdSource } from "../../core/config/spec";
+import { docker } from "../../core/engine/docker";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { addressOf } from "../helpers/mesos";
 import { clusterdPackage, PackageRepository } from "../helpers/package-repository";

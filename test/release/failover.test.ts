@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { cli, labelled, patient, Scratch, start, uniqueName } from "../helpers/harness";
 import { addressOf, eventually, leadingState } from "../helpers/mesos";
 

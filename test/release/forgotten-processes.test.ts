@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { Cluster } from "../../automation/library/program";
-import { openStack } from "../../automation/clusters/pulumi/stack";
+import { Cluster } from "../../components/index";
+import { openStack } from "../../core/pulumi/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";

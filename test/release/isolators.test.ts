@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { globSync, mkdirSync, readFileSync, rmdirSync } from "node:fs";
 import * as path from "node:path";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { TestScheduler } from "../helpers/scheduler";
 import { TestStack } from "../helpers/stack";
 import type { HostOptions } from "../lab/host";

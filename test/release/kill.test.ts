@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { deployedPlan } from "../../automation/clusters/inventory/deployed";
-import { docker } from "../../engine/docker";
-import { serviceAddress } from "../../plan/cluster";
-import { queryLeader } from "../../readiness/ask";
+import { deployedPlan } from "../../core/inventory/deployed";
+import { docker } from "../../core/engine/docker";
+import { serviceAddress } from "../../core/plan/cluster";
+import { queryLeader } from "../../core/readiness/ask";
 import { until } from "../helpers/until";
 import { cli, patient, Scratch, start, uniqueName } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";

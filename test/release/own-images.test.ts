@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { mkdirSync, renameSync } from "node:fs";
 import * as path from "node:path";
-import { resolveImages } from "../../automation/clusters/images/resolve";
-import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
-import type { ImageSource } from "../../config/spec";
-import { docker } from "../../engine/docker";
+import { resolveImages } from "../../core/images/resolve";
+import { simulatorImage } from "../../core/images/sources/simulator";
+import type { ImageSource } from "../../core/config/spec";
+import { docker } from "../../core/engine/docker";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { addressOf } from "../helpers/mesos";

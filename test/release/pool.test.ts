@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { openStack } from "../../automation/clusters/pulumi/stack";
+import { openStack } from "../../core/pulumi/stack";
 import { forgetStack } from "../helpers/forget-stack";
 import { clusterImages, labReleases as versions } from "../lab/images";
 import { Lab } from "../lab/lab";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { docker } from "../../engine/docker";
-import { LABEL } from "../../plan/labels";
+import { docker } from "../../core/engine/docker";
+import { LABEL } from "../../core/plan/labels";
 import { root, uniqueName } from "../helpers/harness";
 import { mesos, now } from "../helpers/team";
 import { Project } from "../helpers/library-project";
@@ -12,7 +12,7 @@ describe("the ttl of a program's cluster", function () {
   it("is set once, even if an earlier cluster of that name has left its lease", async () => {
     const name = uniqueName("ttl");
     using project = new Project(name);
-    const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+    const library = JSON.stringify(path.join(root, "dist/components/index.js"));
     project.file(
       "index.js",
       `new (require(${library}).Cluster)("c", ${JSON.stringify({ name, mesos, ttl: "2h" })});`,

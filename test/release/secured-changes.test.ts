@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { apacheImage } from "../../core/images/sources/apache/apache";
 import type { RunReport } from "../../automation/report/run-report";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { TestStack } from "../helpers/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";

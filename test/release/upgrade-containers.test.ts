@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { docker } from "../../engine/docker";
+import { localBase } from "../../core/images/debian-base";
+import { docker } from "../../core/engine/docker";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, leadingState } from "../helpers/mesos";
 import { withImages } from "../helpers/with-images";

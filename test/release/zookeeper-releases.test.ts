@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
-import { docker } from "../../engine/docker";
-import { builtZookeepers } from "../../mesos/services/zookeeper-jars";
+import { docker } from "../../core/engine/docker";
+import { builtZookeepers } from "../../core/mesos/services/zookeeper-jars";
 import { addressOf, eventually } from "../helpers/mesos";
 import { readNode, writeNode } from "../helpers/zookeeper-client";
 import { AgentCluster, finishes, succeeds } from "../helpers/agent-cluster";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { withJava } from "../../automation/clusters/images/sources/java";
+import { apacheImage } from "../../core/images/sources/apache/apache";
+import { withJava } from "../../core/images/sources/java";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
-import { localBase } from "../../automation/clusters/images/debian-base";
+import { localBase } from "../../core/images/debian-base";
 import { eventually } from "../helpers/mesos";
 import { TestScheduler } from "../helpers/scheduler";
 import { clusterImages } from "../lab/images";

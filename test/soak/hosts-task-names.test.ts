@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
-import { localBase } from "../../automation/clusters/images/debian-base";
-import { resolverImage } from "../../automation/clusters/images/sources/resolver";
+import { localBase } from "../../core/images/debian-base";
+import { resolverImage } from "../../core/images/sources/resolver";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { needsLab } from "../helpers/needs";
 import { nameSteps, probedCluster } from "../helpers/task-names";

@@ -5,7 +5,7 @@ import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";
-import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { apacheImage } from "../../core/images/sources/apache/apache";
 
 needsLab.describe("upgrading real Mesos on an SSH host", () => {
   it("keeps the existing tasks running", async () => {

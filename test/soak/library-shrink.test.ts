@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { takeDown } from "../../automation/clusters/removal/down";
-import { clusterSpec, MesosCluster, prepareCluster } from "../../automation/library/program";
-import { openStack } from "../../automation/clusters/pulumi/stack";
-import { docker } from "../../engine/docker";
+import { takeDown } from "../../automation/clusters/removal/take-down";
+import { clusterSpec, MesosCluster, prepareCluster } from "../../components/index";
+import { openStack } from "../../core/pulumi/stack";
+import { docker } from "../../core/engine/docker";
 import { patient, uniqueName } from "../helpers/harness";
 import { addressOf, eventually, leadingState } from "../helpers/mesos";
 

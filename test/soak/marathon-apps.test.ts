@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
-import { docker } from "../../engine/docker";
+import { docker } from "../../core/engine/docker";
 import { cli, start, type Ended, Scratch, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, eventually } from "../helpers/mesos";

@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { packageRoot } from "../../automation/system/paths";
-import { LABEL } from "../../plan/labels";
+import { packageRoot } from "../../core/system/paths";
+import { LABEL } from "../../core/plan/labels";
 
 /** A Docker socket that does not exist, so that a test cannot reach a real engine by accident. */
 const nowhere = "unix:///nowhere/docker.sock";

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import ts from "typescript";
-import { packageRoot } from "../../automation/system/paths";
+import { packageRoot } from "../../core/system/paths";
 import { longSentences } from "./sentences";
 
-const folders = ["config", "plan", "engine", "readiness", "components", "automation", "legacy", "launch"];
+const folders = ["core", "components", "automation", "legacy"];
 
 /** The files that this test skips: `explain` may print long background text, and the stylesheet is not prose. */
 const exempt = /^automation\/(?:explain\/|report\/formats\/page\/stylesheet)/;

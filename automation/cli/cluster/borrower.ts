@@ -2,7 +2,7 @@
 // to a child, the pipe stays open after the borrower has died.
 import { readlinkSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { livenessOf, parentOf, processName } from "../../system/process-name";
+import { livenessOf, parentOf, processName } from "../../../core/system/process-name";
 
 /** How a loan ended: the borrower wrote the line `passed` or another line, closed the pipe, or died. */
 export type LoanEnd = "passed" | "failed" | "closed" | "died";

@@ -1,8 +1,8 @@
 // What `up` and `lend` have in common.
 import { InvalidArgumentError } from "commander";
-import type { UpgradeBuildInput } from "../../../config/cluster-schema";
-import { defaultCluster, loadClusterFile } from "../../../config/load";
-import type { ClusterSpec } from "../../../config/spec";
+import type { UpgradeBuildInput } from "../../../core/config/cluster-schema";
+import { defaultCluster, loadClusterFile } from "../../../core/config/load";
+import type { ClusterSpec } from "../../../core/config/spec";
 
 /** The command-line options that describe a cluster, or override its file. */
 export interface ClusterOptions {

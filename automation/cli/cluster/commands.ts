@@ -1,6 +1,6 @@
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
-import { claimIds, drillMoments, drillNames } from "../../../config/drills/drill-spec";
-import { defaultOut } from "../../system/paths";
+import { claimIds, drillMoments, drillNames } from "../../../core/config/drills/drill-spec";
+import { defaultOut } from "../../../core/system/paths";
 import {
   type Act,
   checkedName,

@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
-import { aborted } from "../../../engine/aborted";
-import { PreconditionError } from "../../../engine/precondition";
-import { usesTls } from "../../../plan/scheme";
-import type { ClusterPlan } from "../../../plan/types";
+import { aborted } from "../../../core/engine/aborted";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { usesTls } from "../../../core/plan/scheme";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { localCommand, withAccess } from "../../clusters/access/access";
 import { type Gateway, openGateway } from "../../clusters/access/browser/gateway";
 import { findBrowser, runBrowser } from "../../clusters/access/browser/launch";
@@ -11,14 +11,14 @@ import { findTlsSites, findVirtualHosts } from "../../clusters/access/browser/si
 import { reachCluster } from "../../clusters/access/connect";
 import { containerRows } from "../../clusters/access/container-endpoints";
 import { urlOf, webServices, type Endpoints } from "../../clusters/access/endpoints";
-import { runChild, shellCode } from "../../system/child-process";
+import { runChild, shellCode } from "../../../core/system/child-process";
 import type { Interruption } from "../interruption";
 import { print, say, warn } from "../messages";
 import { rowFormat } from "./ready-text";
 import { startPage } from "./start-page";
 import { manualTest } from "../../operations/manual-test";
-import { deadHostLines } from "../../clusters/access/stopped-nodes";
-import { reachablePart, visibleDeployment } from "../../clusters/inventory/deployed";
+import { deadHostLines } from "../../../core/checks/stopped-nodes";
+import { reachablePart, visibleDeployment } from "../../../core/inventory/deployed";
 
 /**
  * `mesos-matrix connect NAME [--open | -- CMD...]`: opens tunnels to every node of a cluster and a SOCKS proxy into

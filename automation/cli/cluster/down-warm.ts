@@ -1,6 +1,6 @@
-import { clientAddress } from "../../../engine/docker-address";
-import { holdWhenIdle, ignoreHeld } from "../../clusters/inventory/holds/hold";
-import { allWarm } from "../../clusters/inventory/warm-record";
+import { clientAddress } from "../../../core/engine/docker-address";
+import { holdWhenIdle, ignoreHeld } from "../../../core/inventory/holds/hold";
+import { allWarm } from "../../../core/inventory/warm-record";
 import { removeWarm } from "../../clusters/warm/remove-warm";
 import type { Interruption } from "../interruption";
 import { print, rest, say, warn, working } from "../messages";

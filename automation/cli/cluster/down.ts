@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from "commander";
-import type { ClusterSpec } from "../../../config/spec";
-import type { DownOptions } from "../../clusters/removal/down";
+import type { ClusterSpec } from "../../../core/config/spec";
+import type { DownOptions } from "../../clusters/removal/take-down";
 import { destroyCluster, removeInWorker } from "../../worker/destroy";
 import type { Interruption } from "../interruption";
 import { print, rest, say, warn, working } from "../messages";
-import { avoidFullTmpdir } from "../../system/temp-folders";
+import { avoidFullTmpdir } from "../../../core/system/temp-folders";
 
 export interface DownCommandOptions {
   readonly json?: boolean;
@@ -48,7 +48,8 @@ async function specOf(
   if (file === undefined) return undefined;
   if (withoutState !== true)
     throw new InvalidArgumentError("--file needs --without-state, because a stack knows its hosts");
-  const { loadClusterFile, loadStackConfig, stackKey, stackOf } = await import("../../../config/load.js");
+  const { loadClusterFile, loadStackConfig, stackKey, stackOf } =
+    await import("../../../core/config/load.js");
   return stackOf(file) === undefined
     ? loadClusterFile(file, { name })
     : loadStackConfig({ file, projectKey: stackKey, decrypted: undefined, name });

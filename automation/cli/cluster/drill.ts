@@ -1,9 +1,9 @@
-import { buildDrill, type DrillInput } from "../../../config/drills/drill-schema";
+import { buildDrill, type DrillInput } from "../../../core/config/drills/drill-schema";
 import { momentTexts } from "../../drills/moment";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import { recordedRegistry } from "../../drills/registry";
 import { drillCluster, momentSeconds } from "../../drills/running-cluster";
-import { deployedPlan } from "../../clusters/inventory/deployed";
+import { deployedPlan } from "../../../core/inventory/deployed";
 import { claimCounts, claimLines, drillSummary } from "../../report/claims";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";

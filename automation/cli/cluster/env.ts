@@ -1,6 +1,6 @@
-import { shellQuoted } from "../../../plan/hosts/shell";
+import { shellQuoted } from "../../../core/plan/hosts/shell";
 import { shellAccess } from "../../clusters/access/access";
-import { visiblePlan } from "../../clusters/inventory/deployed";
+import { visiblePlan } from "../../../core/inventory/deployed";
 import { manualTest } from "../../operations/manual-test";
 import { say, warn } from "../messages";
 import { connectLines } from "./ready-text";

@@ -1,5 +1,5 @@
-import { after } from "../../clusters/inventory/expiry";
-import { extendCluster } from "../../clusters/inventory/lease";
+import { after } from "../../../core/inventory/expiry";
+import { extendCluster } from "../../../core/inventory/lease";
 import { answer } from "../messages";
 
 /** `mesos-matrix extend NAME --ttl 8h`: keeps the cluster for at least that long from now. */

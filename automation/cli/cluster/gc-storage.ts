@@ -1,14 +1,14 @@
 import * as path from "node:path";
-import { expectedFailure, failureMessage } from "../../../engine/failure";
-import { PreconditionError } from "../../../engine/precondition";
-import { builders } from "../../clusters/images/one-builder";
-import { removeImage, type UnusedImage, unusedImages } from "../../clusters/images/unused-images";
-import { readRecord } from "../../clusters/inventory/cluster-record";
-import { holdersOf } from "../../clusters/inventory/holds/hold";
-import { stackNames } from "../../clusters/pulumi/stack-folder";
+import { expectedFailure, failureMessage } from "../../../core/engine/failure";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { builders } from "../../../core/images/one-builder";
+import { removeImage, type UnusedImage, unusedImages } from "../../../core/images/unused-images";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import { holdersOf } from "../../../core/inventory/holds/hold";
+import { stackNames } from "../../../core/pulumi/stack-folder";
 import { oldRuns, removeRun, runBytes } from "../../runs/results/old-runs";
-import { lockHolderOf, type LockHolder } from "../../system/lock-file";
-import { defaultOut } from "../../system/paths";
+import { lockHolderOf, type LockHolder } from "../../../core/system/lock-file";
+import { defaultOut } from "../../../core/system/paths";
 import type { Interruption } from "../interruption";
 import { answer, print, say, warn } from "../messages";
 

@@ -1,22 +1,22 @@
-import { failureMessage } from "../../../engine/failure";
+import { failureMessage } from "../../../core/engine/failure";
 import { clearDrills } from "../../drills/clear";
 import { abandonedEntries } from "../../drills/journal";
-import { holderReason, judgeGarbage, withoutHolders } from "../../clusters/inventory/garbage";
-import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../clusters/inventory/holds/hold";
-import { inventory, type KnownCluster, knownOf } from "../../clusters/inventory/known-clusters";
-import { removeUnusedLoginFiles } from "../../clusters/inventory/login-files";
-import { requireOwnEngine } from "../../clusters/inventory/own-engine";
-import { abandonedTempFolders, avoidFullTmpdir, removeTempFolder } from "../../system/temp-folders";
+import { holderReason, judgeGarbage, withoutHolders } from "../../../core/inventory/garbage";
+import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../../core/inventory/holds/hold";
+import { inventory, type KnownCluster, knownOf } from "../../../core/inventory/known-clusters";
+import { removeUnusedLoginFiles } from "../../../core/inventory/login-files";
+import { requireOwnEngine } from "../../../core/inventory/own-engine";
+import { abandonedTempFolders, avoidFullTmpdir, removeTempFolder } from "../../../core/system/temp-folders";
 import { remove } from "./down";
 import { showStorage, type StorageOptions } from "./gc-storage";
 import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
-import { identityOf } from "../../../plan/identity";
-import { type Confirmed, confirmGarbage } from "../../clusters/inventory/confirm-garbage";
+import { identityOf } from "../../../core/plan/identity";
+import { type Confirmed, confirmGarbage } from "../../../core/inventory/confirm-garbage";
 import { storedFacts } from "../../clusters/removal/facts";
-import { removalRefusal } from "../../../plan/guards/removal";
-import { findCluster } from "../../clusters/inventory/find-cluster";
-import type { Unknown } from "../../clusters/pulumi/stack-state";
+import { removalRefusal } from "../../../core/plan/guards/removal";
+import { findCluster } from "../../../core/inventory/find-cluster";
+import type { Unknown } from "../../../core/pulumi/stack-state";
 
 export interface GcCommandOptions extends StorageOptions {
   /** Only consider the clusters of the run with this id. */

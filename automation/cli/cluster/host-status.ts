@@ -1,7 +1,7 @@
-import { hostName } from "../../../plan/hosts/moves";
-import type { ClusterPlan } from "../../../plan/types";
-import { unguardedHosts } from "../../clusters/hosts/restore-firewalls";
-import type { VisibleDeployment } from "../../clusters/inventory/deployed";
+import { hostName } from "../../../core/plan/hosts/moves";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { unguardedHosts } from "../../../core/hosts/restore-firewalls";
+import type { VisibleDeployment } from "../../../core/inventory/deployed";
 
 /** The part of `status` that covers a cluster's hosts. */
 export interface HostStatus {

@@ -1,6 +1,6 @@
-import { marathonFailover } from "../../../mesos/services/marathon-exit-codes";
-import { deployedPlan } from "../../clusters/inventory/deployed";
-import { requireHoldable } from "../../clusters/inventory/holds/hold";
+import { marathonFailover } from "../../../core/mesos/services/marathon-exit-codes";
+import { deployedPlan } from "../../../core/inventory/deployed";
+import { requireHoldable } from "../../../core/inventory/holds/hold";
 import { killNode } from "../../operations/kill";
 import type { Interruption } from "../interruption";
 import { answer, commandCaller, warn } from "../messages";

@@ -2,7 +2,7 @@ import { addAbortListener } from "node:events";
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
 import { InvalidArgumentError } from "commander";
-import { expectedFailure } from "../../../engine/failure";
+import { expectedFailure } from "../../../core/engine/failure";
 import { ClusterError } from "../../library/lending/cluster-error";
 import { lendCluster, type LendOptions, type Loan } from "../../library/lending/lend";
 import { defaultIdleTimeout } from "../../clusters/warm/policy";

@@ -1,4 +1,4 @@
-import { downLinesNow } from "../../clusters/access/stopped-nodes";
+import { downLinesNow } from "../../../core/checks/stopped-nodes";
 import { type LogLine, readLogs } from "../../operations/logs";
 import type { Interruption } from "../interruption";
 import { commandCaller, warn } from "../messages";

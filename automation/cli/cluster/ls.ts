@@ -1,9 +1,9 @@
 import * as os from "node:os";
-import { printable } from "../../../config/problems/wording";
-import type { KnownCluster } from "../../clusters/inventory/known-clusters";
-import { listClusters, type Listed } from "../../clusters/inventory/list-clusters";
-import type { WarmStatus } from "../../clusters/inventory/warm-record";
-import { livenessOf, pidOf } from "../../system/process-name";
+import { printable } from "../../../core/config/problems/wording";
+import type { KnownCluster } from "../../../core/inventory/known-clusters";
+import { listClusters, type Listed } from "../../../core/inventory/list-clusters";
+import type { WarmStatus } from "../../../core/inventory/warm-record";
+import { livenessOf, pidOf } from "../../../core/system/process-name";
 import { answer, say, warn } from "../messages";
 
 /**

@@ -1,9 +1,9 @@
-import { LABEL } from "../../../plan/labels";
-import { kindOfImage } from "../../../plan/mesos-kind";
-import type { ClusterPlan } from "../../../plan/types";
+import { LABEL } from "../../../core/plan/labels";
+import { kindOfImage } from "../../../core/plan/mesos-kind";
+import type { ClusterPlan } from "../../../core/plan/types";
 import type { VirtualHost } from "../../clusters/access/browser/sites";
 import { type Endpoints, type NodeEndpoint, urlOf } from "../../clusters/access/endpoints";
-import { hasGeneratedLogins } from "../../clusters/security/passwords";
+import { hasGeneratedLogins } from "../../../core/security/passwords";
 import { type Markup, markup } from "../../report/formats/markup";
 
 type Link = readonly [label: string, url: string, note: string];

@@ -1,5 +1,5 @@
-import { visibleDeployment } from "../../clusters/inventory/deployed";
-import { requireHoldable } from "../../clusters/inventory/holds/hold";
+import { visibleDeployment } from "../../../core/inventory/deployed";
+import { requireHoldable } from "../../../core/inventory/holds/hold";
 import { startNodes } from "../../operations/start";
 import type { Interruption } from "../interruption";
 import { answer, commandCaller, warn } from "../messages";

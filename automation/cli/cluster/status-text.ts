@@ -1,7 +1,7 @@
-import { count, list } from "../../../plan/changes/wording";
-import type { ReadinessNode, Role } from "../../../plan/types";
-import type { LastExit } from "../../../readiness/last-exit";
-import type { NodeObservation } from "../../../readiness/observation";
+import { count, list } from "../../../core/plan/changes/wording";
+import type { ReadinessNode, Role } from "../../../core/plan/types";
+import type { LastExit } from "../../../core/readiness/last-exit";
+import type { NodeObservation } from "../../../core/readiness/observation";
 import { readableLine } from "../../report/text";
 
 const longestLine = 200;

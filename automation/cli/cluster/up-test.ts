@@ -1,10 +1,10 @@
 // Runs the command of `mesos-matrix up -- CMD`.
-import { runChild, shellCode } from "../../system/child-process";
+import { runChild, shellCode } from "../../../core/system/child-process";
 import { localCommand, withAccess } from "../../clusters/access/access";
-import { guardedFolder } from "../../system/temp-folders";
+import { guardedFolder } from "../../../core/system/temp-folders";
 import { containerWarnings } from "../../runs/test/user-containers";
 import { startTest } from "../../runs/test/test-start";
-import type { UpFailure } from "../../clusters/pulumi/up-outcome";
+import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import { noFramework } from "../../report/summary";
 import { rest, say, warn, working } from "../messages";
 import { lostLeader, type AppliedUp, type PlannedUp } from "../../operations/up";

@@ -1,16 +1,16 @@
 import * as path from "node:path";
-import { identityOf } from "../../../plan/identity";
-import { dangerRefusal } from "../../clusters/change/danger-text";
-import { findOpenPorts } from "../../clusters/hosts/open-ports";
-import { leftoversOf } from "../../clusters/inventory/engine-labels";
-import { holdCluster } from "../../clusters/inventory/holds/hold";
+import { identityOf } from "../../../core/plan/identity";
+import { dangerRefusal } from "../../../core/change/danger-text";
+import { findOpenPorts } from "../../../core/hosts/open-ports";
+import { leftoversOf } from "../../../core/inventory/engine-labels";
+import { holdCluster } from "../../../core/inventory/holds/hold";
 import { applyUp, planUp, readyEndpoints, type PlannedUp } from "../../operations/up";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 import type { Interruption } from "../interruption";
 import { answer, commandCaller, say, warn, working } from "../messages";
 import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";
-import type { UpFailure } from "../../clusters/pulumi/up-outcome";
+import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import type { ReadyCluster } from "./up-test";
 
 export interface UpCommandOptions extends ClusterOptions {

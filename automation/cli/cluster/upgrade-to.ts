@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import { InvalidArgumentError } from "commander";
 import { parseDocument } from "yaml";
-import { type UpgradeBuildInput, upgradeBuildSchema } from "../../../config/cluster-schema";
-import { ConfigError } from "../../../config/problems/problem";
-import { checkSchema } from "../../../config/problems/schema-check";
-import { readSource } from "../../../config/yaml/source";
+import { type UpgradeBuildInput, upgradeBuildSchema } from "../../../core/config/cluster-schema";
+import { ConfigError } from "../../../core/config/problems/problem";
+import { checkSchema } from "../../../core/config/problems/schema-check";
+import { readSource } from "../../../core/config/yaml/source";
 
 /** The keys of an image source whose text is a path, unless it is a URL. */
 const pathKeys = new Set(["deb", "installTree", "archive", "file", "folder", "context", "key"]);

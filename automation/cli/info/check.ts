@@ -1,19 +1,19 @@
 import { existsSync } from "node:fs";
-import { noteLine, refusedCell, reviewCluster } from "../../../config/compatibility/review";
-import { loadAnyFile } from "../../../config/load";
-import type { ClusterSpec, MatrixSpec } from "../../../config/spec";
-import { printableLines } from "../../../config/problems/wording";
-import { withKeys } from "../../../config/compose/overrides";
-import { withoutEmpty } from "../../../config/containers/without-empty";
-import { isMapping } from "../../../config/problems/document-part";
-import { yamlLines } from "../../../config/yaml/flow-text";
-import { count } from "../../../plan/changes/wording";
+import { noteLine, refusedCell, reviewCluster } from "../../../core/config/compatibility/review";
+import { loadAnyFile } from "../../../core/config/load";
+import type { ClusterSpec, MatrixSpec } from "../../../core/config/spec";
+import { printableLines } from "../../../core/config/problems/wording";
+import { withKeys } from "../../../core/config/compose/overrides";
+import { withoutEmpty } from "../../../core/config/containers/without-empty";
+import { isMapping } from "../../../core/config/problems/document-part";
+import { yamlLines } from "../../../core/config/yaml/flow-text";
+import { count } from "../../../core/plan/changes/wording";
 import { answer, print, warn } from "../messages";
 import { missingInputs } from "./missing-inputs";
-import { checkCertificates } from "../../system/certificates";
-import { readContents } from "../../system/secrets";
-import { buildNotes, clusterNotes, matrixNotes, notesOfCell } from "../../../plan/notes";
-import { contentsOf, type Content } from "../../../plan/contents";
+import { checkCertificates } from "../../../core/system/certificates";
+import { readContents } from "../../../core/system/secrets";
+import { buildNotes, clusterNotes, matrixNotes, notesOfCell } from "../../../core/plan/notes";
+import { contentsOf, type Content } from "../../../core/plan/contents";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with

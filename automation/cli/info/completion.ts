@@ -1,6 +1,6 @@
-import { LABEL } from "../../../plan/labels";
+import { LABEL } from "../../../core/plan/labels";
 import type { Command, Option } from "commander";
-import { allVersions } from "../../../mesos/versions";
+import { allVersions } from "../../../core/mesos/versions";
 
 export const shells = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof shells)[number];

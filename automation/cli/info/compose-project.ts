@@ -2,21 +2,21 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
-import { nodeSettings } from "../../../config/compose/node-settings";
-import { unsettingRefused } from "../../../config/compose/overrides";
-import type { ComposeProject, ComposeRequest } from "../../../config/compose/request";
-import { runCompose } from "../../../config/compose/run";
-import { rolesOf, selectServices, type Selection } from "../../../config/compose/selection";
-import { documentOf, mappingAt } from "../../../config/compose/file-text";
-import { withoutEmpty } from "../../../config/containers/without-empty";
-import { parseAny } from "../../../config/load";
-import { ConfigError } from "../../../config/problems/problem";
-import { printableLines } from "../../../config/problems/wording";
-import type { ClusterSpec } from "../../../config/spec";
-import { yamlLines } from "../../../config/yaml/flow-text";
-import { newestRelease } from "../../../mesos/versions";
+import { nodeSettings } from "../../../core/config/compose/node-settings";
+import { unsettingRefused } from "../../../core/config/compose/overrides";
+import type { ComposeProject, ComposeRequest } from "../../../core/config/compose/request";
+import { runCompose } from "../../../core/config/compose/run";
+import { rolesOf, selectServices, type Selection } from "../../../core/config/compose/selection";
+import { documentOf, mappingAt } from "../../../core/config/compose/file-text";
+import { withoutEmpty } from "../../../core/config/containers/without-empty";
+import { parseAny } from "../../../core/config/load";
+import { ConfigError } from "../../../core/config/problems/problem";
+import { printableLines } from "../../../core/config/problems/wording";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { yamlLines } from "../../../core/config/yaml/flow-text";
+import { newestRelease } from "../../../core/mesos/versions";
 import { Project } from "./build-tools/project";
-import { isMapping, type Mapping } from "../../../config/problems/document-part";
+import { isMapping, type Mapping } from "../../../core/config/problems/document-part";
 
 /** A Compose file that starts a Mesos of its own. */
 export interface FoundCompose {

@@ -1,4 +1,4 @@
-import { printable, printableLines, show } from "../../../config/problems/wording";
+import { printable, printableLines, show } from "../../../core/config/problems/wording";
 import { nearTopics, topicsOf } from "../../explain/explain";
 import { topicText } from "../../explain/text";
 import { answer, warn } from "../messages";

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { printable } from "../../../config/problems/wording";
-import { packageRoot } from "../../system/paths";
-import { PreconditionError } from "../../../engine/precondition";
-import { shellQuoted } from "../../../plan/hosts/shell";
+import { printable } from "../../../core/config/problems/wording";
+import { packageRoot } from "../../../core/system/paths";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { shellQuoted } from "../../../core/plan/hosts/shell";
 import { say } from "../messages";
 import { Project, type FoundTests, type ProjectScript } from "./build-tools/project";
 import { findComposeFile, givenComposeFiles, withComposeKeys } from "./compose-project";

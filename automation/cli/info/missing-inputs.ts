@@ -1,10 +1,10 @@
 import * as path from "node:path";
-import type { ClusterSpec, TestSpec } from "../../../config/spec";
-import { PreconditionError } from "../../../engine/precondition";
-import { contentsOf, secretVariables } from "../../../plan/contents";
-import { imageSources } from "../../clusters/images/resolve";
-import { hasFiles, pathOf } from "../../clusters/images/sources/user-image";
-import { readContents } from "../../system/secrets";
+import type { ClusterSpec, TestSpec } from "../../../core/config/spec";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { contentsOf, secretVariables } from "../../../core/plan/contents";
+import { imageSources } from "../../../core/images/resolve";
+import { hasFiles, pathOf } from "../../../core/images/sources/user-image";
+import { readContents } from "../../../core/system/secrets";
 
 /**
  * Returns warnings about the secrets and image sources that this machine lacks. They are not errors, because a file

@@ -1,16 +1,16 @@
-import { LABEL } from "../../../plan/labels";
-import { loadAnyFile } from "../../../config/load";
-import { noteLine, refusedCell } from "../../../config/compatibility/review";
-import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../config/spec";
-import { printable } from "../../../config/problems/wording";
-import { type RightRow, rights } from "../../../mesos/rights";
-import { nodeKey } from "../../../plan/addresses-and-ports";
-import { neededRights } from "../../../plan/containers/agent-rights";
-import { planCluster } from "../../../plan/cluster";
-import { keeperProgram } from "../../../plan/containers/keeper";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan, NetworkPlan } from "../../../plan/types";
-import { clusterNotes, matrixNotes } from "../../../plan/notes";
+import { LABEL } from "../../../core/plan/labels";
+import { loadAnyFile } from "../../../core/config/load";
+import { noteLine, refusedCell } from "../../../core/config/compatibility/review";
+import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/config/spec";
+import { printable } from "../../../core/config/problems/wording";
+import { type RightRow, rights } from "../../../core/mesos/rights";
+import { nodeKey } from "../../../core/plan/addresses-and-ports";
+import { neededRights } from "../../../core/plan/containers/agent-rights";
+import { planCluster } from "../../../core/plan/cluster";
+import { keeperProgram } from "../../../core/plan/containers/keeper";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan, NetworkPlan } from "../../../core/plan/types";
+import { clusterNotes, matrixNotes } from "../../../core/plan/notes";
 import { warn } from "../messages";
 
 /**

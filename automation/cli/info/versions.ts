@@ -1,7 +1,13 @@
-import { ConfigError } from "../../../config/problems/problem";
-import { realSources, sourceHas } from "../../../mesos/images/availability";
-import type { ImageVendor } from "../../../mesos/images/images";
-import { allVersions, atLeast, isVersion, nearestVersions, type MesosVersion } from "../../../mesos/versions";
+import { ConfigError } from "../../../core/config/problems/problem";
+import { realSources, sourceHas } from "../../../core/mesos/images/availability";
+import type { ImageVendor } from "../../../core/mesos/images/images";
+import {
+  allVersions,
+  atLeast,
+  isVersion,
+  nearestVersions,
+  type MesosVersion,
+} from "../../../core/mesos/versions";
 import { answer } from "../messages";
 
 export interface VersionsCommandOptions {

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { loadMatrixFile, readConfigText } from "../../../config/load";
+import { loadMatrixFile, readConfigText } from "../../../core/config/load";
 import { bisect, searchName } from "../../runs/bisect/bisect";
 import { bisectionText } from "../../runs/bisect/text";
 import { earlierReports } from "../../runs/bisect/earlier-results";

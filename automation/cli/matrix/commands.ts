@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import { defaultOut } from "../../system/paths";
+import { defaultOut } from "../../../core/system/paths";
 import {
   type Act,
   collect,

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import { ConfigError } from "../../../config/problems/problem";
+import { ConfigError } from "../../../core/config/problems/problem";
 import {
   baselineFolder,
   beginReports,

@@ -1,15 +1,15 @@
-import { amongKnownVersions } from "../../../config/axes/version-order";
-import { findVersion } from "../../../mesos/versions";
+import { amongKnownVersions } from "../../../core/config/axes/version-order";
+import { findVersion } from "../../../core/mesos/versions";
 import { seriesBetween } from "../../runs/bisect/series";
 import { nearestPassing } from "../../runs/results/differences";
 import { runFolderOf } from "../../runs/results/previous-runs";
 import { isMoot } from "../../runs/results/verdicts";
 import type { RunOptions } from "../../runs/run";
 import type { Shard } from "../../runs/shard";
-import { readWarm } from "../../clusters/inventory/warm-record";
+import { readWarm } from "../../../core/inventory/warm-record";
 import { answerLines, hasLead, tiedFindings } from "../../report/explanation";
 import type { CellResult } from "../../report/run-report";
-import { defaultOut } from "../../system/paths";
+import { defaultOut } from "../../../core/system/paths";
 import { currentCommandLine } from "../typed";
 
 interface FinishedRun extends Pick<RunOptions, "keep"> {

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { loadMatrixFile } from "../../../config/load";
+import { loadMatrixFile } from "../../../core/config/load";
 import type { RunOptions } from "../../runs/run";
 import { timingsOf } from "../../runs/scheduling/order";
 import { previousReport, readResults } from "../../runs/results/previous-runs";

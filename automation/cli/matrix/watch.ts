@@ -1,8 +1,8 @@
 import * as path from "node:path";
-import { withoutStep } from "../../../config/axes/axis-names";
-import { loadMatrixFile } from "../../../config/load";
-import type { MatrixSpec } from "../../../config/spec";
-import { expectedFailure } from "../../../engine/failure";
+import { withoutStep } from "../../../core/config/axes/axis-names";
+import { loadMatrixFile } from "../../../core/config/load";
+import type { MatrixSpec } from "../../../core/config/spec";
+import { expectedFailure } from "../../../core/engine/failure";
 import type { RunOptions } from "../../runs/run";
 import { chooseCells } from "../../runs/selection";
 import { type ProjectListeners, ProjectWatcher } from "../../runs/watch/project-files";

@@ -2,15 +2,15 @@
 // variables here.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import type { MountSpec, TestSpec } from "../../../config/spec";
-import { impliedEnvironment } from "../../../engine/container-environment";
-import { PreconditionError } from "../../../engine/precondition";
-import { Addresses } from "../../../plan/subnet";
-import type { TestLibmesos } from "../../../plan/test-libmesos";
-import type { ClusterPlan } from "../../../plan/types";
-import { readRecord } from "../inventory/cluster-record";
-import { packageRoot } from "../../system/paths";
-import { plainValue } from "../../system/secrets";
+import type { MountSpec, TestSpec } from "../../../core/config/spec";
+import { impliedEnvironment } from "../../../core/engine/container-environment";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { Addresses } from "../../../core/plan/subnet";
+import type { TestLibmesos } from "../../../core/plan/test-libmesos";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import { packageRoot } from "../../../core/system/paths";
+import { plainValue } from "../../../core/system/secrets";
 import { reachCluster, type ReachOptions, requireEndpoints } from "./connect";
 import { passwordVariable, shellCredentials, testCredentials } from "./credentials";
 import type { Endpoints } from "./endpoints";

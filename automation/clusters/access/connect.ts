@@ -1,15 +1,15 @@
-import { withLinks } from "../../../engine/hosts";
-import { PreconditionError } from "../../../engine/precondition";
-import { Relay, startSeconds } from "../../../engine/relay/relay";
-import { RelayTunnels } from "../../../engine/relay/tunnels";
-import type { SshLink } from "../../../engine/ssh/link";
-import { ownAddress } from "../../../engine/ssh/own-address";
-import { sshTunnels } from "../../../engine/ssh/tunnels";
-import type { ClusterPlan, SshHostPlan } from "../../../plan/types";
-import { provideRelayImage } from "../images/sources/relay";
-import { located } from "../inventory/host-addresses";
+import { withLinks } from "../../../core/engine/hosts";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { Relay, startSeconds } from "../../../core/engine/relay/relay";
+import { RelayTunnels } from "../../../core/engine/relay/tunnels";
+import type { SshLink } from "../../../core/engine/ssh/link";
+import { ownAddress } from "../../../core/engine/ssh/own-address";
+import { sshTunnels } from "../../../core/engine/ssh/tunnels";
+import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import { provideRelayImage } from "../../../core/images/sources/relay";
+import { located } from "../../../core/inventory/host-addresses";
 import { findEndpoints, type Endpoints } from "./endpoints";
-import { withoutLeader } from "./stopped-nodes";
+import { withoutLeader } from "../../../core/checks/stopped-nodes";
 import { throughTunnels } from "./tunnels";
 
 /** A cluster's endpoints as seen from this process. */

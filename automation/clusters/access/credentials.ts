@@ -1,17 +1,17 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { MountSpec } from "../../../config/spec";
-import { fileText } from "../../../engine/container-log";
-import { linkOf, withHosts } from "../../../engine/hosts";
-import { schedulerSslVariables, sslSetting, sslVariables } from "../../../mesos/flags/ssl";
-import { flagFilePath } from "../../../plan/containers/user-flags";
-import { usesTls } from "../../../plan/scheme";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
-import { located } from "../inventory/host-addresses";
-import { accessFolder } from "../inventory/program-record";
-import { guardedFolder } from "../../system/temp-folders";
+import type { MountSpec } from "../../../core/config/spec";
+import { fileText } from "../../../core/engine/container-log";
+import { linkOf, withHosts } from "../../../core/engine/hosts";
+import { schedulerSslVariables, sslSetting, sslVariables } from "../../../core/mesos/flags/ssl";
+import { flagFilePath } from "../../../core/plan/containers/user-flags";
+import { usesTls } from "../../../core/plan/scheme";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { located } from "../../../core/inventory/host-addresses";
+import { accessFolder } from "../../../core/inventory/program-record";
+import { guardedFolder } from "../../../core/system/temp-folders";
 import type { Endpoints } from "./endpoints";
-import { hasGeneratedLogins, passwordsIn } from "../security/passwords";
+import { hasGeneratedLogins, passwordsIn } from "../../../core/security/passwords";
 
 type Variables = Readonly<Record<string, string>>;
 type Reader = (file: string) => Promise<string>;

@@ -1,14 +1,14 @@
-import { zookeeperUrl } from "../../../plan/cluster";
-import { connectCommandOf } from "../../../plan/connect-command";
-import { mesosKind, type MesosKind } from "../../../plan/mesos-kind";
-import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
-import { leaderAmong } from "../../../readiness/judge";
-import { withHosts } from "../../../engine/hosts";
-import { getFromNode } from "../../../engine/authorized-get";
-import { isRouted } from "../../../engine/routed";
-import { leadingMarathon } from "../../../readiness/marathon";
-import type { NodeObservation } from "../../../readiness/observation";
-import { observe } from "../../../readiness/observe";
+import { zookeeperUrl } from "../../../core/plan/cluster";
+import { connectCommandOf } from "../../../core/plan/connect-command";
+import { mesosKind, type MesosKind } from "../../../core/plan/mesos-kind";
+import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
+import { leaderAmong } from "../../../core/readiness/judge";
+import { withHosts } from "../../../core/engine/hosts";
+import { getFromNode } from "../../../core/engine/authorized-get";
+import { isRouted } from "../../../core/engine/routed";
+import { leadingMarathon } from "../../../core/readiness/marathon";
+import type { NodeObservation } from "../../../core/readiness/observation";
+import { observe } from "../../../core/readiness/observe";
 import { containerEndpoints, type ContainerEndpoints } from "./container-endpoints";
 
 /** The addresses of one master or agent. */

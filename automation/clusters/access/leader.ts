@@ -1,6 +1,6 @@
-import { withHosts } from "../../../engine/hosts";
-import { findLeader } from "../../../readiness/ask";
-import { visiblePlan } from "../inventory/deployed";
+import { withHosts } from "../../../core/engine/hosts";
+import { findLeader } from "../../../core/readiness/ask";
+import { visiblePlan } from "../../../core/inventory/deployed";
 
 /** The key of a running cluster's leading master. */
 export async function leaderOf(name: string): Promise<string | undefined> {

@@ -1,4 +1,4 @@
-import { subnetBits } from "../../../plan/subnet";
+import { subnetBits } from "../../../core/plan/subnet";
 
 interface Node {
   /** `host:port` */

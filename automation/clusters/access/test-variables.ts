@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { LABEL } from "../../../plan/labels";
-import type { TestLibmesos } from "../../../plan/test-libmesos";
-import type { ClusterPlan } from "../../../plan/types";
+import { LABEL } from "../../../core/plan/labels";
+import type { TestLibmesos } from "../../../core/plan/test-libmesos";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { containerVariables } from "./container-endpoints";
 import { passwordVariable } from "./credentials";
 import type { Endpoints, ServiceEndpoint } from "./endpoints";

@@ -1,7 +1,7 @@
-import type { TunnelOpener } from "../../../engine/tunnel-opener";
-import { serviceAddress, zookeeperUrlAt } from "../../../plan/cluster";
-import type { ClusterPlan } from "../../../plan/types";
-import { zookeeperPathIn } from "../../../plan/zookeeper-path";
+import type { TunnelOpener } from "../../../core/engine/tunnel-opener";
+import { serviceAddress, zookeeperUrlAt } from "../../../core/plan/cluster";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { zookeeperPathIn } from "../../../core/plan/zookeeper-path";
 import { republished, type Endpoints } from "./endpoints";
 
 /**

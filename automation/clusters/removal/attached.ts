@@ -1,8 +1,8 @@
-import { errorMessage } from "../../../engine/error-message";
-import { docker } from "../../../engine/docker";
-import { containersIn } from "../../../engine/networks";
-import { type Leftover, listObjects } from "../inventory/engine-labels";
-import { taskContainers } from "../../../engine/task-containers";
+import { errorMessage } from "../../../core/engine/error-message";
+import { docker } from "../../../core/engine/docker";
+import { containersIn } from "../../../core/engine/networks";
+import { type Leftover, listObjects } from "../../../core/inventory/engine-labels";
+import { taskContainers } from "../../../core/engine/task-containers";
 
 /**
  * Disconnects the user's own containers from the cluster's network, so that the network can be removed. The

@@ -1,10 +1,10 @@
-import { failureMessage } from "../../../engine/failure";
-import { belongsTo, COMMAND, typeAndName } from "../../../plan/logical-names";
-import { gcpLeftoversMessage, machineUrns } from "../hosts/gcp/leftovers";
-import { forgetHosts, recordedHosts } from "../inventory/host-record";
-import { isRefusal } from "../pulumi/failure";
-import { destroyStack, exportState, type KnownStack, refreshStack } from "../pulumi/stack-state";
-import { dropHosts } from "./removal";
+import { failureMessage } from "../../../core/engine/failure";
+import { belongsTo, COMMAND, typeAndName } from "../../../core/plan/logical-names";
+import { gcpLeftoversMessage, machineUrns } from "../../../core/hosts/gcp/leftovers";
+import { forgetHosts, recordedHosts } from "../../../core/inventory/host-record";
+import { isRefusal } from "../../../core/pulumi/failure";
+import { destroyStack, exportState, type KnownStack, refreshStack } from "../../../core/pulumi/stack-state";
+import { dropHosts } from "./destroy-stack";
 
 /**
  * Queries Google Cloud for the cluster's machines. Deleted machines and their resources are dropped from the

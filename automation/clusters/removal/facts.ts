@@ -1,13 +1,13 @@
-import { removalRefusal, type StackFacts, type StoredFacts } from "../../../plan/guards/removal";
-import { restoreRefusal } from "../inventory/damaged-state";
-import { hasCluster, hasMachines, type StackOfCluster } from "../inventory/find-stack";
-import { recordedHosts } from "../inventory/host-record";
-import { readWarm } from "../inventory/warm-record";
-import { pulumiCommandLine } from "../pulumi/stack-folder";
-import { clearLocks } from "../pulumi/stack-lock";
-import { lacksRoom } from "../pulumi/stack-state";
-import { guardsIn } from "../pulumi/state";
-import { PreconditionError } from "../../../engine/precondition";
+import { removalRefusal, type StackFacts, type StoredFacts } from "../../../core/plan/guards/removal";
+import { restoreRefusal } from "../../../core/inventory/damaged-state";
+import { hasCluster, hasMachines, type StackOfCluster } from "../../../core/inventory/find-stack";
+import { recordedHosts } from "../../../core/inventory/host-record";
+import { readWarm } from "../../../core/inventory/warm-record";
+import { pulumiCommandLine } from "../../../core/pulumi/stack-folder";
+import { clearLocks } from "../../../core/pulumi/stack-lock";
+import { lacksRoom } from "../../../core/pulumi/stack-state";
+import { guardsIn } from "../../../core/pulumi/state";
+import { PreconditionError } from "../../../core/engine/precondition";
 
 export interface RemovalRequest {
   /** Default: `remove`. */

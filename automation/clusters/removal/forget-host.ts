@@ -1,19 +1,24 @@
 // Pulumi can neither update nor destroy a stack that has resources on a dead host, and only the user knows that it is dead.
-import { printable } from "../../../config/problems/wording";
-import type { SshLogin } from "../../../config/spec";
-import { destinationOf } from "../../../config/targets/destination";
-import { PreconditionError } from "../../../engine/precondition";
-import { isMade, sshHostsOf } from "../../../plan/hosts/moves";
-import { hostOfResource } from "../../../plan/logical-names";
-import type { SshHostPlan } from "../../../plan/types";
-import { findCluster, type FoundCluster, requireChangeable, usable } from "../inventory/find-cluster";
-import { holdCluster } from "../inventory/holds/hold";
-import { keepHosts, recordedHosts } from "../inventory/host-record";
-import { hostsWithResources } from "../inventory/reconcile";
-import { lookFor, withoutStateCommand } from "../inventory/sighting";
-import { dockerIdsIn, guardsIn } from "../pulumi/state";
+import { printable } from "../../../core/config/problems/wording";
+import type { SshLogin } from "../../../core/config/spec";
+import { destinationOf } from "../../../core/config/targets/destination";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { isMade, sshHostsOf } from "../../../core/plan/hosts/moves";
+import { hostOfResource } from "../../../core/plan/logical-names";
+import type { SshHostPlan } from "../../../core/plan/types";
+import {
+  findCluster,
+  type FoundCluster,
+  requireChangeable,
+  usable,
+} from "../../../core/inventory/find-cluster";
+import { holdCluster } from "../../../core/inventory/holds/hold";
+import { keepHosts, recordedHosts } from "../../../core/inventory/host-record";
+import { hostsWithResources } from "../../../core/inventory/reconcile";
+import { lookFor, withoutStateCommand } from "../../../core/inventory/sighting";
+import { dockerIdsIn, guardsIn } from "../../../core/pulumi/state";
 import { forgetDeletedMachines } from "./deleted-machines";
-import { dropHosts } from "./removal";
+import { dropHosts } from "./destroy-stack";
 import { cleanFormerHost } from "./without-state";
 
 /**

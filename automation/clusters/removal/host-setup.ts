@@ -1,9 +1,9 @@
-import { asRoot, script } from "../../../components/hosts/script";
-import { withLinks } from "../../../engine/hosts";
-import { HostError } from "../../../engine/ssh/link";
-import { chainOf } from "../../../plan/hosts/firewall";
-import { withStdin } from "../../../plan/hosts/shell";
-import type { SshHostPlan } from "../../../plan/types";
+import { asRoot, script } from "../../../core/hosts/script";
+import { withLinks } from "../../../core/engine/hosts";
+import { HostError } from "../../../core/engine/ssh/link";
+import { chainOf } from "../../../core/plan/hosts/firewall";
+import { withStdin } from "../../../core/plan/hosts/shell";
+import type { SshHostPlan } from "../../../core/plan/types";
 
 /**
  * Removes a cluster's firewall rules and sshd settings from hosts on which its stack could not do that. A failure is only

@@ -1,21 +1,21 @@
-import type { ClusterSpec } from "../../../config/spec";
-import { withOpenedLinks } from "../../../engine/hosts";
-import { hostTag, identityOf } from "../../../plan/identity";
-import type { SshHostPlan } from "../../../plan/types";
-import { poolHosts } from "../hosts/hosts-of-stack";
-import { logIn } from "../hosts/log-in";
-import { readRecord } from "../inventory/cluster-record";
-import type { FoundCluster } from "../inventory/find-cluster";
-import { recordedHosts } from "../inventory/host-record";
-import { lookFor } from "../inventory/sighting";
-import { removeStack } from "../pulumi/stack-state";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { withOpenedLinks } from "../../../core/engine/hosts";
+import { hostTag, identityOf } from "../../../core/plan/identity";
+import type { SshHostPlan } from "../../../core/plan/types";
+import { poolHosts } from "../../../core/hosts/hosts-of-stack";
+import { logIn } from "../../../core/hosts/log-in";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import type { FoundCluster } from "../../../core/inventory/find-cluster";
+import { recordedHosts } from "../../../core/inventory/host-record";
+import { lookFor } from "../../../core/inventory/sighting";
+import { removeStack } from "../../../core/pulumi/stack-state";
 import { detachOthers } from "./attached";
-import { type DownOptions, forgetHere, type OnProgress } from "./down";
+import { type DownOptions, forgetHere, type OnProgress } from "./take-down";
 import { requireRemovable } from "./facts";
 import { undoHostSetup } from "./host-setup";
-import { removeEverywhere } from "./removal";
-import type { Identity } from "../../../plan/inputs";
-import { findStackOf, hasCluster } from "../inventory/find-stack";
+import { removeEverywhere } from "./destroy-stack";
+import type { Identity } from "../../../core/plan/inputs";
+import { findStackOf, hasCluster } from "../../../core/inventory/find-stack";
 
 /**
  * Removes whatever has a cluster's name, without changing any stack. The caller must hold the cluster.

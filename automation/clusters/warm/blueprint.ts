@@ -3,16 +3,16 @@
 // drift apart.
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { runsOnPodman } from "../../../engine/podman";
-import { engineRequest } from "../../../engine/docker-api";
-import { inspectContainers, listVolumes } from "../../../engine/docker-queries";
-import type { DockerContainer, Labels } from "../../../engine/docker-types";
-import { PreconditionError } from "../../../engine/precondition";
-import { LABEL } from "../../../plan/labels";
-import { logSettings } from "../../../plan/log-rotation";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
-import { stackFolder } from "../pulumi/stack-folder";
-import { replaceFile } from "../../system/replace-file";
+import { runsOnPodman } from "../../../core/engine/podman";
+import { engineRequest } from "../../../core/engine/docker-api";
+import { inspectContainers, listVolumes } from "../../../core/engine/docker-queries";
+import type { DockerContainer, Labels } from "../../../core/engine/docker-types";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { LABEL } from "../../../core/plan/labels";
+import { logSettings } from "../../../core/plan/log-rotation";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { stackFolder } from "../../../core/pulumi/stack-folder";
+import { replaceFile } from "../../../core/system/replace-file";
 
 /**
  * The settings of a cluster's containers and volumes before its first test. Secrets are not included: a reset

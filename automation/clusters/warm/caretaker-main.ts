@@ -1,10 +1,10 @@
 // The entry point of a warm cluster's background process (see caretaker.ts). It exits when the cluster is
 // gone.
 import { setTimeout as pause } from "node:timers/promises";
-import { readRecord } from "../inventory/cluster-record";
-import { ClusterHeldError, holdCluster, holdersOf } from "../inventory/holds/hold";
-import { readWarm } from "../inventory/warm-record";
-import { freeLock } from "../../system/lock-file";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import { ClusterHeldError, holdCluster, holdersOf } from "../../../core/inventory/holds/hold";
+import { readWarm } from "../../../core/inventory/warm-record";
+import { freeLock } from "../../../core/system/lock-file";
 import { caretakerLock, wakeSignal } from "./caretaker";
 import { saveFailure } from "./failures";
 import { dueMaintenance, secondsUntilCheck } from "./policy";

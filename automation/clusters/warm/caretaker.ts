@@ -3,11 +3,11 @@
 // state.
 import { hostname } from "node:os";
 import * as path from "node:path";
-import { startProgram } from "../../../engine/program";
-import type { WarmRecord } from "../inventory/warm-record";
-import { workerVariable } from "../../system/leftover-processes";
-import { lockHolderOf } from "../../system/lock-file";
-import { warmFolder } from "../../system/paths";
+import { startProgram } from "../../../core/engine/program";
+import type { WarmRecord } from "../../../core/inventory/warm-record";
+import { workerVariable } from "../../../core/system/leftover-processes";
+import { lockHolderOf } from "../../../core/system/lock-file";
+import { warmFolder } from "../../../core/system/paths";
 
 /**
  * Starts the warm cluster's caretaker (the background process that resets and removes it), unless one is

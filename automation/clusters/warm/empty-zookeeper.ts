@@ -5,12 +5,12 @@ import { connect } from "node:net";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import type { Client, Stat } from "node-zookeeper-client";
-import { isRouted } from "../../../engine/routed";
-import { inZookeeper } from "../../../engine/zookeeper-session";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
-import { zookeeperPathIn } from "../../../plan/zookeeper-path";
-import { replaceFile } from "../../system/replace-file";
-import { stackFolder } from "../pulumi/stack-folder";
+import { isRouted } from "../../../core/engine/routed";
+import { inZookeeper } from "../../../core/engine/zookeeper-session";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { zookeeperPathIn } from "../../../core/plan/zookeeper-path";
+import { replaceFile } from "../../../core/system/replace-file";
+import { stackFolder } from "../../../core/pulumi/stack-folder";
 
 const timeoutSeconds = 5;
 

@@ -3,10 +3,10 @@
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { noEngineText } from "../../../engine/docker";
-import { expectedFailure, failureMessage } from "../../../engine/failure";
-import type { WarmRecord } from "../inventory/warm-record";
-import { warmFolder } from "../../system/paths";
+import { noEngineText } from "../../../core/engine/docker";
+import { expectedFailure, failureMessage } from "../../../core/engine/failure";
+import type { WarmRecord } from "../../../core/inventory/warm-record";
+import { warmFolder } from "../../../core/system/paths";
 
 type Cell = Pick<WarmRecord, "folder" | "cell">;
 

@@ -1,5 +1,5 @@
 // Pure functions that decide when warm clusters are reset, removed or evicted.
-import { isBusy, type WarmRecord } from "../inventory/warm-record";
+import { isBusy, type WarmRecord } from "../../../core/inventory/warm-record";
 
 /** How many seconds an unused cluster is kept, unless `--idle-timeout` overrides that. */
 export const defaultIdleTimeout = 30 * 60;

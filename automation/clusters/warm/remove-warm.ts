@@ -1,5 +1,5 @@
-import { removeCluster } from "../removal/remove";
-import { readWarm } from "../inventory/warm-record";
+import { removeCluster } from "../removal/remove-cluster";
+import { readWarm } from "../../../core/inventory/warm-record";
 
 /**
  * Removes a warm cluster that the caller holds.

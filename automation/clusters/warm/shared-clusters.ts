@@ -1,14 +1,14 @@
 // The clusters on which the cells of one run take turns. They are reset like warm clusters, but have no warm record and
 // no caretaker. To every other command, they are ordinary clusters of their run, and garbage once it has died.
-import type { ClusterSpec } from "../../../config/spec";
-import { failureMessage } from "../../../engine/failure";
-import type { ClusterChange } from "../../../plan/cluster-change";
-import { endLeftoverProcesses } from "../../system/leftover-processes";
-import { cellName } from "../../system/names";
-import type { Progress } from "../change/prove-again";
-import { readRecord } from "../inventory/cluster-record";
-import { holdCluster, type Hold } from "../inventory/holds/hold";
-import { newOwnership } from "../inventory/ownership";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { failureMessage } from "../../../core/engine/failure";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
+import { cellName } from "../../../core/system/names";
+import type { Progress } from "../update/prove-again";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import { holdCluster, type Hold } from "../../../core/inventory/holds/hold";
+import { newOwnership } from "../../../core/inventory/ownership";
 import type { LastTest } from "./reset";
 import { resetIfCurrent, type ClusterPlanner } from "./reuse";
 import type { Checkout } from "./warm-clusters";

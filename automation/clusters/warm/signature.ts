@@ -1,13 +1,13 @@
 // After a reset, a cluster may sit idle for half an hour before its next test. The cluster's signature is a
 // fingerprint that shows whether anything used or changed it during that time.
 import { statSync } from "node:fs";
-import { inspectContainers } from "../../../engine/docker-queries";
-import { withHosts } from "../../../engine/hosts";
-import type { ClusterPlan } from "../../../plan/types";
-import { judge } from "../../../readiness/judge";
-import type { NodeObservation } from "../../../readiness/observation";
-import { observe } from "../../../readiness/observe";
-import { waitFor } from "../../../readiness/wait";
+import { inspectContainers } from "../../../core/engine/docker-queries";
+import { withHosts } from "../../../core/engine/hosts";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { judge } from "../../../core/readiness/judge";
+import type { NodeObservation } from "../../../core/readiness/observation";
+import { observe } from "../../../core/readiness/observe";
+import { waitFor } from "../../../core/readiness/wait";
 
 export interface ClusterSignature {
   readonly signature: string;

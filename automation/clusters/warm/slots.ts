@@ -2,8 +2,8 @@
 import * as os from "node:os";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { freeLock, type Lock } from "../../system/lock-file";
-import { warmFolder } from "../../system/paths";
+import { freeLock, type Lock } from "../../../core/system/lock-file";
+import { warmFolder } from "../../../core/system/paths";
 
 /**
  * Takes one of the slots that all caretakers share. There is one per processor, so that a large matrix does not overload

@@ -1,9 +1,9 @@
 // Starting and removing recorder containers takes longer than many tests, so a reset starts idle ones for the next test
 // to run its captures in. An idle recorder captures nothing. It has the cluster's label, so it is removed with the cluster.
-import { engineRequest } from "../../../engine/docker-api";
-import { inspectContainers } from "../../../engine/docker-queries";
-import type { DockerContainer } from "../../../engine/docker-types";
-import { LABEL } from "../../../plan/labels";
+import { engineRequest } from "../../../core/engine/docker-api";
+import { inspectContainers } from "../../../core/engine/docker-queries";
+import type { DockerContainer } from "../../../core/engine/docker-types";
+import { LABEL } from "../../../core/plan/labels";
 import { hasBlueprint } from "./blueprint";
 
 /** Identifies an idle recorder. */

@@ -1,14 +1,14 @@
-import { errorMessage } from "../../../engine/error-message";
-import type { CellSpec, TestSpec } from "../../../config/spec";
-import { clientAddress } from "../../../engine/docker-address";
-import type { ClusterChange } from "../../../plan/cluster-change";
-import { overlaps } from "../../../plan/subnet-choice";
-import type { Progress } from "../change/prove-again";
-import { NoSubnetError } from "../checks/subnet";
-import { localPlan } from "../inventory/deployed";
-import { after } from "../inventory/expiry";
-import { holdCluster, holdWhenIdle, ignoreHeld, type Hold } from "../inventory/holds/hold";
-import { newOwnership } from "../inventory/ownership";
+import { errorMessage } from "../../../core/engine/error-message";
+import type { CellSpec, TestSpec } from "../../../core/config/spec";
+import { clientAddress } from "../../../core/engine/docker-address";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { overlaps } from "../../../core/plan/subnet-choice";
+import type { Progress } from "../update/prove-again";
+import { NoSubnetError } from "../../../core/checks/subnet";
+import { localPlan } from "../../../core/inventory/deployed";
+import { after } from "../../../core/inventory/expiry";
+import { holdCluster, holdWhenIdle, ignoreHeld, type Hold } from "../../../core/inventory/holds/hold";
+import { newOwnership } from "../../../core/inventory/ownership";
 import {
   allWarm,
   changeWarm,
@@ -17,10 +17,15 @@ import {
   warmStatus,
   writeWarm,
   type WarmRecord,
-} from "../inventory/warm-record";
-import { endLeftoverProcesses } from "../../system/leftover-processes";
-import { cellName } from "../../system/names";
-import { cellMemory, containerMemory, engineMemory, measureIdleProcessors } from "../checks/capacity";
+} from "../../../core/inventory/warm-record";
+import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
+import { cellName } from "../../../core/system/names";
+import {
+  cellMemory,
+  containerMemory,
+  engineMemory,
+  measureIdleProcessors,
+} from "../../../core/checks/capacity";
 import { ensureCaretaker, wakeCaretaker } from "./caretaker";
 import { takeFailure } from "./failures";
 import { evictionOrder, hasRoomForReset, resetWaits } from "./policy";

@@ -3,12 +3,12 @@
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { createInterface } from "node:readline";
-import { runsOnPodman } from "../../../engine/podman";
-import { clientSocket } from "../../../engine/docker-address";
-import { inspectContainers } from "../../../engine/docker-queries";
-import type { DockerContainer, Labels } from "../../../engine/docker-types";
-import { LABEL } from "../../../plan/labels";
-import type { ClusterPlan } from "../../../plan/types";
+import { runsOnPodman } from "../../../core/engine/podman";
+import { clientSocket } from "../../../core/engine/docker-address";
+import { inspectContainers } from "../../../core/engine/docker-queries";
+import type { DockerContainer, Labels } from "../../../core/engine/docker-types";
+import { LABEL } from "../../../core/plan/labels";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { soleZookeeper } from "./empty-zookeeper";
 
 interface EngineEvent {

@@ -1,5 +1,5 @@
-import type { MessageMoment } from "../../../config/drills/drill-spec";
-import { stepText } from "../../../config/drills/message-moment";
+import type { MessageMoment } from "../../../core/config/drills/drill-spec";
+import { stepText } from "../../../core/config/drills/message-moment";
 import { StepReader } from "../../observation/claims/steps";
 import { Connection, type Part, type Request } from "../../observation/exchange/capture/connection";
 import type { Definitions } from "../../observation/exchange/capture/protobuf";

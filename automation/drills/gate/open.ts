@@ -1,10 +1,10 @@
-import type { MessageMoment } from "../../../config/drills/drill-spec";
-import { errorMessage } from "../../../engine/error-message";
-import { PreconditionError } from "../../../engine/precondition";
-import { within } from "../../../engine/within";
-import { tlsMode } from "../../../mesos/flags/ssl";
-import { mesosKind } from "../../../plan/mesos-kind";
-import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
+import type { MessageMoment } from "../../../core/config/drills/drill-spec";
+import { errorMessage } from "../../../core/engine/error-message";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { within } from "../../../core/engine/within";
+import { tlsMode } from "../../../core/mesos/flags/ssl";
+import { mesosKind } from "../../../core/plan/mesos-kind";
+import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import { messageDefinitions } from "../../observation/recorder/message-definitions";
 import type { FaultSite } from "../network-tools";
 import { Gate } from "./gate";

@@ -2,10 +2,10 @@ import { createPrivateKey } from "node:crypto";
 import { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { connect, createServer, type SecureVersion, type TLSSocket } from "node:tls";
-import { fileText } from "../../../engine/container-log";
-import { requiresClientCertificates, sslSetting } from "../../../mesos/flags/ssl";
-import { ownServerName } from "../../../plan/own-requests";
-import type { ContainerPlan } from "../../../plan/types";
+import { fileText } from "../../../core/engine/container-log";
+import { requiresClientCertificates, sslSetting } from "../../../core/mesos/flags/ssl";
+import { ownServerName } from "../../../core/plan/own-requests";
+import type { ContainerPlan } from "../../../core/plan/types";
 import { isClientHello } from "../../observation/exchange/capture/tls/handshake";
 import type { SocketEvents, Sockets } from "./wire";
 

@@ -1,7 +1,7 @@
-import { checkedApiVariable } from "../../../engine/docker";
-import { keyLogAddress } from "../../../plan/containers/key-log";
-import { ownAddresses } from "../../../plan/own-addresses";
-import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
+import { checkedApiVariable } from "../../../core/engine/docker";
+import { keyLogAddress } from "../../../core/plan/containers/key-log";
+import { ownAddresses } from "../../../core/plan/own-addresses";
+import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import { PipedContainer } from "../../observation/exchange/capture/piped-container";
 
 /** Receives what happens on the sockets. A client's socket has an even number, and the socket to its server the next. */

@@ -1,8 +1,8 @@
 // The cluster that a matrix, `up -- CMD` or `connect` has given to this process.
 import { readFileSync } from "node:fs";
-import { PreconditionError } from "../../../engine/precondition";
+import { PreconditionError } from "../../../core/engine/precondition";
 import type { Endpoints } from "../../clusters/access/endpoints";
-import { deployedPlan } from "../../clusters/inventory/deployed";
+import { deployedPlan } from "../../../core/inventory/deployed";
 import { recordedRegistry } from "../../drills/registry";
 import type { Caller } from "../../operations/caller";
 import { manualTest } from "../../operations/manual-test";

@@ -1,4 +1,4 @@
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 
 /** Thrown if a cluster did not come up, or could not be removed. */
 export class ClusterError extends Error {

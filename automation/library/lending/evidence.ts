@@ -1,20 +1,20 @@
 import { cpSync, lstatSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { errorMessage } from "../../../engine/error-message";
-import { failureMessage } from "../../../engine/failure";
-import { keyedFilter, newKey } from "../../../engine/redact";
-import { contentsOf } from "../../../plan/contents";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import { learnPlan, learnVariablesOf } from "../../../plan/hidden/in-cluster";
-import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import { errorMessage } from "../../../core/engine/error-message";
+import { failureMessage } from "../../../core/engine/failure";
+import { keyedFilter, newKey } from "../../../core/engine/redact";
+import { contentsOf } from "../../../core/plan/contents";
+import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import { learnPlan, learnVariablesOf } from "../../../core/plan/hidden/in-cluster";
+import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
 import { keepEvidence } from "../../observation/evidence/keep";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
-import { located } from "../../clusters/inventory/host-addresses";
+import { located } from "../../../core/inventory/host-addresses";
 import { hideInFolder } from "../../runs/hide-secrets";
 import { unknownCause } from "../../report/summary";
-import { rewriteFile } from "../../system/rewrite-file";
-import { generatedSecrets, readContents } from "../../system/secrets";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import { rewriteFile } from "../../../core/system/rewrite-file";
+import { generatedSecrets, readContents } from "../../../core/system/secrets";
+import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 
 /** What is known about a loan that failed. */
 export interface FailedLoan {

@@ -1,11 +1,11 @@
 // Cleans up after a process that died while it had a temporary cluster (see guardCluster in lend.ts).
-import "../../system/patches";
-import { waitFor } from "../../../readiness/wait";
-import { removeCluster } from "../../clusters/removal/remove";
-import { readRecord } from "../../clusters/inventory/cluster-record";
-import { readWarm } from "../../clusters/inventory/warm-record";
+import "../../../core/system/patches";
+import { waitFor } from "../../../core/readiness/wait";
+import { removeCluster } from "../../clusters/removal/remove-cluster";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import { readWarm } from "../../../core/inventory/warm-record";
 import { ensureCaretaker } from "../../clusters/warm/caretaker";
-import { endLeftoverProcesses, workerOf } from "../../system/leftover-processes";
+import { endLeftoverProcesses, workerOf } from "../../../core/system/leftover-processes";
 
 /**
  * How many seconds a worker that was still creating the cluster gets to stop. Containers can be found by their

@@ -1,19 +1,19 @@
 // Where a lent cluster comes from, and what happens to it afterwards.
-import type { ClusterSpec } from "../../../config/spec";
-import type { ClusterChange } from "../../../plan/cluster-change";
-import type { Ownership } from "../../../plan/inputs";
-import type { ClusterPlan } from "../../../plan/types";
-import { planChange } from "../../clusters/change/change";
-import { holdCluster } from "../../clusters/inventory/holds/hold";
-import { newOwnership } from "../../clusters/inventory/ownership";
-import { installPlugins } from "../../clusters/pulumi/plugins";
-import { changeWarm } from "../../clusters/inventory/warm-record";
-import { machineCapacity } from "../../clusters/checks/capacity";
+import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import type { Ownership } from "../../../core/plan/inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { planChange } from "../../../core/change/change";
+import { holdCluster } from "../../../core/inventory/holds/hold";
+import { newOwnership } from "../../../core/inventory/ownership";
+import { installPlugins } from "../../../core/pulumi/plugins";
+import { changeWarm } from "../../../core/inventory/warm-record";
+import { machineCapacity } from "../../../core/checks/capacity";
 import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { WarmClusters } from "../../clusters/warm/warm-clusters";
 import { awaitSignature } from "../../clusters/warm/signature";
-import { clusterNotes } from "../../../plan/notes";
-import { cellName } from "../../system/names";
+import { clusterNotes } from "../../../core/plan/notes";
+import { cellName } from "../../../core/system/names";
 
 /** A cluster that this process holds for a test. It may not exist yet. */
 export interface HeldCluster {

@@ -1,5 +1,5 @@
-import type { Step } from "../../../config/drills/drill-spec";
-import { stepText } from "../../../config/drills/message-moment";
+import type { Step } from "../../../core/config/drills/drill-spec";
+import { stepText } from "../../../core/config/drills/message-moment";
 import { textAt } from "../exchange/json";
 import type { Message } from "../exchange/message";
 import { operationsIn, statusIn, tasksIn } from "./fields";

@@ -1,9 +1,9 @@
-import type { ClaimId } from "../../../config/drills/drill-spec";
-import { isVersion } from "../../../mesos/versions";
-import { type Earlier, isOwnFramework } from "../../../plan/drills/earlier";
-import type { PerformedDrill } from "../../../plan/drills/performed";
-import type { ReadinessNode } from "../../../plan/types";
-import type { OperatorTask } from "../../../readiness/operator-state";
+import type { ClaimId } from "../../../core/config/drills/drill-spec";
+import { isVersion } from "../../../core/mesos/versions";
+import { type Earlier, isOwnFramework } from "../../../core/plan/drills/earlier";
+import type { PerformedDrill } from "../../../core/plan/drills/performed";
+import type { ReadinessNode } from "../../../core/plan/types";
+import type { OperatorTask } from "../../../core/readiness/operator-state";
 import { outcomeWord } from "../../report/claims";
 import type { Claim } from "../../report/run-report";
 import { oneLine } from "../../report/text";

@@ -1,6 +1,6 @@
-import type { ReadinessNode, Role } from "../../../plan/types";
-import type { NodeObservation } from "../../../readiness/observation";
-import type { OperatorState } from "../../../readiness/operator-state";
+import type { ReadinessNode, Role } from "../../../core/plan/types";
+import type { NodeObservation } from "../../../core/readiness/observation";
+import type { OperatorState } from "../../../core/readiness/operator-state";
 import { tasksOfAgent } from "./queries";
 
 /** The two requests for a node's state. Each has its own authentication flag, so they may show different things. */

@@ -3,7 +3,7 @@ import {
   type OperatorFramework,
   type OperatorState,
   type OperatorTask,
-} from "../../../readiness/operator-state";
+} from "../../../core/readiness/operator-state";
 
 /** One response from a leading master. Times are epoch milliseconds on this machine's clock. */
 export interface MasterObservation {

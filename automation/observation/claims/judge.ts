@@ -1,5 +1,5 @@
-import { recoveryChanges } from "../../../mesos/changes/recovery";
-import type { ReadinessNode } from "../../../plan/types";
+import { recoveryChanges } from "../../../core/mesos/changes/recovery";
+import type { ReadinessNode } from "../../../core/plan/types";
 import { isAboutCluster } from "../../report/claims";
 import type { Claim } from "../../report/run-report";
 import { clip } from "../../report/text";

@@ -1,11 +1,11 @@
-import type { Asked } from "../../../engine/authorized-get";
-import type { HostLinks } from "../../../engine/hosts";
-import type { ReadinessNode, ReadinessPlan } from "../../../plan/types";
-import { askNode, contentOf, type NodeRequest, queryTarget, send } from "../../../readiness/ask";
-import { judge } from "../../../readiness/judge";
-import type { NodeObservation } from "../../../readiness/observation";
-import { observe, observeContainers } from "../../../readiness/observe";
-import type { OperatorState, OperatorTask } from "../../../readiness/operator-state";
+import type { Asked } from "../../../core/engine/authorized-get";
+import type { HostLinks } from "../../../core/engine/hosts";
+import type { ReadinessNode, ReadinessPlan } from "../../../core/plan/types";
+import { askNode, contentOf, type NodeRequest, queryTarget, send } from "../../../core/readiness/ask";
+import { judge } from "../../../core/readiness/judge";
+import type { NodeObservation } from "../../../core/readiness/observation";
+import { observe, observeContainers } from "../../../core/readiness/observe";
+import type { OperatorState, OperatorTask } from "../../../core/readiness/operator-state";
 import type { Aftermath } from "./facts";
 import { isActive } from "./history";
 

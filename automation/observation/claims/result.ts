@@ -1,4 +1,4 @@
-import { isOwnTask } from "../../../plan/drills/earlier";
+import { isOwnTask } from "../../../core/plan/drills/earlier";
 import type { DrillResult, Lane } from "../../report/run-report";
 import { agentOf, type Facts, ownFrameworks, shown } from "./facts";
 import { isActive } from "./history";

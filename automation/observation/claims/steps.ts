@@ -1,4 +1,4 @@
-import type { Step } from "../../../config/drills/drill-spec";
+import type { Step } from "../../../core/config/drills/drill-spec";
 import { textAt } from "../exchange/json";
 import type { Message } from "../exchange/message";
 import { statusIn } from "./fields";

@@ -1,6 +1,6 @@
-import { recoveryChanges } from "../../../mesos/changes/recovery";
-import { isOwnFramework } from "../../../plan/drills/earlier";
-import type { OperatorTask } from "../../../readiness/operator-state";
+import { recoveryChanges } from "../../../core/mesos/changes/recovery";
+import { isOwnFramework } from "../../../core/plan/drills/earlier";
+import type { OperatorTask } from "../../../core/readiness/operator-state";
 import {
   clusterFailed,
   everyMaster,

@@ -1,4 +1,4 @@
-import { heartbeats } from "../../../mesos/changes/recovery";
+import { heartbeats } from "../../../core/mesos/changes/recovery";
 import {
   drilledFrameworks,
   failed,

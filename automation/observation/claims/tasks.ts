@@ -1,5 +1,5 @@
-import { isOwnFramework, isOwnTask } from "../../../plan/drills/earlier";
-import { isLost } from "../../../readiness/operator-state";
+import { isOwnFramework, isOwnTask } from "../../../core/plan/drills/earlier";
+import { isLost } from "../../../core/readiness/operator-state";
 import {
   agentOf,
   clusterFailed,

@@ -1,13 +1,13 @@
 // Mesos answers 200 and silently leaves out what its ACLs hide, so an empty list proves nothing by itself. Its metrics
 // are never filtered, so a list is complete if it has as many entries as they count.
-import type { HostLinks } from "../../../engine/hosts";
-import type { HttpAnswer } from "../../../engine/http-get";
-import { PreconditionError } from "../../../engine/precondition";
-import type { ReadinessPlan } from "../../../plan/types";
-import { queryTarget, send } from "../../../readiness/ask";
-import { judge } from "../../../readiness/judge";
-import type { NodeObservation } from "../../../readiness/observation";
-import { observe } from "../../../readiness/observe";
+import type { HostLinks } from "../../../core/engine/hosts";
+import type { HttpAnswer } from "../../../core/engine/http-get";
+import { PreconditionError } from "../../../core/engine/precondition";
+import type { ReadinessPlan } from "../../../core/plan/types";
+import { queryTarget, send } from "../../../core/readiness/ask";
+import { judge } from "../../../core/readiness/judge";
+import type { NodeObservation } from "../../../core/readiness/observation";
+import { observe } from "../../../core/readiness/observe";
 import { type Counts, deniedText, type Endpoint, hiddenText, listedIn, shortfall } from "./hidden";
 import { reportsRecovery } from "./judge";
 

@@ -1,11 +1,11 @@
-import { LABEL } from "../../../plan/labels";
+import { LABEL } from "../../../core/plan/labels";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
-import { apiVariable, docker } from "../../../engine/docker";
-import { startProgram } from "../../../engine/program";
+import { apiVariable, docker } from "../../../core/engine/docker";
+import { startProgram } from "../../../core/engine/program";
 import type { EngineEvent } from "./evidence";
 
 /** Docker's events for a cell's containers, one JSON object per line. Stored next to the cell's logs. */

@@ -1,8 +1,8 @@
-import { DockerTimeoutError, NoEngineError } from "../../../engine/docker";
-import { inspectContainers, inspectNetworks } from "../../../engine/docker-queries";
-import type { ClusterPlan, SshHostPlan } from "../../../plan/types";
-import { onHosts } from "../../clusters/inventory/all-engines";
-import { located } from "../../clusters/inventory/host-addresses";
+import { DockerTimeoutError, NoEngineError } from "../../../core/engine/docker";
+import { inspectContainers, inspectNetworks } from "../../../core/engine/docker-queries";
+import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import { onHosts } from "../../../core/inventory/all-engines";
+import { located } from "../../../core/inventory/host-addresses";
 import type { EngineStop } from "./facts";
 
 /** Checks whether an engine stopped under a cell's cluster, which explains any other failure. Never rejects. */

@@ -1,8 +1,8 @@
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import type { Exchange } from "../exchange/message";
-import type { IntendedFault } from "../../clusters/inventory/fault-log";
+import type { IntendedFault } from "../../../core/inventory/fault-log";
 import type { EngineStop, TestOutcome } from "./facts";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 
 /** One line that a container or a test wrote. */
 export interface LogLine {

@@ -1,8 +1,8 @@
 // The facts of an attempt at a cell, as plain values for the judge and the known causes.
 import type { BaselineFacts } from "../claims/baseline-facts";
-import type { DrillName } from "../../../config/drills/drill-spec";
+import type { DrillName } from "../../../core/config/drills/drill-spec";
 import type { Reach } from "../exchange/recording";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 import type {
   CellAgent,
   CellEvent,

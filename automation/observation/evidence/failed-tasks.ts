@@ -1,8 +1,8 @@
 // Quotes why Mesos ended tasks. These are facts and no cause, because a test may make a task fail on purpose.
-import type { SecretFilter } from "../../../plan/hidden/filter";
+import type { SecretFilter } from "../../../core/plan/hidden/filter";
 import type { FailedTask } from "../../report/run-report";
 import { oneLine } from "../../report/text";
-import { groupBy } from "../../system/group-by";
+import { groupBy } from "../../../core/system/group-by";
 import { statusIn } from "../claims/fields";
 import { valueAt } from "../exchange/json";
 import { withoutIds } from "../exchange/mask";

@@ -1,16 +1,16 @@
 import * as path from "node:path";
-import { errorMessage } from "../../../engine/error-message";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
-import { containerStates, stateOf, withSharedPorts } from "../../../engine/container-state";
-import { timedLines } from "../../../engine/docker";
-import { inspectContainers } from "../../../engine/docker-queries";
-import type { DockerContainer } from "../../../engine/docker-types";
-import { linkOf, withHosts, type HostLink, type HostLinks } from "../../../engine/hosts";
-import { type NodeRequest, send } from "../../../readiness/ask";
-import { describeStatus, failureReason } from "../../../readiness/observe";
+import { errorMessage } from "../../../core/engine/error-message";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { containerStates, stateOf, withSharedPorts } from "../../../core/engine/container-state";
+import { timedLines } from "../../../core/engine/docker";
+import { inspectContainers } from "../../../core/engine/docker-queries";
+import type { DockerContainer } from "../../../core/engine/docker-types";
+import { linkOf, withHosts, type HostLink, type HostLinks } from "../../../core/engine/hosts";
+import { type NodeRequest, send } from "../../../core/readiness/ask";
+import { describeStatus, failureReason } from "../../../core/readiness/observe";
 import { exchangeFile, readExchange } from "../exchange/message";
 import type { EngineStop } from "./facts";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 import { emptiedAt } from "../../clusters/warm/empty-zookeeper";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {
@@ -181,7 +181,7 @@ async function inspectNode(
     described === undefined ? [] : logOf(name, link, warnings, since),
     ask("state", "/state"),
     // Query /health first, because Mesos can crash if its metrics are requested before /health responds. See
-    // readiness/observe.ts.
+    // core/readiness/observe.ts.
     answerOf("/health").then((health) =>
       health === undefined ? undefined : ask("metrics", "/metrics/snapshot"),
     ),

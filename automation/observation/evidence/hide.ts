@@ -1,9 +1,9 @@
-import type { DockerContainer } from "../../../engine/docker-types";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import { hideInArgument } from "../../../plan/hidden/in-cluster";
-import { hideInJson } from "../../../plan/hidden/in-json";
-import { isDistinctive, jsonIn } from "../../../plan/hidden/values";
-import type { ContainerPlan } from "../../../plan/types";
+import type { DockerContainer } from "../../../core/engine/docker-types";
+import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import { hideInArgument } from "../../../core/plan/hidden/in-cluster";
+import { hideInJson } from "../../../core/plan/hidden/in-json";
+import { isDistinctive, jsonIn } from "../../../core/plan/hidden/values";
+import type { ContainerPlan } from "../../../core/plan/types";
 import type { LogLine } from "./evidence";
 import type { Gathered } from "./gather";
 

@@ -1,4 +1,4 @@
-import type { DockerContainer } from "../../../engine/docker-types";
+import type { DockerContainer } from "../../../core/engine/docker-types";
 import type { ContainerFate } from "./evidence";
 
 export function containerStatusOf({ State: state, RestartCount: restarts }: DockerContainer): ContainerFate {

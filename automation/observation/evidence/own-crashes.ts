@@ -1,9 +1,9 @@
 // Finds the crashes of the programs that we add to a cluster. A verdict must not hold them against the framework.
-import { quoteLines } from "../../../engine/container-log";
-import { inspectContainers } from "../../../engine/docker-queries";
-import type { DockerContainer } from "../../../engine/docker-types";
-import { linkOf, withHosts } from "../../../engine/hosts";
-import type { ClusterPlan } from "../../../plan/types";
+import { quoteLines } from "../../../core/engine/container-log";
+import { inspectContainers } from "../../../core/engine/docker-queries";
+import type { DockerContainer } from "../../../core/engine/docker-types";
+import { linkOf, withHosts } from "../../../core/engine/hosts";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { crashOutput } from "./crash-output";
 import type { OwnCrash } from "./facts";
 import { linesOf, outputsOnAgents } from "./task-output";

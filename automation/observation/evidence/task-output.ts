@@ -1,10 +1,10 @@
-import { isTaskLine } from "../../../mesos/log-noise";
-import { type HostLinks, withHosts } from "../../../engine/hosts";
-import type { ClusterPlan } from "../../../plan/types";
-import { askNode, queryTarget, send } from "../../../readiness/ask";
-import { observeContainers } from "../../../readiness/observe";
+import { isTaskLine } from "../../../core/mesos/log-noise";
+import { type HostLinks, withHosts } from "../../../core/engine/hosts";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { askNode, queryTarget, send } from "../../../core/readiness/ask";
+import { observeContainers } from "../../../core/readiness/observe";
 import type { MesosState, TaskOutput, TaskState } from "./evidence";
-import { withoutStackTraces } from "../../../readiness/stack-traces";
+import { withoutStackTraces } from "../../../core/readiness/stack-traces";
 
 /** The maximum number of tasks per agent whose output is saved. Failed tasks take priority. */
 const maxTasks = 10;

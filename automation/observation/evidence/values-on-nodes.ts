@@ -1,9 +1,9 @@
-import type { HostLinks } from "../../../engine/hosts";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import { hideInJson } from "../../../plan/hidden/in-json";
-import type { ClusterPlan } from "../../../plan/types";
-import { type Answer, askEach, askNode } from "../../../readiness/ask";
-import type { NodeObservation } from "../../../readiness/observation";
+import type { HostLinks } from "../../../core/engine/hosts";
+import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import { hideInJson } from "../../../core/plan/hidden/in-json";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { type Answer, askEach, askNode } from "../../../core/readiness/ask";
+import type { NodeObservation } from "../../../core/readiness/observation";
 
 /**
  * Teaches a filter the values that masters and agents still know, in place of a record. Never rejects.

@@ -1,8 +1,8 @@
 // Which agents took part in a test, and how many tasks ran on each. Anything can register with a master, so this
 // relies on what the masters say, and not on the plan.
-import type { ClusterPlan } from "../../../plan/types";
+import type { ClusterPlan } from "../../../core/plan/types";
 import type { CellAgent } from "../../report/run-report";
-import { groupBy } from "../../system/group-by";
+import { groupBy } from "../../../core/system/group-by";
 import { listAt, textAt, valueAt } from "../exchange/json";
 import type { Json, Message } from "../exchange/message";
 

@@ -1,9 +1,9 @@
-import { withHosts, type HostLinks } from "../../../engine/hosts";
-import type { ReadinessPlan } from "../../../plan/types";
-import { askNode } from "../../../readiness/ask";
-import { leaderAmong } from "../../../readiness/judge";
-import type { NodeObservation } from "../../../readiness/observation";
-import { observe } from "../../../readiness/observe";
+import { withHosts, type HostLinks } from "../../../core/engine/hosts";
+import type { ReadinessPlan } from "../../../core/plan/types";
+import { askNode } from "../../../core/readiness/ask";
+import { leaderAmong } from "../../../core/readiness/judge";
+import type { NodeObservation } from "../../../core/readiness/observation";
+import { observe } from "../../../core/readiness/observe";
 import type { Contact } from "../../report/run-report";
 
 /** What the masters know about frameworks at one moment. */

@@ -1,14 +1,14 @@
 import * as path from "node:path";
-import type { RegistrySpec } from "../../../config/spec";
-import type { WorkOptions } from "../../../engine/docker-stream";
-import { errorMessage } from "../../../engine/error-message";
+import type { RegistrySpec } from "../../../core/config/spec";
+import type { WorkOptions } from "../../../core/engine/docker-stream";
+import { errorMessage } from "../../../core/engine/error-message";
 import type { Recorder } from "../exchange/recording";
-import { packageRoot } from "../../system/paths";
-import { packageFunctions } from "../../clusters/images/build/package-functions";
-import { baseImage } from "../../clusters/images/debian-base";
-import { buildOnce, type BuildContext } from "../../clusters/images/engine-images";
-import type { Registry } from "../../clusters/images/registry/login";
-import { registryOf } from "../../clusters/images/registry/look-up";
+import { packageRoot } from "../../../core/system/paths";
+import { packageFunctions } from "../../../core/images/build/package-functions";
+import { baseImage } from "../../../core/images/debian-base";
+import { buildOnce, type BuildContext } from "../../../core/images/engine-images";
+import type { Registry } from "../../../core/images/registry/login";
+import { registryOf } from "../../../core/images/registry/look-up";
 
 const folder = path.join(packageRoot, "images", "recorder");
 

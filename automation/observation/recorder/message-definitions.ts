@@ -1,15 +1,15 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { buffer } from "node:stream/consumers";
-import { docker } from "../../../engine/docker";
-import { dockerSource } from "../../../engine/docker-source";
-import { apacheVersions } from "../../../mesos/images/apache";
-import { atLeast, findVersion } from "../../../mesos/versions";
-import { LABEL } from "../../../plan/labels";
-import type { ClusterPlan } from "../../../plan/types";
+import { docker } from "../../../core/engine/docker";
+import { dockerSource } from "../../../core/engine/docker-source";
+import { apacheVersions } from "../../../core/mesos/images/apache";
+import { atLeast, findVersion } from "../../../core/mesos/versions";
+import { LABEL } from "../../../core/plan/labels";
+import type { ClusterPlan } from "../../../core/plan/types";
 import type { Definitions } from "../exchange/capture/protobuf";
-import { cacheDir } from "../../system/paths";
-import { replaceFile } from "../../system/replace-file";
+import { cacheDir } from "../../../core/system/paths";
+import { replaceFile } from "../../../core/system/replace-file";
 
 /** Prints Mesos' library, or the master if it is linked statically. Debug sections come last, and are cut off. */
 const printLibrary = `

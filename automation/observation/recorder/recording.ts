@@ -1,10 +1,10 @@
-import { errorMessage } from "../../../engine/error-message";
-import { type HostLinks, linkOf, withHosts } from "../../../engine/hosts";
-import { within } from "../../../engine/within";
-import { tlsMode } from "../../../mesos/flags/ssl";
-import { keyLogAddress } from "../../../plan/containers/key-log";
-import { ownAddresses } from "../../../plan/own-addresses";
-import type { ClusterPlan, HostPlan } from "../../../plan/types";
+import { errorMessage } from "../../../core/engine/error-message";
+import { type HostLinks, linkOf, withHosts } from "../../../core/engine/hosts";
+import { within } from "../../../core/engine/within";
+import { tlsMode } from "../../../core/mesos/flags/ssl";
+import { keyLogAddress } from "../../../core/plan/containers/key-log";
+import { ownAddresses } from "../../../core/plan/own-addresses";
+import type { ClusterPlan, HostPlan } from "../../../core/plan/types";
 import { agentTraffic } from "../exchange/capture/agent-traffic";
 import type { CaptureSite } from "../exchange/capture/capture";
 import { ContactWatch } from "../exchange/capture/contact-watch";
@@ -13,8 +13,8 @@ import { ExchangeRecord, type RecordOptions } from "../exchange/capture/record";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
 import type { Reach, Recorder, Recording } from "../exchange/recording";
-import { deliver } from "../../clusters/images/deliver";
-import { located } from "../../clusters/inventory/host-addresses";
+import { deliver } from "../../../core/images/deliver";
+import { located } from "../../../core/inventory/host-addresses";
 import { findStandby } from "../../clusters/warm/standby-recorders";
 
 export interface RecordingOptions extends RecordOptions {

@@ -1,6 +1,6 @@
 import { readlinkSync } from "node:fs";
 import * as path from "node:path";
-import { decodeText } from "../../../config/load";
+import { decodeText } from "../../../core/config/load";
 import { diskTree, type Entry, type FileTree, type Found, modes, UnreadableError } from "./file-tree";
 import { type Git, isCheckout } from "./git";
 import { isVersioned, statOf } from "./work-tree";

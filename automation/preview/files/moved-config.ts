@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, parseWithoutFiles } from "../../../config/load";
-import { ConfigError } from "../../../config/problems/problem";
+import { type AnyFile, parseWithoutFiles } from "../../../core/config/load";
+import { ConfigError } from "../../../core/config/problems/problem";
 import type { FileTree } from "./file-tree";
 import type { Git } from "./git";
 

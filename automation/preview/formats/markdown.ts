@@ -1,6 +1,6 @@
-import { joinRemedy } from "../../../config/problems/wording";
-import { noteLine } from "../../../config/compatibility/review";
-import type { Change } from "../../../plan/changes/types";
+import { joinRemedy } from "../../../core/config/problems/wording";
+import { noteLine } from "../../../core/config/compatibility/review";
+import type { Change } from "../../../core/plan/changes/types";
 import { commentLimit, fit } from "../../report/formats/markdown";
 import { code, codeBlock } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";

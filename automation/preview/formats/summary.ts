@@ -1,5 +1,5 @@
-import type { Operation } from "../../../plan/changes/types";
-import { count } from "../../../plan/changes/wording";
+import type { Operation } from "../../../core/plan/changes/types";
+import { count } from "../../../core/plan/changes/wording";
 import { isEmpty, type PreviewReport } from "../report";
 
 /** The symbol for each operation, the same as in Pulumi's preview. */

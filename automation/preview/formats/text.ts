@@ -1,7 +1,7 @@
-import { noteLine } from "../../../config/compatibility/review";
-import { indented, printableLines } from "../../../config/problems/wording";
-import type { Change } from "../../../plan/changes/types";
-import { count } from "../../../plan/changes/wording";
+import { noteLine } from "../../../core/config/compatibility/review";
+import { indented, printableLines } from "../../../core/config/problems/wording";
+import type { Change } from "../../../core/plan/changes/types";
+import { count } from "../../../core/plan/changes/wording";
 import type { PulumiOperation } from "../pulumi";
 import { type ClusterPreview, isEmpty, type MatrixPreview, type PreviewReport } from "../report";
 import { baseNotes, headline, signs } from "./summary";

@@ -1,4 +1,4 @@
-import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
+import { drillAxis, stepAxis } from "../../../core/config/axes/axis-names";
 import type { CellResult } from "../run-report";
 
 /** A two-dimensional grid of cells. The first axis defines the rows, and the second axis defines the columns. */

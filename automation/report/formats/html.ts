@@ -1,4 +1,4 @@
-import { joinRemedy } from "../../../config/problems/wording";
+import { joinRemedy } from "../../../core/config/problems/wording";
 import { createHash } from "node:crypto";
 import { answers, cellSections } from "./page/cell";
 import type { Records } from "./page/exchange";

@@ -1,6 +1,6 @@
-import { stepAxis, withoutStep } from "../../../config/axes/axis-names";
-import { printable, printableLines } from "../../../config/problems/wording";
-import { groupBy } from "../../system/group-by";
+import { stepAxis, withoutStep } from "../../../core/config/axes/axis-names";
+import { printable, printableLines } from "../../../core/config/problems/wording";
+import { groupBy } from "../../../core/system/group-by";
 import { claimCounts, claimMark, outcomeWord } from "../claims";
 import {
   answerLines,

@@ -1,5 +1,5 @@
-import { noteLine } from "../../../config/compatibility/review";
-import type { RuleNote } from "../../../config/spec";
+import { noteLine } from "../../../core/config/compatibility/review";
+import type { RuleNote } from "../../../core/config/spec";
 import { mergeByTime } from "../../observation/evidence/story";
 import type { TestOutcome } from "../../observation/evidence/facts";
 import type { CellEvent, CellResult } from "../../report/run-report";

@@ -2,14 +2,14 @@
 // ../cell/run.ts continues there.
 import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { aborted } from "../../../engine/aborted";
-import { errorMessage } from "../../../engine/error-message";
-import { LABEL } from "../../../plan/labels";
-import { removeCluster } from "../../clusters/removal/remove";
+import { aborted } from "../../../core/engine/aborted";
+import { errorMessage } from "../../../core/engine/error-message";
+import { LABEL } from "../../../core/plan/labels";
+import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { listenToEngine } from "../../observation/evidence/engine-events";
 import type { CellResult } from "../../report/run-report";
 import type { Warning } from "../../report/warnings";
-import { cellSecrets, generatedSecrets } from "../../system/secrets";
+import { cellSecrets, generatedSecrets } from "../../../core/system/secrets";
 import type { CellOutcome, Judged, JudgedAttempt, Progress } from "../../worker/protocol";
 import { withSignalForwarding } from "../../worker/spawn";
 import { outcomeOf } from "../cell/judge";

@@ -1,10 +1,10 @@
-import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
-import type { Ownership, PlanInputs } from "../../../plan/inputs";
-import { planChange } from "../../clusters/change/change";
-import { readRecord } from "../../clusters/inventory/cluster-record";
-import { readDeployed } from "../../clusters/inventory/deployed";
-import { after as later } from "../../clusters/inventory/expiry";
-import { newOwnership } from "../../clusters/inventory/ownership";
+import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
+import type { Ownership, PlanInputs } from "../../../core/plan/inputs";
+import { planChange } from "../../../core/change/change";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import { readDeployed } from "../../../core/inventory/deployed";
+import { after as later } from "../../../core/inventory/expiry";
+import { newOwnership } from "../../../core/inventory/ownership";
 import type { ClusterPlanner } from "../../clusters/warm/reuse";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
 import type { Phase } from "../../worker/protocol";

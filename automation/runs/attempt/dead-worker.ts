@@ -1,8 +1,8 @@
-import { removeCluster } from "../../clusters/removal/remove";
+import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { findEngineStop } from "../../observation/evidence/engine-stop";
 import { keepEvidence } from "../../observation/evidence/keep";
 import { warningsWith } from "../../report/warnings";
-import { endLeftoverProcesses } from "../../system/leftover-processes";
+import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import type { CellJob, CellOutcome, JudgedAttempt } from "../../worker/protocol";
 import { leftAfter } from "../cell/cleanup";
 import { outcomeOf } from "../cell/judge";

@@ -1,8 +1,8 @@
-import type { TestSpec } from "../../../config/spec";
-import { upgradedCluster } from "../../../config/test-upgrade";
-import type { PreparedCluster } from "../../../plan/prepared-cluster";
-import { targetPlatform } from "../../clusters/hosts/platform";
-import { resolveImages } from "../../clusters/images/resolve";
+import type { TestSpec } from "../../../core/config/spec";
+import { upgradedCluster } from "../../../core/config/test-upgrade";
+import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import { targetPlatform } from "../../../core/hosts/platform";
+import { resolveImages } from "../../../core/images/resolve";
 import type { CellJob, ClusterUpgrade, VerdictPolicy } from "../../worker/protocol";
 import type { PreparedRun } from "../prepare-run";
 import type { PlannedCluster } from "./cluster";

@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { usesDocker } from "../../../config/compatibility/settings";
-import type { ClusterSpec, TestSpec } from "../../../config/spec";
-import { count } from "../../../plan/changes/wording";
-import { hasCgroupView } from "../../../plan/containers/cgroup-view";
-import { shellWord } from "../../../plan/hosts/shell";
-import type { PreparedCluster } from "../../../plan/prepared-cluster";
-import { usesTls } from "../../../plan/scheme";
+import { usesDocker } from "../../../core/config/compatibility/settings";
+import type { ClusterSpec, TestSpec } from "../../../core/config/spec";
+import { count } from "../../../core/plan/changes/wording";
+import { hasCgroupView } from "../../../core/plan/containers/cgroup-view";
+import { shellWord } from "../../../core/plan/hosts/shell";
+import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import { usesTls } from "../../../core/plan/scheme";
 import { ownParts, type Setup } from "../../report/run-report";
-import { packageVersion } from "../../system/paths";
+import { packageVersion } from "../../../core/system/paths";
 
 const places = { local: "on one machine", ssh: "on ssh hosts", gcp: "on Google Cloud" };
 

@@ -1,6 +1,6 @@
 // The I/O of a run's baselines. Their decisions are in learn.ts and cells.ts.
 import * as path from "node:path";
-import { removeCluster } from "../../clusters/removal/remove";
+import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { runReportSchema, type CellResult } from "../../report/run-report";
 import type { RunEvent } from "../events";
 import type { PreparedRun } from "../prepare-run";

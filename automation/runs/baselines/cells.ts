@@ -1,12 +1,12 @@
 // The baselines that a drill at a message needs before it, and the cells that a sweep turns into. Pure.
 import { crc32 } from "node:zlib";
-import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
-import type { MessageMoment } from "../../../config/drills/drill-spec";
-import { momentText } from "../../../config/drills/message-moment";
-import { needsBaseline } from "../../../config/drills/needs-baseline";
-import type { CellSpec, MatrixSpec } from "../../../config/spec";
-import { lingerSeconds } from "../../../plan/drills/linger";
-import { groupBy } from "../../system/group-by";
+import { drillAxis, stepAxis } from "../../../core/config/axes/axis-names";
+import type { MessageMoment } from "../../../core/config/drills/drill-spec";
+import { momentText } from "../../../core/config/drills/message-moment";
+import { needsBaseline } from "../../../core/config/drills/needs-baseline";
+import type { CellSpec, MatrixSpec } from "../../../core/config/spec";
+import { lingerSeconds } from "../../../core/plan/drills/linger";
+import { groupBy } from "../../../core/system/group-by";
 import { aboutSweep } from "../../report/summary";
 import type { PlannedCells, RunCell } from "../planned-cells";
 import { chooseCells, type ChosenCell, type Selection } from "../selection";

@@ -1,6 +1,6 @@
 // Chooses the messages of two baselines at which a sweep strikes. Pure.
-import type { MessageMoment } from "../../../config/drills/drill-spec";
-import { numberedStep, stepText } from "../../../config/drills/message-moment";
+import type { MessageMoment } from "../../../core/config/drills/drill-spec";
+import { numberedStep, stepText } from "../../../core/config/drills/message-moment";
 import type { BaselineFacts, TakenStep } from "../../observation/claims/baseline-facts";
 import type { Pair } from "../../observation/claims/outcome/work";
 import { changesTasks, type Omission, omissionsOf, type WorksOfTasks, worksOfTasks } from "./coverage";

@@ -1,10 +1,10 @@
-import { withDiskFiles } from "../../../config/load";
-import { matrixAt, agreeExceptOn, writtenAxis } from "../../../config/matrix-of-one-version";
-import { ConfigError } from "../../../config/problems/problem";
-import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../config/spec";
-import { sourceHas } from "../../../mesos/images/availability";
-import { isUnlisted, isVersion, twinOf } from "../../../mesos/versions";
-import { oneOf } from "../../../config/problems/wording";
+import { withDiskFiles } from "../../../core/config/load";
+import { matrixAt, agreeExceptOn, writtenAxis } from "../../../core/config/matrix-of-one-version";
+import { ConfigError } from "../../../core/config/problems/problem";
+import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/config/spec";
+import { sourceHas } from "../../../core/mesos/images/availability";
+import { isUnlisted, isVersion, twinOf } from "../../../core/mesos/versions";
+import { oneOf } from "../../../core/config/problems/wording";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
 import { maxProbes, nextStep, type Found, type VersionStatus } from "./search";

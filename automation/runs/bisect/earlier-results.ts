@@ -1,5 +1,5 @@
-import { printable } from "../../../config/problems/wording";
-import { errorMessage } from "../../../engine/error-message";
+import { printable } from "../../../core/config/problems/wording";
+import { errorMessage } from "../../../core/engine/error-message";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
 import { readReport } from "../results/run-folder";

@@ -1,7 +1,7 @@
-import { ConfigError } from "../../../config/problems/problem";
-import { amongKnownVersions, versionInName } from "../../../config/axes/version-order";
-import { findVersion, isVersion, kindOf, nearestVersions } from "../../../mesos/versions";
-import { oneOf, show } from "../../../config/problems/wording";
+import { ConfigError } from "../../../core/config/problems/problem";
+import { amongKnownVersions, versionInName } from "../../../core/config/axes/version-order";
+import { findVersion, isVersion, kindOf, nearestVersions } from "../../../core/mesos/versions";
+import { oneOf, show } from "../../../core/config/problems/wording";
 
 /** One version in the range that is being bisected. */
 export interface Member {

@@ -1,4 +1,4 @@
-import { printableLines } from "../../../config/problems/wording";
+import { printableLines } from "../../../core/config/problems/wording";
 import { comparisonLines, withoutPreamble } from "../../report/explanation";
 import { marks, standingOf } from "../../report/summary";
 import { clip } from "../../report/text";

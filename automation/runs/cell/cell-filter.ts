@@ -1,9 +1,9 @@
 import * as path from "node:path";
-import { keyedFilter } from "../../../engine/redact";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import { learnPlan, learnVariables, learnVariablesOf } from "../../../plan/hidden/in-cluster";
+import { keyedFilter } from "../../../core/engine/redact";
+import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import { learnPlan, learnVariables, learnVariablesOf } from "../../../core/plan/hidden/in-cluster";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
-import { located } from "../../clusters/inventory/host-addresses";
+import { located } from "../../../core/inventory/host-addresses";
 import type { CellJob } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { hideInLog } from "../hide-secrets";

@@ -1,9 +1,9 @@
-import { expectedFailure, failureMessage } from "../../../engine/failure";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import type { ClusterPlan } from "../../../plan/types";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
-import { type IntendedFault, intendedFaults } from "../../clusters/inventory/fault-log";
-import type { UpFailure } from "../../clusters/pulumi/up-outcome";
+import { expectedFailure, failureMessage } from "../../../core/engine/failure";
+import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import type { ClusterPlan } from "../../../core/plan/types";
+import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import { type IntendedFault, intendedFaults } from "../../../core/inventory/fault-log";
+import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import type { AttemptFacts } from "../../observation/evidence/facts";
 import type { Recording } from "../../observation/exchange/recording";
 import type { CellJob } from "../../worker/protocol";

@@ -1,8 +1,8 @@
-import { errorMessage } from "../../../engine/error-message";
-import { removeCluster } from "../../clusters/removal/remove";
+import { errorMessage } from "../../../core/engine/error-message";
+import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
-import { changeRecord, recordCluster } from "../../clusters/inventory/cluster-record";
-import { keepCluster } from "../../clusters/inventory/lease";
+import { changeRecord, recordCluster } from "../../../core/inventory/cluster-record";
+import { keepCluster } from "../../../core/inventory/lease";
 import { type Cleanup, type JudgedAttempt, type Judgement, runnerDiedReason } from "../../worker/protocol";
 import type { EngineStop } from "../../observation/evidence/facts";
 import { isPass } from "../results/verdicts";

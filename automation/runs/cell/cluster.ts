@@ -1,8 +1,8 @@
-import { learnPlan } from "../../../plan/hidden/in-cluster";
-import { startApps } from "../../clusters/change/prove-again";
+import { learnPlan } from "../../../core/plan/hidden/in-cluster";
+import { startApps } from "../../clusters/update/prove-again";
 import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { awaitSignature } from "../../clusters/warm/signature";
-import { cellSecrets } from "../../system/secrets";
+import { cellSecrets } from "../../../core/system/secrets";
 import type { CellJob } from "../../worker/protocol";
 import { asFailure, type Cell } from "./cell";
 import type { CellFilter } from "./cell-filter";
@@ -53,10 +53,10 @@ async function createOrReuse(
   progress("create", "");
   if (change.after.spec.target.kind === "ssh") {
     // A build can reach other hosts only through a registry, and they may have an earlier one under the same tag.
-    const { pullOnHosts } = await import("../../clusters/change/app-images.js");
+    const { pullOnHosts } = await import("../../../core/change/app-images.js");
     await pullOnHosts(change.after, { signal, say: (text) => progress("images", text) });
   }
-  const { bringUp } = await import("../../clusters/change/up.js");
+  const { bringUp } = await import("../../clusters/update/up.js");
   const up = await bringUp(change, {
     signal,
     startsContainers: true,

@@ -1,7 +1,7 @@
-import type { UpFailure } from "../../clusters/pulumi/up-outcome";
-import { count } from "../../../plan/changes/wording";
+import type { UpFailure } from "../../../core/pulumi/up-outcome";
+import { count } from "../../../core/plan/changes/wording";
 import { drillDoubt, drillProblem } from "../../drills/problem";
-import { otherAgentRule } from "../../../config/compatibility/observed";
+import { otherAgentRule } from "../../../core/config/compatibility/observed";
 import { strayTasksText, tasksOn } from "../../report/agents";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";

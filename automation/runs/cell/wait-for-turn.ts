@@ -1,9 +1,9 @@
-import { aborted } from "../../../engine/aborted";
-import { errorMessage } from "../../../engine/error-message";
-import { keepApps } from "../../clusters/change/apps";
-import { readyWithApps } from "../../clusters/change/prove-again";
+import { aborted } from "../../../core/engine/aborted";
+import { errorMessage } from "../../../core/engine/error-message";
+import { keepApps } from "../../../core/change/apps";
+import { readyWithApps } from "../../clusters/update/prove-again";
 import type { CellJob } from "../../worker/protocol";
-import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 import type { JobContext } from "../../worker/serve";
 import { awaitSignature, signatureOf } from "../../clusters/warm/signature";
 

@@ -1,5 +1,5 @@
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import { xmlEscaped } from "../../../plan/hidden/values";
+import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import { xmlEscaped } from "../../../core/plan/hidden/values";
 import { declaredEncoding, decoded } from "./junit-text";
 import { parseJunit, type XmlElement } from "./junit-xml";
 

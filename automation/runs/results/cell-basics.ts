@@ -1,9 +1,9 @@
 import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { createHash } from "node:crypto";
-import { stepAxis } from "../../../config/axes/axis-names";
-import type { CellSpec, MatrixSpec, TestSpec } from "../../../config/spec";
-import { cellName } from "../../system/names";
+import { stepAxis } from "../../../core/config/axes/axis-names";
+import type { CellSpec, MatrixSpec, TestSpec } from "../../../core/config/spec";
+import { cellName } from "../../../core/system/names";
 import { isSweep, type ChosenCell } from "../selection";
 
 /** The fields of a cell's result that are known before the cell starts. */

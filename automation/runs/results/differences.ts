@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
-import { amongKnownVersions } from "../../../config/axes/version-order";
-import { errorMessage } from "../../../engine/error-message";
-import { findVersion } from "../../../mesos/versions";
+import { drillAxis, stepAxis } from "../../../core/config/axes/axis-names";
+import { amongKnownVersions } from "../../../core/config/axes/version-order";
+import { errorMessage } from "../../../core/engine/error-message";
+import { findVersion } from "../../../core/mesos/versions";
 import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
 import type { Attempt } from "../../observation/exchange/difference/cases";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";

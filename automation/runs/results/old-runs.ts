@@ -1,9 +1,9 @@
 import { lstatSync, readdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { ConfigError } from "../../../config/problems/problem";
-import { filesBelow } from "../../clusters/images/content-hash";
+import { ConfigError } from "../../../core/config/problems/problem";
+import { filesBelow } from "../../../core/images/content-hash";
 import type { RunReport } from "../../report/run-report";
-import { isRunFolder } from "../../system/run-output";
+import { isRunFolder } from "../../../core/system/run-output";
 import { runFolders } from "./previous-runs";
 import { dataFile, readReport } from "./run-folder";
 

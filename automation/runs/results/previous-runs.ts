@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { withoutStep } from "../../../config/axes/axis-names";
-import { ConfigError } from "../../../config/problems/problem";
+import { withoutStep } from "../../../core/config/axes/axis-names";
+import { ConfigError } from "../../../core/config/problems/problem";
 import { dataFile, readReport } from "./run-folder";
 import type { RunReport } from "../../report/run-report";
 

@@ -9,10 +9,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import * as path from "node:path";
-import { errorMessage } from "../../../engine/error-message";
-import { ConfigError, type Problem } from "../../../config/problems/problem";
-import { printable, show } from "../../../config/problems/wording";
-import { PreconditionError } from "../../../engine/precondition";
+import { errorMessage } from "../../../core/engine/error-message";
+import { ConfigError, type Problem } from "../../../core/config/problems/problem";
+import { printable, show } from "../../../core/config/problems/wording";
+import { PreconditionError } from "../../../core/engine/precondition";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { htmlReport } from "../../report/formats/html";
 import type { Records } from "../../report/formats/page/exchange";
@@ -21,8 +21,8 @@ import { junitReport } from "../../report/formats/junit";
 import { markdownReport } from "../../report/formats/markdown";
 import { replyReport } from "../../report/formats/reply";
 import { reportSchema, runReportSchema, type RunReport } from "../../report/run-report";
-import { defaultOut } from "../../system/paths";
-import { replaceFile } from "../../system/replace-file";
+import { defaultOut } from "../../../core/system/paths";
+import { replaceFile } from "../../../core/system/replace-file";
 
 /** The file from which all other reports are generated. */
 export const dataFile = "report.json";

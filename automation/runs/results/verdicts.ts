@@ -1,5 +1,5 @@
-import { noteLine } from "../../../config/compatibility/review";
-import type { RuleNote } from "../../../config/spec";
+import { noteLine } from "../../../core/config/compatibility/review";
+import type { RuleNote } from "../../../core/config/spec";
 import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { warningFields, warningsOf } from "../../report/warnings";

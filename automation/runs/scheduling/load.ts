@@ -1,5 +1,5 @@
 import * as os from "node:os";
-import { machineCapacity, measureIdleProcessors } from "../../clusters/checks/capacity";
+import { machineCapacity, measureIdleProcessors } from "../../../core/checks/capacity";
 import type { Load } from "./next-step";
 import type { LookAhead } from "./overlap";
 import { steadyClock } from "../results/timeline";

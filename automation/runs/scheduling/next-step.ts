@@ -1,5 +1,5 @@
 // The scheduler's decisions. They are pure, and schedule.ts carries them out.
-import type { Capacity, Needs } from "../../clusters/checks/capacity";
+import type { Capacity, Needs } from "../../../core/checks/capacity";
 
 /**
  * Which work on a cell's cluster may happen outside its turn: its start (`ahead`) and its removal, only its `removal`,

@@ -1,5 +1,5 @@
 import type { Judged } from "../../worker/protocol";
-import { cellMemory, containerMemory } from "../../clusters/checks/capacity";
+import { cellMemory, containerMemory } from "../../../core/checks/capacity";
 import { onPool } from "../machines";
 import { longestFirst } from "./order";
 import { overlapOf } from "./overlap";

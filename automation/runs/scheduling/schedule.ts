@@ -1,12 +1,12 @@
 import { addAbortListener } from "node:events";
-import type { TestSpec } from "../../../config/spec";
+import type { TestSpec } from "../../../core/config/spec";
 import { afterRetries, combineAttempts, mayRunAgain, mayPassOnRetry } from "../results/verdicts";
 import { unstarted, type CellBasics } from "../results/cell-basics";
 import type { CellResult } from "../../report/run-report";
 import type { Judged } from "../../worker/protocol";
 import type { ShownVerdict } from "../events";
 import { nextStep, type Job, type Load, type Stage, type Step } from "./next-step";
-import type { Capacity } from "../../clusters/checks/capacity";
+import type { Capacity } from "../../../core/checks/capacity";
 import type { Clock } from "../results/timeline";
 
 /** A cell that is waiting to run. */

@@ -1,4 +1,4 @@
-import { Newest } from "../../system/newest";
+import { Newest } from "../../../core/system/newest";
 import type { LineBatch } from "../../worker/protocol";
 
 const maxLines = 50;

@@ -1,13 +1,13 @@
 // Finds the user's containers that run a Mesos master of their own, by what they do rather than by their names.
 import { setTimeout as pause } from "node:timers/promises";
-import { containerProcesses } from "../../../engine/docker-queries";
-import { dockerStream } from "../../../engine/docker-stream";
-import { errorMessage } from "../../../engine/error-message";
-import { announcedMaster, isMasterProcess } from "../../../mesos/master-signs";
-import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
+import { containerProcesses } from "../../../core/engine/docker-queries";
+import { dockerStream } from "../../../core/engine/docker-stream";
+import { errorMessage } from "../../../core/engine/error-message";
+import { announcedMaster, isMasterProcess } from "../../../core/mesos/master-signs";
+import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import type { OtherMasters } from "../../observation/evidence/facts";
 import { onTheirHost } from "./user-containers";
-import { usableName } from "../../../config/containers/names";
+import { usableName } from "../../../core/config/containers/names";
 
 export interface MasterWatch extends AsyncDisposable {
   /** @param readsLogs whether to search the logs too, for a master that has another name or ran only briefly */

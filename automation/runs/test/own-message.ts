@@ -2,7 +2,7 @@ import { fatalException } from "../../observation/evidence/exceptions";
 import { clip, readableLine } from "../../report/text";
 import { buildError } from "./build-errors";
 import { messageFromTestTool } from "./test-tools";
-import { withoutErrorFields } from "../../../readiness/stack-traces";
+import { withoutErrorFields } from "../../../core/readiness/stack-traces";
 
 /** How many lines at the end of a test's output are examined. */
 export const linesForMessage = 300;

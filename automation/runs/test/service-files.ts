@@ -2,11 +2,11 @@
 // warm cluster's is created before its cell's folder is known.
 import * as path from "node:path";
 import { Readable } from "node:stream";
-import { serviceOut } from "../../../config/test-service";
-import { apiVariable, dockerArgs, dockerFailure } from "../../../engine/docker";
-import { dockerStream } from "../../../engine/docker-stream";
-import { errorMessage } from "../../../engine/error-message";
-import { startProgram } from "../../../engine/program";
+import { serviceOut } from "../../../core/config/test-service";
+import { apiVariable, dockerArgs, dockerFailure } from "../../../core/engine/docker";
+import { dockerStream } from "../../../core/engine/docker-stream";
+import { errorMessage } from "../../../core/engine/error-message";
+import { startProgram } from "../../../core/engine/program";
 import type { UnreadFile } from "../../report/run-report";
 import { copyTimeout } from "./test-files-copy";
 

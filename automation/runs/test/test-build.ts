@@ -1,9 +1,9 @@
 import * as path from "node:path";
-import type { TestSpec } from "../../../config/spec";
-import { PreconditionError } from "../../../engine/precondition";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import { runChild, shellCode } from "../../system/child-process";
-import { Newest } from "../../system/newest";
+import type { TestSpec } from "../../../core/config/spec";
+import { PreconditionError } from "../../../core/engine/precondition";
+import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import { runChild, shellCode } from "../../../core/system/child-process";
+import { Newest } from "../../../core/system/newest";
 import { linesForMessage, ownMessage } from "./own-message";
 
 interface BuildOptions {

@@ -1,10 +1,10 @@
 import * as path from "node:path";
-import { LABEL } from "../../../plan/labels";
-import type { MountSpec } from "../../../config/spec";
-import type { ClusterPlan } from "../../../plan/types";
-import { bindMountArgs, isMissingBindSource } from "../../../engine/bind-mount";
-import { docker } from "../../../engine/docker";
-import { PreconditionError } from "../../../engine/precondition";
+import { LABEL } from "../../../core/plan/labels";
+import type { MountSpec } from "../../../core/config/spec";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { bindMountArgs, isMissingBindSource } from "../../../core/engine/bind-mount";
+import { docker } from "../../../core/engine/docker";
+import { PreconditionError } from "../../../core/engine/precondition";
 import { testAddress } from "../../clusters/access/access";
 import { copyBack, copyInto, forwardMarkerFiles } from "./test-files-copy";
 import { reclaimFiles } from "./test-files-owner";

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { Readable } from "node:stream";
-import type { MountSpec } from "../../../config/spec";
-import { docker } from "../../../engine/docker";
-import { dockerStream } from "../../../engine/docker-stream";
-import { failureMessage } from "../../../engine/failure";
+import type { MountSpec } from "../../../core/config/spec";
+import { docker } from "../../../core/engine/docker";
+import { dockerStream } from "../../../core/engine/docker-stream";
+import { failureMessage } from "../../../core/engine/failure";
 import { signs } from "../cell/companions/meanwhile";
 
 /** The timeout for copying one folder, in seconds. */

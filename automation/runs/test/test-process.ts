@@ -1,5 +1,5 @@
 import type { UnreadFile } from "../../report/run-report";
-import type { ChildEnd, ChildOptions } from "../../system/child-process";
+import type { ChildEnd, ChildOptions } from "../../../core/system/child-process";
 
 /** The process that runs a test: its own command, or the Docker client that is attached to its container. */
 export interface TestProcess extends Pick<ChildOptions, "argv" | "env"> {

@@ -1,17 +1,17 @@
-import { LABEL } from "../../../plan/labels";
+import { LABEL } from "../../../core/plan/labels";
 import { randomBytes } from "node:crypto";
 import { accessSync, constants, mkdtempSync, rmSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { TestSpec } from "../../../config/spec";
-import { show } from "../../../config/problems/wording";
-import { docker, DockerError } from "../../../engine/docker";
-import { inspectImages } from "../../../engine/docker-queries";
-import type { WorkOptions } from "../../../engine/docker-stream";
-import { isFailed, lookUp, type Found, type ImageOptions } from "../../clusters/images/registry/look-up";
-import { PreconditionError } from "../../../engine/precondition";
-import { plainValue } from "../../system/secrets";
-import { containerImage } from "../../clusters/images/sources/container-image";
+import type { TestSpec } from "../../../core/config/spec";
+import { show } from "../../../core/config/problems/wording";
+import { docker, DockerError } from "../../../core/engine/docker";
+import { inspectImages } from "../../../core/engine/docker-queries";
+import type { WorkOptions } from "../../../core/engine/docker-stream";
+import { isFailed, lookUp, type Found, type ImageOptions } from "../../../core/images/registry/look-up";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { plainValue } from "../../../core/system/secrets";
+import { containerImage } from "../../../core/images/sources/container-image";
 
 /**
  * Checks that the test's program and image exist, before any cluster is created.

@@ -1,10 +1,10 @@
 import * as path from "node:path";
-import { fixedPart, serviceOut } from "../../../config/test-service";
-import { checkedApiVariable, docker, dockerArgs } from "../../../engine/docker";
-import { inspectContainers } from "../../../engine/docker-queries";
-import type { DockerContainer } from "../../../engine/docker-types";
-import { PreconditionError } from "../../../engine/precondition";
-import { graceSeconds } from "../../system/child-process";
+import { fixedPart, serviceOut } from "../../../core/config/test-service";
+import { checkedApiVariable, docker, dockerArgs } from "../../../core/engine/docker";
+import { inspectContainers } from "../../../core/engine/docker-queries";
+import type { DockerContainer } from "../../../core/engine/docker-types";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { graceSeconds } from "../../../core/system/child-process";
 import type { CellJob } from "../../worker/protocol";
 import { copyFromService, createOutFolder, type ServiceContainer } from "./service-files";
 import { forwardMarkerFiles } from "./test-files-copy";

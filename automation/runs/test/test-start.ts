@@ -1,10 +1,10 @@
-import type { ClusterPlan } from "../../../plan/types";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { observeContact } from "../../observation/recorder/contact";
-import { startUserContainers } from "../../clusters/change/prove-again";
+import { startUserContainers } from "../../clusters/update/prove-again";
 import { recordEarlier } from "../../drills/earlier";
-import { located } from "../../clusters/inventory/host-addresses";
+import { located } from "../../../core/inventory/host-addresses";
 import type { Contact } from "../../report/run-report";
-import type { UpFailure } from "../../clusters/pulumi/up-outcome";
+import type { UpFailure } from "../../../core/pulumi/up-outcome";
 
 /** A test that has begun. Dispose of it when the test has ended. */
 export interface StartedTest extends Disposable {

@@ -1,4 +1,4 @@
-import { glogPrefix } from "../../../mesos/log-noise";
+import { glogPrefix } from "../../../core/mesos/log-noise";
 import { until } from "./build-errors";
 
 /** A failed test, as reported by the tool that ran it. */

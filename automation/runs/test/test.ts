@@ -1,13 +1,13 @@
 // Runs a cell's test: gets access to the cluster, starts the command, and collects the facts for judge.ts.
 import * as path from "node:path";
-import { apiVariable } from "../../../engine/docker";
+import { apiVariable } from "../../../core/engine/docker";
 import { type ClusterAccess, localCommand, withAccess } from "../../clusters/access/access";
 import { observeContact } from "../../observation/recorder/contact";
 import { recordEarlier } from "../../drills/earlier";
-import { located } from "../../clusters/inventory/host-addresses";
+import { located } from "../../../core/inventory/host-addresses";
 import { warningsWith } from "../../report/warnings";
-import { runChild } from "../../system/child-process";
-import { Newest } from "../../system/newest";
+import { runChild } from "../../../core/system/child-process";
+import { Newest } from "../../../core/system/newest";
 import type { CellJob } from "../../worker/protocol";
 import type { TestOutcome } from "../../observation/evidence/facts";
 import type { Cell } from "../cell/cell";
@@ -18,7 +18,7 @@ import { trackProjectJunit } from "../junit/junit-project";
 import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
 import { createTestContainer, removeTestContainer } from "./test-container";
-import { testNodeIn } from "../../../plan/user-dependencies";
+import { testNodeIn } from "../../../core/plan/user-dependencies";
 import { hasUserContainers, onTheirHost } from "./user-containers";
 import type { TestProcess } from "./test-process";
 import { serviceProcess } from "./test-service";

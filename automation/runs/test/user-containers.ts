@@ -1,14 +1,14 @@
-import { quoteLines } from "../../../engine/container-log";
-import { inspectContainers } from "../../../engine/docker-queries";
-import { errorMessage } from "../../../engine/error-message";
-import { linkOf, withHosts } from "../../../engine/hosts";
-import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
-import { stopUserContainers } from "../../../readiness/stop-user-containers";
-import { troubleOf } from "../../../readiness/user-trouble";
+import { quoteLines } from "../../../core/engine/container-log";
+import { inspectContainers } from "../../../core/engine/docker-queries";
+import { errorMessage } from "../../../core/engine/error-message";
+import { linkOf, withHosts } from "../../../core/engine/hosts";
+import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
+import { stopUserContainers } from "../../../core/readiness/stop-user-containers";
+import { troubleOf } from "../../../core/readiness/user-trouble";
 import { containerStatusOf } from "../../observation/evidence/inspect";
 import type { EngineEvent } from "../../observation/evidence/evidence";
-import { intendedFaults, type IntendedFault } from "../../clusters/inventory/fault-log";
-import { located } from "../../clusters/inventory/host-addresses";
+import { intendedFaults, type IntendedFault } from "../../../core/inventory/fault-log";
+import { located } from "../../../core/inventory/host-addresses";
 import type { ContainersAfterTest, TroubledContainer } from "../../observation/evidence/facts";
 import { crashOutput } from "../../observation/evidence/crash-output";
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import ignore, { type Ignore } from "ignore";
-import { runProgram } from "../../../engine/program";
+import { runProgram } from "../../../core/engine/program";
 
 /** The ignore files that apply to a folder, in descending order of precedence. */
 export type IgnoreRules = readonly { readonly base: string; readonly patterns: Ignore }[];

@@ -8,11 +8,11 @@ import {
   locatedValues,
   locatorFor,
   withLocatedFiles,
-} from "../../../config/files-beside";
-import { inspectPath, readConfigText } from "../../../config/load";
-import { parseMatrix } from "../../../config/matrix";
-import { ConfigError } from "../../../config/problems/problem";
-import type { ClusterSpec, MatrixSpec, MountSpec } from "../../../config/spec";
+} from "../../../core/config/files-beside";
+import { inspectPath, readConfigText } from "../../../core/config/load";
+import { parseMatrix } from "../../../core/config/matrix";
+import { ConfigError } from "../../../core/config/problems/problem";
+import type { ClusterSpec, MatrixSpec, MountSpec } from "../../../core/config/spec";
 
 /** The files and folders that a matrix file names, as absolute paths. They need not exist. */
 export interface NamedPaths {

@@ -1,9 +1,9 @@
 import { fstatSync, type Stats } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { inspectPath } from "../../../config/load";
-import { PreconditionError } from "../../../engine/precondition";
-import { cacheDir, stateDir } from "../../system/paths";
+import { inspectPath } from "../../../core/config/load";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { cacheDir, stateDir } from "../../../core/system/paths";
 import type { Change, Owner } from "./change-filter";
 import { batchTime, type FileChange, FileWatcher } from "./file-watcher";
 import { inheritedRules } from "./ignore-rules";

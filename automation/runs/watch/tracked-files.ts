@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { runProgram } from "../../../engine/program";
+import { runProgram } from "../../../core/engine/program";
 import { foldersUpToRepository } from "./ignore-rules";
 
 export interface TrackedFiles {

@@ -1,4 +1,4 @@
-/** The file that plan/containers/leader-proxy.ts writes. */
+/** The file that core/plan/containers/leader-proxy.ts writes. */
 export interface Settings {
   readonly address: string;
   readonly port: number;

@@ -1,11 +1,11 @@
-import { mountedClient } from "../../../plan/containers/docker-tasks";
-import { dockerWrapper } from "../../../plan/containers/docker-wrapper";
-import { logToStderr } from "../../../plan/containers/mesos-dns";
-import type { PlanInputs } from "../../../plan/inputs";
-import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../plan/types";
-import { changesInPlace, differences } from "../../../plan/changes/differences";
-import { asCreated, withLivingContainers } from "../../../plan/living-containers";
-import { passesVarRun } from "../../../plan/var-run";
+import { mountedClient } from "../../../core/plan/containers/docker-tasks";
+import { dockerWrapper } from "../../../core/plan/containers/docker-wrapper";
+import { logToStderr } from "../../../core/plan/containers/mesos-dns";
+import type { PlanInputs } from "../../../core/plan/inputs";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/plan/types";
+import { changesInPlace, differences } from "../../../core/plan/changes/differences";
+import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
+import { passesVarRun } from "../../../core/plan/var-run";
 import { lacksResolver } from "./withheld-features";
 
 // Some container settings are outside the user's control, because they come from a newer mesos-matrix release or a

@@ -1,6 +1,6 @@
-import { withoutEmpty } from "../../../config/containers/without-empty";
-import { same } from "../../../plan/changes/same";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { withoutEmpty } from "../../../core/config/containers/without-empty";
+import { same } from "../../../core/plan/changes/same";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 
 /**
  * Keeps the containers of releases that ignored `logging`. Such a container gets its limits when it is next created, or

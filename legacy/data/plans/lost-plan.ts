@@ -1,9 +1,9 @@
-import { printableLines } from "../../../config/problems/wording";
-import type { DangerId } from "../../../mesos/dangers";
-import type { ClusterChange } from "../../../plan/cluster-change";
-import { logicalName } from "../../../plan/logical-names";
-import type { Remains } from "../../../plan/recovered-plan";
-import type { Role } from "../../../plan/types";
+import { printableLines } from "../../../core/config/problems/wording";
+import type { DangerId } from "../../../core/mesos/dangers";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { logicalName } from "../../../core/plan/logical-names";
+import type { Remains } from "../../../core/plan/recovered-plan";
+import type { Role } from "../../../core/plan/types";
 
 /** What the user accepts by letting a container be replaced or removed without the usual precautions. */
 const dangersByRole: Readonly<Partial<Record<Role, readonly DangerId[]>>> = {

@@ -1,13 +1,13 @@
-import { usesDocker } from "../../../config/compatibility/settings";
-import type { ClusterSpec } from "../../../config/spec";
+import { usesDocker } from "../../../core/config/compatibility/settings";
+import type { ClusterSpec } from "../../../core/config/spec";
 import { keepingEarlierLogs } from "./defaults";
-import { planCluster } from "../../../plan/cluster";
+import { planCluster } from "../../../core/plan/cluster";
 import { earlierAgents } from "./agent-rights";
 import { keepingEarlierSettings, withEarlierSettings, keepingVarRun } from "./container-settings";
-import { hasFixedEnsemble } from "../../../plan/living-containers";
-import type { PlanInputs } from "../../../plan/inputs";
-import type { ClusterPlan } from "../../../plan/types";
-import { userAddressesIn } from "../../../plan/user-places";
+import { hasFixedEnsemble } from "../../../core/plan/living-containers";
+import type { PlanInputs } from "../../../core/plan/inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { userAddressesIn } from "../../../core/plan/user-container-addresses";
 
 /**
  * Plans an update of a running cluster. Defaults from an earlier mesos-matrix release are kept if changing them would

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { findVersion } from "../../../mesos/versions";
+import { findVersion } from "../../../core/mesos/versions";
 import { AgentProcess } from "../src/agent/run";
 import { Flags } from "../src/flags/flags";
 import { loadFlags } from "../src/flags/load";

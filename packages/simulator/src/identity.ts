@@ -1,4 +1,4 @@
-import { allVersions, findVersion, type MesosVersion } from "../../../mesos/versions";
+import { allVersions, findVersion, type MesosVersion } from "../../../core/mesos/versions";
 
 /** Every place that says "this is no real Mesos" takes its words from here. */
 export const SIMULATED_USER = "simulated by mesos-matrix";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import type { MesosRole } from "../../../mesos/flags/flags";
-import { atLeast, type MesosVersion } from "../../../mesos/versions";
+import type { MesosRole } from "../../../core/mesos/flags/flags";
+import { atLeast, type MesosVersion } from "../../../core/mesos/versions";
 import { hasAgentBinary } from "./releases/wire";
 import { AgentProcess } from "./agent/run";
 import { FatalError } from "./fatal";

@@ -1,7 +1,7 @@
-import { knowsCall } from "../../../mesos/api/calls";
+import { knowsCall } from "../../../core/mesos/api/calls";
 import { answersOperatorCall } from "./releases/operator-calls";
 import { operatorHas } from "./releases/operator-wire";
-import type { MesosRole } from "../../../mesos/flags/flags";
+import type { MesosRole } from "../../../core/mesos/flags/flags";
 import { badRequest, empty, plain, type HttpReply, type HttpRequest } from "./http/message";
 import { acceptedEncoding, readCall } from "./http/negotiation";
 import { writesEmptyLists } from "./releases/wire";

@@ -1,5 +1,5 @@
 import { withFieldsOf } from "./releases/json-fields";
-import { atLeast } from "../../../mesos/versions";
+import { atLeast } from "../../../core/mesos/versions";
 import { readResource, summariseResources } from "./resources/message";
 import type { JsonObject } from "./wire/json";
 import type { CommandInfo, ContainerStatus, TaskInfo, TaskState, TaskStatus } from "./wire/messages";

@@ -1,5 +1,5 @@
 import type { Flags } from "./flags/flags";
-import { flagNames, flagType } from "../../../mesos/flags/flags";
+import { flagNames, flagType } from "../../../core/mesos/flags/flags";
 import { SIMULATED_USER } from "./identity";
 
 /** Text of `--help`: every flag of this version with its type. */

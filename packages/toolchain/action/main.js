@@ -3,8 +3,8 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { root } = require("../../../launch/layout");
-const { run } = require("../../../launch/run");
+const { root } = require("../../../core/launch/layout");
+const { run } = require("../../../core/launch/run");
 const { savedContents } = require("../cache-archives");
 const { currentKey } = require("../cache-key");
 const { addSummary, rebaseAnnotations, setOutputs, variable, withoutCommands } = require("./github");
@@ -77,7 +77,7 @@ async function runStep() {
   process.exitCode = code;
 }
 
-/** @param {State} state @returns {Promise<import("../../../launch/run").Ended>} */
+/** @param {State} state @returns {Promise<import("../../../core/launch/run").Ended>} */
 async function runCommand(state) {
   const { plan, earlierRuns, out } = state;
   const argv = [path.join(root, "bin", "mesos-matrix"), ...plan.args];

@@ -12,7 +12,9 @@ const { addMentionedTypes, hideBases, keepInputTypes, shortenDeprecated } = requ
 const root = path.resolve(__dirname, "../../..");
 const published = path.join(root, "docs", "api");
 /** The name of each entry point's module. @type {Record<string, string>} */
-const modules = { program: "mesos-matrix", automation: "mesos-matrix/automation" };
+const modules = { components: "mesos-matrix", "automation/library/automation": "mesos-matrix/automation" };
+/** The declarations of each entry point, by the name of its report. */
+const entries = { program: "components/index", automation: "automation/library/automation" };
 
 /** @param {string} out */
 async function writeReference(out) {
@@ -27,7 +29,7 @@ async function writeReference(out) {
   if (project === undefined) throw new Error("TypeDoc could not read the declarations");
   // A Pulumi program starts with a component, and a script with a function.
   project.children
-    ?.find(({ name }) => name === "program")
+    ?.find(({ name }) => name === "components")
     ?.groups?.sort((a, b) => Number(b.title === "Classes") - Number(a.title === "Classes"));
   for (const module of project.children ?? []) module.name = modules[module.name] ?? module.name;
   await typedoc.generateOutputs(project);
@@ -37,13 +39,13 @@ async function writeReference(out) {
 function writeReports(out) {
   /** @type {CompilerState | undefined} */
   let compilerState;
-  for (const entry of Object.keys(modules)) {
+  for (const [entry, file] of Object.entries(entries)) {
     const config = ExtractorConfig.prepare({
       configObjectFullPath: undefined,
       packageJsonFullPath: path.join(root, "package.json"),
       configObject: {
         projectFolder: root,
-        mainEntryPointFilePath: path.join(root, "dist", "automation", "library", `${entry}.d.ts`),
+        mainEntryPointFilePath: path.join(root, "dist", `${file}.d.ts`),
         compiler: { tsconfigFilePath: path.join(__dirname, "tsconfig.json"), skipLibCheck: true },
         newlineKind: "lf",
         // Users also depend on the types that an export only mentions.

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import * as path from "node:path";
-import { stateDir } from "../../../automation/system/paths";
-import { docker } from "../../../engine/docker";
+import { stateDir } from "../../../core/system/paths";
+import { docker } from "../../../core/engine/docker";
 import { cli, labelled, Scratch, uniqueName } from "../../helpers/harness";
 import { withImages } from "../../helpers/with-images";
 import { addressOf, leadingState } from "../../helpers/mesos";

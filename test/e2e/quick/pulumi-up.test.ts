@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { typeAndName } from "../../../plan/logical-names";
-import { docker } from "../../../engine/docker";
+import { typeAndName } from "../../../core/plan/logical-names";
+import { docker } from "../../../core/engine/docker";
 import { cli, labelled, vendorMesos } from "../../helpers/harness";
 import { addressOf, leadingState } from "../../helpers/mesos";
 import { subscribeOnce } from "../../helpers/small-frameworks";

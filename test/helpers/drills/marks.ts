@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 import * as path from "node:path";
-import { drillToolsImage } from "../../../automation/clusters/images/sources/drill-tools";
-import { docker } from "../../../engine/docker";
+import { drillToolsImage } from "../../../core/images/sources/drill-tools";
+import { docker } from "../../../core/engine/docker";
 import { quietOptions, type Running } from "../harness";
 
 /**

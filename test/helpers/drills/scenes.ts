@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { deployedPlan } from "../../../automation/clusters/inventory/deployed";
+import { deployedPlan } from "../../../core/inventory/deployed";
 import type { DrillResult } from "../../../automation/report/run-report";
-import type { ClusterDrill } from "../../../config/drills/drill-spec";
-import { queryLeader } from "../../../readiness/ask";
+import type { ClusterDrill } from "../../../core/config/drills/drill-spec";
+import { queryLeader } from "../../../core/readiness/ask";
 import { cli, Scratch, start } from "../harness";
 import { until } from "../until";
 

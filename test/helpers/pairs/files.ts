@@ -1,5 +1,5 @@
 // The cluster or matrix file of a configuration, and its options for `run`.
-import { localBase } from "../../../automation/clusters/images/debian-base";
+import { localBase } from "../../../core/images/debian-base";
 import { patient } from "../harness";
 import { matrixFile } from "../matrix-file";
 import type { Configuration } from "./features";

@@ -7,8 +7,8 @@ import type { MasterObservation } from "../../../automation/observation/claims/h
 import type { Fault } from "../../../automation/observation/claims/outcome/fault";
 import type { AttemptFacts, DrillOutcome } from "../../../automation/observation/evidence/facts";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
-import type { PerformedDrill } from "../../../plan/drills/performed";
-import type { OperatorState, OperatorTask } from "../../../readiness/operator-state";
+import type { PerformedDrill } from "../../../core/plan/drills/performed";
+import type { OperatorState, OperatorTask } from "../../../core/readiness/operator-state";
 import { root } from "../harness";
 import type { ChosenStep } from "./recorded-schedulers";
 

@@ -26,9 +26,9 @@ import { baselineOf, type BaselineRun } from "../../../automation/runs/baselines
 import { aboutMessage } from "../../../automation/runs/cell/companions/drill";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import type { Judged, VerdictPolicy } from "../../../automation/worker/protocol";
-import type { DrillSpec } from "../../../config/drills/drill-spec";
-import { parseAny } from "../../../config/load";
-import type { ReadinessPlan } from "../../../plan/types";
+import type { DrillSpec } from "../../../core/config/drills/drill-spec";
+import { parseAny } from "../../../core/config/load";
+import type { ReadinessPlan } from "../../../core/plan/types";
 import { root } from "../harness";
 import type { ChosenStep, RecordedScheduler } from "./recorded-schedulers";
 import type { Checkpoint, Poll, RecordedRun, RecordedStep, RecordedSweep } from "./recording";

@@ -15,7 +15,7 @@ import type { Gap, Message } from "../../../automation/observation/exchange/mess
 import type * as Cells from "../../../automation/runs/baselines/cells";
 import type { PlannedCells } from "../../../automation/runs/planned-cells";
 import type * as Run from "../../../automation/runs/cell/run";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import type { CellJob, CellOutcome } from "../../../automation/worker/protocol";
 import type { Checkpoint, Poll } from "./recording";
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { exportState, type KnownStack } from "../../../automation/clusters/pulumi/stack-state";
-import { pulumiProgram } from "../../../engine/pulumi-cli";
-import { dropHosts } from "../../../automation/clusters/removal/removal";
-import { followMovedHelpers } from "../../../automation/clusters/pulumi/moved-helpers";
-import { openStack } from "../../../automation/clusters/pulumi/stack";
-import type { StackState } from "../../../automation/clusters/pulumi/state";
+import { exportState, type KnownStack } from "../../../core/pulumi/stack-state";
+import { pulumiProgram } from "../../../core/engine/pulumi-cli";
+import { dropHosts } from "../../../automation/clusters/removal/destroy-stack";
+import { followMovedHelpers } from "../../../core/pulumi/moved-helpers";
+import { openStack } from "../../../core/pulumi/stack";
+import type { StackState } from "../../../core/pulumi/state";
 import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 

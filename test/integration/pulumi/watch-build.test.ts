@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { until } from "../../helpers/until";
 import { WatchedFolder } from "../../unit/runs/watched-folder";
 

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { Scene, type Stage } from "./scene";
 
 /** An observable behaviour of the Mesos fetcher, checks or executors, and its test. */

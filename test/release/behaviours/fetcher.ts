@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { fileServer, type Behaviour } from "./behaviour";
 import { persistentVolume, type TaskSpec } from "./messages";
 import { startServer } from "./web-task";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Behaviour } from "./behaviour";
 
-const source = "mesos/images/apache-differences.ts in this project";
+const source = "core/mesos/images/apache-differences.ts in this project";
 
 /** Behaviours in which our fetcher and executors deliberately differ from those in Mesos. */
 export const ownRules: readonly Behaviour[] = [

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { docker } from "../../../engine/docker";
+import { docker } from "../../../core/engine/docker";
 import { type Ended, labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { mesos, now } from "../../helpers/team";
 import { succeeds } from "../../lab/workstation";

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { launchScript } from "../../../automation/system/launch";
+import { launchScript } from "../../../core/system/launch";
 import { root, type Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 

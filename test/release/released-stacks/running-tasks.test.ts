@@ -2,7 +2,7 @@
 // executors. Run it with `npm run test:release released-stacks`. It needs the git history.
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { docker } from "../../../engine/docker";
+import { docker } from "../../../core/engine/docker";
 import { cli, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { addressOf } from "../../helpers/mesos";
 import { Framework, type Json } from "../../helpers/framework";

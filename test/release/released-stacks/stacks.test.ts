@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import * as path from "node:path";
-import { ownerOf, typeAndName } from "../../../plan/logical-names";
+import { ownerOf, typeAndName } from "../../../core/plan/logical-names";
 import { labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
@@ -106,7 +107,7 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
       const program = (tree: string, first: string): void =>
         writeFileSync(
           path.join(folder, "index.js"),
-          `const { MesosCluster, clusterSpec, prepareCluster } = require(${JSON.stringify(path.join(tree, "dist/automation/library/program.js"))});
+          `const { MesosCluster, clusterSpec, prepareCluster } = require(${JSON.stringify(createRequire(path.join(tree, "package.json")).resolve("mesos-matrix"))});
         const docker = require("@pulumi/docker");
         const settings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
         module.exports = async () => {

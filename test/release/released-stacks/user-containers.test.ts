@@ -1,7 +1,7 @@
 // Run this test with `npm run test:release released-stacks`. It needs the git history.
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { docker } from "../../../engine/docker";
+import { docker } from "../../../core/engine/docker";
 import { debian, exampleContainers } from "../../helpers/containers-example";
 import { root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { checkOut } from "./released-tree";

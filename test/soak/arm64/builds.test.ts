@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { baseImage, foreignBase, localBase } from "../../../automation/clusters/images/debian-base";
-import { findImage } from "../../../automation/clusters/images/engine-images";
-import { found } from "../../../automation/clusters/images/registry/look-up";
-import { withSoftware } from "../../../automation/clusters/images/sources/agent-software";
-import { apacheImage, programsImage } from "../../../automation/clusters/images/sources/apache/apache";
-import { docker } from "../../../engine/docker";
+import { baseImage, foreignBase, localBase } from "../../../core/images/debian-base";
+import { findImage } from "../../../core/images/engine-images";
+import { found } from "../../../core/images/registry/look-up";
+import { withSoftware } from "../../../core/images/sources/agent-software";
+import { apacheImage, programsImage } from "../../../core/images/sources/apache/apache";
+import { docker } from "../../../core/engine/docker";
 import { quietOptions } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 import { EmulatingEngine } from "./emulating-engine";

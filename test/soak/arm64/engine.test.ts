@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { apacheImage } from "../../../automation/clusters/images/sources/apache/apache";
+import { apacheImage } from "../../../core/images/sources/apache/apache";
 import type { RunReport } from "../../../automation/report/run-report";
-import { docker } from "../../../engine/docker";
+import { docker } from "../../../core/engine/docker";
 import { cli, quietOptions, root, Scratch, type Ended } from "../../helpers/harness";
 import { stockArm64 } from "./images";
 import { VirtualMachine } from "./virtual-machine";

@@ -1,10 +1,10 @@
 import { appendFileSync, cpSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { foreignBase, localBase } from "../../../automation/clusters/images/debian-base";
-import { x86 } from "../../../automation/clusters/images/platform";
-import { packageRoot } from "../../../automation/system/paths";
-import { docker } from "../../../engine/docker";
-import { defaultZookeeper } from "../../../mesos/services/zookeeper";
+import { foreignBase, localBase } from "../../../core/images/debian-base";
+import { x86 } from "../../../core/images/platform";
+import { packageRoot } from "../../../core/system/paths";
+import { docker } from "../../../core/engine/docker";
+import { defaultZookeeper } from "../../../core/mesos/services/zookeeper";
 import { Scratch } from "../../helpers/harness";
 import { loadImage, pack } from "../../helpers/image-archive";
 import { rig } from "./rig";

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 /** The files that the set-up step `arm64` has prepared. */
 export const { arm64Rig: rig } = createRequire(__filename)(

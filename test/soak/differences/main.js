@@ -4,7 +4,7 @@
 "use strict";
 const path = require("node:path");
 const { spawnSync } = require("node:child_process");
-const { root } = require("../../../launch/layout");
+const { root } = require("../../../core/launch/layout");
 
 /**
  * The release on which each framework fails, and the first finding that is expected there.

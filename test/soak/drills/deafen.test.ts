@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { setSocketsBlocked, runHelperContainer } from "../../../automation/drills/network-tools";
-import { drillToolsImage } from "../../../automation/clusters/images/sources/drill-tools";
-import { docker } from "../../../engine/docker";
-import { withHosts } from "../../../engine/hosts";
-import { connectionsOf } from "../../../plan/drills/connections";
-import type { ReadinessNode } from "../../../plan/types";
+import { drillToolsImage } from "../../../core/images/sources/drill-tools";
+import { docker } from "../../../core/engine/docker";
+import { withHosts } from "../../../core/engine/hosts";
+import { connectionsOf } from "../../../core/plan/drills/connections";
+import type { ReadinessNode } from "../../../core/plan/types";
 import { quietOptions, uniqueName } from "../../helpers/harness";
 import { until } from "../../helpers/until";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { localBase } from "../../../automation/clusters/images/debian-base";
+import { localBase } from "../../../core/images/debian-base";
 import {
   clusterSpec,
   ConfigError,
@@ -7,7 +7,7 @@ import {
   PreconditionError,
   withCluster,
 } from "../../../automation/library/automation";
-import { taskContainers } from "../../../engine/task-containers";
+import { taskContainers } from "../../../core/engine/task-containers";
 import { labelled } from "../../helpers/harness";
 import { SteadyFramework } from "../../helpers/steady-framework";
 import { until } from "../../helpers/until";

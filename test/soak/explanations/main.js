@@ -8,7 +8,7 @@ const os = require("node:os");
 const path = require("node:path");
 const { spawnSync } = require("node:child_process");
 const { parseArgs } = require("node:util");
-const { root } = require("../../../launch/layout");
+const { root } = require("../../../core/launch/layout");
 const { scenarios } = require("./scenarios");
 
 /** @typedef {import("./scenarios").Scenario} Scenario */

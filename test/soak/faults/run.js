@@ -6,8 +6,8 @@ const { execFileSync } = require("node:child_process");
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
-const { root, nodeBinary } = require("../../../launch/layout");
-const { run, must } = require("../../../launch/run");
+const { root, nodeBinary } = require("../../../core/launch/layout");
+const { run, must } = require("../../../core/launch/run");
 const { countsIn } = require("../../../packages/toolchain/test-counts");
 
 /** @typedef {{what: string, file: string, text: string, fault: string, noticedBy: string, grep?: string}} Fault */

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { copyFileSync, chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { addresses, rigFolder } from "./vpc";
 
 /** The instance metadata that a machine can read. */

@@ -36,7 +36,11 @@ function machinesOf(tree: string): string {
     ownership: { run: "r", cell: "c" },
     cgroupV1: false,
   };
-  const file = path.join(tree, "dist/automation", tree === root ? "clusters" : "", "hosts/gcp/machines.js");
+  const file = path.join(
+    tree,
+    "dist",
+    tree === root ? "components/hosts/declare-machines.js" : "automation/hosts/gcp/machines.js",
+  );
   return `module.exports = () => require(${JSON.stringify(file)}).makeHosts(${JSON.stringify(order)});`;
 }
 
@@ -89,7 +93,7 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
 
   it("previews GcpHosts with an unknown setting, and shows the other values", async () => {
     const pulumi = await project(rig.user());
-    const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+    const library = JSON.stringify(path.join(root, "dist/components/index.js"));
     const commands = JSON.stringify(path.join(root, "node_modules/@pulumi/command"));
     const program = `const { stdout } = new (require(${commands}).local.Command)("team", { create: "printf a" });
       const settings = { ...${JSON.stringify({ ...target, kind: undefined })}, machineType: Promise.resolve("e2-standard-4") };
@@ -106,7 +110,7 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
   ] as const) {
     it(`reports an exceeded quota without a stack trace when a program uses ${component}`, async () => {
       const pulumi = await project(rig.user());
-      const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+      const library = JSON.stringify(path.join(root, "dist/components/index.js"));
       rig.api.project.restrictions = { cpuQuota: 2 };
       rig.api.writes.length = 0;
       const program = `new (require(${library}).${component})("own", ${JSON.stringify(settings)});`;

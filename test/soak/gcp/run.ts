@@ -6,11 +6,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { resolveImages } from "../../../automation/clusters/images/resolve";
-import { apacheImage } from "../../../automation/clusters/images/sources/apache/apache";
-import { zookeeperImage } from "../../../automation/clusters/images/sources/zookeeper";
-import { packageRoot } from "../../../automation/system/paths";
-import { loadStackConfig } from "../../../config/load";
+import { resolveImages } from "../../../core/images/resolve";
+import { apacheImage } from "../../../core/images/sources/apache/apache";
+import { zookeeperImage } from "../../../core/images/sources/zookeeper";
+import { packageRoot } from "../../../core/system/paths";
+import { loadStackConfig } from "../../../core/config/load";
 import { fullStackFile, projectKey } from "../../helpers/full-stack";
 import { quietOptions } from "../../helpers/harness";
 

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 const load = (file: string): unknown => createRequire(__filename)(path.join(packageRoot, file));
 
@@ -15,6 +15,6 @@ export const tools = (
 
 export const { labBase } = load("packages/toolchain/lab-base.js") as { labBase: { system: string } };
 
-export const { pulumiEnvironment } = load("launch/environment.js") as {
+export const { pulumiEnvironment } = load("core/launch/environment.js") as {
   pulumiEnvironment: () => Record<string, string> | undefined;
 };

@@ -100,7 +100,7 @@ describe("the GitHub Action under act", function () {
   it("previews a stack of the user's own program", async () => {
     using repository = projectWith("");
     using program = new Project(uniqueName("action"));
-    const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+    const library = JSON.stringify(path.join(root, "dist/components/index.js"));
     const settings = JSON.stringify({ name: program.cluster, mesos: { version: "1.11.0", image: "apache" } });
     program.file("index.js", `new (require(${library}).Cluster)("ci", ${settings});`);
     await program.must("stack", "init", "dev");

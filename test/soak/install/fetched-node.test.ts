@@ -5,8 +5,8 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, utimesSync }
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
-import { launchScript } from "../../../automation/system/launch";
-import { packageVersion } from "../../../automation/system/paths";
+import { launchScript } from "../../../core/system/launch";
+import { packageVersion } from "../../../core/system/paths";
 import { type Ended, root, Scratch } from "../../helpers/harness";
 import { outside } from "../../helpers/outside";
 import { succeeds } from "../../lab/workstation";

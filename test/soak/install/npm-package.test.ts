@@ -80,7 +80,7 @@ describe("mesos-matrix installed in CI as an npm package", () => {
     const image = { name: uniqueName("node"), what: "the test", folder: runner.project, files: {} };
     runner.scratch.file(
       "project/build.js",
-      `require("./node_modules/mesos-matrix/dist/automation/clusters/images/node-base")
+      `require("./node_modules/mesos-matrix/dist/core/images/node-base")
         .buildOnNode(${JSON.stringify(image)}, { say: console.log, refresh: false });`,
     );
     const offline = {

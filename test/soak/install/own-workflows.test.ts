@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { globSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageVersion } from "../../../automation/system/paths";
+import { packageVersion } from "../../../core/system/paths";
 import { toolPrograms } from "../../helpers/build-tools/sample-project";
 import { read } from "../../helpers/ci-examples";
 import { root, Scratch } from "../../helpers/harness";

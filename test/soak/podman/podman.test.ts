@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chownSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Finding } from "../../../automation/doctor/finding";
-import { localBase } from "../../../automation/clusters/images/debian-base";
+import { localBase } from "../../../core/images/debian-base";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { drillCluster } from "../../helpers/drills/scenes";
 import { composeProgram, restartedOnce, shopFiles } from "../../helpers/compose-project";
@@ -35,7 +35,7 @@ needsLab.describe("Podman", function () {
 
   before(async () => {
     machine = await startWithClone("podman");
-    await machine.must(`${inProject} node -e 'require("./launch/build").markBuilt()'`);
+    await machine.must(`${inProject} node -e 'require("./core/launch/build").markBuilt()'`);
     // Only the rootless Podman builds Mesos and ZooKeeper. It builds the smaller images too, and so does root's.
     await loadSlowImages(machine, version);
     await machine.must(`docker save ${localBase} | docker --host ${podmanHosts.rootless} load`, 600);

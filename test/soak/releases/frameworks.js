@@ -8,7 +8,7 @@ const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
-const { root, nodeBinary } = require("../../../launch/layout");
+const { root, nodeBinary } = require("../../../core/launch/layout");
 const { countsLine } = require("../../../packages/toolchain/test-counts");
 const { toilPrograms } = require("../../../packages/toolchain/toil");
 

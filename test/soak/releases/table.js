@@ -5,8 +5,8 @@
 const fs = require("node:fs");
 const path = require("node:path");
 const { spawnSync } = require("node:child_process");
-const { root, nodeBinary } = require("../../../launch/layout");
-const { buildTests } = require("../../../launch/build");
+const { root, nodeBinary } = require("../../../core/launch/layout");
+const { buildTests } = require("../../../core/launch/build");
 
 /** @typedef {{name: string, why?: string}} Scene `why` is set if it failed */
 

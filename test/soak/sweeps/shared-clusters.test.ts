@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../../automation/clusters/images/debian-base";
-import { holdersOf } from "../../../automation/clusters/inventory/holds/hold";
-import { stackNames } from "../../../automation/clusters/pulumi/stack-folder";
+import { localBase } from "../../../core/images/debian-base";
+import { holdersOf } from "../../../core/inventory/holds/hold";
+import { stackNames } from "../../../core/pulumi/stack-folder";
 import type { RunReport } from "../../../automation/report/run-report";
-import { docker } from "../../../engine/docker";
+import { docker } from "../../../core/engine/docker";
 import { labelled, patient, root, type Running } from "../../helpers/harness";
 import { failuresIn } from "../../helpers/sweep-example";
 import { until } from "../../helpers/until";

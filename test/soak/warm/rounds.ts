@@ -4,8 +4,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { docker } from "../../../engine/docker";
-import { inspectContainers, listContainers } from "../../../engine/docker-queries";
+import { docker } from "../../../core/engine/docker";
+import { inspectContainers, listContainers } from "../../../core/engine/docker-queries";
 import { labelled } from "../../helpers/harness";
 import { fullCluster, messyTest, Project } from "../../helpers/warm-project";
 

@@ -3,7 +3,7 @@ import { judgeClaims } from "../../../automation/observation/claims/judge";
 import { tasksOfAgent } from "../../../automation/observation/claims/queries";
 import { drillResult } from "../../../automation/observation/claims/result";
 import { hasReacted } from "../../../automation/observation/claims/subscription";
-import type { OperatorFramework } from "../../../readiness/operator-state";
+import type { OperatorFramework } from "../../../core/readiness/operator-state";
 import { framework, scene, type Step, task, verdict } from "./scene";
 import { call, type Sent } from "./wire";
 

@@ -3,7 +3,7 @@ import { statusIn } from "../../../automation/observation/claims/fields";
 import type { Fault } from "../../../automation/observation/claims/outcome/fault";
 import { footprintOf } from "../../../automation/observation/claims/outcome/footprint";
 import type { Message } from "../../../automation/observation/exchange/message";
-import type { OperatorResource, OperatorState } from "../../../readiness/operator-state";
+import type { OperatorResource, OperatorState } from "../../../core/readiness/operator-state";
 import { exchangeOf, type Sent } from "./wire";
 
 /** What a simulated master knows beyond the updates that it has sent. */

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { outcomeClaim } from "../../../automation/observation/claims/outcome/claim";
 import type { Fault } from "../../../automation/observation/claims/outcome/fault";
 import type { Message } from "../../../automation/observation/exchange/message";
-import { type Guarantee, guarantees } from "../../../config/drills/drill-spec";
+import { type Guarantee, guarantees } from "../../../core/config/drills/drill-spec";
 import { observed, type Run } from "./footprints";
 import {
   anyPauses,

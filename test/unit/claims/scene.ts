@@ -8,10 +8,10 @@ import {
 import { judgeClaims } from "../../../automation/observation/claims/judge";
 import { Ledger } from "../../../automation/observation/claims/ledger";
 import type { Claim } from "../../../automation/report/run-report";
-import type { DrillName } from "../../../config/drills/drill-spec";
-import { nothingEarlier } from "../../../plan/drills/earlier";
-import type { ReadinessNode } from "../../../plan/types";
-import type { OperatorFramework, OperatorTask } from "../../../readiness/operator-state";
+import type { DrillName } from "../../../core/config/drills/drill-spec";
+import { nothingEarlier } from "../../../core/plan/drills/earlier";
+import type { ReadinessNode } from "../../../core/plan/types";
+import type { OperatorFramework, OperatorTask } from "../../../core/readiness/operator-state";
 import { exchangeOf, type Sent } from "./wire";
 
 /** Converts seconds since the start of the fault to a timestamp in milliseconds. */

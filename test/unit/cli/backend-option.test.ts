@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { backend } from "../../../automation/cli/options";
-import { launchScript } from "../../../automation/system/launch";
+import { launchScript } from "../../../core/system/launch";
 
 describe("the --backend option", () => {
   it("resolves a relative folder against the working directory", () => {

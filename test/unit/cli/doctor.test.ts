@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { execSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { findingsText } from "../../../automation/cli/info/doctor";
 import { warn, type Finding } from "../../../automation/doctor/finding";
 import { judgeMachine } from "../../../automation/doctor/findings";
 import { imagesCheck } from "../../../automation/doctor/trial";
 import { inspectMachine, type Engine, type Machine } from "../../../automation/doctor/machine";
-import { setUpCommand } from "../../../automation/system/set-up-command";
+import { setUpCommand } from "../../../core/system/set-up-command";
 
 const manifest = JSON.parse(readFileSync(path.join(packageRoot, "package.json"), "utf8")) as Readonly<
   Record<"dependencies" | "devDependencies", Readonly<Record<string, string>>>

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { nearTopics, topicsOf } from "../../../automation/explain/explain";
 import { topicText } from "../../../automation/explain/text";
 import type { Topic } from "../../../automation/explain/topic";
-import { allRules } from "../../../config/compatibility/rules";
-import { dangers } from "../../../mesos/dangers";
-import { everyCall } from "../../../mesos/api/calls";
-import { everyEndpoint } from "../../../mesos/api/endpoints";
-import { everyField } from "../../../mesos/api/fields";
-import { everyFlagName } from "../../../mesos/flags/flags";
-import { vendorImage } from "../../../mesos/images/images";
-import { metrics } from "../../../mesos/api/metrics";
-import { allVersions } from "../../../mesos/versions";
+import { allRules } from "../../../core/config/compatibility/rules";
+import { dangers } from "../../../core/mesos/dangers";
+import { everyCall } from "../../../core/mesos/api/calls";
+import { everyEndpoint } from "../../../core/mesos/api/endpoints";
+import { everyField } from "../../../core/mesos/api/fields";
+import { everyFlagName } from "../../../core/mesos/flags/flags";
+import { vendorImage } from "../../../core/mesos/images/images";
+import { metrics } from "../../../core/mesos/api/metrics";
+import { allVersions } from "../../../core/mesos/versions";
 import { assertSource } from "../mesos/sources";
 
 const one = (word: string, kind: string): Topic => {

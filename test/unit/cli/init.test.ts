@@ -6,8 +6,8 @@ import { findComposeFile } from "../../../automation/cli/info/compose-project";
 import { startingFile } from "../../../automation/cli/info/init";
 import { masterVariable } from "../../../automation/cli/info/master-variable";
 import { testCommand } from "../../../automation/cli/info/test-command";
-import { packageRoot } from "../../../automation/system/paths";
-import { clusterNotes, matrixNotes } from "../../../plan/notes";
+import { packageRoot } from "../../../core/system/paths";
+import { clusterNotes, matrixNotes } from "../../../core/plan/notes";
 import { cluster, matrix } from "../config/problems";
 
 /** Uncomments every commented-out key and list entry. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { exitLines, versionsText } from "../../../automation/cli/cluster/status-text";
-import { planCluster } from "../../../plan/cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import { clientScheme } from "../../../plan/scheme";
+import { planCluster } from "../../../core/plan/cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { clientScheme } from "../../../core/plan/scheme";
 import { agentGroup, clusterSpec } from "../fixtures";
 
 describe("status", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { currentCommandLine } from "../../../automation/cli/typed";
-import { withoutPassword } from "../../../automation/clusters/pulumi/backend-url";
+import { withoutPassword } from "../../../core/pulumi/backend-url";
 
 describe("a backend's password", () => {
   for (const [url, shown] of [

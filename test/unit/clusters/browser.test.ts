@@ -8,9 +8,9 @@ import { findBrowser } from "../../../automation/clusters/access/browser/launch"
 import { planRoutes, type Routes } from "../../../automation/clusters/access/browser/routes";
 import { virtualHostsOf } from "../../../automation/clusters/access/browser/sites";
 import type { Endpoints } from "../../../automation/clusters/access/endpoints";
-import { httpGet } from "../../../engine/http-get";
-import { runProgram } from "../../../engine/program";
-import type { ClusterPlan } from "../../../plan/types";
+import { httpGet } from "../../../core/engine/http-get";
+import { runProgram } from "../../../core/engine/program";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { Scratch } from "../../helpers/harness";
 import { needsProgram } from "../../helpers/needs";
 

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { changeSummary, dangerRefusal, dangerWarning } from "../../../automation/clusters/change/danger-text";
-import { reviewCluster } from "../../../config/compatibility/review";
-import { changesBetween } from "../../../plan/changes/changes";
-import { dangersOf } from "../../../plan/changes/dangers";
-import type { Deployed } from "../../../plan/cluster-change";
-import type { ClusterSpec } from "../../../config/spec";
-import { planCluster } from "../../../plan/cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
+import { changeSummary, dangerRefusal, dangerWarning } from "../../../core/change/danger-text";
+import { reviewCluster } from "../../../core/config/compatibility/review";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { dangersOf } from "../../../core/plan/changes/dangers";
+import type { Deployed } from "../../../core/plan/cluster-change";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { planCluster } from "../../../core/plan/cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 const of = (rack: string, more = ""): ClusterSpec =>

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { planDigest, reconcile } from "../../../automation/clusters/inventory/reconcile";
-import type { StackState } from "../../../automation/clusters/pulumi/state";
+import { planDigest, reconcile } from "../../../core/inventory/reconcile";
+import type { StackState } from "../../../core/pulumi/state";
 import { labelList } from "../../../components/hosts/docker-host";
-import { planCluster } from "../../../plan/cluster";
-import { asCreated, withLivingContainers } from "../../../plan/living-containers";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
+import { planCluster } from "../../../core/plan/cluster";
+import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(version: string, before?: ClusterPlan): ClusterPlan {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { WarmRecord } from "../../../automation/clusters/inventory/warm-record";
+import type { WarmRecord } from "../../../core/inventory/warm-record";
 import { hasOnlyMesos, isIdle, type Znode } from "../../../automation/clusters/warm/empty-zookeeper";
 import { lastTestOf, zookeeperToEmpty } from "../../../automation/clusters/warm/reset";
-import { planCluster } from "../../../plan/cluster";
+import { planCluster } from "../../../core/plan/cluster";
 import { clusterSpec, planInputs } from "../fixtures";
 
 function znode(created: number, changed: number, more: object = {}, children: string[] = []): Znode {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { factsOf } from "../../../automation/clusters/checks/engine-review";
-import { reviewCluster } from "../../../config/compatibility/review";
+import { factsOf } from "../../../core/checks/engine-review";
+import { reviewCluster } from "../../../core/config/compatibility/review";
 import { agentGroup, clusterSpec } from "../fixtures";
 
 const info = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { killForgottenProcesses } from "../../../automation/clusters/removal/forgotten-processes";
+import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
 import { withEnv } from "../../helpers/with-env";
 import { engineWith, FakeDocker } from "../fake-docker";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { ownProcess } from "../../../automation/system/process-name";
+import { ownProcess } from "../../../core/system/process-name";
 import { FakeDocker } from "../fake-docker";
 
 /** An empty fake engine, with two recorded clusters of one run and the temporary folder of a dead process. */

@@ -1,17 +1,22 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { backendShownAs } from "../../../automation/clusters/pulumi/backend-search";
-import { guardsIn } from "../../../automation/clusters/pulumi/state";
-import { judgeLocks, type StackLock, type StartedPulumi } from "../../../plan/guards/locks";
-import { newestCopy, orphansAmong, restoreObjection, type SeenObject } from "../../../plan/guards/recovery";
+import { backendShownAs } from "../../../core/pulumi/backend-search";
+import { guardsIn } from "../../../core/pulumi/state";
+import { judgeLocks, type StackLock, type StartedPulumi } from "../../../core/plan/guards/locks";
+import {
+  newestCopy,
+  orphansAmong,
+  restoreObjection,
+  type SeenObject,
+} from "../../../core/plan/guards/recovery";
 import {
   planRemoval,
   type RemovalFacts,
   removalRefusal,
   type StackFacts,
-} from "../../../plan/guards/removal";
-import { judgeName, reserverLabel, untilLabel } from "../../../plan/guards/reservation";
-import { LABEL } from "../../../plan/labels";
+} from "../../../core/plan/guards/removal";
+import { judgeName, reserverLabel, untilLabel } from "../../../core/plan/guards/reservation";
+import { LABEL } from "../../../core/plan/labels";
 
 const many = { numRuns: 3000 };
 const lives = fc.constantFrom("lives", "dead", "elsewhere");

@@ -12,22 +12,17 @@ import {
 } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import {
-  ClusterHeldError,
-  holdCluster,
-  holdersOf,
-  holdWhenIdle,
-} from "../../../automation/clusters/inventory/holds/hold";
-import { newOwnership } from "../../../automation/clusters/inventory/ownership";
-import type { Purpose } from "../../../automation/clusters/inventory/holds/purpose";
-import { lockHolderOf } from "../../../automation/system/lock-file";
-import { locksFolder, stateDir } from "../../../automation/system/paths";
-import { ownProcess } from "../../../automation/system/process-name";
+import { ClusterHeldError, holdCluster, holdersOf, holdWhenIdle } from "../../../core/inventory/holds/hold";
+import { newOwnership } from "../../../core/inventory/ownership";
+import type { Purpose } from "../../../core/inventory/holds/purpose";
+import { lockHolderOf } from "../../../core/system/lock-file";
+import { locksFolder, stateDir } from "../../../core/system/paths";
+import { ownProcess } from "../../../core/system/process-name";
 import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";
 import { needsLinux } from "../../helpers/needs";
 
-const holdModule = JSON.stringify(require.resolve("../../../automation/clusters/inventory/holds/hold"));
+const holdModule = JSON.stringify(require.resolve("../../../core/inventory/holds/hold"));
 const purposes: readonly Purpose[] = ["update", "test", "reset", "fault", "removal", "extension"];
 
 function canHold(purpose: Purpose, options: Parameters<typeof holdCluster>[2] = {}): boolean {

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { detachOthers } from "../../../automation/clusters/removal/attached";
-import { removeLeftovers } from "../../../automation/clusters/inventory/engine-labels";
-import { LABEL } from "../../../plan/labels";
+import { removeLeftovers } from "../../../core/inventory/engine-labels";
+import { LABEL } from "../../../core/plan/labels";
 import { FakeDocker, inspected } from "../fake-docker";
 
 /**

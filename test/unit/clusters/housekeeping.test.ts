@@ -6,13 +6,13 @@ import * as path from "node:path";
 import fc from "fast-check";
 import { downCommand } from "../../../automation/cli/cluster/down";
 import { Interruption } from "../../../automation/cli/interruption";
-import { cellExpiry, clusterExpiry, extendedExpiry } from "../../../automation/clusters/inventory/expiry";
-import { judgeConfirmed, judgeGarbage } from "../../../automation/clusters/inventory/garbage";
-import type { KnownCluster } from "../../../automation/clusters/inventory/known-clusters";
-import { LockedError, lockHolderOf, takeLock } from "../../../automation/system/lock-file";
-import { livenessOf, ownProcess, pidOf, type Liveness } from "../../../automation/system/process-name";
-import { abandonedTempFolders, removeTempFolder, tempFolder } from "../../../automation/system/temp-folders";
-import { locksFolder } from "../../../automation/system/paths";
+import { cellExpiry, clusterExpiry, extendedExpiry } from "../../../core/inventory/expiry";
+import { judgeConfirmed, judgeGarbage } from "../../../core/inventory/garbage";
+import type { KnownCluster } from "../../../core/inventory/known-clusters";
+import { LockedError, lockHolderOf, takeLock } from "../../../core/system/lock-file";
+import { livenessOf, ownProcess, pidOf, type Liveness } from "../../../core/system/process-name";
+import { abandonedTempFolders, removeTempFolder, tempFolder } from "../../../core/system/temp-folders";
+import { locksFolder } from "../../../core/system/paths";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
 const past = "2026-01-31T11:59:59.000Z";
@@ -285,7 +285,7 @@ describe("lock file", () => {
   it("is granted to only one process at a time when several try to take over a stale lock", async () => {
     writeFileSync(file, JSON.stringify({ process: deadProcess() }));
     const script = `
-      const { takeLock } = require(${JSON.stringify(require.resolve("../../../automation/system/lock-file"))});
+      const { takeLock } = require(${JSON.stringify(require.resolve("../../../core/system/lock-file"))});
       const { appendFileSync } = require("node:fs");
       const end = Date.now() + 30000;
       for (;;) {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { newKey } from "../../../automation/clusters/security/authority";
-import { secretsToHide } from "../../../automation/clusters/security/keys";
-import { planCluster } from "../../../plan/cluster";
-import { SecretFilter } from "../../../plan/hidden/filter";
+import { newKey } from "../../../core/security/authority";
+import { secretsToHide } from "../../../core/security/keys";
+import { planCluster } from "../../../core/plan/cluster";
+import { SecretFilter } from "../../../core/plan/hidden/filter";
 import { Scratch } from "../../helpers/harness";
 import { FakeDocker, useFakeDocker } from "../fake-docker";
 import { clusterSpec, planInputs } from "../fixtures";

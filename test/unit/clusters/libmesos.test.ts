@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { prepareLibmesos, requirePlatform, setByUser } from "../../../automation/clusters/checks/libmesos";
-import { complaint } from "../../../automation/clusters/images/libmesos/load-check";
-import { portableCopies } from "../../../automation/clusters/images/libmesos/portable-copy";
+import { prepareLibmesos, requirePlatform, setByUser } from "../../../core/checks/libmesos";
+import { complaint } from "../../../core/images/libmesos/load-check";
+import { portableCopies } from "../../../core/images/libmesos/portable-copy";
 
 const local = { libmesos: "1.8.1", target: { kind: "local" } } as const;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
-import { failure } from "../../../automation/clusters/change/up-failure";
-import { abortOnUncaughtError } from "../../../automation/clusters/pulumi/lost-program";
+import { failure } from "../../../automation/clusters/update/up-failure";
+import { abortOnUncaughtError } from "../../../core/pulumi/lost-program";
 
 describe("abortOnUncaughtError", () => {
   const fail = (): boolean =>

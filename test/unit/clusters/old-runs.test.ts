@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../../automation/report/run-report";
 import { readReport, writeData } from "../../../automation/runs/results/run-folder";
-import { takeLock } from "../../../automation/system/lock-file";
-import { packageRoot } from "../../../automation/system/paths";
+import { takeLock } from "../../../core/system/lock-file";
+import { packageRoot } from "../../../core/system/paths";
 import { FakeDocker } from "../fake-docker";
 
 const stored = readReport(path.join(packageRoot, "test/fixtures/stored/12696d20/run"));

@@ -11,7 +11,7 @@ describe("openFilesLimit", () => {
   run) ulimit -n 999; shift 7; exec sh "$@" ;;
 esac`);
     using _client = { [Symbol.dispose]: useFakeDocker(docker.folder) };
-    const module = JSON.stringify(require.resolve("../../../automation/clusters/checks/open-files"));
+    const module = JSON.stringify(require.resolve("../../../core/checks/open-files"));
     const script = `require(${module}).openFilesLimit({ target: { kind: "local" } }, "image").then(String).then(console.log)`;
     const env = { ...process.env, XDG_STATE_HOME: docker.folder };
     return execFileSync(process.execPath, ["-e", script], { env, encoding: "utf8" }).trim();

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { bringUp } from "../../../automation/clusters/change/up";
-import { recordCluster } from "../../../automation/clusters/inventory/cluster-record";
-import { isStillDeployed, localPlan } from "../../../automation/clusters/inventory/deployed";
-import { reconcile } from "../../../automation/clusters/inventory/reconcile";
-import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
-import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
-import { wasOpened } from "../../../automation/clusters/pulumi/stack-folder";
+import { bringUp } from "../../../automation/clusters/update/up";
+import { recordCluster } from "../../../core/inventory/cluster-record";
+import { isStillDeployed, localPlan } from "../../../core/inventory/deployed";
+import { reconcile } from "../../../core/inventory/reconcile";
+import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
+import { preparedCluster, type PreparedCluster } from "../../../core/plan/prepared-cluster";
+import { wasOpened } from "../../../core/pulumi/stack-folder";
 import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";

@@ -3,15 +3,11 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { removeCluster } from "../../../automation/clusters/removal/remove";
-import {
-  changeRecord,
-  readRecord,
-  recordCluster,
-} from "../../../automation/clusters/inventory/cluster-record";
-import { ownProcess } from "../../../automation/system/process-name";
-import { LABEL } from "../../../plan/labels";
-import { preparedCluster } from "../../../plan/prepared-cluster";
+import { removeCluster } from "../../../automation/clusters/removal/remove-cluster";
+import { changeRecord, readRecord, recordCluster } from "../../../core/inventory/cluster-record";
+import { ownProcess } from "../../../core/system/process-name";
+import { LABEL } from "../../../core/plan/labels";
+import { preparedCluster } from "../../../core/plan/prepared-cluster";
 import { withEnv } from "../../helpers/with-env";
 import { FakeDocker, inspected } from "../fake-docker";
 import { clusterSpec, planInputs } from "../fixtures";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { progressOf } from "../../../automation/clusters/change/up-progress";
-import { nextLine, type ProgressLine } from "../../../automation/clusters/images/upload/progress";
+import { progressOf } from "../../../automation/clusters/update/up-progress";
+import { nextLine, type ProgressLine } from "../../../core/images/upload/progress";
 
 describe("the progress of up", () => {
   it("counts a replaced container once, and ends at the total", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { shortened } from "../../../automation/clusters/pulumi/failure";
-import { errorText } from "../../../automation/clusters/pulumi/stack";
-import { expectedFailure } from "../../../engine/failure";
+import { shortened } from "../../../core/pulumi/failure";
+import { errorText } from "../../../core/pulumi/stack";
+import { expectedFailure } from "../../../core/engine/failure";
 
 const urn = "urn:pulumi:a::mesos-matrix::mesos:cluster:MesosAgent$docker:index/container:Container::agent-1";
 

@@ -4,11 +4,11 @@
 import assert from "node:assert/strict";
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { readRecord } from "../../../automation/clusters/inventory/cluster-record";
-import type { KnownCluster } from "../../../automation/clusters/inventory/known-clusters";
-import { allWarm, changeWarm } from "../../../automation/clusters/inventory/warm-record";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import type { KnownCluster } from "../../../core/inventory/known-clusters";
+import { allWarm, changeWarm } from "../../../core/inventory/warm-record";
 import { readBlueprint } from "../../../automation/clusters/warm/blueprint";
-import { LABEL } from "../../../plan/labels";
+import { LABEL } from "../../../core/plan/labels";
 import { withEnv } from "../../helpers/with-env";
 import { storedFile } from "../../fixtures/stored/stacks";
 import { FakeDocker, inspected } from "../fake-docker";

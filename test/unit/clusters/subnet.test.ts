@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
-import { routesOf } from "../../../automation/system/routes";
-import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../../../plan/subnet-choice";
+import { routesOf } from "../../../core/system/routes";
+import {
+  candidates,
+  obstacles,
+  overlaps,
+  privateRanges,
+  type UsedRange,
+} from "../../../core/plan/subnet-choice";
 
 /**
  * The contents of /proc/net/fib_trie on a machine with a full-tunnel VPN route, a split-tunnel route, and a

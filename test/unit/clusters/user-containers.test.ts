@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { planCluster } from "../../../plan/cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
+import { planCluster } from "../../../core/plan/cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import { engineWith, FakeDocker, type FakeNode } from "../fake-docker";
 

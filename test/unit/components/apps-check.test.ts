@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { applyApp } from "../../../components/apps/apply";
-import { checkApps } from "../../../components/apps/check";
-import type { AppClient } from "../../../components/apps/requests";
-import { stderrQuote } from "../../../components/apps/stderr";
-import type { AppPlan } from "../../../plan/types";
+import { applyApp } from "../../../core/apps/apply";
+import { checkApps } from "../../../core/apps/check";
+import type { AppClient } from "../../../core/apps/requests";
+import { stderrQuote } from "../../../core/apps/stderr";
+import type { AppPlan } from "../../../core/plan/types";
 import { SimulatedMarathon } from "./simulated-marathon";
 
 const healthChecks = [{ protocol: "HTTP", portIndex: 0 }];

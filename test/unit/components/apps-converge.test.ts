@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
-import { applyApp, keepApp } from "../../../components/apps/apply";
-import { deleteApp } from "../../../components/apps/remove";
-import type { AppClient } from "../../../components/apps/requests";
-import { parseCluster } from "../../../config/cluster-file";
-import type { JsonObject } from "../../../config/spec";
-import { planCluster } from "../../../plan/cluster";
-import type { AppPlan } from "../../../plan/types";
+import { packageRoot } from "../../../core/system/paths";
+import { applyApp, keepApp } from "../../../core/apps/apply";
+import { deleteApp } from "../../../core/apps/remove";
+import type { AppClient } from "../../../core/apps/requests";
+import { parseCluster } from "../../../core/config/cluster-file";
+import type { JsonObject } from "../../../core/config/spec";
+import { planCluster } from "../../../core/plan/cluster";
+import type { AppPlan } from "../../../core/plan/types";
 import { clusterSpec, marathon as marathonSpec, planInputs } from "../fixtures";
 import { SimulatedMarathon } from "./simulated-marathon";
 

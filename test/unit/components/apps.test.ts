@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
-import { appNames } from "../../../automation/clusters/change/app-names";
-import { withAppFiles } from "../../../config/services/app-files";
-import { planCluster } from "../../../plan/cluster";
-import { applyApp, keepApp } from "../../../components/apps/apply";
-import { appIds } from "../../../components/apps/definition";
-import { changedSettings } from "../../../components/apps/drift";
-import { deleteApp } from "../../../components/apps/remove";
-import { AppError, type AppClient } from "../../../components/apps/requests";
-import type { JsonObject } from "../../../config/spec";
-import { stateOf, Steadiness, type AppState } from "../../../components/apps/health";
-import { imageOf } from "../../../plan/inputs";
-import type { AppPlan } from "../../../plan/types";
+import { appNames } from "../../../core/change/app-names";
+import { withAppFiles } from "../../../core/config/services/app-files";
+import { planCluster } from "../../../core/plan/cluster";
+import { applyApp, keepApp } from "../../../core/apps/apply";
+import { appIds } from "../../../core/apps/definition";
+import { changedSettings } from "../../../core/apps/drift";
+import { deleteApp } from "../../../core/apps/remove";
+import { AppError, type AppClient } from "../../../core/apps/requests";
+import type { JsonObject } from "../../../core/config/spec";
+import { stateOf, Steadiness, type AppState } from "../../../core/apps/health";
+import { imageOf } from "../../../core/plan/inputs";
+import type { AppPlan } from "../../../core/plan/types";
 import { refusals } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 

@@ -6,8 +6,8 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
-import { script } from "../../../components/hosts/script";
-import { prepareVariables } from "../../../plan/hosts/preparation";
+import { script } from "../../../core/hosts/script";
+import { prepareVariables } from "../../../core/plan/hosts/preparation";
 import { Scratch } from "../../helpers/harness";
 import { needsProgram } from "../../helpers/needs";
 

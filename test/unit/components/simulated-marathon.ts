@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import type { Answer } from "../../../components/apps/client";
+import type { Answer } from "../../../core/apps/client";
 import { leaderReply } from "../../../packages/simulator/src/marathon/api";
 import { marathonConfig } from "../../../packages/simulator/src/marathon/config";
 import { checkedPort } from "../../../packages/simulator/src/marathon/health-checker";

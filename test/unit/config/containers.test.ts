@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { locatorFor } from "../../../config/files-beside";
-import { withMountedPaths } from "../../../config/mounted-paths";
-import type { ContainerSpec } from "../../../config/spec";
+import { locatorFor } from "../../../core/config/files-beside";
+import { withMountedPaths } from "../../../core/config/mounted-paths";
+import type { ContainerSpec } from "../../../core/config/spec";
 import {
   assertRefused,
   cluster,
@@ -12,8 +12,8 @@ import {
   stack,
   stackFile,
 } from "./problems";
-import { buildNotes, cellNotes } from "../../../plan/notes";
-import { containerImage } from "../../../automation/clusters/images/sources/container-image";
+import { buildNotes, cellNotes } from "../../../core/plan/notes";
+import { containerImage } from "../../../core/images/sources/container-image";
 
 const keys = (containers: string): string =>
   `mesos: "1.11.0"\ncontainers:\n  ${containers.replaceAll("\n", "\n  ")}`;

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { billingNotes, clusterNotes } from "../../../plan/notes";
-import { ACCESS_TOKENS, APP_TOKENS } from "../../../config/services/apps";
-import { parseCluster } from "../../../config/cluster-file";
-import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../config/load";
-import { reviewCluster } from "../../../config/compatibility/review";
-import { planCluster } from "../../../plan/cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
+import { billingNotes, clusterNotes } from "../../../core/plan/notes";
+import { ACCESS_TOKENS, APP_TOKENS } from "../../../core/config/services/apps";
+import { parseCluster } from "../../../core/config/cluster-file";
+import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../core/config/load";
+import { reviewCluster } from "../../../core/config/compatibility/review";
+import { planCluster } from "../../../core/plan/cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { KEY } from "./problems";
 import { parse } from "yaml";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 describe("the example configuration", () => {
   it("in quickstart.yaml defines small clusters for three Mesos versions", () => {

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PreconditionError } from "../../../engine/precondition";
-import { readContents } from "../../../automation/system/secrets";
-import type { ClusterSpec, FlagValue } from "../../../config/spec";
-import { planCluster } from "../../../plan/cluster";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { readContents } from "../../../core/system/secrets";
+import type { ClusterSpec, FlagValue } from "../../../core/config/spec";
+import { planCluster } from "../../../core/plan/cluster";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
-import { contentsOf } from "../../../plan/contents";
+import { contentsOf } from "../../../core/plan/contents";
 
 const clusterFiles = (spec: ClusterSpec) => readContents(contentsOf(spec)).files;
 const clusterSecrets = (spec: ClusterSpec) => readContents(contentsOf(spec)).secrets;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { flagNameFault } from "../../../config/flags/flag-names";
-import { STILL_ENCRYPTED } from "../../../config/stack/encrypted-values";
-import { flagNames } from "../../../mesos/flags/flags";
+import { flagNameFault } from "../../../core/config/flags/flag-names";
+import { STILL_ENCRYPTED } from "../../../core/config/stack/encrypted-values";
+import { flagNames } from "../../../core/mesos/flags/flags";
 import { assertRefused, cluster, clusterFile, KEY, matrix, matrixFile, stack, stackFile } from "./problems";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 const mesos = (version: string): string => `mesos: { version: ${version}, image: simulator }`;
 

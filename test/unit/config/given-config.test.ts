@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isSourceOf, parseGivenConfig } from "../../../config/stack/given-config";
+import { isSourceOf, parseGivenConfig } from "../../../core/config/stack/program-config";
 import { KEY, refusals, stack, stackFile } from "./problems";
 
 const given = (cluster: unknown, hasSecrets = false) => ({

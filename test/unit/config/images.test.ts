@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
-import { softwareReference } from "../../../automation/clusters/images/sources/agent-software";
-import type { ClusterSpec } from "../../../config/spec";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
+import { imageRequestKeys } from "../../../core/images/resolve";
+import { softwareReference } from "../../../core/images/sources/agent-software";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { assertRefused, cluster, clusterFile, matrix, stack, stackFile } from "./problems";
 import type { Expected } from "./problems";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
-import type { ClusterPlan } from "../../../plan/types";
-import { planCluster } from "../../../plan/cluster";
-import { withLivingContainers } from "../../../plan/living-containers";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
+import { imageRequestKeys } from "../../../core/images/resolve";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { planCluster } from "../../../core/plan/cluster";
+import { withLivingContainers } from "../../../core/plan/living-containers";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { assertRefused, cluster, matrix } from "./problems";
 
 const file = (keys: string): string => `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster: { ${keys} }\n`;

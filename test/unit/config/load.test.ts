@@ -9,8 +9,8 @@ import {
   loadMatrixFile,
   loadStackConfig,
   parseAny,
-} from "../../../config/load";
-import { ConfigError } from "../../../config/problems/problem";
+} from "../../../core/config/load";
+import { ConfigError } from "../../../core/config/problems/problem";
 import { clusterFile, KEY, refusals, stackFile } from "./problems";
 
 const MESOS = 'mesos: "1.11.0"';

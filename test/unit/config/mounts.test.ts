@@ -4,15 +4,15 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mountProblems } from "../../../automation/clusters/hosts/mounts";
+import { mountProblems } from "../../../core/hosts/mounts";
 import { allMounts, createArgs } from "../../../automation/runs/test/test-container";
-import { buildContainers } from "../../../config/containers/containers";
-import { loadClusterFile, loadMatrixFile } from "../../../config/load";
-import type { ClusterSpec } from "../../../config/spec";
-import type { SshLink } from "../../../engine/ssh/link";
-import { planCluster } from "../../../plan/cluster";
-import { reasonsOf } from "../../../plan/changes/reasons";
-import { ownersOf } from "../../../plan/changes/owners";
+import { buildContainers } from "../../../core/config/containers/containers";
+import { loadClusterFile, loadMatrixFile } from "../../../core/config/load";
+import type { ClusterSpec } from "../../../core/config/spec";
+import type { SshLink } from "../../../core/engine/ssh/link";
+import { planCluster } from "../../../core/plan/cluster";
+import { reasonsOf } from "../../../core/plan/changes/reasons";
+import { ownersOf } from "../../../core/plan/changes/owners";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, refusals } from "./problems";
 import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";
 

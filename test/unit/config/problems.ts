@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { parseCluster } from "../../../config/cluster-file";
-import { parseMatrix } from "../../../config/matrix";
+import { parseCluster } from "../../../core/config/cluster-file";
+import { parseMatrix } from "../../../core/config/matrix";
 import { longSentences } from "../sentences";
-import { ConfigError } from "../../../config/problems/problem";
-import type { Problem } from "../../../config/problems/problem";
-import type { ClusterSpec, MatrixSpec } from "../../../config/spec";
-import { parseStackConfig } from "../../../config/stack/stack";
+import { ConfigError } from "../../../core/config/problems/problem";
+import type { Problem } from "../../../core/config/problems/problem";
+import type { ClusterSpec, MatrixSpec } from "../../../core/config/spec";
+import { parseStackConfig } from "../../../core/config/stack/stack";
 
 /** Marks the position of an expected error in a test's YAML. The marker is removed before parsing. */
 const MARK = "«";

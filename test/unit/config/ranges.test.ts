@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { allVersions } from "../../../mesos/versions";
-import { parseRange, versionsIn } from "../../../mesos/ranges";
+import { allVersions } from "../../../core/mesos/versions";
+import { parseRange, versionsIn } from "../../../core/mesos/ranges";
 import { assertRefused, matrix, matrixFile } from "./problems";
 
 const TEST = 'test: { command: ["true"] }';

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { STILL_ENCRYPTED } from "../../../config/stack/encrypted-values";
-import { planCluster } from "../../../plan/cluster";
+import { STILL_ENCRYPTED } from "../../../core/config/stack/encrypted-values";
+import { planCluster } from "../../../core/plan/cluster";
 import { planInputs } from "../fixtures";
 import { assertRefused, cluster, clusterFile, KEY, refusals, stack, stackFile } from "./problems";
 

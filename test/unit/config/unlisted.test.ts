@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { flagsInHelp, reviewFlags } from "../../../automation/clusters/images/build-flags";
+import { flagsInHelp, reviewFlags } from "../../../core/images/build-flags";
 import { chooseCells } from "../../../automation/runs/selection";
-import { parseCluster } from "../../../config/cluster-file";
-import { parseSettings } from "../../../config/settings";
-import type { ClusterSpec } from "../../../config/spec";
-import { flagNames } from "../../../mesos/flags/flags";
-import { planCluster } from "../../../plan/cluster";
-import type { PlanInputs } from "../../../plan/inputs";
-import { clusterNotes, matrixNotes } from "../../../plan/notes";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import { versionMismatch } from "../../../readiness/reported-version";
+import { parseCluster } from "../../../core/config/cluster-file";
+import { parseSettings } from "../../../core/config/settings";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { flagNames } from "../../../core/mesos/flags/flags";
+import { planCluster } from "../../../core/plan/cluster";
+import type { PlanInputs } from "../../../core/plan/inputs";
+import { clusterNotes, matrixNotes } from "../../../core/plan/notes";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { versionMismatch } from "../../../core/readiness/reported-version";
 import { image, planInputs } from "../fixtures";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
 

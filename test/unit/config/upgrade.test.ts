@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { readTarget } from "../../../automation/cli/cluster/upgrade-to";
-import { parseCluster } from "../../../config/cluster-file";
-import { nodesLeft } from "../../../config/upgrade-target";
-import { matrixNotes } from "../../../plan/notes";
+import { parseCluster } from "../../../core/config/cluster-file";
+import { nodesLeft } from "../../../core/config/upgrade-target";
+import { matrixNotes } from "../../../core/plan/notes";
 import { assertRefused, clusterFile, matrix, matrixFile } from "./problems";
 
 const upgraded = (text: string, version = "1.11.0") =>

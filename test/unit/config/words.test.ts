@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { repositoryRule, tagRule } from "../../../config/images/docker-names";
-import { durationRule, parseDuration } from "../../../config/fields/duration";
-import { formatPath } from "../../../config/problems/fault";
-import type { Rule } from "../../../config/problems/fault";
-import { nameRule, nearestName } from "../../../config/fields/name";
-import { editDistance, nearest } from "../../../config/problems/nearest";
-import { attributeValueRule } from "../../../config/fields/attributes";
-import { resourcesRule } from "../../../config/fields/resources";
-import { printable, show } from "../../../config/problems/wording";
+import { repositoryRule, tagRule } from "../../../core/config/images/docker-names";
+import { durationRule, parseDuration } from "../../../core/config/fields/duration";
+import { formatPath } from "../../../core/config/problems/fault";
+import type { Rule } from "../../../core/config/problems/fault";
+import { nameRule, nearestName } from "../../../core/config/fields/name";
+import { editDistance, nearest } from "../../../core/config/problems/nearest";
+import { attributeValueRule } from "../../../core/config/fields/attributes";
+import { resourcesRule } from "../../../core/config/fields/resources";
+import { printable, show } from "../../../core/config/problems/wording";
 
 function assertPasses<T>(rule: Rule<T>, values: readonly T[]): void {
   for (const value of values) assert.equal(rule(value), undefined, JSON.stringify(value));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import {
   anchors,
   contributorPages,
@@ -86,7 +86,7 @@ describe("the documentation", () => {
 
   it("mentions only source files and examples that exist", () => {
     const ours =
-      /^(?:automation|bench|components|config|docs|engine|examples|images|launch|legacy|mesos|packages|plan|readiness|test)\/[\w./-]*$/;
+      /^(?:automation|bench|components|config|core|docs|engine|examples|images|launch|legacy|mesos|packages|plan|readiness|test)\/[\w./-]*$/;
     const missing = onAllPages((text) =>
       inlineCode(text).filter((code) => ours.test(code) && !exists(code) && !exists(`${code}.ts`)),
     );

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { verdicts } from "../../../automation/report/run-report";
-import { matrixFileSchema } from "../../../config/file-schema";
-import { pathsIn } from "../../../config/problems/schema-walk";
+import { matrixFileSchema } from "../../../core/config/file-schema";
+import { pathsIn } from "../../../core/config/problems/schema-walk";
 import { commandReference } from "../../helpers/docs/command-reference";
 import { firstColumn, read } from "../../helpers/docs/pages";
 

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { CommanderError } from "commander";
 import { parse } from "yaml";
 import { program } from "../../../automation/cli/program";
-import { parseCluster } from "../../../config/cluster-file";
-import { reviewCluster } from "../../../config/compatibility/review";
-import type { ComposeProject } from "../../../config/compose/request";
-import { parseMatrix } from "../../../config/matrix";
+import { parseCluster } from "../../../core/config/cluster-file";
+import { reviewCluster } from "../../../core/config/compatibility/review";
+import type { ComposeProject } from "../../../core/config/compose/request";
+import { parseMatrix } from "../../../core/config/matrix";
 import { codeBlocks, inlineCode, pages, read } from "../../helpers/docs/pages";
 
 describe("examples/ci/gitlab-docker.yml", () => {

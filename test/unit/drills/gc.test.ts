@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { ownProcess } from "../../../automation/system/process-name";
-import { LABEL } from "../../../plan/labels";
+import { ownProcess } from "../../../core/system/process-name";
+import { LABEL } from "../../../core/plan/labels";
 import { FakeDocker, inspected } from "../fake-docker";
 
 /** A fake docker client with a single paused container. test/e2e/drills-undone.test.ts undoes real faults. */

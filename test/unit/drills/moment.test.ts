@@ -7,9 +7,9 @@ import { busiestAgent, isMomentReached } from "../../../automation/drills/moment
 import { sightingsIn } from "../../../automation/drills/sightings";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
-import { stackFolder } from "../../../automation/clusters/pulumi/stack-folder";
-import { PreconditionError } from "../../../engine/precondition";
-import { nothingEarlier } from "../../../plan/drills/earlier";
+import { stackFolder } from "../../../core/pulumi/stack-folder";
+import { PreconditionError } from "../../../core/engine/precondition";
+import { nothingEarlier } from "../../../core/plan/drills/earlier";
 import { scene } from "../claims/scene";
 import { exchangeOf, gap, type Sent, subscribe, update } from "../claims/wire";
 import { useStateFolder } from "./state-folder";

@@ -16,9 +16,9 @@ import { baselineOf, type Baseline } from "../../../automation/runs/baselines/le
 import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
-import { momentYaml } from "../../../config/drills/message-moment";
-import type { MessageMoment } from "../../../config/drills/drill-spec";
-import type { CellSpec } from "../../../config/spec";
+import { momentYaml } from "../../../core/config/drills/message-moment";
+import type { MessageMoment } from "../../../core/config/drills/drill-spec";
+import type { CellSpec } from "../../../core/config/spec";
 import { acknowledge, call, event, gap, launch, type Sent, subscribe, update } from "../claims/wire";
 import { baselineFacts } from "../claims/footprints";
 import { Scratch } from "../../helpers/harness";

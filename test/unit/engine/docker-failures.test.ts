@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { text } from "node:stream/consumers";
-import { quoteLines } from "../../../engine/container-log";
-import { docker, NoEngineError } from "../../../engine/docker";
-import { dockerSource } from "../../../engine/docker-source";
-import { dockerStream } from "../../../engine/docker-stream";
-import { expectedFailure } from "../../../engine/failure";
-import type { ReadinessNode } from "../../../plan/types";
+import { quoteLines } from "../../../core/engine/container-log";
+import { docker, NoEngineError } from "../../../core/engine/docker";
+import { dockerSource } from "../../../core/engine/docker-source";
+import { dockerStream } from "../../../core/engine/docker-stream";
+import { expectedFailure } from "../../../core/engine/failure";
+import type { ReadinessNode } from "../../../core/plan/types";
 import { matrixFile } from "../../helpers/matrix-file";
 import { FakeDocker } from "../fake-docker";
 

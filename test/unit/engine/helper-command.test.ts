@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { linkInstallation } from "../../../automation/system/installation";
-import { helperCommand } from "../../../engine/helper-command";
+import { linkInstallation } from "../../../core/system/installation";
+import { helperCommand } from "../../../core/engine/helper-command";
 import { root, Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mock } from "node:test";
-import type { ContainerState } from "../../../engine/container-state";
-import type { Destination } from "../../../engine/host-link";
-import { LocalLink } from "../../../engine/local-link";
-import { PreconditionError } from "../../../engine/precondition";
+import type { ContainerState } from "../../../core/engine/container-state";
+import type { Destination } from "../../../core/engine/host-link";
+import { LocalLink } from "../../../core/engine/local-link";
+import { PreconditionError } from "../../../core/engine/precondition";
 
 describe("the link to the local engine", function () {
   this.timeout(10_000);

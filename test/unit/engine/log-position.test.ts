@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { LogPosition } from "../../../engine/log-position";
+import { LogPosition } from "../../../core/engine/log-position";
 
 describe("a followed log", () => {
   const read = (position: LogPosition, lines: readonly string[]): string[] =>

@@ -4,8 +4,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import { hostname, tmpdir } from "node:os";
 import * as path from "node:path";
-import { inspectContainers, inspectImages, listContainers, liveStates } from "../../../engine/docker-queries";
-import { podmanFacts } from "../../../engine/podman";
+import {
+  inspectContainers,
+  inspectImages,
+  listContainers,
+  liveStates,
+} from "../../../core/engine/docker-queries";
+import { podmanFacts } from "../../../core/engine/podman";
 
 const row = (name: string, State: string, Created: number): object => ({
   Names: [`/${name}`],

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as path from "node:path";
-import { collect, runProgram, startProgram } from "../../../engine/program";
+import { collect, runProgram, startProgram } from "../../../core/engine/program";
 
 const main = path.join(__dirname, "survivor-main.js");
 

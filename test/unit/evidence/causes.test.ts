@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { causes, likelyCause } from "../../../automation/observation/evidence/causes/table";
 import type { Evidence } from "../../../automation/observation/evidence/evidence";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { at, evidence, logLines } from "./fixtures";
 
 const exited = { status: "exited", exitCode: 1, restarts: 5, outOfMemory: false, error: "" };

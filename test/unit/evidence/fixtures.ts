@@ -1,5 +1,5 @@
 import type { Evidence, LogLine, NodeEvidence } from "../../../automation/observation/evidence/evidence";
-import { planCluster } from "../../../plan/cluster";
+import { planCluster } from "../../../core/plan/cluster";
 import { exchangeOf, type Sent } from "../claims/wire";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 

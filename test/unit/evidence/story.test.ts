@@ -7,7 +7,7 @@ import { withoutSecretValues } from "../../../automation/observation/evidence/hi
 import { keepEvidence } from "../../../automation/observation/evidence/keep";
 import { Scratch } from "../../helpers/harness";
 import { shortened, storyOf } from "../../../automation/observation/evidence/story";
-import { SecretFilter } from "../../../plan/hidden/filter";
+import { SecretFilter } from "../../../core/plan/hidden/filter";
 import { TestLines } from "../../../automation/observation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
 

@@ -3,9 +3,9 @@ import type { Capture } from "../../../automation/observation/exchange/capture/c
 import { ContactWatch } from "../../../automation/observation/exchange/capture/contact-watch";
 import type { PacketSink } from "../../../automation/observation/exchange/capture/decoder";
 import { TestRequests } from "../../../automation/observation/exchange/capture/test-requests";
-import { planCluster } from "../../../plan/cluster";
-import { Addresses } from "../../../plan/subnet";
-import type { ClusterPlan } from "../../../plan/types";
+import { planCluster } from "../../../core/plan/cluster";
+import { Addresses } from "../../../core/plan/subnet";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { clusterSpec, planInputs } from "../fixtures";
 
 const local = planCluster(clusterSpec(), planInputs());

@@ -4,10 +4,10 @@ import type { Capture } from "../../../automation/observation/exchange/capture/c
 import { ContactWatch } from "../../../automation/observation/exchange/capture/contact-watch";
 import type { ExecOptions } from "../../../automation/observation/exchange/capture/container-execs";
 import type { Decoder, PacketSink } from "../../../automation/observation/exchange/capture/decoder";
-import { preparedCluster } from "../../../plan/prepared-cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
-import { userAddressesIn } from "../../../plan/user-places";
+import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { userAddressesIn } from "../../../core/plan/user-container-addresses";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(rest: object): ClusterPlan {

@@ -8,7 +8,7 @@ import { definitionsIn } from "../../../automation/observation/exchange/capture/
 import { LineFilter } from "../../../automation/observation/exchange/capture/secrets";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets";
-import { filterOf } from "../../../engine/redact";
+import { filterOf } from "../../../core/engine/redact";
 
 // The packets and the definitions are stand-ins. test/e2e/exchange.test.ts records real ones.
 const [master, agent, client] = ["10.0.0.2:5050", "10.0.1.1:5051", "10.0.0.1:40000"];

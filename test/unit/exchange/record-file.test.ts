@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { recordExchange } from "../../../automation/observation/recorder/recording";
 import { RecordFile, type SizeLimit } from "../../../automation/observation/exchange/capture/record-file";
 import { type Message, readExchange } from "../../../automation/observation/exchange/message";
-import { planCluster } from "../../../plan/cluster";
+import { planCluster } from "../../../core/plan/cluster";
 import { clusterSpec, planInputs } from "../fixtures";
 
 describe("the file of a recorded exchange", () => {

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";
-import { checkPortsBetweenHosts } from "../../../automation/clusters/hosts/between-hosts";
-import type { SshLink } from "../../../engine/ssh/link";
-import { trafficOf } from "../../../plan/hosts/traffic";
+import { checkPortsBetweenHosts } from "../../../core/hosts/between-hosts";
+import type { SshLink } from "../../../core/engine/ssh/link";
+import { trafficOf } from "../../../core/plan/hosts/traffic";
 import { needsProgram } from "../../helpers/needs";
 
 const ports = {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { refusalsIn } from "../../../automation/clusters/hosts/gcp/refusals";
-import { asUser, script } from "../../../components/hosts/script";
-import { hostSetups } from "../../../plan/host-setups";
-import { billingNote, nameOn, planGcp } from "../../../plan/hosts/gcp";
-import { violates } from "../../../plan/hosts/gcp-policies";
-import { exceededQuotas } from "../../../plan/hosts/gcp-quotas";
-import { machinePools } from "../../../plan/hosts/pools";
+import { refusalsIn } from "../../../core/hosts/gcp/refusals";
+import { asUser, script } from "../../../core/hosts/script";
+import { hostSetups } from "../../../core/plan/host-setups";
+import { billingNote, nameOn, planGcp } from "../../../core/plan/hosts/gcp";
+import { violates } from "../../../core/plan/hosts/gcp-policies";
+import { exceededQuotas } from "../../../core/plan/hosts/gcp-quotas";
+import { machinePools } from "../../../core/plan/hosts/pools";
 import { Scratch } from "../../helpers/harness";
 import { finish, run } from "../../lab/run";
 import { agentGroup, clusterSpec } from "../fixtures";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { declareMachines } from "../../../automation/clusters/hosts/gcp/machines";
+import { declareMachines } from "../../../components/hosts/declare-machines";
 import { gcpTarget } from "../gcp-fixtures";
 
 describe("declareMachines", () => {

@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
-import {
-  accessFolder,
-  programPlan,
-  recordProgramPlan,
-} from "../../../automation/clusters/inventory/program-record";
-import { planCluster } from "../../../plan/cluster";
+import { accessFolder, programPlan, recordProgramPlan } from "../../../core/inventory/program-record";
+import { planCluster } from "../../../core/plan/cluster";
 import { withEnv } from "../../helpers/with-env";
 import { engineWith, FakeDocker, useFakeDocker } from "../fake-docker";
 import { clusterSpec, planInputs } from "../fixtures";

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { keyFile } from "../../../automation/clusters/hosts/hosts-of-stack";
-import { usableLogin } from "../../../automation/clusters/hosts/logins";
-import { recordedHosts, recordHosts } from "../../../automation/clusters/inventory/host-record";
+import { keyFile } from "../../../core/hosts/hosts-of-stack";
+import { usableLogin } from "../../../core/hosts/logins";
+import { recordedHosts, recordHosts } from "../../../core/inventory/host-record";
 import { withEnv } from "../../helpers/with-env";
 import { FakeDocker } from "../fake-docker";
 
@@ -30,7 +30,7 @@ function recordHost(...clusters: string[]): string[] {
 }
 
 function inProcess(script: string): void {
-  const module = JSON.stringify(require.resolve("../../../automation/clusters/hosts/hosts-of-stack"));
+  const module = JSON.stringify(require.resolve("../../../core/hosts/hosts-of-stack"));
   spawnSync(process.execPath, ["-e", `const { keyFile } = require(${module}); ${script}`], {
     stdio: "inherit",
   });

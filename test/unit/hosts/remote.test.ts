@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../config/spec";
+import type { ClusterSpec } from "../../../core/config/spec";
 import { agentGroup, clusterSpec, image, marathon, planInputs, sshTarget } from "../fixtures";
-import { listeningPorts, ownAddresses } from "../../../automation/clusters/hosts/survey";
-import { hostFor } from "../../../plan/host-choice";
-import { choosePorts, covers, portsFrom, portsText, type TakenPorts } from "../../../plan/ports";
-import { planCluster } from "../../../plan/cluster";
-import { wantedPorts, type WantedPorts } from "../../../plan/addresses-and-ports";
-import { placements } from "../../../config/targets/agent-placement";
+import { listeningPorts, ownAddresses } from "../../../core/hosts/survey";
+import { hostFor } from "../../../core/plan/host-choice";
+import { choosePorts, covers, portsFrom, portsText, type TakenPorts } from "../../../core/plan/ports";
+import { planCluster } from "../../../core/plan/cluster";
+import { wantedPorts, type WantedPorts } from "../../../core/plan/addresses-and-ports";
+import { placements } from "../../../core/config/targets/agent-placement";
 
 const login = {
   address: "a",

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { Machine } from "../../../automation/clusters/images/proxy/machine";
+import type { Machine } from "../../../core/images/proxy/machine";
 import { plannedRun, plannedRunText } from "../../../automation/runs/dry-run";
-import { pipSettings } from "../../../automation/clusters/images/sources/apache/pip-settings";
-import { apacheLibrary, apacheVersions } from "../../../mesos/images/apache";
-import { nearestOf, realSources, sourceHas, defaultSource } from "../../../mesos/images/availability";
-import { vendorVersions } from "../../../mesos/images/images";
-import { allVersions, findVersion } from "../../../mesos/versions";
+import { pipSettings } from "../../../core/images/sources/apache/pip-settings";
+import { apacheLibrary, apacheVersions } from "../../../core/mesos/images/apache";
+import { nearestOf, realSources, sourceHas, defaultSource } from "../../../core/mesos/images/availability";
+import { vendorVersions } from "../../../core/mesos/images/images";
+import { allVersions, findVersion } from "../../../core/mesos/versions";
 import { cluster, clusterFile, refusals } from "../config/problems";
-import { parseMatrix } from "../../../config/matrix";
+import { parseMatrix } from "../../../core/config/matrix";
 
 const matrix = (mesos: string, source: string): string =>
   `apiVersion: mesos-matrix/v1\nkind: Matrix\ncluster: { ${source} }\naxes: { mesos: ${mesos} }\ntest: { command: [x] }\n`;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { chmodSync, readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { copyIntoContext, withContextFolder } from "../../../automation/clusters/images/build/context";
-import { buildReference } from "../../../automation/clusters/images/engine-images";
-import { softwareReference } from "../../../automation/clusters/images/sources/agent-software";
+import { copyIntoContext, withContextFolder } from "../../../core/images/build/context";
+import { buildReference } from "../../../core/images/engine-images";
+import { softwareReference } from "../../../core/images/sources/agent-software";
 import { Scratch } from "../../helpers/harness";
 
 describe("image build context", () => {

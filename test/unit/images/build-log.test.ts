@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { BuildError } from "../../../automation/clusters/images/build/build-error";
-import { BuildLog } from "../../../automation/clusters/images/build/build-log";
+import { BuildError } from "../../../core/images/build/build-error";
+import { BuildLog } from "../../../core/images/build/build-log";
 
 function read(stdout: string, stderr: string) {
   const log = new BuildLog();

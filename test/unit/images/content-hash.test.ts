@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { contentHash } from "../../../automation/clusters/images/content-hash";
+import { contentHash } from "../../../core/images/content-hash";
 
 describe("image content hash", () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));

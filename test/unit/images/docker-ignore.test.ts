@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
-import { ignoreRules } from "../../../automation/clusters/images/docker-ignore";
-import { unignoredFiles } from "../../../automation/clusters/images/sources/build-context";
+import { ignoreRules } from "../../../core/images/docker-ignore";
+import { unignoredFiles } from "../../../core/images/sources/build-context";
 
 describe(".dockerignore", () => {
   const scenes: readonly (readonly [text: string, ignored: string, kept: string])[] = [

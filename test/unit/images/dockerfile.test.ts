@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { imagesIn } from "../../../automation/clusters/images/sources/dockerfile";
+import { imagesIn } from "../../../core/images/sources/dockerfile";
 
 describe("the images that a Dockerfile reads", () => {
   const scenes: readonly (readonly [what: string, text: string, images: string[] | undefined])[] = [

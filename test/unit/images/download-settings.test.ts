@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { Machine } from "../../../automation/clusters/images/proxy/machine";
-import { proxySettings } from "../../../automation/clusters/images/proxy/settings";
-import { goFailure, goSettings } from "../../../automation/clusters/images/sources/go-settings";
-import { mavenSettings } from "../../../automation/clusters/images/sources/maven/settings";
+import type { Machine } from "../../../core/images/proxy/machine";
+import { proxySettings } from "../../../core/images/proxy/settings";
+import { goFailure, goSettings } from "../../../core/images/sources/go-settings";
+import { mavenSettings } from "../../../core/images/sources/maven/settings";
 
 const direct = proxySettings({});
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { chmodSync, readFileSync } from "node:fs";
-import { deliver } from "../../../automation/clusters/images/deliver";
-import { findImage } from "../../../automation/clusters/images/engine-images";
-import { isFailed, lookUp } from "../../../automation/clusters/images/registry/look-up";
-import { archiveImage } from "../../../automation/clusters/images/sources/archive";
+import { deliver } from "../../../core/images/deliver";
+import { findImage } from "../../../core/images/engine-images";
+import { isFailed, lookUp } from "../../../core/images/registry/look-up";
+import { archiveImage } from "../../../core/images/sources/archive";
 import { Scratch } from "../../helpers/harness";
 import { useFakeDocker } from "../fake-docker";
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { withLogin } from "../../../automation/clusters/images/registry/login";
-import { nearTags } from "../../../automation/clusters/images/registry/near-tags";
-import { repositoriesFor } from "../../../config/images/references";
-import { refusalOf } from "../../../automation/clusters/images/registry/pull";
-import { placeOf } from "../../../automation/clusters/images/registry/tags";
-import { isTagOf, vendorTags } from "../../../mesos/images/images";
+import { withLogin } from "../../../core/images/registry/login";
+import { nearTags } from "../../../core/images/registry/similar-tags";
+import { repositoriesFor } from "../../../core/config/images/references";
+import { refusalOf } from "../../../core/images/registry/pull";
+import { placeOf } from "../../../core/images/registry/tags";
+import { isTagOf, vendorTags } from "../../../core/mesos/images/images";
 
 describe("vendor image tag lookup", () => {
   it("derives a tag from the vendor's naming scheme if no tag is known for the version", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { commonPlatform } from "../../../automation/clusters/hosts/platform";
-import { copyName } from "../../../automation/clusters/images/registry/for-platform";
-import { refusalOf } from "../../../automation/clusters/images/registry/pull";
+import { commonPlatform } from "../../../core/hosts/platform";
+import { copyName } from "../../../core/images/registry/for-platform";
+import { refusalOf } from "../../../core/images/registry/pull";
 
 describe("the platform of hosts", () => {
   it("follows from their kernels, whatever their shells print first", () => {

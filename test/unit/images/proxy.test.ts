@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { proxyRemedy, proxySettings } from "../../../automation/clusters/images/proxy/settings";
+import { proxyRemedy, proxySettings } from "../../../core/images/proxy/settings";
 
 const lower = (...args: Parameters<typeof proxySettings>) =>
   Object.fromEntries(

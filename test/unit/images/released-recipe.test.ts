@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 // A local tree's image is not pinned. It is found by a hash that covers these files, comments included.
 describe("the recipe of an install tree's image", () => {

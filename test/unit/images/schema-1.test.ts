@@ -1,14 +1,11 @@
 // The conversion of real images is tested separately, by `npm run test:soak old-images`.
 import assert from "node:assert/strict";
-import { proxySettings } from "../../../automation/clusters/images/proxy/settings";
-import { unavailable } from "../../../automation/clusters/images/registry/failures";
-import { found } from "../../../automation/clusters/images/registry/look-up";
-import { conversionFailure } from "../../../automation/clusters/images/registry/schema-1/convert";
-import { convertedRepository } from "../../../automation/clusters/images/registry/schema-1/converted-name";
-import {
-  proxyFor,
-  registriesConf,
-} from "../../../automation/clusters/images/registry/schema-1/skopeo-settings";
+import { proxySettings } from "../../../core/images/proxy/settings";
+import { unavailable } from "../../../core/images/registry/failures";
+import { found } from "../../../core/images/registry/look-up";
+import { conversionFailure } from "../../../core/images/registry/schema-1/convert";
+import { convertedRepository } from "../../../core/images/registry/schema-1/converted-name";
+import { proxyFor, registriesConf } from "../../../core/images/registry/schema-1/skopeo-settings";
 
 describe("schema 1 image conversion", () => {
   it("allows plain HTTP only for registries that the engine treats as insecure", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
-import { sourceHash } from "../../../automation/clusters/images/sources/source-files";
+import { imageRequestKeys } from "../../../core/images/resolve";
+import { sourceHash } from "../../../core/images/sources/source-files";
 import { Scratch } from "../../helpers/harness";
 import { clusterSpec } from "../fixtures";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { missingBlobs } from "../../../automation/clusters/images/upload/layout";
+import { missingBlobs } from "../../../core/images/upload/layout";
 
 describe("the upload of an image", () => {
   it("sends its config, and exactly the layers that the host does not have on the same lower layers", () => {

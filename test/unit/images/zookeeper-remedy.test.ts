@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { zookeeperRemedy } from "../../../automation/clusters/images/sources/zookeeper";
+import { zookeeperRemedy } from "../../../core/images/sources/zookeeper";
 
 describe("the remedy for an unavailable ZooKeeper image", () => {
   it("recommends a release line rather than a release with an outdated Java", () => {

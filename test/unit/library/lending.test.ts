@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
-import { packageRoot } from "../../../automation/system/paths";
-import { loadClusterFile, loadMatrixFile } from "../../../config/load";
+import { packageRoot } from "../../../core/system/paths";
+import { loadClusterFile, loadMatrixFile } from "../../../core/config/load";
 import { needsLinux, needsNothing } from "../../helpers/needs";
 
 const watcher = `

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import * as path from "node:path";
 import tls from "node:tls";
-import { certificateFiles } from "../../../automation/clusters/images/registry/schema-1/credentials";
+import { certificateFiles } from "../../../core/images/registry/schema-1/credentials";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { trackProjectJunit } from "../../../automation/runs/junit/junit-project";
 import { Scratch } from "../../helpers/harness";

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { adoptsUnprefixed, hasOwnProvider } from "../../../legacy/resources/declarations";
-import type { OwnResource } from "../../../automation/clusters/pulumi/program-state";
-import { packageRoot } from "../../../automation/system/paths";
+import type { OwnResource } from "../../../core/pulumi/program-state";
+import { packageRoot } from "../../../core/system/paths";
 
 const file = path.join(packageRoot, "test/fixtures/stored/51ae3a4/pulumi-up-state.json");
 const released = (JSON.parse(readFileSync(file, "utf8")) as { deployment: { resources: OwnResource[] } })

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as library from "../../../automation/library/automation";
-import { clusterFrom, matrixFrom } from "../../../automation/library/sources";
+import { clusterFrom, matrixFrom } from "../../../automation/library/spec-from-argument";
 
 const cluster = { mesos: "1.11.0" };
 const matrix = { axes: { mesos: ["1.11.0"] }, test: { command: ["true"] } };

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import * as path from "node:path";
 import { readClusterFile, startCluster, upCluster } from "../../../automation/library/automation";
 import { lastingName } from "../../../automation/library/lasting-cluster";
-import { clusterFrom, matrixFrom } from "../../../automation/library/sources";
+import { clusterFrom, matrixFrom } from "../../../automation/library/spec-from-argument";
 import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 

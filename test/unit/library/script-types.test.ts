@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import ts from "typescript";
-import { packageRoot } from "../../../automation/system/paths";
-import { axisTargets } from "../../../config/axes/axis-names";
-import { clusterSchema } from "../../../config/cluster-schema";
-import { matrixFileSchema } from "../../../config/file-schema";
-import { keysOf, schemasAt } from "../../../config/problems/schema-walk";
+import { packageRoot } from "../../../core/system/paths";
+import { axisTargets } from "../../../core/config/axes/axis-names";
+import { clusterSchema } from "../../../core/config/cluster-schema";
+import { matrixFileSchema } from "../../../core/config/file-schema";
+import { keysOf, schemasAt } from "../../../core/config/problems/schema-walk";
 
 const preamble = `import * as mm from "mesos-matrix/automation";
 const mesos = "1.11.0", axes = { mesos: [mesos] }, test = { command: ["true"] };\n`;

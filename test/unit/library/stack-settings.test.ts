@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { followsConfig } from "../../../automation/clusters/inventory/planned-expiry";
+import { followsConfig } from "../../../core/inventory/planned-expiry";
 import { root, Scratch } from "../../helpers/harness";
 
 const cluster = `
@@ -38,7 +38,7 @@ async function declare(scratch: Scratch, file: string, expressions: string[]): P
   const script = `
     const pulumi = require(${JSON.stringify(require.resolve("@pulumi/pulumi"))});
     const { debug } = pulumi.log;
-    const { Cluster, readStackSettings } = require(${JSON.stringify(path.join(root, "dist/automation/library/program.js"))});
+    const { Cluster, readStackSettings } = require(${JSON.stringify(path.join(root, "dist/components/index.js"))});
     (async () => {
       const clusters = [];
       let settings;

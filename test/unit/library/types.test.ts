@@ -2,18 +2,18 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import ts from "typescript";
-import { packageRoot } from "../../../automation/system/paths";
-import { allRules } from "../../../config/compatibility/rules";
-import { IMAGES } from "../../../config/fields/field-rules";
+import { packageRoot } from "../../../core/system/paths";
+import { allRules } from "../../../core/config/compatibility/rules";
+import { IMAGES } from "../../../core/config/fields/field-rules";
 import {
   LOAD_BALANCER_IMAGES,
   MARATHON_IMAGES,
   MESOS_DNS_IMAGES,
-} from "../../../config/services/service-rules";
-import { placements } from "../../../config/targets/agent-placement";
-import { diskTypes } from "../../../config/targets/gcp-disks";
-import { everyCall } from "../../../mesos/api/calls";
-import { everyField } from "../../../mesos/api/fields";
+} from "../../../core/config/services/service-rules";
+import { placements } from "../../../core/config/targets/agent-placement";
+import { diskTypes } from "../../../core/config/targets/gcp-disks";
+import { everyCall } from "../../../core/mesos/api/calls";
+import { everyField } from "../../../core/mesos/api/fields";
 
 const cluster = (keys: string): string => `new mesos.Cluster("ci", { mesos: "1.11.0", ${keys} })`;
 

@@ -167,7 +167,7 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
     "docs/images.md",
     "images/mesos/README.md",
     "images/mesos/jni/README.md",
-    "mesos/services/zookeeper-jars.ts",
+    "core/mesos/services/zookeeper-jars.ts",
     "packages/simulator/README.md",
   ],
   "mesosphere/docker-containers": ["mesos/Makefile", "mesos/dockerfile-templates"],

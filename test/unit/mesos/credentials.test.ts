@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { credentialsFor, CredentialsError, parseCredentials } from "../../../mesos/flags/credentials";
+import { credentialsFor, CredentialsError, parseCredentials } from "../../../core/mesos/flags/credentials";
 
 const two = [
   { principal: "agent", secret: "s1" },

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import flagFile from "../../../mesos/data/flags.json";
-import { flagBuildOption } from "../../../mesos/flags/flag-history";
-import { flagDefault, flagType } from "../../../mesos/flags/flags";
-import type { MesosRole } from "../../../mesos/flags/flags";
-import { flagValueFault } from "../../../mesos/flags/flag-values";
+import flagFile from "../../../core/mesos/data/flags.json";
+import { flagBuildOption } from "../../../core/mesos/flags/flag-history";
+import { flagDefault, flagType } from "../../../core/mesos/flags/flags";
+import type { MesosRole } from "../../../core/mesos/flags/flags";
+import { flagValueFault } from "../../../core/mesos/flags/flag-values";
 
 const tags = Object.keys(flagFile.versions);
 const roles: readonly MesosRole[] = ["master", "agent"];

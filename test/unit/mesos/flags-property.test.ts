@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import flagFile from "../../../mesos/data/flags.json";
-import { flagsAt, flagStatus } from "../../../mesos/flags/flag-history";
-import { acceptsFlag, canonicalFlag, flagNames, flagType } from "../../../mesos/flags/flags";
-import type { MesosRole } from "../../../mesos/flags/flags";
+import flagFile from "../../../core/mesos/data/flags.json";
+import { flagsAt, flagStatus } from "../../../core/mesos/flags/flag-history";
+import { acceptsFlag, canonicalFlag, flagNames, flagType } from "../../../core/mesos/flags/flags";
+import type { MesosRole } from "../../../core/mesos/flags/flags";
 
 interface RawRow {
   readonly ranges: readonly (readonly [string, string])[];

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { lastOwnLine } from "../../../automation/observation/evidence/task-output";
-import { withoutLogNoise } from "../../../mesos/log-noise";
+import { withoutLogNoise } from "../../../core/mesos/log-noise";
 
 const error = "EXIT with status 1: Failed to perform recovery: Failed to run 'docker ps -a'";
 const advice = [

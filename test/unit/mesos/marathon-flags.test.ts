@@ -7,10 +7,10 @@ import {
   marathonFlagNeighbours,
   marathonFlagType,
   marathonFlagArguments,
-} from "../../../mesos/services/marathon-flags";
-import { marathonExit } from "../../../mesos/services/marathon-exit-codes";
-import flagFile from "../../../mesos/data/marathon-flags.json";
-import { planCluster } from "../../../plan/cluster";
+} from "../../../core/mesos/services/marathon-flags";
+import { marathonExit } from "../../../core/mesos/services/marathon-exit-codes";
+import flagFile from "../../../core/mesos/data/marathon-flags.json";
+import { planCluster } from "../../../core/plan/cluster";
 import { readMarathonFlags } from "../../../packages/simulator/src/marathon/flags";
 import { assertRefused, cluster, clusterFile } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";

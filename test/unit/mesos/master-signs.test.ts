@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isMasterProcess } from "../../../mesos/master-signs";
+import { isMasterProcess } from "../../../core/mesos/master-signs";
 
 describe("isMasterProcess", () => {
   it("tells a master from a program that only names one", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { schedulerSslVariables } from "../../../mesos/flags/ssl";
+import { schedulerSslVariables } from "../../../core/mesos/flags/ssl";
 
 describe("a scheduler's TLS variables", () => {
   it("include SSL_ENABLED only for the releases whose library reads no other name", () => {

@@ -1,38 +1,44 @@
 import assert from "node:assert/strict";
-import { endpointGuard, everyEndpoint, servesEndpoint } from "../../../mesos/api/endpoints";
-import { duplicateFlagIsFatal, envRules, readsAdvertised } from "../../../mesos/flags/env-rules";
+import { endpointGuard, everyEndpoint, servesEndpoint } from "../../../core/mesos/api/endpoints";
+import { duplicateFlagIsFatal, envRules, readsAdvertised } from "../../../core/mesos/flags/env-rules";
 import {
   dockerCliMinimum,
   hostNeeds,
   needsCgroupV1,
   refusesOldClients,
   wantsOldDockerCli,
-} from "../../../mesos/host-needs";
-import { acceptsFlag, type MesosRole } from "../../../mesos/flags/flags";
-import { imageTraits, misspeltTag } from "../../../mesos/images/image-quirks";
-import { vendorImage } from "../../../mesos/images/images";
-import { isolatorsOf, isolatorSince } from "../../../mesos/isolators";
-import { loadBalancer, loadBalancers } from "../../../mesos/services/load-balancers";
+} from "../../../core/mesos/host-needs";
+import { acceptsFlag, type MesosRole } from "../../../core/mesos/flags/flags";
+import { imageTraits, misspeltTag } from "../../../core/mesos/images/image-quirks";
+import { vendorImage } from "../../../core/mesos/images/images";
+import { isolatorsOf, isolatorSince } from "../../../core/mesos/isolators";
+import { loadBalancer, loadBalancers } from "../../../core/mesos/services/load-balancers";
 import {
   marathonKnownBad,
   marathonLibmesos,
   marathonLine,
   marathonLines,
-} from "../../../mesos/services/marathon";
-import { mesosDnsKeys, mesosDnsRelease, mesosDnsReleases } from "../../../mesos/services/mesos-dns";
+} from "../../../core/mesos/services/marathon";
+import { mesosDnsKeys, mesosDnsRelease, mesosDnsReleases } from "../../../core/mesos/services/mesos-dns";
 import {
   downgradesBetween,
   fromOneMaster,
   releaseBetween,
   upgradeRules,
   upgradesBetween,
-} from "../../../mesos/upgrades";
-import { allVersions, atLeast, findVersion, nearestVersions, newestRelease } from "../../../mesos/versions";
+} from "../../../core/mesos/upgrades";
+import {
+  allVersions,
+  atLeast,
+  findVersion,
+  nearestVersions,
+  newestRelease,
+} from "../../../core/mesos/versions";
 import {
   bundledZookeeperClient,
   serves34Clients,
   zookeeperGuarantee,
-} from "../../../mesos/services/zookeeper";
+} from "../../../core/mesos/services/zookeeper";
 import { assertSource } from "./sources";
 
 const tags = allVersions().map(({ tag }) => tag);

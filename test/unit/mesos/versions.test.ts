@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { topicsOf } from "../../../automation/explain/explain";
 import { topicText } from "../../../automation/explain/text";
-import { amongKnownVersions } from "../../../config/axes/version-order";
-import { changeBehind } from "../../../mesos/changes/traces";
-import { acceptsFlag } from "../../../mesos/flags/flags";
-import { launcherNeedsCgroupV1 } from "../../../mesos/host-needs";
-import { allVersions, atLeast, compareVersions, rulesOf } from "../../../mesos/versions";
+import { amongKnownVersions } from "../../../core/config/axes/version-order";
+import { changeBehind } from "../../../core/mesos/changes/traces";
+import { acceptsFlag } from "../../../core/mesos/flags/flags";
+import { launcherNeedsCgroupV1 } from "../../../core/mesos/host-needs";
+import { allVersions, atLeast, compareVersions, rulesOf } from "../../../core/mesos/versions";
 
 describe("a version that the table lacks", () => {
   for (const [tag, rules] of [

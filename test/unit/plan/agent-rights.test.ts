@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { AgentGroupSpec, ClusterSpec } from "../../../config/spec";
-import { changesBetween } from "../../../plan/changes/changes";
-import { planCluster } from "../../../plan/cluster";
+import type { AgentGroupSpec, ClusterSpec } from "../../../core/config/spec";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster } from "../../../core/plan/cluster";
 import { earlierAgentNotes } from "../../../legacy/data/plans/agent-rights";
-import type { PlanInputs } from "../../../plan/inputs";
-import { withLivingContainers } from "../../../plan/living-containers";
-import { preparedCluster } from "../../../plan/prepared-cluster";
-import { taskRemoval } from "../../../plan/removals";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import type { PlanInputs } from "../../../core/plan/inputs";
+import { withLivingContainers } from "../../../core/plan/living-containers";
+import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { taskRemoval } from "../../../core/plan/removals";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 
 const docker = { containerizers: "docker,mesos" };

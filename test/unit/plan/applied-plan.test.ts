@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { appliedPlan, withReplacements } from "../../../plan/applied-plan";
-import { changesBetween } from "../../../plan/changes/changes";
-import { contentChanges } from "../../../plan/changes/contents";
-import { planCluster } from "../../../plan/cluster";
-import { asCreated, withLivingContainers } from "../../../plan/living-containers";
-import type { Remains, StoredContainer } from "../../../plan/recovered-plan";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { appliedPlan, withReplacements } from "../../../core/plan/applied-plan";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { contentChanges } from "../../../core/plan/changes/contents";
+import { planCluster } from "../../../core/plan/cluster";
+import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
+import type { Remains, StoredContainer } from "../../../core/plan/recovered-plan";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(version: string, agents: string, before?: ClusterPlan): ClusterPlan {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import type { JsonObject } from "../../../config/spec";
-import { changesBetween, emptyPlan } from "../../../plan/changes/changes";
-import type { PlanChanges } from "../../../plan/changes/types";
-import { planCluster } from "../../../plan/cluster";
-import type { ClusterPlan } from "../../../plan/types";
+import type { JsonObject } from "../../../core/config/spec";
+import { changesBetween, emptyPlan } from "../../../core/plan/changes/changes";
+import type { PlanChanges } from "../../../core/plan/changes/types";
+import { planCluster } from "../../../core/plan/cluster";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 
 const web = { id: "/web", cmd: "serve", instances: 3 };

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { isSandboxOf } from "../../../engine/task-containers";
-import type { AgentGroupSpec } from "../../../config/spec";
-import { changesBetween } from "../../../plan/changes/changes";
-import { planCluster } from "../../../plan/cluster";
-import type { PlanInputs } from "../../../plan/inputs";
-import { retirementPlan } from "../../../plan/removals";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { isSandboxOf } from "../../../core/engine/task-containers";
+import type { AgentGroupSpec } from "../../../core/config/spec";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster } from "../../../core/plan/cluster";
+import type { PlanInputs } from "../../../core/plan/inputs";
+import { retirementPlan } from "../../../core/plan/removals";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { assertRefused, cluster, clusterFile } from "../config/problems";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 

@@ -4,7 +4,7 @@ import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { wrapperScript } from "../../../plan/containers/docker-wrapper";
+import { wrapperScript } from "../../../core/plan/containers/docker-wrapper";
 
 /** Prints $REFUSAL for `version` and $ANSWER for `inspect`. Other commands print their settings and arguments. */
 const fakeClient = `#!/bin/sh

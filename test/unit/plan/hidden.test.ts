@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { keyedFilter, newKey } from "../../../engine/redact";
-import { SecretFilter } from "../../../plan/hidden/filter";
-import { hideInFlag } from "../../../plan/hidden/in-cluster";
-import { hideInJson, mayHideInJson } from "../../../plan/hidden/in-json";
-import { Matcher } from "../../../plan/hidden/matcher";
+import { keyedFilter, newKey } from "../../../core/engine/redact";
+import { SecretFilter } from "../../../core/plan/hidden/filter";
+import { hideInFlag } from "../../../core/plan/hidden/in-cluster";
+import { hideInJson, mayHideInJson } from "../../../core/plan/hidden/in-json";
+import { Matcher } from "../../../core/plan/hidden/matcher";
 
 const runs = { numRuns: 30 };
 const base64 = (text: string): string => Buffer.from(text).toString("base64");

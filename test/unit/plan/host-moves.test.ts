@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { againstSpec } from "../../../automation/preview/against-spec";
-import type { ClusterSpec, Placement, SshTarget } from "../../../config/spec";
-import { placements } from "../../../config/targets/agent-placement";
-import { buildHost } from "../../../config/targets/target";
-import { changesBetween } from "../../../plan/changes/changes";
-import type { PlanChanges } from "../../../plan/changes/types";
-import { planCluster } from "../../../plan/cluster";
-import { moveRefusal } from "../../../plan/hosts/moves";
-import { withLivingContainers } from "../../../plan/living-containers";
-import { logicalName } from "../../../plan/logical-names";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import type { ClusterSpec, Placement, SshTarget } from "../../../core/config/spec";
+import { placements } from "../../../core/config/targets/agent-placement";
+import { buildHost } from "../../../core/config/targets/target";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import type { PlanChanges } from "../../../core/plan/changes/types";
+import { planCluster } from "../../../core/plan/cluster";
+import { moveRefusal } from "../../../core/plan/hosts/moves";
+import { withLivingContainers } from "../../../core/plan/living-containers";
+import { logicalName } from "../../../core/plan/logical-names";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 interface Settings {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
-import { chainOf, firewallRules, type FirewallPlan } from "../../../plan/hosts/firewall";
-import { planGcp } from "../../../plan/hosts/gcp";
-import { hostNeeds } from "../../../plan/hosts/needs";
-import { shellVariables } from "../../../plan/hosts/shell";
+import { chainOf, firewallRules, type FirewallPlan } from "../../../core/plan/hosts/firewall";
+import { planGcp } from "../../../core/plan/hosts/gcp";
+import { hostNeeds } from "../../../core/plan/hosts/needs";
+import { shellVariables } from "../../../core/plan/hosts/shell";
 import { agentGroup, clusterSpec } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
 

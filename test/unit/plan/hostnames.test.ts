@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { hostsEntries } from "../../../automation/clusters/hosts/survey";
-import { parseCluster } from "../../../config/cluster-file";
-import type { ClusterSpec } from "../../../config/spec";
-import { changesBetween } from "../../../plan/changes/changes";
-import type { PlanInputs } from "../../../plan/inputs";
-import { preparedCluster } from "../../../plan/prepared-cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
+import { hostsEntries } from "../../../core/hosts/survey";
+import { parseCluster } from "../../../core/config/cluster-file";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import type { PlanInputs } from "../../../core/plan/inputs";
+import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
 
 const ssh = { kind: "ssh", hosts: [{ address: "192.0.2.10" }, { address: "192.0.2.11" }] };
 const gcp = { kind: "gcp", region: "europe-west1", count: 2 };

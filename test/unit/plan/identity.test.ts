@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { byOwner, type Labelled, type Proof, proofWith } from "../../../plan/identity";
-import { LABEL } from "../../../plan/labels";
+import { byOwner, type Labelled, type Proof, proofWith } from "../../../core/plan/identity";
+import { LABEL } from "../../../core/plan/labels";
 
 const [mine, theirs] = ["1111111111111111", "2222222222222222"];
 const volume = (name: string, id?: string, more = {}): Labelled => ({

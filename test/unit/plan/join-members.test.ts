@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { withHosts } from "../../../engine/hosts";
-import { planCluster } from "../../../plan/cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import { joinMembers } from "../../../readiness/zookeeper-members";
+import { withHosts } from "../../../core/engine/hosts";
+import { planCluster } from "../../../core/plan/cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { joinMembers } from "../../../core/readiness/zookeeper-members";
 import { FakeDocker } from "../fake-docker";
 import { clusterSpec } from "../fixtures";
 

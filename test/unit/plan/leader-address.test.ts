@@ -1,11 +1,11 @@
-import { hasLeaderAddress } from "../../../config/leader-address";
+import { hasLeaderAddress } from "../../../core/config/leader-address";
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../config/spec";
+import type { ClusterSpec } from "../../../core/config/spec";
 import { keepingWithoutLeader } from "../../../legacy/data/plans/withheld-features";
 import { leaderAmong } from "../../../images/leader/proxy/election";
-import { planCluster } from "../../../plan/cluster";
-import { withLeaderDecided, leaderProxyOf } from "../../../plan/containers/leader-proxy";
-import type { ClusterPlan } from "../../../plan/types";
+import { planCluster } from "../../../core/plan/cluster";
+import { withLeaderDecided, leaderProxyOf } from "../../../core/plan/containers/leader-proxy";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile, matrix, matrixFile } from "../config/problems";
 import { image, planInputs } from "../fixtures";
 

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { majorityOf } from "../../../mesos/majority";
-import { changesBetween } from "../../../plan/changes/changes";
-import { planCluster } from "../../../plan/cluster";
-import { asCreated, hasFixedEnsemble, withLivingContainers } from "../../../plan/living-containers";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
-import type { ClusterSpec } from "../../../config/spec";
-import { actionsOf, commandBeforeIdle, type Choice, stepsOf } from "../../../readiness/rollout-steps";
+import { majorityOf } from "../../../core/mesos/majority";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster } from "../../../core/plan/cluster";
+import { asCreated, hasFixedEnsemble, withLivingContainers } from "../../../core/plan/living-containers";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { actionsOf, commandBeforeIdle, type Choice, stepsOf } from "../../../core/readiness/rollout-steps";
 import { agentGroup, clusterSpec } from "../fixtures";
 
 const apache = { kind: "apache" } as const;

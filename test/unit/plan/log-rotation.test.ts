@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { ignoredSettings } from "../../../components/ignored-settings";
-import { differences } from "../../../plan/changes/differences";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import { logSettings } from "../../../plan/log-rotation";
-import { buildNotes } from "../../../plan/notes";
-import { preparedCluster } from "../../../plan/prepared-cluster";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { differences } from "../../../core/plan/changes/differences";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { logSettings } from "../../../core/plan/log-rotation";
+import { buildNotes } from "../../../core/plan/notes";
+import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 const specWith = (logging: string): ReturnType<typeof cluster> =>

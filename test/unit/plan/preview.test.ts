@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { planned } from "../../../automation/cli/info/plan";
-import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
-import { unresolvedInputs, wantedImage } from "../../../plan/sample-inputs";
+import { hasFixedPorts, withFixedPorts } from "../../../core/plan/fixed-ports";
+import { unresolvedInputs, wantedImage } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 
 describe("planning without a Docker engine", () => {

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../config/spec";
+import type { ClusterSpec } from "../../../core/config/spec";
 import { lacksResolver } from "../../../legacy/data/plans/withheld-features";
-import { changesBetween } from "../../../plan/changes/changes";
-import { planCluster } from "../../../plan/cluster";
-import { resolverNetwork } from "../../../plan/containers/resolver";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster } from "../../../core/plan/cluster";
+import { resolverNetwork } from "../../../core/plan/containers/resolver";
 import { taskNetworkNotes } from "../../../legacy/data/plans/container-settings";
-import { hostNetworks } from "../../../plan/host-networks";
-import { preparedCluster } from "../../../plan/prepared-cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
+import { hostNetworks } from "../../../core/plan/host-networks";
+import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 const dns = 'mesosDns: "0.6.0"';

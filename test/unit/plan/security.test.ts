@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { reviewCluster } from "../../../config/compatibility/review";
-import type { ClusterSpec, Flags } from "../../../config/spec";
-import { planCluster } from "../../../plan/cluster";
-import { SecretFilter } from "../../../plan/hidden/filter";
-import { hideInArgument, learnPlan } from "../../../plan/hidden/in-cluster";
-import { asCreated, withLivingContainers } from "../../../plan/living-containers";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { reviewCluster } from "../../../core/config/compatibility/review";
+import type { ClusterSpec, Flags } from "../../../core/config/spec";
+import { planCluster } from "../../../core/plan/cluster";
+import { SecretFilter } from "../../../core/plan/hidden/filter";
+import { hideInArgument, learnPlan } from "../../../core/plan/hidden/in-cluster";
+import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { matrix } from "../config/problems";
 import { agentGroup, clusterSpec, marathon, planInputs } from "../fixtures";
 

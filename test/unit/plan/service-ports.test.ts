@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { openPortsOf } from "../../../automation/clusters/hosts/open-ports";
-import { changesBetween } from "../../../plan/changes/changes";
-import { planCluster } from "../../../plan/cluster";
-import { firewallRules } from "../../../plan/hosts/firewall";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
+import { openPortsOf } from "../../../core/hosts/open-ports";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster } from "../../../core/plan/cluster";
+import { firewallRules } from "../../../core/plan/hosts/firewall";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 const ssh = (firewall: string): string =>

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readSettings } from "../../../images/load-balancer/bridge/settings";
-import type { ClusterSpec, JsonObject, OwnImage } from "../../../config/spec";
-import { mesosDnsKeyType, mesosDnsReleases } from "../../../mesos/services/mesos-dns";
-import { planCluster } from "../../../plan/cluster";
-import type { ResolvedImage } from "../../../plan/inputs";
-import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../plan/types";
+import type { ClusterSpec, JsonObject, OwnImage } from "../../../core/config/spec";
+import { mesosDnsKeyType, mesosDnsReleases } from "../../../core/mesos/services/mesos-dns";
+import { planCluster } from "../../../core/plan/cluster";
+import type { ResolvedImage } from "../../../core/plan/inputs";
+import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/plan/types";
 import { clusterSpec, image, marathon, planInputs } from "../fixtures";
 
 const dns = (change: Partial<NonNullable<ClusterSpec["mesosDns"]>> = {}): ClusterSpec["mesosDns"] => ({

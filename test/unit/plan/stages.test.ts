@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { parseCluster } from "../../../config/cluster-file";
-import { changesBetween } from "../../../plan/changes/changes";
-import { holdingBack, stagesOf, type StageOrder } from "../../../plan/changes/stages";
-import { planCluster } from "../../../plan/cluster";
-import { withLivingContainers } from "../../../plan/living-containers";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
+import { parseCluster } from "../../../core/config/cluster-file";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { holdingBack, stagesOf, type StageOrder } from "../../../core/plan/changes/stages";
+import { planCluster } from "../../../core/plan/cluster";
+import { withLivingContainers } from "../../../core/plan/living-containers";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { clusterFile } from "../config/problems";
 
 const specOf = (mesos: string, keys: string) =>

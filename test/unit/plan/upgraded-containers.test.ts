@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { changesBetween } from "../../../plan/changes/changes";
-import { dangersOf } from "../../../plan/changes/dangers";
-import { planCluster } from "../../../plan/cluster";
-import { libmesosMountPoint, withEarlierLibmesos } from "../../../plan/earlier-libmesos";
-import { withLivingContainers } from "../../../plan/living-containers";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { dangersOf } from "../../../core/plan/changes/dangers";
+import { planCluster } from "../../../core/plan/cluster";
+import { libmesosMountPoint, withEarlierLibmesos } from "../../../core/plan/earlier-libmesos";
+import { withLivingContainers } from "../../../core/plan/living-containers";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(version: string, containers: object, libmesos: boolean | string = true): ClusterPlan {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { changesBetween } from "../../../plan/changes/changes";
-import { hasFixedPorts } from "../../../plan/fixed-ports";
-import { choosePorts } from "../../../plan/ports";
-import { preparedCluster } from "../../../plan/prepared-cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { hasFixedPorts } from "../../../core/plan/fixed-ports";
+import { choosePorts } from "../../../core/plan/ports";
+import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(containers: object | undefined, rest: object = {}, deployed?: ClusterPlan): ClusterPlan {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../config/spec";
-import { changesBetween } from "../../../plan/changes/changes";
-import { planCluster, zookeeperUrl } from "../../../plan/cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
-import { pathChangeRefusal } from "../../../plan/zookeeper-path";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster, zookeeperUrl } from "../../../core/plan/cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { pathChangeRefusal } from "../../../core/plan/zookeeper-path";
 import { cluster, clusterFile, matrix, matrixFile, refusals } from "../config/problems";
 
 const everything = `mesos: { version: "1.7.3", image: apache }

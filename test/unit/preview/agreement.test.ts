@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { compare } from "../../../automation/preview/agreement";
 import type { PulumiOperation } from "../../../automation/preview/pulumi";
-import { planCluster } from "../../../plan/cluster";
+import { planCluster } from "../../../core/plan/cluster";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
-import type { ContainerPlan } from "../../../plan/types";
+import type { ContainerPlan } from "../../../core/plan/types";
 
 /**
  * Returns the comparison for a case in which no change was predicted, but Pulumi's preview updates the given

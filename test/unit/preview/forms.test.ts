@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { CellSpec } from "../../../config/spec";
-import type { Change } from "../../../plan/changes/types";
+import type { CellSpec } from "../../../core/config/spec";
+import type { Change } from "../../../core/plan/changes/types";
 import { annotationLines } from "../../../automation/preview/formats/github-annotations";
 import { markdownPreview } from "../../../automation/preview/formats/markdown";
 import { compareMatrices } from "../../../automation/preview/matrix";
@@ -17,7 +17,7 @@ import {
 } from "../../../automation/preview/report";
 import { textPreview } from "../../../automation/preview/formats/text";
 import { commentLimit } from "../../../automation/report/formats/markdown";
-import { dangers } from "../../../mesos/dangers";
+import { dangers } from "../../../core/mesos/dangers";
 import { matrix, matrixFile } from "../config/problems";
 
 const hostile = "`|<img src=x>@everyone [x](http://h)\u001b[2J\u202e#1 **b**";

@@ -7,7 +7,7 @@ import { markdownPreview } from "../../../automation/preview/formats/markdown";
 import { textPreview } from "../../../automation/preview/formats/text";
 import { preview } from "../../../automation/preview/preview";
 import { previewExitCode, type PreviewReport } from "../../../automation/preview/report";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { appText, type ConfigKind, configNames, configText, Repository } from "./repository";
 
 const keys = {

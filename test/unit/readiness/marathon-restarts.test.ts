@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { likelyCause } from "../../../automation/observation/evidence/causes/table";
 import type { EngineEvent, Evidence } from "../../../automation/observation/evidence/evidence";
-import { parseCluster } from "../../../config/cluster-file";
-import type { ClusterSpec } from "../../../config/spec";
-import { withoutLogNoise } from "../../../mesos/log-noise";
-import { changesBetween } from "../../../plan/changes/changes";
-import { planCluster } from "../../../plan/cluster";
-import { marathonSessionSeconds } from "../../../plan/marathon-session";
-import { judge, type Judgement } from "../../../readiness/judge";
-import type { NodeObservation } from "../../../readiness/observation";
+import { parseCluster } from "../../../core/config/cluster-file";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { withoutLogNoise } from "../../../core/mesos/log-noise";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster } from "../../../core/plan/cluster";
+import { marathonSessionSeconds } from "../../../core/plan/marathon-session";
+import { judge, type Judgement } from "../../../core/readiness/judge";
+import type { NodeObservation } from "../../../core/readiness/observation";
 import { at, evidence, logLines } from "../evidence/fixtures";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 

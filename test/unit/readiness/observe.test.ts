@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { LocalLink } from "../../../engine/local-link";
-import { planCluster } from "../../../plan/cluster";
-import { observeNode } from "../../../readiness/observe";
+import { LocalLink } from "../../../core/engine/local-link";
+import { planCluster } from "../../../core/plan/cluster";
+import { observeNode } from "../../../core/readiness/observe";
 import { clusterSpec, planInputs } from "../fixtures";
 
 const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };

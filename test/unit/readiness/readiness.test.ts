@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { planned } from "../../../automation/cli/info/plan";
-import { planCluster } from "../../../plan/cluster";
-import type { ReadinessNode } from "../../../plan/types";
-import { judge } from "../../../readiness/judge";
-import type { NodeObservation } from "../../../readiness/observation";
-import { describeCulprit } from "../../../readiness/prove";
-import { gentlePause, waitFor } from "../../../readiness/wait";
+import { planCluster } from "../../../core/plan/cluster";
+import type { ReadinessNode } from "../../../core/plan/types";
+import { judge } from "../../../core/readiness/judge";
+import type { NodeObservation } from "../../../core/readiness/observation";
+import { describeCulprit } from "../../../core/readiness/prove";
+import { gentlePause, waitFor } from "../../../core/readiness/wait";
 import { cluster, clusterFile } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
-import { planCluster } from "../../../plan/cluster";
-import { rollOut } from "../../../readiness/rollout";
+import { planCluster } from "../../../core/plan/cluster";
+import { rollOut } from "../../../core/readiness/rollout";
 import { Scratch } from "../../helpers/harness";
 import { clusterSpec, planInputs } from "../fixtures";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { hasStagingTask, keptTasks, lostTasks } from "../../../readiness/kept-tasks";
-import type { OperatorState, OperatorTask } from "../../../readiness/operator-state";
-import { isFull, roleFor, taskInfo } from "../../../readiness/ready-task/tasks";
+import { hasStagingTask, keptTasks, lostTasks } from "../../../core/readiness/kept-tasks";
+import type { OperatorState, OperatorTask } from "../../../core/readiness/operator-state";
+import { isFull, roleFor, taskInfo } from "../../../core/readiness/ready-task/tasks";
 
 const task = (id: string, state: string, status = {}, framework = "f1"): OperatorTask => ({
   task_id: { value: id },

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Circumstances, troubleOf, type Vitals } from "../../../readiness/user-trouble";
+import { type Circumstances, troubleOf, type Vitals } from "../../../core/readiness/user-trouble";
 
 const running = { status: "running", exitCode: 0 };
 /** Docker also calls a container unhealthy once it has exited. */

@@ -9,7 +9,7 @@ import { readReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, RunReport, Verdict } from "../../../automation/report/run-report";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { recordText, Script } from "../exchange/difference/script";
 import { placedCell } from "./fixtures";
 

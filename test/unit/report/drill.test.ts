@@ -5,7 +5,7 @@ import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
-import type { ClaimId } from "../../../config/drills/drill-spec";
+import type { ClaimId } from "../../../core/config/drills/drill-spec";
 import { framework, scene, task } from "../claims/scene";
 import { placedCell, runReport } from "./fixtures";
 

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { beginReports, readReport, writeReports } from "../../../automation/runs/results/run-folder";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { reportJsonSchema, runReportSchema, type RunReport } from "../../../automation/report/run-report";
-import { ConfigError } from "../../../config/problems/problem";
+import { ConfigError } from "../../../core/config/problems/problem";
 import { sampleReport } from "./fixtures";
 import { hostileReports } from "./hostile";
 

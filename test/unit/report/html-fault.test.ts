@@ -15,7 +15,7 @@ import { hideInResult } from "../../../automation/runs/hide-secrets";
 import type { RunCell } from "../../../automation/runs/planned-cells";
 import { basicsOf } from "../../../automation/runs/results/cell-basics";
 import { RunRecord } from "../../../automation/runs/results/run-record";
-import { filterOf } from "../../../engine/redact";
+import { filterOf } from "../../../core/engine/redact";
 import { Scratch } from "../../helpers/harness";
 import { matrix, matrixFile } from "../config/problems";
 import { exchangeOf, taskNames } from "./exchanges";

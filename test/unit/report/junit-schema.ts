@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { validateXML } from "xmllint-wasm";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 const schema = readFileSync(path.join(packageRoot, "test", "unit", "report", "junit.xsd"), "utf8");
 

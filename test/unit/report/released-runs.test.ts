@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import * as os from "node:os";
 import * as path from "node:path";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 import { matrixFile } from "../../helpers/matrix-file";
 import { storedFile } from "../../fixtures/stored/stacks";
 

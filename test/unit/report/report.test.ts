@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { cellName } from "../../../automation/system/names";
+import { cellName } from "../../../core/system/names";
 import { runExitCode } from "../../../automation/runs/results/verdicts";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
-import { printable } from "../../../config/problems/wording";
+import { printable } from "../../../core/config/problems/wording";
 import { cellResult as cell, runReport } from "./fixtures";
 
 describe("runExitCode", () => {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 import { type Cluster, plannedCluster } from "../../../components/cluster";
-import { planCluster } from "../../../plan/cluster";
-import { withFixedPorts } from "../../../plan/fixed-ports";
-import { withLivingContainers } from "../../../plan/living-containers";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
-import type { ClusterPlan } from "../../../plan/types";
+import { planCluster } from "../../../core/plan/cluster";
+import { withFixedPorts } from "../../../core/plan/fixed-ports";
+import { withLivingContainers } from "../../../core/plan/living-containers";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { agentGroup, clusterSpec, marathon, planInputs } from "../fixtures";
 import { graphOf, promiseOf, type Registered } from "../../helpers/resource-graph";
 

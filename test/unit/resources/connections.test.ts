@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { filesToStore } from "../../../automation/clusters/hosts/connections";
+import { filesToStore } from "../../../components/hosts/connections";
 import { declareCluster } from "../../../components/cluster";
-import { hostsInState, sshHostType } from "../../../engine/ssh/stored-login";
-import { planCluster } from "../../../plan/cluster";
-import { portableLogin } from "../../../plan/hosts/logins";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
+import { hostsInState, sshHostType } from "../../../core/engine/ssh/stored-login";
+import { planCluster } from "../../../core/plan/cluster";
+import { portableLogin } from "../../../core/plan/hosts/logins";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { Scratch } from "../../helpers/harness";

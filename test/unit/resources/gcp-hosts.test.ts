@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { GcpHosts } from "../../../components/hosts/gcp-hosts";
-import { hostSchema } from "../../../config/targets/target-schema";
-import { planGcp } from "../../../plan/hosts/gcp";
+import { hostSchema } from "../../../core/config/targets/target-schema";
+import { planGcp } from "../../../core/plan/hosts/gcp";
 import { gcpTarget } from "../gcp-fixtures";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "../../helpers/resource-graph";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 // Import only what the package exports, so that each test is a program that a user could write.
-import * as library from "../../../automation/library/program";
+import * as library from "../../../components/index";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "../../helpers/resource-graph";
 
 const {

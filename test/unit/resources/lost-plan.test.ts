@@ -1,17 +1,17 @@
 // Recovery from real stack states. test/integration/library-failures.test.ts does it with Pulumi and a running cluster.
 import assert from "node:assert/strict";
 import { recoveryRefusal } from "../../../legacy/data/plans/lost-plan";
-import { recovered } from "../../../automation/clusters/change/lost-plan";
-import { reconcile } from "../../../automation/clusters/inventory/reconcile";
-import { ownershipIn } from "../../../plan/identity";
-import { remainsIn } from "../../../automation/clusters/inventory/remains";
-import { clusterSpec } from "../../../automation/library/cluster-spec";
-import type { StackState } from "../../../automation/clusters/pulumi/state";
-import type { ClusterSpec } from "../../../config/spec";
-import { changesBetween } from "../../../plan/changes/changes";
-import { same } from "../../../plan/changes/same";
-import { preparedCluster } from "../../../plan/prepared-cluster";
-import type { ClusterPlan } from "../../../plan/types";
+import { recovered } from "../../../core/change/lost-plan";
+import { reconcile } from "../../../core/inventory/reconcile";
+import { ownershipIn } from "../../../core/plan/identity";
+import { remainsIn } from "../../../core/inventory/remains";
+import { clusterSpec } from "../../../components/program/cluster-spec";
+import type { StackState } from "../../../core/pulumi/state";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { same } from "../../../core/plan/changes/same";
+import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { planAgain, stateOf, type StoredStack, storedStacks } from "../../fixtures/stored/stacks";
 import { forgotten, forgottenSettings, withPlan } from "../../fixtures/stored/lost-plan";
 

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import type { ClusterInputs } from "../../../automation/library/program";
+import type { ClusterInputs } from "../../../components/index";
 import { root, Scratch } from "../../helpers/harness";
 
 interface Result {
@@ -22,7 +22,7 @@ async function unitTest(program: string): Promise<Result> {
   mkdirSync(home);
   const script = `
     const pulumi = require("@pulumi/pulumi");
-    const { Cluster, MesosCluster, GcpHosts, clusterSpec, prepareCluster, readClusterFile } = require("./dist/automation/library/program.js");
+    const { Cluster, MesosCluster, GcpHosts, clusterSpec, prepareCluster, readClusterFile } = require("./dist/components/index.js");
     const result = { outputs: {}, secrets: [] };
     const newResource = ({ type, name, inputs }) => {
       if (type.endsWith(":MesosCluster")) result.inputs = inputs;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
-import { planCluster } from "../../../plan/cluster";
-import type { PlanInputs } from "../../../plan/inputs";
+import { planCluster } from "../../../core/plan/cluster";
+import type { PlanInputs } from "../../../core/plan/inputs";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 import { graphOf } from "../../helpers/resource-graph";
 

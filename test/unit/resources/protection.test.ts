@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { protectedRemovals } from "../../../automation/clusters/inventory/resource-history";
+import { protectedRemovals } from "../../../core/inventory/resource-history";
 import { plannedCluster } from "../../../components/cluster";
-import { planCluster } from "../../../plan/cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
+import { planCluster } from "../../../core/plan/cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { clusterSpec, sshTarget } from "../fixtures";
 import { graphOf, type Registered } from "../../helpers/resource-graph";
 

@@ -5,15 +5,15 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { lacksResolver } from "../../../legacy/data/plans/withheld-features";
-import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
-import { readRecord, recordedPlan } from "../../../automation/clusters/inventory/cluster-record";
-import { deployedPlan } from "../../../automation/clusters/inventory/deployed";
-import { reconcile } from "../../../automation/clusters/inventory/reconcile";
+import { imageRequestKeys } from "../../../core/images/resolve";
+import { readRecord, recordedPlan } from "../../../core/inventory/cluster-record";
+import { deployedPlan } from "../../../core/inventory/deployed";
+import { reconcile } from "../../../core/inventory/reconcile";
 import { readResults } from "../../../automation/runs/results/previous-runs";
 import { jsonReport } from "../../../automation/report/formats/json";
-import { changesBetween } from "../../../plan/changes/changes";
+import { changesBetween } from "../../../core/plan/changes/changes";
 import { planAgain, stateOf, storedFile, storedStacks } from "../../fixtures/stored/stacks";
-import type { ClusterPlan } from "../../../plan/types";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { FakeDocker, inspected, useFakeDocker } from "../fake-docker";
 
 for (const stored of storedStacks) {

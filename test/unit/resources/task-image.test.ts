@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { Resource } from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
-import { planCluster } from "../../../plan/cluster";
-import { unresolvedInputs } from "../../../plan/sample-inputs";
+import { planCluster } from "../../../core/plan/cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import { graphOf, promiseOf } from "../../helpers/resource-graph";
 

@@ -14,10 +14,10 @@ import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { jsonReport } from "../../../automation/report/formats/json";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { previousReport } from "../../../automation/runs/results/previous-runs";
-import { matrixAt } from "../../../config/matrix-of-one-version";
-import type { MatrixSpec } from "../../../config/spec";
-import { apacheVersions } from "../../../mesos/images/apache";
-import { allVersions, atLeast, findVersion } from "../../../mesos/versions";
+import { matrixAt } from "../../../core/config/matrix-of-one-version";
+import type { MatrixSpec } from "../../../core/config/spec";
+import { apacheVersions } from "../../../core/mesos/images/apache";
+import { allVersions, atLeast, findVersion } from "../../../core/mesos/versions";
 import { cellResult, runReport } from "../report/fixtures";
 
 const text = `

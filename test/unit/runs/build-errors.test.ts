@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { ownMessage } from "../../../automation/runs/test/own-message";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 const messageOf = (...lines: readonly string[]): string => ownMessage(lines);
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { withinEngine } from "../../../automation/clusters/checks/capacity";
-import type { Capacity } from "../../../automation/clusters/checks/capacity";
+import { withinEngine } from "../../../core/checks/capacity";
+import type { Capacity } from "../../../core/checks/capacity";
 import { peak, simulate, type Script } from "./simulated-run";
 
 const megabyte = 2 ** 20;

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { trackProjectJunit } from "../../../automation/runs/junit/junit-project";
 import { hideInFolder } from "../../../automation/runs/hide-secrets";
-import { filterOf } from "../../../engine/redact";
+import { filterOf } from "../../../core/engine/redact";
 import type { UnreadFile } from "../../../automation/report/run-report";
 import { Scratch } from "../../helpers/harness";
 

@@ -6,7 +6,7 @@ import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { readJunit } from "../../../automation/runs/junit/junit-read";
 import { hideInResult } from "../../../automation/runs/hide-secrets";
 import type { CellResult } from "../../../automation/report/run-report";
-import { filterOf } from "../../../engine/redact";
+import { filterOf } from "../../../core/engine/redact";
 
 const read = (text: string): ReturnType<typeof readJunit> => readJunit(Buffer.from(text));
 

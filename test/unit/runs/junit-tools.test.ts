@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import type { TestCase } from "../../../automation/report/run-report";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 /** The README in this folder says how each file was made. */
 const folder = path.join(packageRoot, "test/unit/runs/junit-files");

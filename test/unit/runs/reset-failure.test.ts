@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { lastingReason } from "../../../automation/clusters/warm/failures";
-import { NoEngineError } from "../../../engine/docker";
+import { NoEngineError } from "../../../core/engine/docker";
 
 describe("the saved reason why a reset failed", () => {
   it("does not advise starting Docker, even if the error only quotes that advice", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { CellSpec } from "../../../config/spec";
-import { ConfigError } from "../../../config/problems/problem";
+import type { CellSpec } from "../../../core/config/spec";
+import { ConfigError } from "../../../core/config/problems/problem";
 import { chooseCells, type Selection } from "../../../automation/runs/selection";
 import { parseShard } from "../../../automation/runs/shard";
 import type { Verdict } from "../../../automation/report/run-report";

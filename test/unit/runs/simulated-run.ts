@@ -1,6 +1,6 @@
 // Runs the real scheduler on a fake clock, with cells that only take time.
-import { aborted } from "../../../engine/aborted";
-import type { Capacity } from "../../../automation/clusters/checks/capacity";
+import { aborted } from "../../../core/engine/aborted";
+import type { Capacity } from "../../../core/checks/capacity";
 import type { Overlap } from "../../../automation/runs/scheduling/next-step";
 import {
   scheduleCells,

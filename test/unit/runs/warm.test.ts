@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { Parser } from "tar";
-import { holdCluster } from "../../../automation/clusters/inventory/holds/hold";
-import { warmStatus, writeWarm, type WarmState } from "../../../automation/clusters/inventory/warm-record";
+import { holdCluster } from "../../../core/inventory/holds/hold";
+import { warmStatus, writeWarm, type WarmState } from "../../../core/inventory/warm-record";
 import {
   dueMaintenance,
   evictionOrder,
@@ -13,7 +13,7 @@ import {
   secondsUntilCheck,
 } from "../../../automation/clusters/warm/policy";
 import { caretakerLock, wakeCaretaker, wakeSignal } from "../../../automation/clusters/warm/caretaker";
-import { takeLock } from "../../../automation/system/lock-file";
+import { takeLock } from "../../../core/system/lock-file";
 import { until } from "../../helpers/until";
 import { soonestReady } from "../../../automation/runs/scheduling/order";
 import { simulate } from "./simulated-run";
@@ -23,7 +23,7 @@ import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
-import type { ClusterPlan } from "../../../plan/types";
+import type { ClusterPlan } from "../../../core/plan/types";
 import { withEnv } from "../../helpers/with-env";
 import { placedCell, runReport } from "../report/fixtures";
 

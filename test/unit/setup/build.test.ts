@@ -14,11 +14,11 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { type Ended, load, Machine, root } from "./machine";
 
-const { ensureBuilt, bundles } = load("launch/build.js") as {
+const { ensureBuilt, bundles } = load("core/launch/build.js") as {
   ensureBuilt: (root: string) => void;
   bundles: Record<string, string>;
 };
-const { packagesPresent } = load("launch/packages.js") as { packagesPresent: (root: string) => boolean };
+const { packagesPresent } = load("core/launch/packages.js") as { packagesPresent: (root: string) => boolean };
 
 /** JavaScript for a fake compiler. It creates the output files that the bundler needs. */
 const bundlerInput = `for (const name of ${JSON.stringify(Object.keys(bundles))}) { fs.mkdirSync("dist/" + name, { recursive: true }); fs.writeFileSync("dist/" + name + "/main.js", ""); }`;
@@ -42,13 +42,13 @@ describe("automatic compilation before a run", () => {
     };
     machine.write(
       "clone/tsconfig.json",
-      JSON.stringify({ compilerOptions, include: ["index.ts", "plan/*.ts", "images/**/*.ts"] }),
+      JSON.stringify({ compilerOptions, include: ["index.ts", "core/plan/*.ts", "images/**/*.ts"] }),
     );
     machine.write(
       "clone/index.ts",
-      'import { part } from "./plan/part";\nexport const answer = `the ${part}`;\n',
+      'import { part } from "./core/plan/part";\nexport const answer = `the ${part}`;\n',
     );
-    machine.write("clone/plan/part.ts", 'export const part: string = "first";\n');
+    machine.write("clone/core/plan/part.ts", 'export const part: string = "first";\n');
     const ofSimulator = {
       ...compilerOptions,
       ...{ rootDir: "../..", outDir: "../../dist", tsBuildInfoFile: "../../dist/simulator.tsbuildinfo" },
@@ -59,7 +59,7 @@ describe("automatic compilation before a run", () => {
     );
     machine.write(
       "clone/packages/simulator/src/main.ts",
-      'import { part } from "../../../plan/part";\nexport const role = part;\n',
+      'import { part } from "../../../core/plan/part";\nexport const role = part;\n',
     );
     for (const folder of Object.keys(bundles).filter((name) => name.startsWith("images/"))) {
       machine.write(`clone/${folder}/main.ts`, "export const started = true;\n");
@@ -79,7 +79,7 @@ describe("automatic compilation before a run", () => {
   const runProgram = (): Promise<Ended> => {
     const code = `
       try {
-        require("./launch/build").ensureBuilt(${JSON.stringify(clone)});
+        require("./core/launch/build").ensureBuilt(${JSON.stringify(clone)});
       } catch (error) {
         console.error(error.message);
         process.exit(1);
@@ -105,7 +105,7 @@ describe("automatic compilation before a run", () => {
     const before = compiledAt();
     assert.equal((await runProgram()).stdout, "the first");
     assert.equal(compiledAt(), before);
-    machine.write("clone/plan/part.ts", 'export const part: string = "other";\n');
+    machine.write("clone/core/plan/part.ts", 'export const part: string = "other";\n');
     assert.equal((await runProgram()).stdout, "the other");
     assert.match(readFileSync(path.join(clone, "dist/simulator.cjs"), "utf8"), /"other"/);
   });
@@ -115,9 +115,9 @@ describe("automatic compilation before a run", () => {
     ensureBuilt(clone);
     utimesSync(path.join(clone, "index.ts"), 1, 1);
     ensureBuilt(clone);
-    machine.write("clone/plan/new.ts", "export const added = 1;\n");
+    machine.write("clone/core/plan/new.ts", "export const added = 1;\n");
     ensureBuilt(clone);
-    rmSync(path.join(clone, "plan/new.ts"));
+    rmSync(path.join(clone, "core/plan/new.ts"));
     ensureBuilt(clone);
     ensureBuilt(clone);
     assert.equal(starts(), 4);
@@ -125,7 +125,7 @@ describe("automatic compilation before a run", () => {
 
   it("reports a compile error on every run until it is fixed, rather than running stale code", async () => {
     ensureBuilt(clone);
-    machine.write("clone/plan/part.ts", "\nexport const part: string = 42;\n");
+    machine.write("clone/core/plan/part.ts", "\nexport const part: string = 42;\n");
     for (let time = 0; time < 2; time++) {
       const { code, stdout, stderr } = await runProgram();
       assert.equal(code, 1);
@@ -135,18 +135,18 @@ describe("automatic compilation before a run", () => {
         /^plan\/part\.ts:2:14: error TS2322: Type 'number' is not assignable to type 'string'/m,
       );
     }
-    machine.write("clone/plan/part.ts", 'export const part: string = "mended";\n');
+    machine.write("clone/core/plan/part.ts", 'export const part: string = "mended";\n');
     assert.equal((await runProgram()).stdout, "the mended");
   });
 
   it("shows only the compile error, without a stack trace, when Pulumi runs the program", async () => {
-    for (const folder of ["bin", "launch", "launch/patches"]) {
+    for (const folder of ["bin", "core/launch", "core/launch/patches"]) {
       const scripts = readdirSync(path.join(root, folder)).filter((name) => name.endsWith(".js"));
       for (const name of scripts)
         machine.write(`clone/${folder}/${name}`, readFileSync(path.join(root, folder, name), "utf8"));
     }
     symlinkSync(path.join(root, "node_modules/@pulumi"), path.join(clone, "node_modules/@pulumi"));
-    countCompilations('console.log("plan/part.ts(2,14): error TS2322: no."); process.exitCode = 2;');
+    countCompilations('console.log("core/plan/part.ts(2,14): error TS2322: no."); process.exitCode = 2;');
     const program = JSON.stringify(path.join(clone, "bin/program.js"));
     const code = `
       try {
@@ -193,7 +193,7 @@ describe("automatic compilation before a run", () => {
 
   it("recompiles after a failed compilation, even if the sources were reverted", () => {
     const starts = countCompilations(`${bundlerInput} if (fs.existsSync("broken")) process.exitCode = 1;`);
-    const part = path.join(clone, "plan/part.ts");
+    const part = path.join(clone, "core/plan/part.ts");
     utimesSync(part, 1, 1);
     ensureBuilt(clone);
     utimesSync(part, 2, 2);
@@ -234,7 +234,7 @@ describe("setup lock", () => {
   const count = (processes: number): Promise<readonly Ended[]> => {
     const code = `
       const fs = require("node:fs");
-      const { withLock } = require("./launch/lock");
+      const { withLock } = require("./core/launch/lock");
       for (let i = 0; i < 5; i++) {
         withLock("${machine.folder}/lock", () => {
           const before = Number(fs.readFileSync("${machine.folder}/count", "utf8"));
@@ -264,7 +264,7 @@ describe("setup lock", () => {
   });
 
   it("is released when the work fails", async () => {
-    const code = `require("./launch/lock").withLock("${machine.folder}/lock", () => { throw new Error("no"); })`;
+    const code = `require("./core/launch/lock").withLock("${machine.folder}/lock", () => { throw new Error("no"); })`;
     assert.match((await machine.node(["-e", code])).stderr, /Error: no/);
     assert.equal(existsSync(path.join(machine.folder, "lock")), false);
   });

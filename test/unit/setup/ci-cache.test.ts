@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { softwareReference } from "../../../automation/clusters/images/sources/agent-software";
+import { softwareReference } from "../../../core/images/sources/agent-software";
 import { root, Scratch } from "../../helpers/harness";
 
 /** A small repository with the real scripts, and CI jobs that copy it. They have no git history or Docker engine. */
@@ -16,7 +16,7 @@ class Jobs implements Disposable {
   /** Runs the first job, which fills the cache. */
   constructor() {
     const filter = (file: string): boolean => !/\.go$|node_modules/.test(path.relative(root, file));
-    for (const name of ["launch", "packages/toolchain"])
+    for (const name of ["core/launch", "packages/toolchain"])
       cpSync(path.join(root, name), path.join(this.#repository, name), { recursive: true, filter });
     const lock = JSON.stringify({ packages: {} });
     this.#scratch.file("repository/package-lock.json", lock);
@@ -24,7 +24,7 @@ class Jobs implements Disposable {
     this.start();
     this.write("node_modules/.package-lock.json", lock);
     this.write("dist/index.js", "compiled");
-    this.#node("-e", 'require("./launch/build").markBuilt()');
+    this.#node("-e", 'require("./core/launch/build").markBuilt()');
     assert.match(this.run("save"), /packages: saved/);
   }
 
@@ -47,7 +47,7 @@ class Jobs implements Disposable {
 
   /** Whether the clone has its packages, and whether it would run without compiling. */
   get state(): readonly [boolean, boolean] {
-    const isBuilt = this.#node("-e", 'console.error(require("./launch/build").isBuilt())');
+    const isBuilt = this.#node("-e", 'console.error(require("./core/launch/build").isBuilt())');
     return [existsSync(path.join(this.clone, "node_modules")), isBuilt.includes("true")];
   }
 

@@ -4,8 +4,8 @@ import { userInfo } from "node:os";
 import * as path from "node:path";
 import { load, Machine, root, run } from "./machine";
 
-const { needsPulumi } = load("launch/start.js") as { needsPulumi: (args: readonly string[]) => boolean };
-const { nodeProblem } = load("launch/node-version.js") as {
+const { needsPulumi } = load("core/launch/start.js") as { needsPulumi: (args: readonly string[]) => boolean };
+const { nodeProblem } = load("core/launch/node-version.js") as {
   nodeProblem: (version: string, remedy: string) => string | undefined;
 };
 
@@ -31,7 +31,7 @@ describe("the Pulumi environment for a repository clone", () => {
     env: Readonly<Record<string, string>> = {},
     name = "toolchainEnvironment",
   ): Promise<Record<string, string>> => {
-    const code = `console.log(JSON.stringify(require("./launch/environment").${name}() ?? null))`;
+    const code = `console.log(JSON.stringify(require("./core/launch/environment").${name}() ?? null))`;
     const { stdout, stderr } = await machine.node(["-e", code], env);
     assert.equal(stderr, "");
     return JSON.parse(stdout) as Record<string, string>;
@@ -82,7 +82,7 @@ describe("the Pulumi environment for a repository clone", () => {
       const os = require("node:os");
       os.userInfo = os.homedir = () => { throw new Error("ENOENT"); };
       process.getuid = () => 4242;
-      const { USER, HOME } = require("./launch/environment").environmentOf(undefined);
+      const { USER, HOME } = require("./core/launch/environment").environmentOf(undefined);
       console.log(USER, HOME);`;
     assert.equal((await machine.node(["-e", code], { HOME: "" })).stdout, "uid-4242 /\n");
   });

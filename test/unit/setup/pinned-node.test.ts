@@ -5,7 +5,7 @@ import { read } from "../../helpers/docs/pages";
 import { load, Machine, run } from "./machine";
 import { needsLinux } from "../../helpers/needs";
 
-const { version, checksums } = load("launch/pinned-node.js") as {
+const { version, checksums } = load("core/launch/pinned-node.js") as {
   version: string;
   checksums: Record<string, string>;
 };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 const read = (file: string): string =>
   existsSync(path.join(packageRoot, file)) ? readFileSync(path.join(packageRoot, file), "utf8") : "";

@@ -3,11 +3,11 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { packageRoot } from "../../../automation/system/paths";
+import { packageRoot } from "../../../core/system/paths";
 
 describe("loading of the Pulumi SDK", () => {
   const run = (code: string): string =>
-    execFileSync(process.execPath, ["-e", `require("./launch/patches"); ${code}`], {
+    execFileSync(process.execPath, ["-e", `require("./core/launch/patches"); ${code}`], {
       cwd: packageRoot,
       encoding: "utf8",
       stdio: "pipe",
@@ -22,16 +22,16 @@ describe("loading of the Pulumi SDK", () => {
     );
     const first = run(`
       const isLoaded = () => Object.keys(require.cache).some((file) => file.includes("/@pulumi/"));
-      const files = ${JSON.stringify([...commands, "./dist/automation/clusters/removal/down.js", "@pulumi/pulumi"])};
+      const files = ${JSON.stringify([...commands, "./dist/automation/clusters/removal/take-down.js", "@pulumi/pulumi"])};
       console.log(files.find((file) => (require(file), isLoaded())));`);
     assert.equal(first, "@pulumi/pulumi");
   });
 
   it("loads no schema in the programs that only carry out a plan", () => {
     const files = [
-      "./dist/plan/cluster.js",
-      "./dist/components/mesos-cluster.js",
-      "./dist/readiness/prove.js",
+      "./dist/core/plan/cluster.js",
+      "./dist/components/cluster.js",
+      "./dist/core/readiness/prove.js",
       "zod",
     ];
     const first = run(`
@@ -43,8 +43,8 @@ describe("loading of the Pulumi SDK", () => {
   it("loads neither schemas nor compatibility rules to parse a command line, or to wait for a cluster", () => {
     const files = [
       "./dist/automation/cli/program.js",
-      "./dist/readiness/prove.js",
-      "./dist/config/compatibility/rules.js",
+      "./dist/core/readiness/prove.js",
+      "./dist/core/config/compatibility/rules.js",
     ];
     const first = run(`
       const isLoaded = () => Object.keys(require.cache).some((file) => /node_modules.zod|compatibility.rules/.test(file));

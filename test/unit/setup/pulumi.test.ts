@@ -19,7 +19,7 @@ const { isSuitable } = load("packages/toolchain/pulumi.js") as { isSuitable: (ve
 const { goBinaryPath } = load("packages/toolchain/go-build.js") as {
   goBinaryPath: (binary: { name: string; module: string; package: string; flags: string[] }) => string;
 };
-const { versions } = load("launch/layout.js") as {
+const { versions } = load("core/launch/layout.js") as {
   versions: Record<"pulumi" | "docker" | "command", string>;
 };
 

@@ -33,8 +33,8 @@ describe("Pulumi passphrase setup", () => {
   it("gives concurrent setups the same passphrase", async () => {
     // Each process prints the passphrase that it ends up with.
     const code = `
-      require("./launch/secrets").makeState(() => {});
-      process.stdout.write(require("node:fs").readFileSync(require("./launch/layout").passphraseFile));`;
+      require("./core/launch/secrets").makeState(() => {});
+      process.stdout.write(require("node:fs").readFileSync(require("./core/launch/layout").passphraseFile));`;
     const ends = await Promise.all([1, 2, 3, 4].map(() => machine.script(debianUser, code)));
     assert.deepEqual(
       ends.map((end) => end.stderr),
@@ -51,16 +51,16 @@ describe("Pulumi passphrase setup", () => {
   it("does not overwrite the passphrase if a concurrent setup creates it first", async () => {
     const code = `
       const fs = require("node:fs");
-      const { passphraseFile } = require("./launch/layout");
+      const { passphraseFile } = require("./core/launch/layout");
       const write = fs.writeFileSync;
       fs.writeFileSync = (...args) => { write(...args); write(passphraseFile, "the other's", { mode: 0o600 }); };
-      require("./launch/secrets").makeState(() => {});`;
+      require("./core/launch/secrets").makeState(() => {});`;
     assert.equal((await machine.script(debianUser, code)).stderr, "");
     assert.equal(passphrase(), "the other's");
   });
 
   it("never makes the file readable by others, even briefly", async () => {
-    const code = `require("node:fs").chmodSync = () => {}; require("./launch/secrets").makeState(() => {});`;
+    const code = `require("node:fs").chmodSync = () => {}; require("./core/launch/secrets").makeState(() => {});`;
     assert.equal((await machine.script(debianUser, code)).stderr, "");
     assert.equal(statSync(machine.passphrase).mode & 0o777, 0o600);
   });
@@ -99,7 +99,7 @@ describe("Pulumi passphrase setup", () => {
 
 describe("stateDir", () => {
   it("ignores a relative XDG_STATE_HOME, so that the result does not depend on the working directory", () => {
-    const paths = JSON.stringify(require.resolve("../../../automation/system/paths"));
+    const paths = JSON.stringify(require.resolve("../../../core/system/paths"));
     const folder = execFileSync(process.execPath, ["-p", `require(${paths}).stateDir()`], {
       env: { HOME: "/home/ann", XDG_STATE_HOME: "relative" },
       encoding: "utf8",

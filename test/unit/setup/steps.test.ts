@@ -102,7 +102,7 @@ describe("setup.js command line", () => {
     machine.write("opt/bin/pulumi-language-nodejs", "");
     machine.program("docker", '[ "$1" != version ] || echo 27');
     const { docker, command } = (
-      load("launch/layout.js") as { versions: Record<"docker" | "command", string> }
+      load("core/launch/layout.js") as { versions: Record<"docker" | "command", string> }
     ).versions;
     const list = JSON.stringify([
       { name: "docker", kind: "resource", version: docker },

@@ -17,7 +17,7 @@ const { isGranted, mostClusters } = load("packages/toolchain/test-clusters.js") 
 const { fileByFile } = load("packages/toolchain/test-jobs.js") as {
   fileByFile: (context: { run: Run; files: string[] }) => object[];
 };
-const { run } = load("launch/run.js") as { run: Run };
+const { run } = load("core/launch/run.js") as { run: Run };
 
 const runAll = (jobs: object[], most: number, { signal } = new AbortController()) =>
   runJobs(jobs, { most, signal, print: () => undefined });

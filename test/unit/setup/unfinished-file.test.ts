@@ -7,7 +7,7 @@ interface Job {
   work(): Promise<{ passed: number; failed: number; reasons: string[] }>;
 }
 
-const { run } = load("launch/run.js") as { run: Run };
+const { run } = load("core/launch/run.js") as { run: Run };
 const { fileByFile } = load("packages/toolchain/test-jobs.js") as {
   fileByFile: (context: { run: Run; files: string[] }) => Job[];
 };

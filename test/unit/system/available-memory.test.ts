@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { totalmem } from "node:os";
-import { availableMemory } from "../../../automation/system/available-memory";
+import { availableMemory } from "../../../core/system/available-memory";
 
 describe("availableMemory", () => {
   const on = (platform: NodeJS.Platform, libuv: string): number =>

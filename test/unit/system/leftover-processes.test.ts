@@ -7,7 +7,7 @@ import {
   endLeftoverProcesses,
   endSparedProcesses,
   workerProgram,
-} from "../../../automation/system/leftover-processes";
+} from "../../../core/system/leftover-processes";
 import { Scratch, uniqueName } from "../../helpers/harness";
 import { needsLinux } from "../../helpers/needs";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { ensureCaretaker, caretakerLock } from "../../../automation/clusters/warm/caretaker";
 import { withFaults } from "../../../automation/drills/with-faults";
-import { forgetWarm, writeWarm, type WarmRecord } from "../../../automation/clusters/inventory/warm-record";
-import { leftoverProcessesOf, workerVariable } from "../../../automation/system/leftover-processes";
-import { lockHolderOf } from "../../../automation/system/lock-file";
+import { forgetWarm, writeWarm, type WarmRecord } from "../../../core/inventory/warm-record";
+import { leftoverProcessesOf, workerVariable } from "../../../core/system/leftover-processes";
+import { lockHolderOf } from "../../../core/system/lock-file";
 import { Scratch, uniqueName } from "../../helpers/harness";
 import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";

@@ -3,17 +3,13 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import {
-  endLeftoverProcesses,
-  leftoverProcessesOf,
-  workerOf,
-} from "../../../automation/system/leftover-processes";
-import { livenessOf, processName } from "../../../automation/system/process-name";
+import { endLeftoverProcesses, leftoverProcessesOf, workerOf } from "../../../core/system/leftover-processes";
+import { livenessOf, processName } from "../../../core/system/process-name";
 import { workerLimits } from "../../../automation/worker/fitness";
 import { WorkerPool } from "../../../automation/worker/pool";
 import type { DownJob } from "../../../automation/worker/protocol";
 import type { Worker, WorkerOverrides } from "../../../automation/worker/spawn";
-import { runProgram } from "../../../engine/program";
+import { runProgram } from "../../../core/engine/program";
 import { Scratch, uniqueName } from "../../helpers/harness";
 import { eventually } from "../../helpers/mesos";
 import { needsLinux } from "../../helpers/needs";
@@ -121,8 +117,8 @@ describe("a pool of workers", function () {
     "a changed variable": 'process.env.LEAK = "secret"',
     "a changed folder": 'process.chdir("/")',
     "a listener": 'process.on("uncaughtException", () => undefined)',
-    "a lock": `${ours("automation/system/lock-file")}.takeLock(SCRATCH + "/lock", "")`,
-    "a child process": `const { child } = ${ours("engine/program")}.startProgram("cat", [], { stdio: ["pipe", "ignore", "ignore"] });
+    "a lock": `${ours("core/system/lock-file")}.takeLock(SCRATCH + "/lock", "")`,
+    "a child process": `const { child } = ${ours("core/engine/program")}.startProgram("cat", [], { stdio: ["pipe", "ignore", "ignore"] });
       child.unref(); child.stdin.unref()`,
     "an error that a library swallowed": `await new Promise((resolve) => {
       process.once("uncaughtException", resolve); setImmediate(() => { throw new Error("lost"); }); })`,
@@ -249,7 +245,7 @@ describe("a pool of workers", function () {
       const first = pool.start(job, ${JSON.stringify(scratch.file("log", ""))}, () => undefined).ended;
       pool.addSpare(1, 1);
       first.then(({ answer }) =>
-        console.log(${ours("automation/system/process-name")}.processName(Number(answer.left[0]))));`;
+        console.log(${ours("core/system/process-name")}.processName(Number(answer.left[0]))));`;
     const { stdout, code } = await runProgram(process.execPath, ["-e", script], { timeout: 60 });
     assert.equal(code, 0);
     assert.match(stdout, /^\d+\./);

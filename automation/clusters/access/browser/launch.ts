@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { errorMessage } from "../../../../engine/error-message";
-import { PreconditionError } from "../../../../engine/precondition";
-import { runChild } from "../../../system/child-process";
-import { guardedFolder } from "../../../system/temp-folders";
+import { errorMessage } from "../../../../core/engine/error-message";
+import { PreconditionError } from "../../../../core/engine/precondition";
+import { runChild } from "../../../../core/system/child-process";
+import { guardedFolder } from "../../../../core/system/temp-folders";
 import { chromiumProfile, firefoxProfile, type Visit } from "./profiles";
 
 const usualBrowsers = [

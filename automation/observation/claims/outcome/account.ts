@@ -1,5 +1,5 @@
 // Tells what happened between a fault and a difference, from the record alone. Pure.
-import { stepText } from "../../../../config/drills/message-moment";
+import { stepText } from "../../../../core/config/drills/message-moment";
 import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, offersIn, operationsIn, statusIn, tasksIn } from "../fields";

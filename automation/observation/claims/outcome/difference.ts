@@ -1,4 +1,4 @@
-import type { DifferenceKind, Guarantee } from "../../../../config/drills/drill-spec";
+import type { DifferenceKind, Guarantee } from "../../../../core/config/drills/drill-spec";
 import type { Period } from "./fault";
 import type { Launch } from "./launches";
 

@@ -1,5 +1,5 @@
 // Derives the direct effects of a fault: the calls that Mesos never got, and the scheduler's downtime. Pure.
-import type { DrillName, MessageMoment } from "../../../../config/drills/drill-spec";
+import type { DrillName, MessageMoment } from "../../../../core/config/drills/drill-spec";
 import type { Message } from "../../exchange/message";
 import { tasksIn } from "../fields";
 

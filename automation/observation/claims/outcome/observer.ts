@@ -1,6 +1,6 @@
-import { withHosts } from "../../../../engine/hosts";
-import type { ReadinessPlan } from "../../../../plan/types";
-import { leaderState } from "../../../../readiness/ask";
+import { withHosts } from "../../../../core/engine/hosts";
+import type { ReadinessPlan } from "../../../../core/plan/types";
+import { leaderState } from "../../../../core/readiness/ask";
 import type { Message } from "../../exchange/message";
 import type { Recording } from "../../exchange/recording";
 import { isOfTest } from "../steps";

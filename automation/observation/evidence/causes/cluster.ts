@@ -1,7 +1,7 @@
-import { count } from "../../../../plan/changes/wording";
-import { majorityOf } from "../../../../mesos/majority";
-import { isVersion } from "../../../../mesos/versions";
-import { admitsAgent } from "../../../../mesos/changes/wire";
+import { count } from "../../../../core/plan/changes/wording";
+import { majorityOf } from "../../../../core/mesos/majority";
+import { isVersion } from "../../../../core/mesos/versions";
+import { admitsAgent } from "../../../../core/mesos/changes/wire";
 import { isDown, type NodeEvidence } from "../evidence";
 import { firstLine, nodesWithRole, type Cause } from "./cause";
 

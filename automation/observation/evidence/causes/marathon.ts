@@ -1,4 +1,4 @@
-import { isMarathonFailover } from "../../../../mesos/services/marathon-exit-codes";
+import { isMarathonFailover } from "../../../../core/mesos/services/marathon-exit-codes";
 import type { EngineEvent, Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
 

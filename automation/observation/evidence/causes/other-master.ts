@@ -1,7 +1,7 @@
-import { testNodeIn } from "../../../../plan/user-dependencies";
+import { testNodeIn } from "../../../../core/plan/user-dependencies";
 import type { Contact } from "../../../report/run-report";
 import type { Cause } from "./cause";
-import { usableName } from "../../../../config/containers/names";
+import { usableName } from "../../../../core/config/containers/names";
 
 /** A failure on another Mesos says as little about the cell's version as a pass does. */
 export const otherMaster: Cause = {

@@ -1,7 +1,7 @@
-import { nearest } from "../../../../config/problems/nearest";
-import { everyCall, knowsCall } from "../../../../mesos/api/calls";
-import { everyEndpoint, servesEndpoint } from "../../../../mesos/api/endpoints";
-import { atLeast } from "../../../../mesos/versions";
+import { nearest } from "../../../../core/config/problems/nearest";
+import { everyCall, knowsCall } from "../../../../core/mesos/api/calls";
+import { everyEndpoint, servesEndpoint } from "../../../../core/mesos/api/endpoints";
+import { atLeast } from "../../../../core/mesos/versions";
 import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { oneLine } from "../../../report/text";

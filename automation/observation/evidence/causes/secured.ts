@@ -1,4 +1,4 @@
-import { usesTls } from "../../../../plan/scheme";
+import { usesTls } from "../../../../core/plan/scheme";
 import { oneLine } from "../../../report/text";
 import { textAt } from "../../exchange/json";
 import { type Message, tlsHandshake } from "../../exchange/message";

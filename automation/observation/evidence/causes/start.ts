@@ -1,6 +1,6 @@
-import { flagFileIsSecret } from "../../../../mesos/flags/flag-files";
-import { cgroupFolder, hostNeeds, hybridCgroupsRemedy } from "../../../../mesos/host-needs";
-import { withoutLogNoise } from "../../../../mesos/log-noise";
+import { flagFileIsSecret } from "../../../../core/mesos/flags/flag-files";
+import { cgroupFolder, hostNeeds, hybridCgroupsRemedy } from "../../../../core/mesos/host-needs";
+import { withoutLogNoise } from "../../../../core/mesos/log-noise";
 import { oneLine } from "../../../report/text";
 import { isDown, type Evidence, type NodeEvidence } from "../evidence";
 import { firstLine, firstMatch, versionSuffix, type Cause } from "./cause";

@@ -9,7 +9,7 @@ import { killedDuringTest } from "./start";
 import { unacknowledged } from "./unacknowledged";
 import { unknownField } from "./unknown-field";
 import { firstMatch, messagesOf, nodesWithRole, type Cause, libprocessRemedy } from "./cause";
-import { testNodeIn } from "../../../../plan/user-dependencies";
+import { testNodeIn } from "../../../../core/plan/user-dependencies";
 
 /** Detectors for problems that make a framework fail or hang even though the cluster is healthy. */
 export const testCauses: readonly Cause[] = [

@@ -1,6 +1,6 @@
-import { fieldsAdded, knowsField } from "../../../../mesos/api/fields";
-import { wireChanges } from "../../../../mesos/changes/wire";
-import { atLeast } from "../../../../mesos/versions";
+import { fieldsAdded, knowsField } from "../../../../core/mesos/api/fields";
+import { wireChanges } from "../../../../core/mesos/changes/wire";
+import { atLeast } from "../../../../core/mesos/versions";
 import { failureMessageOf, nodesWithRole, type Cause } from "./cause";
 
 /**

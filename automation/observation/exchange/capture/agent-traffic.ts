@@ -1,5 +1,5 @@
-import { keyLogAddress, keyLogPort } from "../../../../plan/containers/key-log";
-import type { ClusterPlan } from "../../../../plan/types";
+import { keyLogAddress, keyLogPort } from "../../../../core/plan/containers/key-log";
+import type { ClusterPlan } from "../../../../core/plan/types";
 import type { Decoder, PacketSink } from "./decoder";
 import { keyLineIn } from "./tls/key-ring";
 

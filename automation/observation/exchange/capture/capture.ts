@@ -1,4 +1,4 @@
-import { checkedApiVariable } from "../../../../engine/docker";
+import { checkedApiVariable } from "../../../../core/engine/docker";
 import type { PacketSink } from "./decoder";
 import { PipedContainer } from "./piped-container";
 

@@ -1,4 +1,4 @@
-import { ownUserAgent } from "../../../../plan/own-requests";
+import { ownUserAgent } from "../../../../core/plan/own-requests";
 import { type Message, tlsHandshake } from "../message";
 import { Body, Records } from "./body";
 import { type Head, HttpReader } from "./http";

@@ -1,5 +1,5 @@
-import { errorMessage } from "../../../../engine/error-message";
-import type { ClusterPlan } from "../../../../plan/types";
+import { errorMessage } from "../../../../core/engine/error-message";
+import type { ClusterPlan } from "../../../../core/plan/types";
 import type { Reach } from "../recording";
 import type { AgentTraffic } from "./agent-traffic";
 import { Capture, type CaptureSite } from "./capture";

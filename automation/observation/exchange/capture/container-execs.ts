@@ -1,10 +1,10 @@
-import { docker } from "../../../../engine/docker";
-import { inspectContainers } from "../../../../engine/docker-queries";
-import { dockerStream } from "../../../../engine/docker-stream";
-import type { DockerContainer } from "../../../../engine/docker-types";
-import { errorMessage } from "../../../../engine/error-message";
-import type { ClusterPlan } from "../../../../plan/types";
-import { bridgeOf } from "../../../../plan/user-places";
+import { docker } from "../../../../core/engine/docker";
+import { inspectContainers } from "../../../../core/engine/docker-queries";
+import { dockerStream } from "../../../../core/engine/docker-stream";
+import type { DockerContainer } from "../../../../core/engine/docker-types";
+import { errorMessage } from "../../../../core/engine/error-message";
+import type { ClusterPlan } from "../../../../core/plan/types";
+import { bridgeOf } from "../../../../core/plan/user-container-addresses";
 
 /** Follows the engine's events for commands that start in the user's containers. */
 export interface ExecWatch {

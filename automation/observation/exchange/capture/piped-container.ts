@@ -1,6 +1,6 @@
-import { dockerArgs, dockerFailure } from "../../../../engine/docker";
-import { startProgram, type StartedProgram } from "../../../../engine/program";
-import { LABEL } from "../../../../plan/labels";
+import { dockerArgs, dockerFailure } from "../../../../core/engine/docker";
+import { startProgram, type StartedProgram } from "../../../../core/engine/program";
+import { LABEL } from "../../../../core/plan/labels";
 
 export interface PipedOptions {
   readonly cluster: string;

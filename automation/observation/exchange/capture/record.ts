@@ -1,5 +1,5 @@
-import { errorMessage } from "../../../../engine/error-message";
-import { filterOf, type Secrets } from "../../../../engine/redact";
+import { errorMessage } from "../../../../core/engine/error-message";
+import { filterOf, type Secrets } from "../../../../core/engine/redact";
 import type { Gap, Message, Versions } from "../message";
 import { RecordFile } from "./record-file";
 import { LineFilter } from "./secrets";

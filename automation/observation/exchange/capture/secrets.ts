@@ -1,6 +1,6 @@
-import type { SecretFilter } from "../../../../plan/hidden/filter";
-import { hideInJson, mayHideInJson } from "../../../../plan/hidden/in-json";
-import { jsonIn } from "../../../../plan/hidden/values";
+import type { SecretFilter } from "../../../../core/plan/hidden/filter";
+import { hideInJson, mayHideInJson } from "../../../../core/plan/hidden/in-json";
+import { jsonIn } from "../../../../core/plan/hidden/values";
 import type { Gap, Json, Message } from "../message";
 import type { WireBody } from "./translate";
 

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { containerStates } from "../../../../engine/container-state";
-import { inspectContainers } from "../../../../engine/docker-queries";
-import { errorMessage } from "../../../../engine/error-message";
-import type { HostLink } from "../../../../engine/hosts";
-import type { ReadinessNode } from "../../../../plan/types";
-import { observeNode } from "../../../../readiness/observe";
+import { containerStates } from "../../../../core/engine/container-state";
+import { inspectContainers } from "../../../../core/engine/docker-queries";
+import { errorMessage } from "../../../../core/engine/error-message";
+import type { HostLink } from "../../../../core/engine/hosts";
+import type { ReadinessNode } from "../../../../core/plan/types";
+import { observeNode } from "../../../../core/readiness/observe";
 import type { Message } from "../message";
 import { Capture, type CaptureSite } from "./capture";
 import type { Decoder } from "./decoder";

@@ -1,11 +1,11 @@
-import { ownServerName, ownUserAgent } from "../../../../plan/own-requests";
-import { isAgentOrTask } from "../../../../plan/subnet";
-import type { ClusterPlan, ReadinessNode } from "../../../../plan/types";
-import { bridgeOf, userAddressesIn } from "../../../../plan/user-places";
-import { isOwnQuery } from "../../../../readiness/dns";
+import { ownServerName, ownUserAgent } from "../../../../core/plan/own-requests";
+import { isAgentOrTask } from "../../../../core/plan/subnet";
+import type { ClusterPlan, ReadinessNode } from "../../../../core/plan/types";
+import { bridgeOf, userAddressesIn } from "../../../../core/plan/user-container-addresses";
+import { isOwnQuery } from "../../../../core/readiness/dns";
 import { type Link, mesos, theTest } from "./contact-graph";
 import { isClientHello, offersTls13 } from "./tls/handshake";
-import { testNodeIn } from "../../../../plan/user-dependencies";
+import { testNodeIn } from "../../../../core/plan/user-dependencies";
 
 const [tcp, udp] = [6, 17];
 const [syn, ack] = [2, 16];

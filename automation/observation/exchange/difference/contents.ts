@@ -1,4 +1,4 @@
-import type { TracedChange } from "../../../../mesos/changes/traces";
+import type { TracedChange } from "../../../../core/mesos/changes/traces";
 import { excerpt, withoutIds } from "../mask";
 import { final, isCleanup, type Action, type Reply } from "./action";
 import type { Context } from "./outcomes";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../../system/group-by";
+import { groupBy } from "../../../../core/system/group-by";
 import { isRoutine, type Action, type Reply } from "./action";
 import type { Activity } from "./actions";
 

@@ -1,4 +1,4 @@
-import type { TracedChange } from "../../../../mesos/changes/traces";
+import type { TracedChange } from "../../../../core/mesos/changes/traces";
 import { final, isRead, type Action, type Reply } from "./action";
 import { excerpt } from "../mask";
 import { opposite, type Match, type Matched, type Side, type Sides } from "./match";

@@ -3,7 +3,7 @@ import {
   namesThatDiffer,
   type Trace,
   type TracedChange,
-} from "../../../../mesos/changes/traces";
+} from "../../../../core/mesos/changes/traces";
 import type { Exchange, Json } from "../message";
 import type { Action } from "./action";
 import type { Activity } from "./actions";
@@ -18,7 +18,7 @@ export interface UnknownField {
   readonly text: string;
 }
 
-/** Looks up the known changes between the two releases in the tables of `mesos/`. */
+/** Looks up the known changes between the two releases in the tables of `core/mesos/`. */
 export class Releases {
   readonly #versions: Sides<Exchange["versions"]>;
   readonly #changes = new Map<string, TracedChange | undefined>();

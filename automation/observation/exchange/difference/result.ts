@@ -1,4 +1,4 @@
-import type { TracedChange } from "../../../../mesos/changes/traces";
+import type { TracedChange } from "../../../../core/mesos/changes/traces";
 import type { Action, Entry } from "./action";
 
 /** One way in which Mesos treated the test differently in two records, before we know whether it mattered. */
@@ -43,7 +43,7 @@ export interface Finding {
   readonly counterpart?: number | undefined;
   /** The id of the call or request with which the framework reacted, in the failed cell's record. */
   readonly reaction?: number | undefined;
-  /** The change between the two releases that accounts for the finding: a row of the tables in `mesos/`. */
+  /** The change between the two releases that accounts for the finding: a row of the tables in `core/mesos/`. */
   readonly change?: Pick<TracedChange, "since" | "fact" | "source"> | undefined;
   /** Its link to the failure: the test stopped at it, or its failure names it. Absent if it has none. */
   readonly tie?: "stopped" | "named" | undefined;

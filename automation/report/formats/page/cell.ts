@@ -1,6 +1,6 @@
 import { claimList } from "./drill";
 import { exchangeSections, type ExchangeParts, type Records } from "./exchange";
-import { joinRemedy } from "../../../../config/problems/wording";
+import { joinRemedy } from "../../../../core/config/problems/wording";
 import { address, anchor, verdictWord } from "./matrix";
 import { phaseSummary } from "./timeline";
 import { markup, type Markup } from "../markup";

@@ -1,9 +1,9 @@
-import { ownerName } from "../../../../plan/changes/owners";
-import type { PlanInputs } from "../../../../plan/inputs";
-import type { ClusterPlan, ReadinessNode } from "../../../../plan/types";
-import { askEach, askNode } from "../../../../readiness/ask";
-import { buildIn } from "../../../../readiness/observe";
-import { located } from "../../../clusters/inventory/host-addresses";
+import { ownerName } from "../../../../core/plan/changes/owners";
+import type { PlanInputs } from "../../../../core/plan/inputs";
+import type { ClusterPlan, ReadinessNode } from "../../../../core/plan/types";
+import { askEach, askNode } from "../../../../core/readiness/ask";
+import { buildIn } from "../../../../core/readiness/observe";
+import { located } from "../../../../core/inventory/host-addresses";
 import type { Build } from "../../../report/run-report";
 import { clip } from "../../../report/text";
 import { type Warning, warningsWith } from "../../../report/warnings";

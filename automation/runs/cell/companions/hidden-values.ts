@@ -1,5 +1,5 @@
-import { type PollResult, waitFor } from "../../../../readiness/wait";
-import { secretsToHide } from "../../../clusters/security/keys";
+import { type PollResult, waitFor } from "../../../../core/readiness/wait";
+import { secretsToHide } from "../../../../core/security/keys";
 import { warningsWith } from "../../../report/warnings";
 import type { Cell } from "../cell";
 import { learnWhatWasSent } from "../cell-filter";

@@ -1,4 +1,4 @@
-import { located } from "../../../clusters/inventory/host-addresses";
+import { located } from "../../../../core/inventory/host-addresses";
 import { statusIn } from "../../../observation/claims/fields";
 import type { OwnCrash } from "../../../observation/evidence/facts";
 import {

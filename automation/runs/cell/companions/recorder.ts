@@ -1,10 +1,10 @@
 import * as path from "node:path";
-import type { SecretFilter } from "../../../../plan/hidden/filter";
-import type { ClusterPlan } from "../../../../plan/types";
+import type { SecretFilter } from "../../../../core/plan/hidden/filter";
+import type { ClusterPlan } from "../../../../core/plan/types";
 import { recordExchange } from "../../../observation/recorder/recording";
 import { exchangeFile, type Gap, noKeyLog } from "../../../observation/exchange/message";
 import type { Recording } from "../../../observation/exchange/recording";
-import { cellSecrets } from "../../../system/secrets";
+import { cellSecrets } from "../../../../core/system/secrets";
 import type { Warning } from "../../../report/warnings";
 import type { CellJob } from "../../../worker/protocol";
 import type { Companion, Findings } from "./companion";

@@ -1,17 +1,17 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { failureMessage } from "../../../../engine/failure";
-import { withHosts } from "../../../../engine/hosts";
-import { replacedNodes } from "../../../../plan/changes/stages";
-import type { ClusterChange } from "../../../../plan/cluster-change";
-import { portablePlan } from "../../../../plan/hosts/logins";
-import type { ReadinessPlan } from "../../../../plan/types";
-import { observe } from "../../../../readiness/observe";
-import { versionMismatch } from "../../../../readiness/reported-version";
-import { rollOut } from "../../../../readiness/rollout";
-import type { StageOptions } from "../../../clusters/change/in-stages";
-import { recordCluster } from "../../../clusters/inventory/cluster-record";
-import { readDeployed } from "../../../clusters/inventory/deployed";
-import { located } from "../../../clusters/inventory/host-addresses";
+import { failureMessage } from "../../../../core/engine/failure";
+import { withHosts } from "../../../../core/engine/hosts";
+import { replacedNodes } from "../../../../core/plan/changes/stages";
+import type { ClusterChange } from "../../../../core/plan/cluster-change";
+import { portablePlan } from "../../../../core/plan/hosts/logins";
+import type { ReadinessPlan } from "../../../../core/plan/types";
+import { observe } from "../../../../core/readiness/observe";
+import { versionMismatch } from "../../../../core/readiness/reported-version";
+import { rollOut } from "../../../../core/readiness/rollout";
+import type { StageOptions } from "../../../clusters/update/in-stages";
+import { recordCluster } from "../../../../core/inventory/cluster-record";
+import { readDeployed } from "../../../../core/inventory/deployed";
+import { located } from "../../../../core/inventory/host-addresses";
 import type { ClusterUpgrade } from "../../../worker/protocol";
 import type { UpgradeOutcome } from "../../../observation/evidence/facts";
 import type { Cell } from "../cell";
@@ -47,7 +47,7 @@ async function runUpgrade(
   try {
     await pause(upgrade.after * 1000, undefined, { signal: either });
     // Import the planner lazily, because the worker needs it only for cells with an upgrade.
-    const { planChange } = await import("../../../clusters/change/change.js");
+    const { planChange } = await import("../../../../core/change/change.js");
     // Do not ask for confirmation of the upgrade's risks, because the test is meant to exercise them.
     const planned = await planChange(upgrade.spec, {
       deployed: await readDeployed(upgrade.spec.name),
@@ -85,8 +85,8 @@ async function replaceNodes(
   options: Omit<StageOptions, "apply">,
   interrupted: AbortSignal,
 ): Promise<{ readonly message: string } | undefined> {
-  const { applyInStages, findStages } = await import("../../../clusters/change/in-stages.js");
-  const { bringUp } = await import("../../../clusters/change/up.js");
+  const { applyInStages, findStages } = await import("../../../clusters/update/in-stages.js");
+  const { bringUp } = await import("../../../clusters/update/up.js");
   const progress = { signal: interrupted, startsContainers: true as const, onProgress: () => undefined };
   const apply: StageOptions["apply"] = (one, found) => bringUp(one, { ...progress, found });
   const stages = await findStages(change, options.signal);

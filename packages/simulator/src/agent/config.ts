@@ -1,5 +1,5 @@
-import { agentCapabilities } from "../../../../mesos/api/capabilities";
-import type { MesosVersion } from "../../../../mesos/versions";
+import { agentCapabilities } from "../../../../core/mesos/api/capabilities";
+import type { MesosVersion } from "../../../../core/mesos/versions";
 import type { OwnAddress } from "../address";
 import { FatalError } from "../fatal";
 import type { Flags } from "../flags/flags";

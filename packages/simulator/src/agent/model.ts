@@ -12,7 +12,7 @@ import type { MasterInfo } from "../zk/master-info";
 import type { FatalError } from "../fatal";
 import type { JsonObject } from "../wire/json";
 import type { ExecutorEvent } from "./executors/executor-events";
-import type { Credential } from "../../../../mesos/flags/credentials";
+import type { Credential } from "../../../../core/mesos/flags/credentials";
 
 /** By what an agent proves who it is, and how long a master may take at first and at most. */
 export interface AuthenticationConfig {

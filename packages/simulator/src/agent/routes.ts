@@ -1,5 +1,5 @@
 import { onlyGet } from "../releases/http-wording";
-import { findVersion } from "../../../../mesos/versions";
+import { findVersion } from "../../../../core/mesos/versions";
 import { answerFiles } from "../files/answer";
 import {
   empty,

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { lookupService } from "node:dns/promises";
 import { mkdirSync } from "node:fs";
 import type { Server } from "node:http";
-import type { MesosVersion } from "../../../../mesos/versions";
+import type { MesosVersion } from "../../../../core/mesos/versions";
 import { ownAddress } from "../address";
 import { FatalError } from "../fatal";
 import type { Flags } from "../flags/flags";

@@ -1,4 +1,4 @@
-import { flagDefault, type MesosRole } from "../../../../mesos/flags/flags";
+import { flagDefault, type MesosRole } from "../../../../core/mesos/flags/flags";
 
 /** What the table of flags leaves to the build and the machine, as the packages of Apache's releases have it. */
 const OF_BUILD: readonly (readonly [inTable: string, value: string])[] = [

@@ -6,7 +6,7 @@ import {
   flagRow,
   flagType,
   type MesosRole,
-} from "../../../../mesos/flags/flags";
+} from "../../../../core/mesos/flags/flags";
 import { builtInDefault } from "./built-in";
 import { printValue } from "./printing";
 import { parseBoolean, parseDuration, parseInteger } from "./values";

@@ -4,8 +4,8 @@ import {
   flagNames,
   flagType,
   type MesosRole,
-} from "../../../../mesos/flags/flags";
-import { duplicateFlagIsFatal } from "../../../../mesos/flags/env-rules";
+} from "../../../../core/mesos/flags/flags";
+import { duplicateFlagIsFatal } from "../../../../core/mesos/flags/env-rules";
 import { checkValue } from "./values";
 
 /** What was given on the command line and in the environment. */

@@ -1,5 +1,5 @@
-import { servesEndpoint } from "../../../../mesos/api/endpoints";
-import type { MesosRole } from "../../../../mesos/flags/flags";
+import { servesEndpoint } from "../../../../core/mesos/api/endpoints";
+import type { MesosRole } from "../../../../core/mesos/flags/flags";
 import { httpHas } from "../releases/http-wording";
 
 /** Paths that belong to a libprocess process of their own, not to the master or the agent. */

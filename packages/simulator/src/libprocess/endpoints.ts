@@ -1,5 +1,5 @@
-import { everyEndpoint, servesEndpoint } from "../../../../mesos/api/endpoints";
-import type { MesosRole } from "../../../../mesos/flags/flags";
+import { everyEndpoint, servesEndpoint } from "../../../../core/mesos/api/endpoints";
+import type { MesosRole } from "../../../../core/mesos/flags/flags";
 import { httpHas } from "../releases/http-wording";
 import { badRequest, json, notFound, type HttpReply, type HttpRequest } from "../http/message";
 import { processOf } from "../http/routing";

@@ -1,5 +1,5 @@
 import { badFlagCode } from "../releases/marathon-wire";
-import { marathonFlagNames, marathonFlagType } from "../../../../mesos/services/marathon-flags";
+import { marathonFlagNames, marathonFlagType } from "../../../../core/mesos/services/marathon-flags";
 
 /** The process ends with a code of its own. */
 export class MarathonExit extends Error {

@@ -1,4 +1,4 @@
-import { admitsAgent } from "../../../../mesos/changes/wire";
+import { admitsAgent } from "../../../../core/mesos/changes/wire";
 import { readmitsRemovedAgents } from "../releases/wire";
 import { schedulerHas } from "../releases/scheduler-wire";
 import { taskHas } from "../releases/task-life";

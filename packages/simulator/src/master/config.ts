@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { operatorEventHas } from "../releases/operator-events";
-import type { MesosVersion } from "../../../../mesos/versions";
+import type { MesosVersion } from "../../../../core/mesos/versions";
 import { idStyle } from "../releases/wire";
 import type { OwnAddress } from "../address";
 import { FatalError } from "../fatal";

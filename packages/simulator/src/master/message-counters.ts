@@ -1,4 +1,4 @@
-import { atLeast } from "../../../../mesos/versions";
+import { atLeast } from "../../../../core/mesos/versions";
 import type { AgentMessage } from "../protocol";
 import type { MasterEvent } from "./events";
 import type { Step } from "./step";

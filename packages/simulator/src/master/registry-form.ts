@@ -1,4 +1,4 @@
-import { masterCapabilities } from "../../../../mesos/api/capabilities";
+import { masterCapabilities } from "../../../../core/mesos/api/capabilities";
 import { registryKeeps } from "../releases/registry";
 import type { AgentInfo } from "../protocol";
 import type { DrainInfo, Machine, Quota, Schedule } from "./operator/operator-state";

@@ -1,4 +1,4 @@
-import { acceptsFlag } from "../../../../mesos/flags/flags";
+import { acceptsFlag } from "../../../../core/mesos/flags/flags";
 import { taskHas } from "../releases/task-life";
 import type { Flags } from "../flags/flags";
 import type { MasterState, PruningConfig } from "./model";

@@ -1,6 +1,6 @@
 import { redirectRule, standbyRedirects } from "../releases/redirects";
 import { httpHas, onlyGet } from "../releases/http-wording";
-import { findVersion } from "../../../../mesos/versions";
+import { findVersion } from "../../../../core/mesos/versions";
 import { redirectsSchedulers } from "../releases/wire";
 import { answerFiles } from "../files/answer";
 import {

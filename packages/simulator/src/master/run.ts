@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Server } from "node:http";
-import type { MesosVersion } from "../../../../mesos/versions";
+import type { MesosVersion } from "../../../../core/mesos/versions";
 import { usesStreamId } from "../releases/wire";
 import { ownAddress } from "../address";
 import { FatalError } from "../fatal";

@@ -1,4 +1,4 @@
-import { type AclAction, aclsHave } from "../../../../mesos/changes/acls";
+import { type AclAction, aclsHave } from "../../../../core/mesos/changes/acls";
 
 /**
  * ACLs that apply to all objects or none, with their message names. Source: LocalAuthorizer::validate in

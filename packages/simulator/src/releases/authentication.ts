@@ -1,6 +1,6 @@
-import { change, changeTable } from "../../../../mesos/changes/change";
-import type { MesosRole } from "../../../../mesos/flags/flags";
-import { atLeast, inRange } from "../../../../mesos/versions";
+import { change, changeTable } from "../../../../core/mesos/changes/change";
+import type { MesosRole } from "../../../../core/mesos/flags/flags";
+import { atLeast, inRange } from "../../../../core/mesos/versions";
 
 const MASTER = "apache/mesos src/master/master.cpp";
 const MASTER_HTTP = "apache/mesos src/master/http.cpp";

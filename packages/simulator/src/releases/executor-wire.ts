@@ -1,4 +1,4 @@
-import { change, changeTable } from "../../../../mesos/changes/change";
+import { change, changeTable } from "../../../../core/mesos/changes/change";
 
 const AGENT = "apache/mesos src/slave/slave.cpp";
 const CONTAINERIZER = "apache/mesos src/slave/containerizer/containerizer.cpp";

@@ -1,5 +1,5 @@
-import { change, changeTable } from "../../../../mesos/changes/change";
-import type { MesosRole } from "../../../../mesos/flags/flags";
+import { change, changeTable } from "../../../../core/mesos/changes/change";
+import type { MesosRole } from "../../../../core/mesos/flags/flags";
 
 const LIBPROCESS = "apache/mesos 3rdparty/libprocess/include/process/http.hpp";
 const MASTER = "apache/mesos src/master/http.cpp";

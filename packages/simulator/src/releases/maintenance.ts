@@ -1,4 +1,4 @@
-import { change, changeTable } from "../../../../mesos/changes/change";
+import { change, changeTable } from "../../../../core/mesos/changes/change";
 
 const MASTER = "apache/mesos src/master/master.cpp";
 const HTTP = "apache/mesos src/master/http.cpp";

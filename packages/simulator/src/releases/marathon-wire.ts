@@ -1,4 +1,4 @@
-import { compareMarathon } from "../../../../mesos/services/marathon-flags";
+import { compareMarathon } from "../../../../core/mesos/services/marathon-flags";
 
 /** What differs on the wire between releases of Marathon, as far as the simulated one shows it. */
 

@@ -1,5 +1,5 @@
-import { metrics } from "../../../../mesos/api/metrics";
-import { inRange } from "../../../../mesos/versions";
+import { metrics } from "../../../../core/mesos/api/metrics";
+import { inRange } from "../../../../core/mesos/versions";
 
 /** Whether `/metrics/snapshot` has `key` at `version`. Unlisted keys are assumed to exist since 0.20. */
 export function hasMetric(version: string, key: string): boolean {

@@ -1,4 +1,4 @@
-import { change, changeTable } from "../../../../mesos/changes/change";
+import { change, changeTable } from "../../../../core/mesos/changes/change";
 
 const HTTP = "apache/mesos src/master/http.cpp";
 const VALIDATION = "apache/mesos src/master/validation.cpp";

@@ -1,6 +1,6 @@
-import { knowsCall } from "../../../../mesos/api/calls";
-import type { MesosRole } from "../../../../mesos/flags/flags";
-import { atLeast } from "../../../../mesos/versions";
+import { knowsCall } from "../../../../core/mesos/api/calls";
+import type { MesosRole } from "../../../../core/mesos/flags/flags";
+import { atLeast } from "../../../../core/mesos/versions";
 
 /**
  * Calls that were defined earlier, but returned 501 until this version. Source: Http::api in

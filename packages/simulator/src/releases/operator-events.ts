@@ -1,5 +1,5 @@
-import type { Fact } from "../../../../mesos/fact";
-import { inRange } from "../../../../mesos/versions";
+import type { Fact } from "../../../../core/mesos/fact";
+import { inRange } from "../../../../core/mesos/versions";
 
 type Range = readonly [first: string, last: string];
 

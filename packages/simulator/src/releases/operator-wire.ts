@@ -1,4 +1,4 @@
-import { change, changeTable } from "../../../../mesos/changes/change";
+import { change, changeTable } from "../../../../core/mesos/changes/change";
 
 /** What changed between versions in how the operator API answers, and in the messages that it writes. */
 export const { has: operatorHas, all: operatorChanges } = changeTable({

@@ -1,5 +1,5 @@
-import { change, changeTable } from "../../../../mesos/changes/change";
-import { atLeast } from "../../../../mesos/versions";
+import { change, changeTable } from "../../../../core/mesos/changes/change";
+import { atLeast } from "../../../../core/mesos/versions";
 
 const HANDLER = "apache/mesos src/master/quota_handler.cpp";
 const CHECKS = "apache/mesos src/master/quota.cpp";

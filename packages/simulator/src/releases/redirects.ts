@@ -1,4 +1,4 @@
-import { atLeast } from "../../../../mesos/versions";
+import { atLeast } from "../../../../core/mesos/versions";
 
 /** How `/redirect` answers at a version, and how a standby master redirects other requests. */
 export interface RedirectRule {

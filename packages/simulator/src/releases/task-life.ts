@@ -1,4 +1,4 @@
-import { change, changeTable } from "../../../../mesos/changes/change";
+import { change, changeTable } from "../../../../core/mesos/changes/change";
 
 const EXECUTORS = "apache/mesos src/launcher/executor.cpp, src/launcher/default_executor.cpp";
 const EXECUTOR = "apache/mesos src/launcher/executor.cpp";

@@ -1,5 +1,5 @@
-import { hasWireChange as has } from "../../../../mesos/changes/wire";
-import { atLeast } from "../../../../mesos/versions";
+import { hasWireChange as has } from "../../../../core/mesos/changes/wire";
+import { atLeast } from "../../../../core/mesos/versions";
 
 const masterInfoFields = {
   version: "masterVersion",

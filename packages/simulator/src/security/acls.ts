@@ -1,5 +1,5 @@
-import { aclRow, aclsHave, enforcedAcls, type AclAction } from "../../../../mesos/changes/acls";
-import { inRange } from "../../../../mesos/versions";
+import { aclRow, aclsHave, enforcedAcls, type AclAction } from "../../../../core/mesos/changes/acls";
+import { inRange } from "../../../../core/mesos/versions";
 import type { Identity } from "../http/message";
 import type { Log } from "../log";
 import { isObject, stringOf, type Json, type JsonObject } from "../wire/json";

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { Credential } from "../../../../mesos/flags/credentials";
+import type { Credential } from "../../../../core/mesos/flags/credentials";
 import type { Secrets } from "./secrets";
 
 /** Name of the SASL mechanism by which drivers and agents prove who they are (RFC 2195). */

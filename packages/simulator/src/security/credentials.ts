@@ -3,7 +3,7 @@ import {
   hasSecretsInBase64,
   readsTextCredentials,
   type Credential,
-} from "../../../../mesos/flags/credentials";
+} from "../../../../core/mesos/flags/credentials";
 import { FatalError } from "../fatal";
 import type { Log } from "../log";
 import { isObject, type Json } from "../wire/json";

@@ -1,8 +1,8 @@
 import { isAuthorizable } from "../releases/acls";
 import { authenticationHas, httpRealm } from "../releases/authentication";
-import { endpointGuard, everyEndpoint, type Guard } from "../../../../mesos/api/endpoints";
-import { acceptsFlag, type MesosRole } from "../../../../mesos/flags/flags";
-import { atLeast, inRange } from "../../../../mesos/versions";
+import { endpointGuard, everyEndpoint, type Guard } from "../../../../core/mesos/api/endpoints";
+import { acceptsFlag, type MesosRole } from "../../../../core/mesos/flags/flags";
+import { atLeast, inRange } from "../../../../core/mesos/versions";
 import { FatalError } from "../fatal";
 import type { Flags } from "../flags/flags";
 import { empty, plain, type Admission, type RequestHead } from "../http/message";

@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from "node:crypto";
-import type { Credential } from "../../../../mesos/flags/credentials";
+import type { Credential } from "../../../../core/mesos/flags/credentials";
 
 /** Secrets by principal. */
 export type Secrets = ReadonlyMap<string, string>;

@@ -1,4 +1,4 @@
-import { aclsHave, type AclAction } from "../../../../mesos/changes/acls";
+import { aclsHave, type AclAction } from "../../../../core/mesos/changes/acls";
 import type { Identity } from "../http/message";
 import type { HeldOperation } from "../protocol";
 import { conversionsOf } from "../resources/conversions";

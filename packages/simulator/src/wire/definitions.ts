@@ -1,4 +1,4 @@
-import { atLeast } from "../../../../mesos/versions";
+import { atLeast } from "../../../../core/mesos/versions";
 
 /** A field of a message. `type` is a scalar of protobuf, or the name of a message or an enum of the same table. */
 export interface FieldDefinition {

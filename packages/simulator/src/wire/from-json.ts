@@ -1,4 +1,4 @@
-import { atLeast } from "../../../../mesos/versions";
+import { atLeast } from "../../../../core/mesos/versions";
 import type { Definitions, FieldDefinition } from "./definitions";
 import { isObject, type Json, type JsonObject } from "./json";
 

@@ -1,5 +1,5 @@
 import { Root, type INamespace, type Type } from "protobufjs/light";
-import { everyCall } from "../../../../mesos/api/calls";
+import { everyCall } from "../../../../core/mesos/api/calls";
 import v1 from "./data/v1.json";
 import { definitionsAt, type Definitions, type DefinitionTable, type FieldDefinition } from "./definitions";
 import { readJson } from "./from-json";

@@ -1,4 +1,4 @@
-import { readableLabels, type MasterInfoLabel } from "../../../../mesos/changes/wire";
+import { readableLabels, type MasterInfoLabel } from "../../../../core/mesos/changes/wire";
 
 /** A master's znode among the children of the cluster's path. */
 export interface Candidate {

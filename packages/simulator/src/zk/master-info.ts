@@ -1,6 +1,6 @@
-import { masterCapabilities } from "../../../../mesos/api/capabilities";
-import { inRange } from "../../../../mesos/versions";
-import { masterInfoLabel, type MasterInfoLabel } from "../../../../mesos/changes/wire";
+import { masterCapabilities } from "../../../../core/mesos/api/capabilities";
+import { inRange } from "../../../../core/mesos/versions";
+import { masterInfoLabel, type MasterInfoLabel } from "../../../../core/mesos/changes/wire";
 import { masterInfoHas } from "../releases/wire";
 import { isObject, type Json, type JsonObject } from "../wire/json";
 import { decodeFields, encodeFields } from "./protobuf";

@@ -1,4 +1,4 @@
-import { masterInfoLabel } from "../../../../mesos/changes/wire";
+import { masterInfoLabel } from "../../../../core/mesos/changes/wire";
 import type { Log } from "../log";
 import { watchLeader, type DetectorEvents } from "./detector";
 import { encodeMasterInfo, type MasterInfo } from "./master-info";

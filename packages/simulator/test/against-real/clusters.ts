@@ -1,5 +1,5 @@
-import { apacheImage } from "../../../../automation/clusters/images/sources/apache/apache";
-import { apacheVersions } from "../../../../mesos/images/apache";
+import { apacheImage } from "../../../../core/images/sources/apache/apache";
+import { apacheVersions } from "../../../../core/mesos/images/apache";
 import { quietOptions } from "../../../../test/helpers/harness";
 import { leaderOf, Programs, registered, type Program } from "../integration/programs";
 

@@ -1,4 +1,4 @@
-import { inRange } from "../../../../mesos/versions";
+import { inRange } from "../../../../core/mesos/versions";
 
 /** How a request is answered: its status, its body word for word or by a pattern, and the Allow header of a 405. */
 export interface Answer {

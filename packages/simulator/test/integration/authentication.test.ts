@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { servesEndpoint } from "../../../../mesos/api/endpoints";
+import { servesEndpoint } from "../../../../core/mesos/api/endpoints";
 import { ForeignClient, goDriver } from "../../../../test/helpers/foreign-client";
 import { exitOf, needsZooKeeper, Programs, read, zooKeeper, type Program } from "./programs";
 import { until } from "../../../../test/helpers/until";

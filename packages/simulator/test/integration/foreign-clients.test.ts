@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, openSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { servesEndpoint } from "../../../../mesos/api/endpoints";
+import { servesEndpoint } from "../../../../core/mesos/api/endpoints";
 import { sendsTaskStarting } from "../../src/releases/wire";
 import { ForeignClient, foreignKinds, onEach } from "../../../../test/helpers/foreign-client";
 import { leaderOf, Programs, read, needsZooKeeper, zooKeeper, type Program } from "./programs";

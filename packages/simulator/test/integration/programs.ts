@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { freePort } from "../../../../test/helpers/free-port";
 import { until } from "../../../../test/helpers/until";
 import { ZookeeperServer } from "../../../../test/helpers/zookeeper-server";
-import { docker } from "../../../../engine/docker";
+import { docker } from "../../../../core/engine/docker";
 import { uniqueName } from "../../../../test/helpers/harness";
 import { dist } from "../paths";
 
@@ -177,7 +177,7 @@ export async function read(program: Program, path: string): Promise<Record<strin
   const get = (at: string): Promise<Response> =>
     fetch(`http://127.0.0.1:${program.port}${at}`, { signal: AbortSignal.timeout(2_000) });
   try {
-    // A real Mesos that has no /health yet can crash on its metrics: see readiness/observe.ts.
+    // A real Mesos that has no /health yet can crash on its metrics: see core/readiness/observe.ts.
     if (path === "/metrics/snapshot" && (await get("/health")).status === 404) return undefined;
     const response = await get(path);
     return response.ok ? ((await response.json()) as Record<string, unknown>) : undefined;

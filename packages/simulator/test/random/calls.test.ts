@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { everyEndpoint, servesEndpoint } from "../../../../mesos/api/endpoints";
-import { everyCall, knowsCall } from "../../../../mesos/api/calls";
+import { everyEndpoint, servesEndpoint } from "../../../../core/mesos/api/endpoints";
+import { everyCall, knowsCall } from "../../../../core/mesos/api/calls";
 import { offersOn, totalOf, usedOn } from "../../src/master/model";
 import { judgeCall } from "../../src/master/scheduler-api";
 import { contains, sum } from "../../src/resources/resources";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Credential } from "../../../../mesos/flags/credentials";
+import type { Credential } from "../../../../core/mesos/flags/credentials";
 import { advanceAgent, type AgentEvent } from "../../src/agent/machine";
 import { newAgentState, type AgentEffect, type AgentState } from "../../src/agent/model";
 import { FatalError } from "../../src/fatal";

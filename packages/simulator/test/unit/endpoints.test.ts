@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { servesEndpoint } from "../../../../mesos/api/endpoints";
-import { agentCapabilities, masterCapabilities } from "../../../../mesos/api/capabilities";
-import { allVersions } from "../../../../mesos/versions";
+import { servesEndpoint } from "../../../../core/mesos/api/endpoints";
+import { agentCapabilities, masterCapabilities } from "../../../../core/mesos/api/capabilities";
+import { allVersions } from "../../../../core/mesos/versions";
 import type { HttpReply, HttpRequest } from "../../src/http/message";
 import { answerAgent } from "../../src/agent/routes";
 import { newAgentState } from "../../src/agent/model";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { everyEndpoint, servesEndpoint } from "../../../../mesos/api/endpoints";
-import type { MesosRole } from "../../../../mesos/flags/flags";
-import { everyCall } from "../../../../mesos/api/calls";
+import { everyEndpoint, servesEndpoint } from "../../../../core/mesos/api/endpoints";
+import type { MesosRole } from "../../../../core/mesos/flags/flags";
+import { everyCall } from "../../../../core/mesos/api/calls";
 import { answersOperatorCall } from "../../src/releases/operator-calls";
-import { parseRange, versionsIn } from "../../../../mesos/ranges";
+import { parseRange, versionsIn } from "../../../../core/mesos/ranges";
 import { answerContainerCall } from "../../src/agent/containers/container-api";
 import { ContainerCalls } from "../../src/agent/containers/container-calls";
 import { answerAgent } from "../../src/agent/routes";

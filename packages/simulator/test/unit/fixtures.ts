@@ -1,5 +1,5 @@
-import { agentCapabilities } from "../../../../mesos/api/capabilities";
-import { findVersion } from "../../../../mesos/versions";
+import { agentCapabilities } from "../../../../core/mesos/api/capabilities";
+import { findVersion } from "../../../../core/mesos/versions";
 import type { AgentConfig } from "../../src/agent/model";
 import { Flags } from "../../src/flags/flags";
 import { allocatorFlags } from "../../src/master/allocation/allocator-flags";

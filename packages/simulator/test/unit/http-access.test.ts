@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { MesosRole } from "../../../../mesos/flags/flags";
+import type { MesosRole } from "../../../../core/mesos/flags/flags";
 import { Flags } from "../../src/flags/flags";
 import type { HttpReply } from "../../src/http/message";
 import { agentAccess } from "../../src/agent/access";

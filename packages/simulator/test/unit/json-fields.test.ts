@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hasField, type JsonView } from "../../src/releases/json-fields";
-import { allVersions } from "../../../../mesos/versions";
+import { allVersions } from "../../../../core/mesos/versions";
 
 describe("members of the endpoints' JSON", () => {
   it("are there from the version on that has them", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { MesosRole } from "../../../../mesos/flags/flags";
+import type { MesosRole } from "../../../../core/mesos/flags/flags";
 import { answerLibprocess } from "../../src/libprocess/endpoints";
 import { endpointOf } from "../../src/http/routing";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { atLeast } from "../../../../mesos/versions";
+import { atLeast } from "../../../../core/mesos/versions";
 import { answerMaster } from "../../src/master/routes";
 import type { MasterFacts } from "../../src/master/facts";
 import { scalar } from "../../src/resources/resources";

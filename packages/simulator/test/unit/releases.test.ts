@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { allVersions } from "../../../../mesos/versions";
+import { allVersions } from "../../../../core/mesos/versions";
 import { assertSource } from "../../../../test/unit/mesos/sources";
 import { authenticationChanges } from "../../src/releases/authentication";
 import { executorChanges } from "../../src/releases/executor-wire";
@@ -7,7 +7,7 @@ import { httpChanges } from "../../src/releases/http-wording";
 import { jsonFields } from "../../src/releases/json-fields";
 import { maintenanceChanges } from "../../src/releases/maintenance";
 import { operationChanges } from "../../src/releases/operation-wire";
-import { everyCall } from "../../../../mesos/api/calls";
+import { everyCall } from "../../../../core/mesos/api/calls";
 import { operatorEvents } from "../../src/releases/operator-events";
 import { quotaChanges } from "../../src/releases/quota";
 import { registryParts } from "../../src/releases/registry";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { masterInfoLabel } from "../../../../mesos/changes/wire";
+import { masterInfoLabel } from "../../../../core/mesos/changes/wire";
 import { isRecovered } from "../../src/master/log-recovery";
 import { leaderAmong } from "../../src/zk/candidates";
 import { decodeMasterInfo, encodeMasterInfo, type MasterInfo } from "../../src/zk/master-info";

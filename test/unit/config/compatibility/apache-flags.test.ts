@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { apacheRules } from "../../../../config/compatibility/apache";
+import { apacheRules } from "../../../../core/config/compatibility/apache";
 import { agentGroup, clusterSpec } from "../../fixtures";
 
 function isRefused(role: string, flag: string, value: string): boolean {

@@ -4,10 +4,10 @@ import { stringify } from "yaml";
 import { judgeRefused, runExitCode } from "../../../../automation/runs/results/verdicts";
 import { verdictTable } from "../../../../automation/report/formats/table";
 import { planned } from "../../../../automation/cli/info/plan";
-import { clusterNotes, matrixNotes } from "../../../../plan/notes";
-import { noteLine, reviewCluster } from "../../../../config/compatibility/review";
-import { ConfigError } from "../../../../config/problems/problem";
-import { allVersions } from "../../../../mesos/versions";
+import { clusterNotes, matrixNotes } from "../../../../core/plan/notes";
+import { noteLine, reviewCluster } from "../../../../core/config/compatibility/review";
+import { ConfigError } from "../../../../core/config/problems/problem";
+import { allVersions } from "../../../../core/mesos/versions";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "../problems";
 import { cellResult, runReport } from "../../report/fixtures";
 

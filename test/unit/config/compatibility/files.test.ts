@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { planCluster } from "../../../../plan/cluster";
-import { reviewCluster } from "../../../../config/compatibility/review";
-import type { HostFacts } from "../../../../config/compatibility/rule";
-import { clusterRules } from "../../../../config/compatibility/rules";
+import { planCluster } from "../../../../core/plan/cluster";
+import { reviewCluster } from "../../../../core/config/compatibility/review";
+import type { HostFacts } from "../../../../core/config/compatibility/rule";
+import { clusterRules } from "../../../../core/config/compatibility/rules";
 import { cluster, clusterFile } from "../problems";
 import { planInputs } from "../../fixtures";
 

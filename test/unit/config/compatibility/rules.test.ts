@@ -1,17 +1,21 @@
 import assert from "node:assert/strict";
-import { marathonMesos, loadBalancerMarathon, mesosDnsMesos } from "../../../../config/compatibility/pairs";
-import type { PairFinding } from "../../../../config/compatibility/pairs";
-import { noteLine, reviewCluster } from "../../../../config/compatibility/review";
-import type { HostFacts } from "../../../../config/compatibility/rule";
-import { allRules, clusterRules, findRule, ruleIdRule } from "../../../../config/compatibility/rules";
-import { buildContainers } from "../../../../config/containers/containers";
+import {
+  marathonMesos,
+  loadBalancerMarathon,
+  mesosDnsMesos,
+} from "../../../../core/config/compatibility/pairs";
+import type { PairFinding } from "../../../../core/config/compatibility/pairs";
+import { noteLine, reviewCluster } from "../../../../core/config/compatibility/review";
+import type { HostFacts } from "../../../../core/config/compatibility/rule";
+import { allRules, clusterRules, findRule, ruleIdRule } from "../../../../core/config/compatibility/rules";
+import { buildContainers } from "../../../../core/config/containers/containers";
 import type {
   AgentGroupSpec,
   ClusterSpec,
   ImageSource,
   MastersSpec,
   RuleNote,
-} from "../../../../config/spec";
+} from "../../../../core/config/spec";
 import { agentGroup, clusterSpec, sshTarget } from "../../fixtures";
 import { longSentences } from "../../sentences";
 import { securityScenes } from "./security-scenes";

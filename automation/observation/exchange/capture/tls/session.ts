@@ -1,4 +1,4 @@
-import { ownServerName } from "../../../../../plan/own-requests";
+import { ownServerName } from "../../../../../core/plan/own-requests";
 import type { Reader } from "../tcp";
 import { headerSize, nextSecret, type Opener, opener13, openers12, type Side, suiteOf } from "./ciphers";
 import type { Agreement } from "./ciphers";

@@ -1,4 +1,4 @@
-import { knowsCall } from "../../../../../mesos/api/calls";
+import { knowsCall } from "../../../../../core/mesos/api/calls";
 import { empty, plain, type HttpReply, type HttpRequest } from "../../http/message";
 import { endpointOf } from "../../http/routing";
 import { answered } from "../../http/wording";

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
-import { knowsCall } from "../../../../../mesos/api/calls";
+import { knowsCall } from "../../../../../core/mesos/api/calls";
 import { badRequest, empty, plain, type HttpReply } from "../../http/message";
 import { endpointOf } from "../../http/routing";
 import { codecOf, type Codec } from "../../wire/codec";

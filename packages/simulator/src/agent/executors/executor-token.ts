@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { acceptsFlag } from "../../../../../mesos/flags/flags";
+import { acceptsFlag } from "../../../../../core/mesos/flags/flags";
 import { FatalError } from "../../fatal";
 import type { Flags } from "../../flags/flags";
 import type { Identity } from "../../http/message";

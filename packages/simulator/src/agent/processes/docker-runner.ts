@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { atLeast } from "../../../../../mesos/versions";
+import { atLeast } from "../../../../../core/mesos/versions";
 import { isObject, objectsOf, type Json } from "../../wire/json";
 import type { Run } from "../model";
 import { exitCode } from "./exit-code";

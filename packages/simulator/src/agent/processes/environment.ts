@@ -1,6 +1,6 @@
 import { executorHas, type ExecutorChange } from "../../releases/executor-wire";
 import { taskHas } from "../../releases/task-life";
-import { atLeast } from "../../../../../mesos/versions";
+import { atLeast } from "../../../../../core/mesos/versions";
 import { agentPid } from "../../libprocess/pid";
 import { isObject } from "../../wire/json";
 import type { CommandInfo } from "../../wire/messages";

@@ -1,4 +1,4 @@
-import { aclsHave } from "../../../../../mesos/changes/acls";
+import { aclsHave } from "../../../../../core/mesos/changes/acls";
 import type { Identity } from "../../http/message";
 import { sightOf, type Sight } from "../../security/sight";
 import type { AgentFacts } from "../facts";

@@ -1,5 +1,5 @@
-import { aclsHave } from "../../../../../mesos/changes/acls";
-import { findVersion } from "../../../../../mesos/versions";
+import { aclsHave } from "../../../../../core/mesos/changes/acls";
+import { findVersion } from "../../../../../core/mesos/versions";
 import { listFiles, readFile } from "../../files/operator";
 import { empty, unavailable, type HttpReply, type HttpRequest, type Identity } from "../../http/message";
 import { buildInfo } from "../../identity";

@@ -1,6 +1,6 @@
 import { hasField, withFieldsOf } from "../../releases/json-fields";
 import { hasMetric } from "../../releases/metrics";
-import { atLeast, findVersion } from "../../../../../mesos/versions";
+import { atLeast, findVersion } from "../../../../../core/mesos/versions";
 import { buildInfo } from "../../identity";
 import { agentPid } from "../../libprocess/pid";
 import { summariseAttributes } from "../../resources/attributes";

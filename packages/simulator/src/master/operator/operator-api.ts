@@ -1,5 +1,5 @@
-import { aclsHave } from "../../../../../mesos/changes/acls";
-import { findVersion } from "../../../../../mesos/versions";
+import { aclsHave } from "../../../../../core/mesos/changes/acls";
+import { findVersion } from "../../../../../core/mesos/versions";
 import { operatorHas } from "../../releases/operator-wire";
 import { listFiles, readFile } from "../../files/operator";
 import { badRequest, type HttpReply, type HttpRequest } from "../../http/message";

@@ -1,6 +1,6 @@
-import { aclsHave } from "../../../../../mesos/changes/acls";
+import { aclsHave } from "../../../../../core/mesos/changes/acls";
 import { operatorHas } from "../../releases/operator-wire";
-import { atLeast } from "../../../../../mesos/versions";
+import { atLeast } from "../../../../../core/mesos/versions";
 import { showResources } from "../../resources/message";
 import { agentPid } from "../../libprocess/pid";
 import { agentInfoMessage, frameworkInfoMessage, statusMessage, taskMessage } from "../../info-messages";

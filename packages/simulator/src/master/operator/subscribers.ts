@@ -1,4 +1,4 @@
-import { aclsHave } from "../../../../../mesos/changes/acls";
+import { aclsHave } from "../../../../../core/mesos/changes/acls";
 import { operatorEventHas } from "../../releases/operator-events";
 import { operatorMessage, withoutEmptyLists } from "../../operator-api";
 import { SEES_ALL, type Sight } from "../../security/sight";

@@ -1,4 +1,4 @@
-import { aclRow, aclsHave, type AclAction } from "../../../../../mesos/changes/acls";
+import { aclRow, aclsHave, type AclAction } from "../../../../../core/mesos/changes/acls";
 import { authenticationHas, httpRealm } from "../../releases/authentication";
 import { empty, type HttpReply } from "../../http/message";
 import type { AgentInfo } from "../../protocol";

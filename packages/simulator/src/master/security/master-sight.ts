@@ -1,4 +1,4 @@
-import { aclsHave } from "../../../../../mesos/changes/acls";
+import { aclsHave } from "../../../../../core/mesos/changes/acls";
 import { SEES_ALL, seesResource, sightOf, type Sight } from "../../security/sight";
 import type { Allocation } from "../allocation/allocations";
 import { knownFramework, type Framework, type MasterState, type Task } from "../model";

@@ -1,5 +1,5 @@
 import { withFieldsOf } from "../../releases/json-fields";
-import { atLeast } from "../../../../../mesos/versions";
+import { atLeast } from "../../../../../core/mesos/versions";
 import { agentPid } from "../../libprocess/pid";
 import { summariseAttributes } from "../../resources/attributes";
 import { showResources, summariseResources } from "../../resources/message";

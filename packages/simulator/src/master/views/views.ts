@@ -1,6 +1,6 @@
-import { masterCapabilities } from "../../../../../mesos/api/capabilities";
+import { masterCapabilities } from "../../../../../core/mesos/api/capabilities";
 import { withFieldsOf } from "../../releases/json-fields";
-import { findVersion } from "../../../../../mesos/versions";
+import { findVersion } from "../../../../../core/mesos/versions";
 import { buildInfo } from "../../identity";
 import { SEES_ALL, type Sight } from "../../security/sight";
 import type { JsonObject } from "../../wire/json";

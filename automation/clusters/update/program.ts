@@ -1,0 +1,30 @@
+import type { Output } from "@pulumi/pulumi";
+import { plannedCluster } from "../../../components/cluster";
+import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import { clusterArgs, machinesOf } from "../../../components/cluster-args";
+
+/**
+ * The Pulumi program of the CLI's stacks and a matrix's cells. Returns the stack's outputs.
+ * @param isNew true if none of the resources exists yet; the flag is passed to helper programs in `newClusterVariable`
+ */
+export async function clusterProgram(prepared: PreparedCluster, isNew = false): Promise<StackOutputs> {
+  const { spec } = prepared;
+  const machines = await machinesOf(prepared);
+  const cluster = plannedCluster(spec.name, { ...(await clusterArgs(prepared, machines)), machines, isNew });
+  return {
+    mesos: cluster.mesosVersion,
+    leader: cluster.leader,
+    zookeeper: cluster.zookeeper,
+    masters: cluster.masterUrls,
+    agents: cluster.agentUrls,
+    ...(spec.marathon && { marathons: cluster.marathonUrls }),
+    ...(spec.mesosDns && { mesosDns: cluster.mesosDns }),
+    ...(spec.loadBalancer && { loadBalancer: cluster.loadBalancer }),
+    connect: cluster.connectCommand,
+    ...(machines && { hosts: cluster.hosts }),
+  };
+}
+
+export interface StackOutputs extends Readonly<Record<string, Output<unknown>>> {
+  readonly leader: Output<string>;
+}

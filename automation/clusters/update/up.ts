@@ -1,0 +1,179 @@
+import { isPrecondition, PreconditionError } from "../../../core/engine/precondition";
+import { withSharedLogins } from "../../../core/engine/ssh/link";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { contentsOf } from "../../../core/plan/contents";
+import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import { rollOut } from "../../../core/readiness/rollout";
+import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
+import { openBridgesForRefresh } from "../../../core/hosts/provider-connections";
+import { restoreFirewalls } from "../../../core/hosts/restore-firewalls";
+import { changeRecord, readRecord, recordCluster } from "../../../core/inventory/cluster-record";
+import { unchangedStack } from "../../../core/inventory/deployed";
+import { holdCluster, type Hold } from "../../../core/inventory/holds/hold";
+import { located } from "../../../core/inventory/host-addresses";
+import { recordedHosts } from "../../../core/inventory/host-record";
+import { requireOwnEngine, selectedEngine } from "../../../core/inventory/own-engine";
+import { isPulumiFailure } from "../../../core/pulumi/failure";
+import { removeStackFolder } from "../../../core/pulumi/stack-folder";
+import { readContents } from "../../../core/system/secrets";
+import { concurrentChangeText, type UpOutcome } from "../../../core/pulumi/up-outcome";
+import { removeAbandonedApps } from "../../../core/change/apps";
+import { readyToChange } from "../../../core/change/before-change";
+import { notReady, proveAgain, readyWithApps, type Progress } from "./prove-again";
+import { restoreImages } from "../../../core/change/restore-images";
+import { inOtherSubnet, lostSubnet } from "./subnet-race";
+import { failure, unreachableHostsOutcome } from "./up-failure";
+import type { HostPlan } from "../../../core/plan/types";
+import { fromRecord, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
+import { reserveName, hasUniqueName, releaseName } from "../../../core/inventory/name-reservation";
+import { planDigest } from "../../../core/inventory/reconcile";
+import { open, reportFile, update, updateExisting } from "./update-stack";
+
+export interface BringUpOptions extends Progress {
+  /** Called with the change that is applied instead, if another network has taken a new cluster's subnet. */
+  readonly onReplanned?: (change: ClusterChange) => void;
+  /** The stack, if the caller has just read it while holding the cluster. */
+  readonly found?: StackOfCluster | undefined;
+}
+
+interface AttemptOptions extends BringUpOptions {
+  /** Whether to plan the cluster again if its subnet is taken. */
+  readonly mayMove: boolean;
+}
+
+/** One attempt ends with a result, or with the change to try next. */
+type AttemptEnd = UpOutcome | { readonly instead: ClusterChange };
+
+/** How often a new cluster moves to another subnet before we report the engine's refusal. */
+const maxMoves = 3;
+
+/** Holds the cluster, applies a change to its stack, and waits until the cluster is ready. */
+export async function bringUp(change: ClusterChange, options: BringUpOptions): Promise<UpOutcome> {
+  let next = change;
+  for (let moves = 0; ; moves++) {
+    const mayMove = change.before === undefined && moves < maxMoves;
+    const end = await withSharedLogins(() => holdAndApply(next, { ...options, mayMove }));
+    if ("kind" in end) return end;
+    next = end.instead;
+    options.onReplanned?.(next);
+  }
+}
+
+async function holdAndApply(change: ClusterChange, options: AttemptOptions): Promise<AttemptEnd> {
+  const { name } = change.after.spec;
+  let hold: Hold | undefined;
+  let found: StackOfCluster | undefined;
+  let reserved: readonly HostPlan[] = [];
+  try {
+    hold = holdCluster(name, "update", { nested: true });
+    const isNewCell = change.before === undefined && hasUniqueName(change.after);
+    if (options.found !== undefined) found = await useStack(name, options.found);
+    else found = isNewCell ? fromRecord(name) : await unchangedStack(name, change.before);
+    if (found === undefined) throw new PreconditionError(concurrentChangeText(name));
+    if (found.record !== undefined) await requireOwnEngine(name);
+    if (!hasUniqueName(change.after)) reserved = await reserveName(change);
+  } catch (error) {
+    hold?.release();
+    if (!(error instanceof PreconditionError)) throw error;
+    return { kind: "locked", message: error.message };
+  }
+  try {
+    return await applyChange(change, found, options);
+  } finally {
+    // If the engine has stopped, the reservation stays until the next update or removal.
+    await releaseName(name, reserved).catch(() => undefined);
+    hold.release();
+  }
+}
+
+async function applyChange(
+  change: ClusterChange,
+  found: StackOfCluster,
+  options: AttemptOptions,
+): Promise<AttemptEnd> {
+  const { before, after } = change;
+  const { spec, plan } = after;
+  const { signal } = options;
+  const onProgress = (line: string): void => options.onProgress("ready", line);
+  const errors: string[] = [];
+  const { state } = found;
+  let hasBegun = state === undefined;
+  try {
+    // Read the files and secrets now to fail early. Inside the Pulumi program, the error would include a stack trace.
+    readContents(contentsOf(spec));
+    const engine = await selectedEngine();
+    if (before !== undefined) await openBridgesForRefresh(spec.name, recordedHosts(spec.name), plan.hosts);
+    // Record a new cluster before its stack exists. If this process is killed, the record tells `gc` whose stack it is.
+    else if (state === undefined) recordCluster(after, engine);
+    const opened = await open(after, state, options);
+    if (state === undefined) {
+      recordCluster(after, engine, planDigest(state));
+      return await finish(change, { leader: await update(opened, change, errors, options) }, options);
+    }
+    const begin = async (): Promise<void> => {
+      hasBegun = true;
+      await restoreFirewalls(plan, before?.applied, onProgress);
+      await restoreImages(change, onProgress);
+      await readyToChange(change, { signal, onProgress });
+      recordCluster(after, engine, planDigest(state));
+    };
+    await updateExisting(opened, found, change, { ...options, begin, errors });
+    return await finish(change, undefined, options);
+  } catch (error) {
+    const refusal = hasBegun || signal.aborted ? undefined : refused(spec.name, error);
+    if (refusal !== undefined) return refusal;
+    if (options.mayMove && lostSubnet(errors)) return replanned(change, options);
+    return outcomeOfError(error, errors, after);
+  }
+}
+
+/** @param created set if the stack is new */
+async function finish(
+  change: ClusterChange,
+  created: { readonly leader: string | undefined } | undefined,
+  options: Progress,
+): Promise<UpOutcome> {
+  const { before, after } = change;
+  const onProgress = (line: string): void => options.onProgress("ready", line);
+  // Retry removing the apps that were deleted from the config, in case Marathon was down before the update.
+  await removeAbandonedApps(change, onProgress);
+  // If an earlier update was interrupted, roll out the plan to the nodes that it changed. Pulumi misses those
+  // nodes, because it only compares against the last fully applied plan.
+  if (before?.applied !== undefined && before.attempted !== undefined) {
+    const stuck = await rollOut(located(after.plan).readiness, { signal: options.signal, onProgress });
+    if (stuck !== undefined) return notReady(stuck, after.spec.name);
+  }
+  changeRecord(after.spec.name, { applied: true });
+  // Check an existing cluster's readiness here, because Pulumi skips its readiness check if nothing
+  // changed.
+  return created === undefined ? proveAgain(after, options) : readyWithApps(after, created.leader, options);
+}
+
+/** Ends an update that has changed nothing, so that the caller leaves the cluster alone too. */
+function refused(name: string, error: unknown): UpOutcome | undefined {
+  if (!isPrecondition(error) && !isPulumiFailure(error)) return undefined;
+  if (readRecord(name) === undefined) removeStackFolder(name);
+  return { kind: "locked", message: error.message };
+}
+
+/** Finds the most specific reason for a failed update. `errors` are those that Pulumi has reported. */
+async function outcomeOfError(
+  error: unknown,
+  errors: readonly string[],
+  { spec, plan }: PreparedCluster,
+): Promise<UpOutcome> {
+  const refusal = isPrecondition(error) ? undefined : refusalOfUpdate(spec.target, errors);
+  if (refusal !== undefined) return { kind: "precondition", message: refusal };
+  const away = await unreachableHostsOutcome(spec, located(plan), error);
+  return away ?? failure(error, spec.name, errors, reportFile(spec.name));
+}
+
+async function replanned(change: ClusterChange, { signal, onProgress }: Progress): Promise<AttemptEnd> {
+  try {
+    const instead = await inOtherSubnet(change, { signal, say: (text) => onProgress("create", text) });
+    return { instead };
+  } catch (error) {
+    const { name } = change.after.spec;
+    return failure(error, name, [], reportFile(name));
+  }
+}

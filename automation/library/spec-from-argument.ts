@@ -1,0 +1,119 @@
+// Turns what a script passes for a cluster or a matrix into a spec.
+import { existsSync } from "node:fs";
+import { composeOnDisk } from "../../core/config/compose/run";
+import { loadMatrixFile, loadSettings, withDiskFiles } from "../../core/config/load";
+import { parseMatrix } from "../../core/config/matrix";
+import { ConfigError } from "../../core/config/problems/problem";
+import { isClusterSpec } from "../../core/config/settings";
+import type { ClusterSpec, MatrixSpec } from "../../core/config/spec";
+import { fromReleased, type ReleasedMatrix } from "../../legacy/api/matrix-types";
+import {
+  argumentProblem,
+  checkArgument,
+  isObject,
+  type Kind,
+  requirePlain,
+  text,
+  withoutLines,
+} from "../../core/system/argument-checks";
+import { loadClusterOrStack, settingsIn } from "../../components/program/cluster-in-file";
+import type { RunMatrixSettings } from "./matrix-settings";
+import type { ClusterSettings } from "../../components/settings/cluster";
+
+/** A cluster: the path of its file, its settings, or the result of `readClusterFile` or `clusterSpec`. */
+export type ClusterSource = string | ClusterSettings | ClusterSpec;
+
+/** A matrix: the path of its file, its settings, or the result of `readMatrixFile` or `matrixSpec`. */
+export type MatrixSource = string | RunMatrixSettings | ReleasedMatrix;
+
+const source: Kind = {
+  wanted: "the path of a file, or an object with the settings",
+  accepts: (value) => text.accepts(value) || isObject(value),
+};
+
+/** @throws ConfigError that names the function `call` */
+export function clusterFrom(call: string, cluster: ClusterSource, options?: Kind): ClusterSpec {
+  checkArgument(call, "cluster", cluster, source);
+  refuseVersion(call, "cluster", cluster, (version) => `{ mesos: ${version} }`);
+  if (typeof cluster === "string") return loadClusterOrStack(cluster);
+  if (isClusterSpec(cluster)) return cluster;
+  refuseOptions(call, cluster, options);
+  requirePlain(call, cluster);
+  return withoutLines(call, () =>
+    loadSettings({ value: cluster, secrets: [], shown: call, defaultName: "cluster" }),
+  );
+}
+
+/** @throws ConfigError that names the function `call` */
+export function matrixFrom(call: string, matrix: MatrixSource, options?: Kind): MatrixSpec {
+  checkArgument(call, "matrix", matrix, source);
+  refuseVersion(
+    call,
+    "matrix",
+    matrix,
+    (version) => `{ axes: { mesos: [${version}] }, test: { command: [...] } }`,
+  );
+  if (typeof matrix === "string") return loadMatrixFile(matrix);
+  if (isMatrixSpec(matrix)) return fromReleased(matrix);
+  refuseOptions(call, matrix, options);
+  requirePlain(call, matrix);
+  const { name = "matrix", cluster: given = {} } = matrix;
+  refuseVersion(call, "cluster", given, (version) => `{ mesos: ${version} }`);
+  // Relative paths start beside the file. Its name is dropped, because each cell gets its own.
+  const [file, cluster] =
+    typeof given === "string" ? [given, { ...settingsIn(given), name: undefined }] : [call, given];
+  const text = JSON.stringify(
+    { apiVersion: "mesos-matrix/v1", kind: "Matrix", ...matrix, name, cluster },
+    null,
+    2,
+  );
+  return withoutLines(call, () =>
+    withDiskFiles(parseMatrix(text, call, { compose: composeOnDisk(file) }), file),
+  );
+}
+
+function refuseVersion(
+  call: string,
+  name: string,
+  given: unknown,
+  settings: (version: string) => string,
+): void {
+  if (typeof given !== "string" || !/^\d+(\.\d+)+(-rc\d+)?$/.test(given) || existsSync(given)) return;
+  const version = JSON.stringify(given);
+  throw new ConfigError([
+    argumentProblem(
+      call,
+      [name],
+      `${version} is a version, but a string must be the path of a file`,
+      `pass ${settings(version)}`,
+    ),
+  ]);
+}
+
+/** The options that are also settings of a cluster. For those in a matrix, the schema has the better remedy. */
+const alsoSettings = ["confirm", "timings"];
+
+function refuseOptions(call: string, settings: object, options: Kind | undefined): void {
+  const before = call === "withCluster" ? "settings, fn" : "settings";
+  const problems = Object.entries(options?.keys ?? {})
+    .filter(([key, { isHidden }]) => isHidden !== true && !alsoSettings.includes(key))
+    .filter(([key]) => Reflect.get(settings, key) !== undefined)
+    .map(([key]) =>
+      argumentProblem(
+        call,
+        [key],
+        "this is an option, not a setting",
+        `write ${call}(${before}, { ${key}: ... })`,
+      ),
+    );
+  if (problems.length > 0) throw new ConfigError(problems);
+}
+
+export function isMatrixSpec(matrix: unknown): matrix is ReleasedMatrix {
+  return (
+    isObject(matrix) &&
+    isObject(matrix.test) &&
+    Array.isArray(matrix.cells) &&
+    matrix.cells.every((cell) => isObject(cell) && "cluster" in cell)
+  );
+}

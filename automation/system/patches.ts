@@ -1,5 +1,0 @@
-// Our own entry points import this before anything that loads Pulumi's SDK: see launch/patches/.
-import { launchScript } from "./launch";
-
-launchScript("patches/index");
-launchScript("patches/source-positions");

@@ -1,0 +1,51 @@
+import { Config, rootStackResource, type Output, type Resource } from "@pulumi/pulumi";
+import type { GcpHosts, PoolHost } from "./gcp-hosts";
+import { PreconditionError } from "../../core/engine/precondition";
+import { planGcp } from "../../core/plan/hosts/gcp";
+import { sshRanges } from "../../core/hosts/gcp/ports";
+import { checkProject } from "../../core/hosts/gcp/project-check";
+import { projectOfEnvironment } from "../../core/hosts/gcp/refusals";
+import type { HostsOrder } from "../../core/hosts/gcp/hosts-order";
+
+/** Declares the resources of a hosts stack, and returns its outputs. Called from a Pulumi program. */
+export type MakeHosts = (order: HostsOrder) => Promise<{ readonly hosts: Output<PoolHost[]> }>;
+
+export const makeHosts: MakeHosts = async (order) => ({
+  hosts: (await declareMachines(order.name, order)).pool,
+});
+
+/** Options for declaring the machines inside a user's Pulumi program. */
+export interface MachineOptions {
+  readonly parent?: Resource | undefined;
+  /** Whether to adopt resources that an earlier release created without a name prefix. */
+  readonly adoptUnprefixed?: boolean;
+}
+
+/**
+ * Declares Google Cloud machines.
+ * @param resource the name of the Pulumi component that contains the machines
+ */
+export async function declareMachines(
+  resource: string,
+  { name, target, ownership, cgroupV1 }: HostsOrder,
+  { parent, adoptUnprefixed = true }: MachineOptions = {},
+): Promise<GcpHosts> {
+  if (target.project === undefined && parent?.getProvider("gcp:compute/instance:Instance") === undefined)
+    requireProject();
+  // Import Google's SDK lazily, because it is slow to load and most clusters do not need it.
+  const { GcpHosts: Hosts } = await import("./gcp-hosts.js");
+  const plan = planGcp(name, target, await sshRanges(target), ownership, cgroupV1);
+  await checkProject(plan, target, parent);
+  // `prepareCluster` declares the machines without a parent, so add an alias for that URN. Otherwise, Pulumi would
+  // replace the machines when a program switches from `prepareCluster` to passing settings directly.
+  const options = parent === undefined ? {} : { parent, aliases: [{ parent: rootStackResource }] };
+  return new Hosts(resource, { plan, adoptUnprefixed }, options);
+}
+
+/** @throws PreconditionError if no project is configured */
+function requireProject(): void {
+  if ((new Config("gcp").get("project") ?? "") !== "" || projectOfEnvironment() !== undefined) return;
+  throw new PreconditionError(
+    "target gcp: no Google Cloud project is given, and gcloud's setting is not used\nwrite project: in the target, or export GOOGLE_PROJECT=ID",
+  );
+}

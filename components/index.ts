@@ -1,0 +1,43 @@
+/** The exports of `mesos-matrix`: components for your own Pulumi program (docs/library.md). */
+import "../core/system/node-check";
+import "./program/link-installation";
+
+export { Cluster } from "./cluster";
+export { GcpHosts } from "./hosts/gcp-hosts";
+export { readStackSettings, type StackSettings } from "./program/stack-config";
+export type * from "./settings/args";
+export type * from "./settings/cluster";
+export type * from "./settings/containers";
+export type * from "./settings/images";
+export type * from "./settings/inputs";
+export type * from "./settings/rule-ids";
+export type * from "./settings/services";
+export type * from "./settings/targets";
+export type * from "./settings/values";
+export type { DangerId } from "../core/mesos/dangers";
+export type { ClientCertificate, Login } from "./client-access";
+export type { ClusterInputs } from "../core/plan/cluster-inputs";
+export type { GcpHostsArgs } from "./hosts/gcp-value";
+export type { MadeHost, PoolHost } from "./hosts/gcp-hosts";
+export { ConfigError, type Problem } from "../core/config/problems/problem";
+export { PreconditionError } from "../core/engine/precondition";
+
+// The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
+// inspect the plan or declare nodes themselves.
+export { clusterSpec, readClusterFile } from "./program/cluster-spec";
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
+export type { ClusterConfig, ClusterWords } from "../legacy/api/config-types";
+export type { ClusterSpec } from "../core/config/spec";
+export { prepareCluster, type MesosClusterArgs, type ProgramOwnership } from "./program/prepare-cluster";
+export { planCluster } from "../core/plan/cluster";
+export type { PlanInputs, ResolvedImage } from "../core/plan/inputs";
+export type * from "../core/plan/types";
+export { ClusterInfrastructure, type ClusterInfrastructureArgs } from "./infrastructure";
+export { MesosAgent, MesosMaster, type MesosAgentArgs, type MesosMasterArgs } from "./nodes/mesos-node";
+export { ZookeeperEnsemble, type ZookeeperEnsembleArgs } from "./nodes/zookeeper-ensemble";
+export { SshHost, type SshHostArgs } from "./hosts/ssh-host";
+export type { HostConnection, RemoteShell } from "./hosts/connection";
+
+export * from "../legacy/api/mesos-cluster";
+export type * from "../legacy/api/settings-types";
+export type * from "../legacy/api/gcp-hosts-types";

@@ -1,0 +1,72 @@
+/* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
+import { type ClusterOverrides, parseCluster } from "../../core/config/cluster-file";
+import { valueAt } from "../../core/config/problems/document-part";
+import { ConfigError } from "../../core/config/problems/problem";
+import { show } from "../../core/config/problems/wording";
+import type { ClusterSpec } from "../../core/config/spec";
+import {
+  argumentProblem,
+  checkArgument,
+  internal,
+  isObject,
+  objectOf,
+  requirePlain,
+  text,
+  withoutLines,
+} from "../../core/system/argument-checks";
+import { loadClusterOrStack } from "./cluster-in-file";
+import type { ClusterConfig } from "../../legacy/api/config-types";
+import type { ClusterSettings } from "../settings/cluster";
+
+export const apiVersion = "mesos-matrix/v1";
+
+const overrideKinds = objectOf<ClusterOverrides>({
+  version: text,
+  name: text,
+  image: { ...text, accepts: (value) => text.accepts(value) || isObject(value) },
+  isUpgrade: internal,
+  build: internal,
+});
+
+/**
+ * Validates the keys of a cluster file and builds a spec.
+ * @param name - Default: the `name` in the settings, or `cluster`.
+ * @throws ConfigError with every problem
+ */
+export function clusterSpec(cluster: ClusterSettings, name?: string): ClusterSpec;
+/** @hidden */
+export function clusterSpec(cluster: ClusterConfig, name?: string): ClusterSpec;
+export function clusterSpec(cluster: object, name?: string): ClusterSpec {
+  if (name !== undefined) checkArgument("clusterSpec", "name", name, text);
+  const own = valueAt(cluster, ["name"]);
+  if (name !== undefined && typeof own === "string" && own !== name) {
+    const message = `${show(name)} was given, but the settings name the cluster ${show(own)}`;
+    throw new ConfigError([argumentProblem("clusterSpec", ["name"], message, "keep one of the two names")]);
+  }
+  const document = { apiVersion, kind: "Cluster", name, cluster };
+  return withoutLines("cluster", () =>
+    parseCluster(jsonOf("clusterSpec", document), "cluster", { defaultName: name ?? "cluster" }),
+  );
+}
+
+/**
+ * Reads and validates a `kind: Cluster` file, or the cluster in a `Pulumi.<stack>.yaml` that has no encrypted value.
+ * @param overrides - a `version`, `image` or `name` to use instead of the file's
+ * @throws ConfigError with every problem
+ */
+export function readClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
+  checkArgument("readClusterFile", "path", path, text);
+  // A released script may call `files.map(readClusterFile)`, which passes an index here.
+  if (isObject(overrides)) checkArgument("readClusterFile", "overrides", overrides, overrideKinds, "warn");
+  return loadClusterOrStack(path, overrides ?? {});
+}
+
+/** Refuses only the values that JSON fails on, because released scripts may pass others that it drops or converts. */
+export function jsonOf(call: string, document: object): string {
+  try {
+    return JSON.stringify(document, null, 2);
+  } catch (error) {
+    requirePlain(call, document);
+    throw error;
+  }
+}

@@ -1,0 +1,123 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { ClusterSource, PlannedCluster } from "../deployment";
+import type { GcpHosts } from "../hosts/gcp-hosts";
+import { settled } from "../known-value";
+import { valueAt } from "../../core/config/problems/document-part";
+import { ConfigError } from "../../core/config/problems/problem";
+import { expectedFailure } from "../../core/engine/failure";
+import type { ClusterInputs } from "../../core/plan/cluster-inputs";
+import { rememberState } from "../../core/inventory/deployed";
+import { refusal } from "../../core/pulumi/program-refusal";
+import type { StackSettings } from "./stack-config";
+import { checkShape, configRefusal, isPool } from "./constructor-checks";
+import { withDockerProvider } from "./docker-provider";
+import { idsOf } from "./resolve-inputs";
+import { isMocked } from "./mocked-cluster";
+import { refuseMove } from "./moved-cluster";
+import { prepareInside } from "./prepare-cluster";
+import type { Component } from "./component-name";
+import { checkClusterArguments, inputsOf, specOf } from "./settings-spec";
+
+/**
+ * The source of a cluster that is planned once its settings are resolved and its hosts are reachable.
+ * @throws ConfigError for the problems that can be seen already
+ */
+export function fromSettings(
+  component: Component,
+  given: object,
+  opts: pulumi.ComponentResourceOptions | undefined,
+): ClusterSource {
+  if (component.kind === "Cluster") checkClusterArguments(component.name, given);
+  else checkShape(component, given);
+  const hosts = valueAt(given, ["target", "hosts"]);
+  const pool = isPool(hosts) ? (hosts as GcpHosts) : undefined;
+  const settings = pool === undefined ? given : withPoolHosts(given, pool);
+  const options = pulumi.mergeOptions(
+    opts,
+    pool && { dependsOn: pool.hosts.map(({ prepared }) => prepared) },
+  );
+  let self: pulumi.Resource;
+  const whenPlanned: ClusterSource["whenPlanned"] = (cluster, declare) => {
+    self = cluster;
+    let isKnown = false;
+    // Wait for the URN too, because it resolves only after everything in `dependsOn` exists.
+    const known = pulumi.unsecret(pulumi.output<unknown>([settings, idsOf(options.dependsOn), cluster.urn]));
+    const done = known.apply(async () => {
+      isKnown = true;
+      await plan(cluster, component, settings, pool)
+        .then(declare)
+        .catch((error: unknown) => refuse(error, cluster));
+    });
+    // The outputs report an error.
+    settled(done).then(
+      () => (isKnown ? undefined : pulumi.log.warn(unknownInPreview, cluster)),
+      () => undefined,
+    );
+    return done;
+  };
+  return {
+    inputs: registeredInputs(component, settings, () => self),
+    options,
+    isInProgram: !isMocked(),
+    whenPlanned,
+  };
+}
+
+/** Reports invalid settings or a missing prerequisite without a stack trace. */
+export function refuse(error: unknown, cluster: pulumi.Resource): never {
+  if (error instanceof ConfigError) throw configRefusal(error, cluster);
+  const expected = expectedFailure(error);
+  throw expected === undefined ? error : refusal(expected.message, cluster);
+}
+
+async function plan(
+  cluster: pulumi.Resource,
+  component: Component,
+  settings: object,
+  pool: GcpHosts | undefined,
+): Promise<PlannedCluster> {
+  const spec = await specOf(component, settings);
+  const prepared = await prepareInside(spec, cluster, (settings as Partial<StackSettings>).ownership);
+  const { args, checked } = withDockerProvider(prepared.args, cluster);
+  await checked;
+  const hosts = { ...args.hosts };
+  for (const { name, onMachine } of pool?.hosts ?? []) {
+    const connection = hosts[name];
+    if (connection !== undefined) hosts[name] = { ...connection, onMachine };
+  }
+  return { ...args, hosts, machines: prepared.machines };
+}
+
+const unknownInPreview =
+  "this preview omits the cluster's resources, because its settings or dependencies are not known until the update\n" +
+  "If the cluster exists, they appear as deleted. The update will keep those that do not change.";
+
+function withPoolHosts(settings: { readonly target?: object }, pool: GcpHosts): object {
+  // Pulumi's mocks give a machine neither a public address nor keys.
+  const hosts = isMocked()
+    ? pool.hosts.map(({ name, privateAddress }) => ({ name, address: privateAddress }))
+    : pool.pool;
+  return { ...settings, target: { ...settings.target, hosts } };
+}
+
+/**
+ * Returns the component's inputs, which have no secret but all of the settings' dependencies. Pulumi then deletes the
+ * cluster before the machines that its settings refer to.
+ */
+function registeredInputs(
+  component: Component,
+  settings: object,
+  cluster: () => pulumi.Resource,
+): pulumi.Inputs {
+  const describe = async (): Promise<ClusterInputs | undefined> => {
+    if (!isMocked()) await rememberState();
+    const inputs = await inputsOf(component, settings);
+    if (inputs !== undefined) await refuseMove(cluster, component.name, String(inputs.settings.name));
+    return inputs;
+  };
+  const inputs = pulumi.unsecret(pulumi.output(settings).apply(describe));
+  return {
+    version: inputs.apply((known) => known?.version),
+    settings: inputs.apply((known) => known?.settings),
+  };
+}

@@ -1,0 +1,28 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { ClusterInfrastructureArgs } from "../infrastructure";
+import type { ClusterSpec } from "../../core/config/spec";
+import { planCluster } from "../../core/plan/cluster";
+import { contentsOf } from "../../core/plan/contents";
+import { recipesOf, withPasswords } from "../../core/plan/generated";
+import { unresolvedInputs } from "../../core/plan/sample-inputs";
+import { readContents } from "../../core/system/secrets";
+
+/** Whether the program runs in a unit test, after `pulumi.runtime.setMocks`. */
+export function isMocked(): boolean {
+  const monitor = pulumi.runtime.getMonitor() as object | undefined;
+  // Do not use `instanceof`, because the test may have another copy of the SDK.
+  return monitor !== undefined && "mocks" in monitor;
+}
+
+/**
+ * Plans a cluster for a unit test, without contacting an engine, a registry or a host, and without writing a file.
+ * Images keep their names, and addresses, keys and passwords are placeholders.
+ */
+export function mockedArgs(spec: ClusterSpec): ClusterInfrastructureArgs {
+  const plan = planCluster(spec, unresolvedInputs(spec));
+  const { secrets, files } = readContents(contentsOf(spec));
+  for (const [name, recipe] of recipesOf(plan))
+    secrets[name] =
+      recipe.kind === "text" ? withPasswords(recipe.template, () => "mock-password") : `mock ${recipe.kind}`;
+  return { plan, secrets, files, hosts: {} };
+}

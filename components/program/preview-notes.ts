@@ -1,0 +1,53 @@
+// How a user's program tells `preview --stack` what it has planned: with one file for each note, in a private folder.
+import { randomUUID } from "node:crypto";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import type { Problem } from "../../core/config/problems/problem";
+import type { ClusterChange } from "../../core/plan/cluster-change";
+import { billingNotes, buildNotes } from "../../core/plan/notes";
+import type { ClusterPlan } from "../../core/plan/types";
+
+/** Names the folder. The program may have another release than the command, so another format needs another name. */
+export const notesVariable = "MESOS_MATRIX_PREVIEW_NOTES";
+
+/** A cluster's change without its spec, which has secrets. */
+export interface PlannedNote extends Pick<ClusterChange, "diff" | "review" | "tasksAtRisk"> {
+  readonly plan: ClusterPlan;
+  readonly confirm: readonly string[];
+  readonly remarks: readonly string[];
+}
+
+interface Note {
+  readonly planned?: PlannedNote;
+  readonly problems?: readonly Problem[];
+}
+
+export function noteChange({ after: { spec, plan }, diff, review, tasksAtRisk }: ClusterChange): void {
+  const remarks = [...buildNotes(spec), ...billingNotes(spec), ...tasksAtRisk];
+  write({ planned: { plan, diff, review, tasksAtRisk, confirm: spec.confirm, remarks } });
+}
+
+export function noteProblems(problems: readonly Problem[]): void {
+  write({ problems });
+}
+
+/** Returns the clusters by name, and the problems by component. */
+export function readNotes(folder: string): { planned: PlannedNote[]; problems: Problem[] } {
+  const texts = new Set(
+    readdirSync(folder)
+      .filter((name) => name.endsWith(".json"))
+      .map((name) => readFileSync(path.join(folder, name), "utf8")),
+  );
+  const notes = [...texts].sort().map((text) => JSON.parse(text) as Note);
+  return {
+    planned: notes
+      .flatMap(({ planned }) => planned ?? [])
+      .sort((a, b) => (a.plan.cluster < b.plan.cluster ? -1 : 1)),
+    problems: notes.flatMap(({ problems }) => problems ?? []),
+  };
+}
+
+function write(note: Note): void {
+  const folder = process.env[notesVariable] ?? "";
+  if (folder !== "") writeFileSync(path.join(folder, `${randomUUID()}.json`), JSON.stringify(note));
+}

@@ -1,0 +1,89 @@
+import { loadSettings } from "../../core/config/load";
+import { isMapping, startsWith, valueAt } from "../../core/config/problems/document-part";
+import { ConfigError } from "../../core/config/problems/problem";
+import { isClusterSpec, parseSettings, type Settings } from "../../core/config/settings";
+import type { ClusterSpec } from "../../core/config/spec";
+import { type ClusterInputs, clusterInputs } from "../../core/plan/cluster-inputs";
+import { keyFile } from "../../core/hosts/hosts-of-stack";
+import { withoutLines } from "../../core/system/argument-checks";
+import { type Component, physicalName, shownName } from "./component-name";
+import { checkShape, configRefusal } from "./constructor-checks";
+import { type Resolved, resolveInputs } from "./resolve-inputs";
+import { isMocked } from "./mocked-cluster";
+import type { StackSettings } from "./stack-config";
+
+/**
+ * Validates a cluster's settings, once its inputs are known.
+ * @throws ConfigError
+ */
+export async function specOf(component: Component, settings: object): Promise<ClusterSpec> {
+  if (isClusterSpec(settings)) return settings;
+  const resolved = settingsOf(component, await resolveInputs(settings), isMocked() ? noFile : keyFile);
+  return withoutLines(resolved.shown, () => loadSettings(resolved));
+}
+
+/**
+ * Returns a cluster's inputs, or undefined if its settings are invalid. It reads no file,
+ * because a resource in `dependsOn` may still have to write it.
+ */
+export async function inputsOf(component: Component, settings: object): Promise<ClusterInputs | undefined> {
+  if (isClusterSpec(settings)) return clusterInputs(settings);
+  try {
+    return clusterInputs(parseSettings(settingsOf(component, await resolveInputs(settings), noFile)));
+  } catch (error) {
+    if (error instanceof ConfigError) return undefined;
+    throw error;
+  }
+}
+
+/** Validates as much of a `Cluster`'s arguments as is known already. @throws ConfigError */
+export function checkClusterArguments(name: string, args: object): void {
+  const component = { kind: "Cluster", name } as const;
+  const { hasInputs } = checkShape(component, args);
+  // Another resource may still have to write a Compose file.
+  const containers = valueAt(args, ["containers"]);
+  const hasFile = typeof containers === "string" || valueAt(containers, ["file"]) !== undefined;
+  if (hasInputs || hasFile || isClusterSpec(args)) return;
+  try {
+    checkPlainSettings(component, args);
+  } catch (error) {
+    throw error instanceof ConfigError ? configRefusal(error) : error;
+  }
+}
+
+/** Validates settings that contain no Pulumi input, without reading the files that they name. @throws ConfigError */
+export function checkPlainSettings(component: Component, value: object): void {
+  const settings = settingsOf(component, { value, secrets: [] }, noFile);
+  withoutLines(settings.shown, () => parseSettings(settings));
+}
+
+const noFile: typeof keyFile = () => "unwritten-key";
+
+function settingsOf(component: Component, { value, secrets }: Resolved, write: typeof keyFile): Settings {
+  const defaultName = physicalName(component.name);
+  const { configFile, ownership: _, ...keys } = value as Partial<StackSettings>;
+  return {
+    value: withKeyFiles(keys, defaultName, write),
+    file: configFile,
+    // Do not treat the hosts as secret. Pulumi marks the whole list as secret if it contains a private key,
+    // but the hosts' addresses and public keys are not sensitive.
+    secrets: secrets.filter((path) => !startsWith(path, ["target", "hosts"])),
+    shown: shownName(component),
+    defaultName,
+  };
+}
+
+/**
+ * Replaces each host's `privateKey` with the path of a key file (`identity`), because ssh reads keys only from
+ * files.
+ */
+function withKeyFiles(settings: unknown, owner: string, write: typeof keyFile): unknown {
+  const hosts = valueAt(settings, ["target", "hosts"]);
+  if (!isMapping(settings) || !isMapping(settings.target) || !Array.isArray(hosts)) return settings;
+  const withFile = (host: unknown, i: number): unknown => {
+    if (!isMapping(host) || typeof host.privateKey !== "string") return host;
+    const { privateKey, ...rest } = host;
+    return { ...rest, identity: write(owner, i, privateKey) };
+  };
+  return { ...settings, target: { ...settings.target, hosts: hosts.map(withFile) } };
+}

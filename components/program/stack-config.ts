@@ -1,0 +1,92 @@
+import * as path from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { diskFiles, loadStackConfig, readConfigText, stackKey, withFiles } from "../../core/config/load";
+import { valueAt } from "../../core/config/problems/document-part";
+import { ConfigError } from "../../core/config/problems/problem";
+import { encryptedPaths } from "../../core/config/stack/encrypted-values";
+import {
+  configFileVariable,
+  isSourceOf,
+  parseGivenConfig,
+  type GivenConfig,
+} from "../../core/config/stack/program-config";
+import { jsonValue } from "../../core/config/stack/stack";
+import { readSource } from "../../core/config/yaml/source";
+import { expectedFailure } from "../../core/engine/failure";
+import type { ClusterArgs } from "../settings/args";
+
+/** The arguments of a `Cluster` that a stack's config describes. */
+export interface StackSettings extends ClusterArgs {
+  /** The config's `name`, or else the stack's name. */
+  readonly name: string;
+  /** The file of `--config-file`, if that is in another folder. Relative paths start there. */
+  readonly configFile?: string;
+  /** The values of `mesos-matrix:run` and `mesos-matrix:expires`, if the config has any. */
+  readonly ownership?: { readonly run?: string | undefined; readonly expires?: string | undefined };
+}
+
+/**
+ * Reads `mesos-matrix:cluster` from the stack's config, as the arguments of a `Cluster`. Unlike Pulumi's `requireObject`, it
+ * keeps encrypted values secret, and reads a value such as 2020-01-31 as it was typed. You can copy and change the result.
+ * @throws RunError with every problem and its line
+ * @example
+ * ```ts
+ * const cluster = new Cluster("mesos", { ...readStackSettings(), tls: true });
+ * ```
+ */
+export function readStackSettings(): StackSettings {
+  try {
+    const config = new pulumi.Config("mesos-matrix");
+    const [run, expires] = [config.get("run"), config.get("expires")];
+    const { name, value, file } = clusterOfStack();
+    return {
+      ...(value as ClusterArgs),
+      name,
+      ...(file !== undefined && path.dirname(path.resolve(file)) !== process.cwd() && { configFile: file }),
+      ...((run ?? expires) !== undefined && { ownership: { run, expires } }),
+    };
+  } catch (error) {
+    const expected = expectedFailure(error);
+    throw expected === undefined ? error : new pulumi.RunError(expected.message);
+  }
+}
+
+/** Validates the config here, because only its file has line numbers. */
+function clusterOfStack(): { readonly name: string; readonly value: unknown; readonly file?: string } {
+  const name = pulumi.getStack();
+  const values = pulumi.runtime.allConfig();
+  // The SDK has no public function that tells whether a key is secret.
+  const secretKeys = jsonValue(process.env.PULUMI_CONFIG_SECRET_KEYS ?? "");
+  const given = {
+    key: stackKey,
+    values,
+    hasSecrets: Array.isArray(secretKeys) && secretKeys.includes(stackKey),
+  };
+  const usual = path.resolve(`Pulumi.${name}.yaml`);
+  const file = [process.env[configFileVariable] ?? "", usual].find((one) => one !== "" && holds(one, given));
+  const decrypted = jsonValue(values[stackKey] ?? "");
+  if (file === undefined)
+    return {
+      name: withFiles(parseGivenConfig(given, name), diskFiles(usual), stackKey).name,
+      value: decrypted,
+    };
+  const spec = loadStackConfig({ file, projectKey: stackKey, decrypted, name });
+  const written = valueAt(readSource(readConfigText(file), file).value, ["config", stackKey]);
+  // Prefer the file's values, because Pulumi reads some as YAML 1.1 does. The copy separates an alias from its anchor.
+  const value = jsonValue(typeof written === "string" ? written : JSON.stringify(written));
+  for (const secret of encryptedPaths(written)) {
+    const parent = valueAt(value, secret.slice(0, -1)) as Record<string, unknown>;
+    parent[String(secret.at(-1))] = pulumi.secret(valueAt(decrypted, secret));
+  }
+  return { name: spec.name, value, file };
+}
+
+function holds(file: string, given: GivenConfig): boolean {
+  try {
+    return isSourceOf(readConfigText(file), given);
+  } catch (error) {
+    // Pulumi has read its config, so that is not in a missing or broken file.
+    if (error instanceof ConfigError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,117 @@
+import type { ProgramUpdate } from "../update-start";
+import { expectedFailure } from "../../core/engine/failure";
+import { linkOf, withHosts } from "../../core/engine/hosts";
+import {
+  beginCreation,
+  endCreation,
+  newNoteName,
+  removeOrphanedNetwork,
+  removeOrphans,
+} from "../../core/engine/orphans";
+import { appliedPlan } from "../../core/plan/applied-plan";
+import type { ClusterChange } from "../../core/plan/cluster-change";
+import { localHost } from "../../core/plan/host-choice";
+import { changingPrograms } from "../../core/plan/living-containers";
+import type { ClusterPlan, HostPlan } from "../../core/plan/types";
+import { hostNetworks } from "../../core/plan/host-networks";
+import { rollOut } from "../../core/readiness/rollout";
+import { readRemains, readUpdates } from "../../core/inventory/deployed";
+import { located } from "../../core/inventory/host-addresses";
+import { recordProgramPlan } from "../../core/inventory/program-record";
+import { refusal } from "../../core/pulumi/program-refusal";
+import { readyToChange } from "../../core/change/before-change";
+import { reserveName, releaseName } from "../../core/inventory/name-reservation";
+
+export async function programUpdate(
+  change: ClusterChange,
+  say: (line: string) => void,
+): Promise<ProgramUpdate> {
+  const { plan } = change.after;
+  const remains = await readRemains(plan.cluster);
+  const { begun, finished, dockerIds, note = newNoteName(plan.cluster) } = await readUpdates(plan.cluster);
+  const isRetry = begun !== finished && change.before?.applied !== undefined;
+  if (isRetry)
+    say(`the last update of ${plan.cluster} did not finish, so its nodes may differ from its plan`);
+  const isDue = begun !== finished || needsSteps(change);
+  const number = isDue ? begun + 1 : begun;
+
+  let hasBegun = false;
+  let reserved: readonly HostPlan[] = [];
+  const cleared = new Map<string, Promise<void>>();
+  const noted: string[] = [];
+  const clear = async (engine: string | undefined): Promise<void> => {
+    for (const name of await removeOrphans(plan.cluster, note, dockerIds, engine))
+      say(`removed ${name}, which an interrupted update had left`);
+    const networks = plan.network === undefined ? hostNetworks(plan) : [plan.network];
+    for (const name of new Set(networks.map((network) => network.name)))
+      await removeOrphanedNetwork(plan, name, dockerIds, engine);
+  };
+  const clearHost = async (key: string): Promise<void> => {
+    if (hasBegun && !cleared.has(key)) cleared.set(key, onHost(plan, key, clear));
+    await cleared.get(key);
+  };
+  const begin = async (): Promise<void> => {
+    reserved = await reserveName(change).catch(report);
+    // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
+    if (change.before?.applied === undefined) recordProgramPlan(plan);
+    await readyToChange(change, { onProgress: say }).catch(report);
+    hasBegun = true;
+    // The network of a local cluster waits for nothing else.
+    if (plan.network !== undefined) await clearHost(localHost);
+  };
+  return {
+    number,
+    id: change.after.ownership.id,
+    begin: isDue ? begin : undefined,
+    note,
+    clearHost,
+    async noteContainers(key) {
+      if (!hasBegun) return;
+      noted.push(key);
+      await onHost(plan, key, (engine) => beginCreation(plan, note, dockerIds, engine));
+      await releaseName(
+        plan.cluster,
+        reserved.filter((host) => host.key === key),
+      ).catch(report);
+    },
+    async containersRecorded() {
+      await Promise.all(noted.map((key) => onHost(plan, key, (engine) => endCreation(note, engine))));
+    },
+    async applied(declared, outcome) {
+      const applied = appliedPlan(declared, change.diff.operations, remains, outcome);
+      if (applied === undefined) return undefined;
+      // If the user has gone back to the stored plan, Pulumi sees no reason to undo what a failed upgrade has changed.
+      if (isRetry && hasBegun) {
+        const stuck = await rollOut(located(plan).readiness, { onProgress: say }).catch(report);
+        if (stuck !== undefined) throw refusal(stuck.message);
+      }
+      return { ...applied, update: number };
+    },
+    stored: () => recordProgramPlan(plan),
+  };
+}
+
+/** Whether the change affects a container or its Mesos, or may have to remove an app that Pulumi does not know. */
+function needsSteps({ before, after, diff }: ClusterChange): boolean {
+  return (
+    (before?.plan !== undefined && changingPrograms(before.plan, after.plan).size > 0) ||
+    before?.untrackedApps !== undefined ||
+    after.lost !== undefined ||
+    diff.changes.some(({ touched }) => touched.some(({ kind }) => kind === "container"))
+  );
+}
+
+function onHost(
+  plan: ClusterPlan,
+  key: string,
+  work: (engine: string | undefined) => Promise<void>,
+): Promise<void> {
+  const hosts = located(plan).hosts.filter((host) => host.key === key);
+  return withHosts(hosts, (links) => work(linkOf(links, key).engine)).catch(report);
+}
+
+/** These steps run after the program has returned, so nothing else can keep the stack trace from the user. */
+function report(error: unknown): never {
+  const expected = expectedFailure(error);
+  throw expected === undefined ? error : refusal(expected.message);
+}

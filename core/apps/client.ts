@@ -1,0 +1,95 @@
+import { request } from "node:http";
+import { errorMessage } from "../engine/error-message";
+import type { ReadinessNode, ReadinessPlan } from "../plan/types";
+import { containerStates } from "../engine/container-state";
+import { type HostLinks, linkOf } from "../engine/hosts";
+import { directAgent, type Route } from "../engine/http-get";
+import { type FailedTask, readStderr } from "./stderr";
+
+export interface Answer {
+  readonly status: number;
+  readonly body: unknown;
+}
+
+/** The request timeout is long because Marathon may hold a request open while it processes a deployment. */
+const timeoutMilliseconds = 15_000;
+
+/** Sends requests to the first Marathon instance that responds. A standby instance proxies them to the leader. */
+export class MarathonClient {
+  constructor(
+    private readonly nodes: readonly ReadinessNode[],
+    private readonly links: HostLinks,
+  ) {}
+
+  /** Sends a request to each Marathon instance in turn until one responds. Rejects if none does. */
+  async ask(method: string, path: string, body?: unknown): Promise<Answer> {
+    const refusals: string[] = [];
+    for (const node of this.nodes) {
+      try {
+        const route = await this.routeTo(node);
+        if (route !== undefined) return await send(route, method, path, body);
+        refusals.push(`${node.key} does not run`);
+      } catch (error) {
+        refusals.push(`${node.key}: ${errorMessage(error)}`);
+      }
+    }
+    throw new Error(`no Marathon answers (${refusals.join("; ")})`);
+  }
+
+  /** Returns the end of the stderr of one of Marathon's tasks, if its sandbox can be read. */
+  async stderrOf(task: FailedTask): Promise<string | undefined> {
+    const [marathon] = this.nodes;
+    return marathon && readStderr(task, marathon, this.links);
+  }
+
+  /** Looks up how to reach a Marathon container. This is not cached, because a restarted container gets a new port. */
+  private async routeTo(node: ReadinessNode): Promise<Route | undefined> {
+    const link = linkOf(this.links, node.host);
+    const state = (await containerStates([node.container], { engine: link.engine })).get(node.container);
+    return state?.status === "running" ? link.route(node, state) : undefined;
+  }
+}
+
+/** Returns a client for the Marathons among a cluster's nodes. */
+export function marathonOf({ nodes }: Pick<ReadinessPlan, "nodes">, links: HostLinks): MarathonClient {
+  return new MarathonClient(
+    nodes.filter(({ role }) => role === "marathon"),
+    links,
+  );
+}
+
+function send(route: Route, method: string, path: string, body: unknown): Promise<Answer> {
+  const place = "port" in route ? { host: "127.0.0.1", ...route } : route;
+  const text = body === undefined ? undefined : JSON.stringify(body);
+  return new Promise((resolve, reject) => {
+    const outgoing = request(
+      {
+        ...place,
+        agent: directAgent,
+        method,
+        path,
+        headers: { "Content-Type": "application/json", Accept: "application/json" },
+        signal: AbortSignal.timeout(timeoutMilliseconds),
+      },
+      (response) => {
+        let received = "";
+        response.setEncoding("utf8");
+        response.on("data", (chunk: string) => (received += chunk));
+        response.once("error", reject);
+        response.once("end", () => {
+          resolve({ status: response.statusCode ?? 0, body: parsed(received) });
+        });
+      },
+    );
+    outgoing.once("error", reject);
+    outgoing.end(text);
+  });
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,14 @@
+import type { JsonObject, JsonValue } from "../config/spec";
+
+export function isObject(value: JsonValue | undefined): value is JsonObject {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function isList(value: JsonValue | undefined): value is readonly JsonValue[] {
+  return Array.isArray(value);
+}
+
+/** Returns the objects in a list, or an empty list if the value is not a list. */
+export function objects(value: JsonValue | undefined): JsonObject[] {
+  return isList(value) ? value.filter(isObject) : [];
+}

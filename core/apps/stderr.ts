@@ -1,0 +1,76 @@
+// Reads the output of a failed task. The agents are looked up on the engines, because an app's resource lists only the
+// Marathons: listing the agents too would redeploy every app whenever one of them changes.
+import { printable } from "../config/problems/wording";
+import { docker } from "../engine/docker";
+import { inspectContainers, listContainers } from "../engine/docker-queries";
+import type { DockerContainer } from "../engine/docker-types";
+import { type HostLinks, linkOf } from "../engine/hosts";
+import { redact } from "../engine/redact";
+import { isTaskLine } from "../mesos/log-noise";
+import { LABEL } from "../plan/labels";
+import type { ReadinessNode } from "../plan/types";
+
+/** A task that has ended, as an app's `lastTaskFailure` describes it. */
+export interface FailedTask {
+  readonly taskId: string;
+  readonly host: string;
+}
+
+const bytesRead = 64 * 1024;
+const linesQuoted = 12;
+const longestLine = 300;
+
+/** The layout of an agent's work_dir is in apache/mesos src/slave/paths.hpp. */
+const readSandbox = `for file in "$1"/slaves/*/frameworks/*/executors/"$2"/runs/latest/stderr; do
+  exec tail -c ${bytesRead} "$file"
+done`;
+
+/** Returns the end of a task's stderr, or undefined if its sandbox is out of reach. Never rejects. */
+export async function readStderr(
+  { taskId, host }: FailedTask,
+  marathon: ReadinessNode,
+  links: HostLinks,
+): Promise<string | undefined> {
+  const agents = await agentsOf(marathon, links).catch(() => []);
+  const named = agents.filter(({ agent }) => flagOf(agent, "hostname") === host);
+  for (const { agent, engine } of named.length > 0 ? named : agents) {
+    const script = ["sh", "-c", readSandbox, "sh", flagOf(agent, "work_dir") ?? "", taskId];
+    const text = await docker(["exec", agent.Id, ...script], { engine }).catch(() => undefined);
+    // Drop the first word, which may be the end of a secret that the filter would no longer recognise.
+    if (text !== undefined) return Buffer.byteLength(text) < bytesRead ? text : text.replace(/^\S+/, "");
+  }
+  return undefined;
+}
+
+/** Quotes the last lines that the task itself wrote, without its secrets or control characters. */
+export function stderrQuote(id: string, text: string, secrets: readonly string[]): string {
+  const lines = redact(text, secrets)
+    .split(/\r?\n/)
+    .filter((line) => line.trim() !== "" && isTaskLine(line))
+    .slice(-linesQuoted)
+    .map((line) => printable(line.replaceAll("\t", "  ")))
+    .map((line) => `  | ${line.length > longestLine ? `${line.slice(0, longestLine)}…` : line}`);
+  return lines.length === 0
+    ? `the last failed task of ${id} wrote nothing to its stderr`
+    : [`the stderr of the last failed task of ${id} ends with:`, ...lines].join("\n");
+}
+
+async function agentsOf(
+  marathon: ReadinessNode,
+  links: HostLinks,
+): Promise<{ agent: DockerContainer; engine: string | undefined }[]> {
+  const [own] = await inspectContainers([marathon.container], {
+    engine: linkOf(links, marathon.host).engine,
+  });
+  const cluster = own?.Config.Labels?.[LABEL.cluster] ?? "";
+  const filters = { label: [`${LABEL.cluster}=${cluster}`, `${LABEL.role}=agent`], status: ["running"] };
+  const perHost = [...links.values()].map(async ({ engine }) => {
+    const ids = (await listContainers(filters, { engine })).map(({ id }) => id);
+    return (await inspectContainers(ids, { engine })).map((agent) => ({ agent, engine }));
+  });
+  return (await Promise.all(perHost)).flat();
+}
+
+function flagOf({ Config }: DockerContainer, name: string): string | undefined {
+  return Config.Cmd?.findLast((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
+}

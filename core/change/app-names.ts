@@ -1,0 +1,71 @@
+import { appDefinitions } from "../apps/definition";
+import { withHosts } from "../engine/hosts";
+import type { ClusterPlan } from "../plan/types";
+import { observe } from "../readiness/observe";
+import { waitFor } from "../readiness/wait";
+
+/** The default refresh interval of Mesos-DNS and an extra grace period, both in seconds. */
+const defaultRefresh = 60;
+const grace = 30;
+/** The maximum length of a DNS label (RFC 1123). Mesos-DNS truncates longer labels. */
+const longest = 63;
+
+/**
+ * Returns the names that Mesos-DNS should give the cluster's apps. For example, `/shop/web` becomes
+ * `web-shop.marathon.mesos`.
+ */
+export function appNames(plan: ClusterPlan): string[] {
+  const dns = dnsSettings(plan);
+  if (dns === undefined) return [];
+  const argv = plan.containers.find(({ role }) => role === "marathon")?.argv ?? [];
+  const framework = argv.find((_, i) => argv[i - 1] === "--framework_name") ?? "marathon";
+  return plan.apps
+    .flatMap(({ definition }) => appDefinitions(definition))
+    .filter(([, { instances }]) => instances !== 0)
+    .map(([id]) => id.split("/").filter(Boolean).reverse().join("-").replaceAll(".", "-"))
+    .filter((label) => label.length <= longest)
+    .map((label) => `${label}.${framework.toLowerCase()}.${dns.domain}`);
+}
+
+interface NameOptions {
+  readonly say: (line: string) => void;
+  readonly signal: AbortSignal;
+  /** The longest wait. By default, Mesos-DNS gets time for one more poll. */
+  readonly timeoutSeconds?: number | undefined;
+}
+
+/** Waits until Mesos-DNS resolves the apps' names. This takes time, because it polls the master at intervals. */
+export async function waitForNames(
+  plan: ClusterPlan,
+  { say, signal, timeoutSeconds = Infinity }: NameOptions,
+): Promise<void> {
+  const { readiness } = plan;
+  const nodes = readiness.nodes.flatMap((node) => {
+    const { dns } = node;
+    return dns === undefined ? [] : appNames(plan).map((name) => ({ ...node, dns: { ...dns, name } }));
+  });
+  if (nodes.length === 0) return;
+  const refresh = Number(dnsSettings(plan)?.refreshSeconds ?? defaultRefresh);
+  say(`waiting for Mesos-DNS, which polls for apps every ${refresh} s (mesosDns.config.refreshSeconds)`);
+  const outcome = await withHosts(readiness.hosts, (links) =>
+    waitFor(
+      async () => {
+        const unmet = (await observe({ ...readiness, nodes }, links, signal)).flatMap((one) => one.unmet);
+        return { state: unmet.length === 0 ? "ready" : "waiting", value: unmet };
+      },
+      { timeoutSeconds: Math.min(refresh + grace, timeoutSeconds), pauseMilliseconds: 500, signal },
+    ),
+  );
+  // Do not fail if a name is missing, because the user's Mesos-DNS config may change how names are formed.
+  if (outcome.ended !== "ready") say(`not yet: ${outcome.value.join("; ")}`);
+}
+
+/** Reads the config file of Mesos-DNS from the plan. Commands such as `wait` have no spec. */
+function dnsSettings({ containers }: ClusterPlan): { domain: string; refreshSeconds?: unknown } | undefined {
+  const file = containers
+    .find(({ role }) => role === "mesos-dns")
+    ?.uploads.find(({ path }) => path === "/config.json");
+  if (file === undefined) return undefined;
+  const template = "generated" in file && file.generated.kind === "text" ? file.generated.template : "{}";
+  return { domain: "mesos", ...(JSON.parse("content" in file ? file.content : template) as object) };
+}

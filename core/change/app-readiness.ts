@@ -1,0 +1,64 @@
+// A cluster is ready only if the apps of its file are. Unlike `up`, the commands that use this file never restore an app.
+import { checkApps, type AppsCheck } from "../apps/check";
+import { marathonOf } from "../apps/client";
+import { appDefinitions } from "../apps/definition";
+import { type HostLinks, withHosts } from "../engine/hosts";
+import type { NodeObservation } from "../readiness/observation";
+import type { VisibleDeployment } from "../inventory/deployed";
+import { waitForNames } from "./app-names";
+
+interface AwaitOptions {
+  readonly signal: AbortSignal;
+  /** Gets a note for each app that someone has scaled down or deleted. */
+  readonly say: (line: string) => void;
+  readonly working: (line: string) => void;
+  /** Default: `appsTimeout`. */
+  readonly timeoutSeconds?: number | undefined;
+}
+
+/** Returns the current state of the apps. It is empty if no Marathon responds, which the nodes' state shows already. */
+export async function appStatuses(
+  { plan, undeployed }: VisibleDeployment,
+  seen: readonly NodeObservation[],
+  links: HostLinks,
+  signal: AbortSignal,
+): Promise<AppsCheck> {
+  const nodes = seen.filter(({ marathon }) => marathon !== undefined).map(({ node }) => node);
+  const entries = nodes.length === 0 ? [] : plan.apps;
+  return checkApps(marathonOf({ nodes }, links), entries, { timeoutSeconds: 0, undeployed, signal });
+}
+
+/**
+ * Waits until the apps of a cluster whose nodes are ready are healthy, and have their names.
+ * @returns the message for the user if they do not become healthy
+ */
+export async function awaitApps(
+  { plan, undeployed }: VisibleDeployment,
+  { signal, say, working, timeoutSeconds: given }: AwaitOptions,
+): Promise<string | undefined> {
+  const { cluster, readiness, apps: entries } = plan;
+  if (entries.length === 0) return undefined;
+  const timeoutSeconds = given ?? Math.max(...entries.map((entry) => entry.timeoutSeconds));
+  const options = { timeoutSeconds, undeployed, signal, onProgress: working };
+  const { apps, explanations, seconds } = await withHosts(
+    readiness.hosts,
+    (links) => checkApps(marathonOf(readiness, links), entries, options),
+    signal,
+  );
+  const failing = apps.filter(({ ready }) => !ready).map(({ text }) => `  - ${text}`);
+  if (failing.length > 0) {
+    const deadline = given === undefined ? ` (deadline ${timeoutSeconds} s: appsTimeout)` : "";
+    const headline = `${cluster} is not ready after waiting ${seconds.toFixed(1)} s for its apps${deadline}:`;
+    return [headline, ...failing, ...explanations].join("\n");
+  }
+  const changed = apps.filter((app) => app.changed !== undefined);
+  for (const { text } of changed) say(text);
+  const unchanged = entries.flatMap((entry) =>
+    appDefinitions(entry.definition)
+      .filter(([id]) => changed.every((app) => app.id !== id))
+      .map(([, definition]) => ({ ...entry, definition })),
+  );
+  const left = given === undefined ? undefined : given - seconds;
+  await waitForNames({ ...plan, apps: unchanged }, { say: working, signal, timeoutSeconds: left });
+  return undefined;
+}

@@ -1,0 +1,101 @@
+import { applyApp, keepApp } from "../apps/apply";
+import { marathonOf } from "../apps/client";
+import { appIds, groupIds } from "../apps/definition";
+import { deleteApp } from "../apps/remove";
+import { AppError, tryRequest, type AppClient } from "../apps/requests";
+import type { ClusterChange } from "../plan/cluster-change";
+import { type AppSecrets, needsPassword, secretNamesOf, withSecrets } from "../plan/containers/app-secrets";
+import { flagFilePath } from "../plan/containers/user-flags";
+import { contentsOf } from "../plan/contents";
+import type { PreparedCluster } from "../plan/prepared-cluster";
+import type { AppPlan } from "../plan/types";
+import { withHosts } from "../engine/hosts";
+import { PreconditionError } from "../engine/precondition";
+import { livingPlan } from "../inventory/deployed";
+import { located } from "../inventory/host-addresses";
+import { fileOfNode, hasGeneratedLogins, passwordsIn } from "../security/passwords";
+import { readContents } from "../system/secrets";
+
+type Say = (line: string) => void;
+
+/**
+ * Restores Marathon apps that were changed by hand, because Pulumi only redeploys an app when the config
+ * changes.
+ * @returns a description of the problem, or undefined if all apps match the config and are healthy
+ */
+export function keepApps(cluster: PreparedCluster, say: Say): Promise<string | undefined> {
+  return forEachApp(cluster, (client, app) => keepApp(client, app, say));
+}
+
+/**
+ * Deploys the apps of a cluster that has been reset.
+ * @returns a description of the problem, or undefined if all apps are healthy
+ */
+export function deployApps(cluster: PreparedCluster, say: Say): Promise<string | undefined> {
+  // All at once, as in a new cluster: an app may become healthy only when a later one runs.
+  return forEachApp(cluster, (client, app) => applyApp(client, app, say), "together");
+}
+
+async function forEachApp(
+  cluster: PreparedCluster,
+  work: (client: AppClient, app: AppPlan) => Promise<void>,
+  order: "together" | "in turn" = "in turn",
+): Promise<string | undefined> {
+  const { apps: planned, readiness } = located(cluster.plan);
+  if (planned.length === 0) return undefined;
+  const secrets = await secretsOfApps(cluster);
+  const apps = planned.map((app) => withSecrets(app, secrets));
+  try {
+    await withHosts(readiness.hosts, async (links) => {
+      const client = marathonOf(readiness, links);
+      if (order === "in turn") for (const app of apps) await work(client, app);
+      else
+        for (const end of await Promise.allSettled(apps.map((app) => work(client, app))))
+          if (end.status === "rejected") throw end.reason;
+    });
+    return undefined;
+  } catch (error) {
+    if (error instanceof AppError) return error.message;
+    throw error;
+  }
+}
+
+/** Reads the password from a master, because the spec of a warm cluster does not have the one in use. */
+async function secretsOfApps({ spec, plan }: PreparedCluster): Promise<AppSecrets> {
+  const names = plan.apps.flatMap(secretNamesOf);
+  const { secrets } = readContents(contentsOf(spec).filter(({ name }) => names.includes(name)));
+  const master = plan.apps.some(needsPassword) ? plan.containers.find(hasGeneratedLogins) : undefined;
+  const { test = "" } =
+    master === undefined ? {} : passwordsIn(await fileOfNode(plan, master, flagFilePath("credentials")));
+  return { secrets, password: test };
+}
+
+/**
+ * Removes apps that failed their first deployment and were then deleted from the config. Marathon still runs these
+ * apps, but Pulumi cannot delete them because it never recorded them. Does nothing if Marathon is down, so as not
+ * to block an update that might repair Marathon.
+ * @throws PreconditionError if Marathon fails to remove an app
+ */
+export async function removeAbandonedApps({ before, after }: ClusterChange, say: Say): Promise<void> {
+  const apps = after.plan.apps.flatMap(({ definition }) => appIds(definition));
+  const groups = after.plan.apps.flatMap(({ definition }) => groupIds(definition));
+  const abandoned = (before?.untrackedApps ?? []).filter(
+    ({ id, kind }) => !(kind === "app" ? apps : groups).includes(id),
+  );
+  const running = before && livingPlan(before);
+  if (running === undefined || abandoned.length === 0) return;
+  const { hosts, nodes } = running.readiness;
+  await withHosts(hosts, async (links) => {
+    const client = marathonOf({ nodes }, links);
+    const answer = await tryRequest(client, "GET", "/v2/leader");
+    if (answer instanceof Error || answer.status !== 200) return;
+    try {
+      for (const app of abandoned) {
+        const nested = [...apps, ...groups].filter((id) => id.startsWith(`${app.id}/`));
+        await deleteApp(client, { ...app, nested }, say);
+      }
+    } catch (error) {
+      throw error instanceof AppError ? new PreconditionError(error.message) : error;
+    }
+  });
+}

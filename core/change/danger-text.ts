@@ -1,0 +1,82 @@
+import { printableLines } from "../config/problems/wording";
+import type { Danger } from "../mesos/dangers";
+import type { Change } from "../plan/changes/types";
+import { count } from "../plan/changes/wording";
+import type { ClusterChange } from "../plan/cluster-change";
+
+type Risks = Pick<ClusterChange, "after" | "diff" | "dangers" | "tasksAtRisk">;
+
+/**
+ * Returns the error message that `up` prints when it refuses a dangerous change, or undefined if the config
+ * confirms every risk.
+ */
+export function dangerRefusal(change: Risks): string | undefined {
+  const { lines, ids } = unconfirmed(change);
+  if (lines.length === 0) return undefined;
+  const what = change.dangers.length > 0 ? "is dangerous" : "ends tasks";
+  return [
+    `this change to ${change.after.spec.name} ${what}, so nothing was changed:`,
+    ...lines,
+    `review it with mesos-matrix preview; to apply it, pass --yes or write confirm: [${ids}]`,
+  ]
+    .map(printableLines)
+    .join("\n");
+}
+
+/**
+ * Returns the warning that `pulumi preview` and `pulumi up` print for a dangerous change, or undefined if the
+ * stack config has accepted every risk.
+ */
+export function dangerWarning(change: Risks): string | undefined {
+  const { lines, ids } = unconfirmed(change);
+  if (lines.length === 0) return undefined;
+  return [
+    `this change to ${change.after.spec.name} is dangerous:`,
+    ...lines,
+    ...change.diff.changes.filter((one) => isRisky(one, change)).flatMap(changeLines),
+    `if that is intended, write confirm: [${ids}] to hide this warning`,
+  ]
+    .map(printableLines)
+    .join("\n");
+}
+
+/**
+ * Returns the summary that `pulumi preview` and `pulumi up` print for the changes that `dangerWarning` does not
+ * describe, or undefined if there are none.
+ */
+export function changeSummary(change: Risks & Pick<ClusterChange, "before">): string | undefined {
+  const { name, masters, agents } = change.after.spec;
+  if (change.before?.applied === undefined) {
+    const versions = new Set([masters, ...agents].map(({ version }) => version));
+    const agentCount = agents.reduce((sum, group) => sum + group.count, 0);
+    return `${name} is a new cluster: Mesos ${[...versions].join(", ")} with ${count(masters.count, "master")} and ${count(agentCount, "agent")}`;
+  }
+  const lines = change.diff.changes.filter((one) => !isRisky(one, change)).flatMap(changeLines);
+  return lines.length === 0 ? undefined : printableLines([`changes to ${name}:`, ...lines].join("\n"));
+}
+
+function isRisky({ dangers }: Change, change: Risks): boolean {
+  return change.dangers.some(({ id }) => dangers.includes(id));
+}
+
+function changeLines({ subject, reasons, consequences }: Change): string[] {
+  return [
+    `  ${subject}: ${reasons.map(({ what }) => what).join(", ")}`,
+    ...consequences.map(({ text }) => `    ${text}`),
+  ];
+}
+
+/**
+ * Returns a message line for each risk that the config does not confirm, and the ids that the user must add
+ * to `confirm`.
+ */
+function unconfirmed({ after, dangers, tasksAtRisk }: Risks): { lines: string[]; ids: string } {
+  const tasks = after.spec.confirm.includes("tasks-lost") ? [] : tasksAtRisk;
+  const ids = new Set<Danger["id"]>(dangers.map(({ id }) => id));
+  if (tasks.length > 0) ids.add("tasks-lost");
+  const risks = [
+    ...dangers.map(({ id, title }) => `${title} (details: mesos-matrix explain ${id})`),
+    ...tasks,
+  ];
+  return { lines: risks.map((risk) => `  ! ${risk}`), ids: [...ids].join(", ") };
+}

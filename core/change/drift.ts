@@ -1,0 +1,46 @@
+import { expectedFailure } from "../engine/failure";
+import { withHosts } from "../engine/hosts";
+import type { ClusterChange } from "../plan/cluster-change";
+import { logicalName } from "../plan/logical-names";
+import { observeContainers } from "../readiness/observe";
+import { findDownNodes } from "../checks/stopped-nodes";
+import { readPublishedPorts } from "../inventory/deployed";
+import { located } from "../inventory/host-addresses";
+
+/**
+ * Describes what has happened to a program's containers behind Pulumi's back. Without a refresh, Pulumi would report
+ * them as unchanged.
+ */
+export async function driftWarning({ before, after }: ClusterChange): Promise<string | undefined> {
+  if (before?.applied === undefined) return undefined;
+  const { cluster, readiness } = located(after.plan);
+  const { applied } = before;
+  const existing = new Set(applied.containers.map((container) => logicalName(applied, container)));
+  const nodes = readiness.nodes.filter((node) => existing.has(logicalName(after.plan, node)));
+  const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
+  const seen = await withHosts(hosts, (links) =>
+    observeContainers({ ...readiness, nodes, hosts }, links),
+  ).catch((error: unknown) => {
+    // This very update may be needed to reach the hosts again.
+    if (expectedFailure(error) === undefined) throw error;
+    return [];
+  });
+  const down = findDownNodes(seen);
+  if (down.length > 0) {
+    const [keys, them] = [down.map(({ node }) => node.key).join(", "), down.length === 1 ? "it" : "them"];
+    const remedy = down.some(({ state }) => state === "missing")
+      ? `create ${them} again with: pulumi up --refresh`
+      : `start ${them} with: mesos-matrix start ${cluster}`;
+    return `${keys} of ${cluster} ${down.length === 1 ? "is" : "are"} down\n${remedy}`;
+  }
+  const stored = await readPublishedPorts();
+  const moved = seen.filter(({ node, container }) => {
+    const port = container?.published[node.port];
+    return (
+      node.user === undefined && port !== undefined && stored.get(node.container)?.includes(port) === false
+    );
+  });
+  if (moved.length === 0) return undefined;
+  const keys = moved.map(({ node }) => node.key).join(", ");
+  return `${keys} of ${cluster} restarted, so the stack's outputs name old ports\nupdate them with: pulumi up --refresh`;
+}

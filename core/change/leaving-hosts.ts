@@ -1,0 +1,116 @@
+// The checks that come before the hosts of a cluster change. Each refuses while nothing has changed yet.
+import { engineVersion } from "../engine/docker-queries";
+import { PreconditionError } from "../engine/precondition";
+import { HostError } from "../engine/ssh/host-error";
+import { where } from "../engine/ssh/login";
+import type { Deployed } from "../plan/cluster-change";
+import { addressOf, hostName, isMade, moveRefusal, movesBetween, sshHostsOf } from "../plan/hosts/moves";
+import { shellWord } from "../plan/hosts/shell";
+import type { Proof } from "../plan/identity";
+import type { RemoteInputs } from "../plan/inputs";
+import type { ClusterPlan, SshHostPlan } from "../plan/types";
+import { forgetHostAdvice } from "../checks/stopped-nodes";
+import { type AllEnginesResult, onHosts } from "../inventory/all-engines";
+import { located } from "../inventory/host-addresses";
+import { recordedHosts } from "../inventory/host-record";
+import { lookFor } from "../inventory/sighting";
+
+/**
+ * @returns the keys of the nodes whose data is gone, with their host or with its disk
+ * @throws PreconditionError if too few ZooKeeper servers or masters would keep theirs
+ */
+export function requireSafeMoves(
+  { applied, plan, hosts }: Deployed,
+  after: ClusterPlan,
+  remote: RemoteInputs | undefined,
+): string[] {
+  if (applied === undefined) {
+    const votes = (role: string): boolean =>
+      (role === "zookeeper" || role === "master") &&
+      after.containers.filter((one) => one.role === role).length > 1;
+    if (plan === undefined || !movesBetween(plan, after).some(({ role }) => votes(role))) return [];
+    throw new PreconditionError(
+      `nothing changed: ${after.cluster} never became ready, so its masters and ZooKeeper servers cannot move\nremove the cluster, and create it again`,
+    );
+  }
+  const lost = applied.readiness.nodes.filter((node) => {
+    if (node.role !== "zookeeper" && node.role !== "master" && node.role !== "agent") return false;
+    const ip = addressOf(applied, node);
+    const volumes = remote?.hosts.find((host) => host.ip === ip)?.volumes;
+    const isOwn = (name: string): boolean =>
+      ["data", "work"].some((end) => name.startsWith(`${node.container}-${end}`));
+    return volumes === undefined ? ip !== undefined && hosts?.includes(ip) === false : !volumes.some(isOwn);
+  });
+  const keys = lost.map(({ key }) => key);
+  const refusal = moveRefusal(applied, after, keys);
+  if (refusal !== undefined) throw new PreconditionError(refusal);
+  return keys;
+}
+
+/** @throws PreconditionError if a host that the stack does not have runs old nodes, which the firewalls would let in */
+export async function requireCleanNewHosts(
+  { applied, hosts }: Deployed,
+  after: ClusterPlan,
+  proof: Proof,
+): Promise<void> {
+  if (applied === undefined || hosts === undefined) return;
+  for (const host of sshHostsOf(after).filter((one) => !hosts.includes(one.ip) && !isMade(one))) {
+    const { objects } = await lookFor(after.cluster, proof, [host], false);
+    if (objects.some(({ kind }) => kind === "container"))
+      throw new PreconditionError(
+        [
+          `nothing changed: ${where(host)} is not in the stack, but has containers of ${after.cluster}`,
+          "if it is one of the cluster's hosts under another address, list it as before",
+          `if it has come back, clean it: mesos-matrix forget-host ${after.cluster} ${shellWord(host.login.address)}`,
+        ].join("\n"),
+      );
+  }
+}
+
+/**
+ * Lists the hosts from which an update removes the cluster. It leaves out a machine of the stack's own that does not
+ * answer, because the update deletes it.
+ * @throws PreconditionError if another one does not answer, because its nodes may still run
+ */
+export async function reachLeavingHosts(before: Deployed, after: ClusterPlan): Promise<SshHostPlan[]> {
+  const planned = sshHostsOf(after);
+  const leaving = hostsInStack(before).filter(({ ip }) => planned.every((host) => host.ip !== ip));
+  for (const old of leaving) {
+    const { address, port } = old.login;
+    const now = planned.find(({ login }) => login.address === address && login.port === port);
+    if (now !== undefined && !isMade(old))
+      throw new PreconditionError(
+        `nothing changed: ${where(old)} had the address ${old.ip}, and now has ${now.ip}\nif it is the same machine, set privateAddress: ${old.ip}\n${forgetHostAdvice(after.cluster, old)}`,
+      );
+  }
+  const silent = await silentAmong(leaving);
+  const blocking = silent.filter(({ host }) => !isMade(host));
+  if (blocking.length === 0) return leaving.filter((one) => silent.every(({ host }) => host !== one));
+  const lines = blocking.flatMap(({ host, why }) => [
+    why,
+    `nothing changed, because ${after.cluster} may still run on ${hostName(host)}`,
+    forgetHostAdvice(after.cluster, host),
+  ]);
+  throw new PreconditionError(lines.join("\n"));
+}
+
+/** Adds the way on to an error about hosts, if some of the cluster's do not answer. */
+export async function withWayPastDeadHosts(error: unknown, before: Deployed | undefined): Promise<unknown> {
+  if (!(error instanceof HostError) || before?.plan === undefined) return error;
+  const { cluster } = before.plan;
+  const silent = await silentAmong(hostsInStack(before));
+  if (silent.length === 0) return error;
+  return new HostError(
+    [error.message, ...silent.map(({ host }) => forgetHostAdvice(cluster, host))].join("\n"),
+  );
+}
+
+async function silentAmong(hosts: readonly SshHostPlan[]): Promise<AllEnginesResult<unknown>["unreachable"]> {
+  return (await onHosts(hosts, ({ engine }) => engineVersion({ engine }), false)).unreachable;
+}
+
+function hostsInStack({ plan, applied, hosts = [] }: Deployed): SshHostPlan[] {
+  if (plan === undefined) return [];
+  const known = [...recordedHosts(plan.cluster), ...[plan, applied ?? plan].map(located).flatMap(sshHostsOf)];
+  return hosts.flatMap((ip) => known.find((host) => host.ip === ip && host.login.address !== "") ?? []);
+}

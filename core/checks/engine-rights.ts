@@ -1,0 +1,84 @@
+import type { ClusterSpec } from "../config/spec";
+import { bindMountArgs } from "../engine/bind-mount";
+import { docker, DockerError } from "../engine/docker";
+import type { WorkOptions } from "../engine/docker-stream";
+import { type Right, rights } from "../mesos/rights";
+import { neededRights } from "../plan/containers/agent-rights";
+import { localHost } from "../plan/host-choice";
+import { imageOf, type PlanInputs } from "../plan/inputs";
+
+/** A test container that checks whether the engine can grant a privilege. */
+interface Trial {
+  readonly right: Right;
+  /** The `docker run` options that request the privilege, given the engine's data folder. */
+  readonly options: (root: string) => string[];
+  /** Matches the error with which the engine refuses the privilege. Other failures are inconclusive. */
+  readonly refusal: RegExp;
+  readonly warning: string;
+}
+
+const noCapability = /unable to apply caps|not supported by your kernel or not available/i;
+
+const trials: readonly Trial[] = [
+  {
+    right: "shared-mounts",
+    options: (root) =>
+      bindMountArgs({ source: `${root}/volumes`, target: "/mnt", readOnly: true, shared: true }),
+    refusal: /not a shared mount|propagation|mounts denied|bind source path does not exist/i,
+    warning:
+      "this engine cannot share mounts, so what Docker tasks write to a persistent volume is lost\n" +
+      "to test persistent volumes, use the Mesos containerizer, or Docker Engine on Linux running as root",
+  },
+  {
+    right: "limits",
+    options: () => ["--cap-add", rights.limits.capability],
+    refusal: noCapability,
+    warning:
+      "this engine cannot grant CAP_SYS_RESOURCE, so tasks that raise a hard limit (posix/rlimits) fail\n" +
+      "to test that, use an engine that has the capability",
+  },
+  {
+    right: "capabilities",
+    options: () => ["--cap-add", rights.capabilities.capability],
+    refusal: noCapability,
+    warning:
+      "this engine cannot grant all capabilities, so tasks (linux/capabilities) get only those that the agent has\n" +
+      "to test others, use an engine that has all of them",
+  },
+];
+
+/** Caches which privileges the engine grants. All cells of a run share the result. */
+const granted = new Map<Right, boolean>();
+
+/**
+ * Tests whether the local engine can grant the privileges that the agents need, and warns about those it
+ * cannot.
+ */
+export async function unavailableRights(
+  spec: ClusterSpec,
+  { images, docker: found }: Pick<PlanInputs, "images" | "docker">,
+  { say, signal }: WorkOptions,
+): Promise<Right[]> {
+  if (spec.target.kind !== "local") return [];
+  const refused = await Promise.all(
+    trials.map(async ({ right, options, refusal, warning }): Promise<Right[]> => {
+      const group = spec.agents.findIndex((one) => neededRights(spec, one).has(right));
+      if (group < 0) return [];
+      const run = ["run", "--rm", "--network", "none", ...options(found?.roots[localHost] ?? "")];
+      const image = imageOf(images, `agents[${group}]`).id;
+      try {
+        if (!granted.has(right)) {
+          await docker([...run, "--entrypoint", "true", image], { signal, timeout: 60 });
+          granted.set(right, true);
+        }
+      } catch (error) {
+        if (!(error instanceof DockerError)) throw error;
+        if (refusal.test(error.message)) granted.set(right, false);
+      }
+      if (granted.get(right) !== false) return [];
+      say(`warning: ${warning}`);
+      return [right];
+    }),
+  );
+  return refused.flat();
+}

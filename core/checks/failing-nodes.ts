@@ -1,0 +1,43 @@
+import type { ClusterPlan } from "../plan/types";
+import { HostError } from "../engine/ssh/link";
+import { withHosts } from "../engine/hosts";
+import { observe } from "../readiness/observe";
+import { waitFor } from "../readiness/wait";
+import { located } from "../inventory/host-addresses";
+
+/**
+ * How many seconds to wait for a node to respond. This allows for an in-place upgrade, during which an agent is
+ * down for about 7 seconds.
+ */
+const timeoutSeconds = 15;
+const pauseMilliseconds = 500;
+
+/**
+ * Returns the keys of the nodes that do not respond. The caller recreates these nodes, because they have no
+ * state worth keeping and their old settings may be the cause of the failure.
+ */
+export async function failingNodes(
+  plan: ClusterPlan,
+  keys: ReadonlySet<string>,
+): Promise<ReadonlySet<string>> {
+  const { readiness } = located(plan);
+  // Include the Docker proxies, because an agent that has a proxy is reached through the proxy's ports.
+  const nodes = readiness.nodes.filter(({ key, role }) => keys.has(key) || role === "docker-proxy");
+  const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
+  try {
+    const { value } = await withHosts(hosts, (links) =>
+      waitFor(
+        async () => {
+          const failing = (await observe({ ...readiness, nodes }, links)).filter(({ healthy }) => !healthy);
+          return { state: failing.length === 0 ? "ready" : "waiting", value: failing };
+        },
+        { timeoutSeconds: timeoutSeconds, pauseMilliseconds },
+      ),
+    );
+    return new Set(value.map(({ node }) => node.key).filter((key) => keys.has(key)));
+  } catch (error) {
+    // Ignore an unreachable host here, because the update reports it later.
+    if (error instanceof HostError) return new Set();
+    throw error;
+  }
+}

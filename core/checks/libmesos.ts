@@ -1,0 +1,162 @@
+import { existsSync, utimesSync } from "node:fs";
+import * as path from "node:path";
+import type { ClusterSpec, MountSpec } from "../config/spec";
+import type { WorkOptions } from "../engine/docker-stream";
+import { PreconditionError } from "../engine/precondition";
+import { loadErrorHere, loadErrorIn, portableMount } from "../images/libmesos/load-check";
+import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";
+import { registryOf } from "../images/registry/look-up";
+import { same } from "../plan/changes/same";
+import { list } from "../plan/changes/wording";
+import { withEarlierLibmesos } from "../plan/earlier-libmesos";
+import type { TestLibmesos } from "../plan/test-libmesos";
+import type { ClusterPlan } from "../plan/types";
+import { isDefaultBridgeRouted } from "./engine-access";
+
+type Environment = Readonly<Record<string, unknown>>;
+
+/** The cluster settings that determine whether libmesos can be used. */
+export type LibmesosCluster = Pick<ClusterSpec, "libmesos" | "registry"> & {
+  readonly target: Pick<ClusterSpec["target"], "kind">;
+};
+
+/** The environment in which a test runs. */
+export interface TestPlace {
+  /** The id of `test.image`; undefined if the test runs on this machine. */
+  readonly image: string | undefined;
+  /** The test's environment before we add our variables. */
+  readonly env: Environment;
+}
+
+/** Thrown if no libmesos release can work in the test's environment. */
+export class LibmesosError extends PreconditionError {}
+
+const useTestImage =
+  "run the test from a matrix file with test.image, such as maven:3-eclipse-temurin-17, or remove libmesos if it only uses HTTP";
+
+/**
+ * Fetches libmesos for a test, and checks that it loads in the test's environment before any cluster is
+ * created.
+ * @returns undefined if the cluster does not set `libmesos`
+ * @throws LibmesosError, or PreconditionError if the release's image cannot be built
+ */
+export async function prepareLibmesos(
+  cluster: LibmesosCluster,
+  { image, env }: TestPlace,
+  { say, signal }: WorkOptions,
+): Promise<TestLibmesos | undefined> {
+  const version = cluster.libmesos;
+  if (version === undefined) return undefined;
+  const own = setByUser(env);
+  const setsAddress = !own.address;
+  if (setsAddress) await requireRouteToScheduler(cluster, image, { say, signal });
+  if (own.library) {
+    say(
+      `MESOS_NATIVE_JAVA_LIBRARY is already set, so the test uses that library and not libmesos ${version}`,
+    );
+    return { setsAddress };
+  }
+  if (image === undefined) requirePlatform(process.platform, process.arch);
+  const options = { say, signal, refresh: false, registry: registryOf(cluster.registry) };
+  const folder = await portableCopy(version, options);
+  const error = await (image === undefined
+    ? loadErrorHere(folder, signal)
+    : loadErrorIn(image, folder, signal));
+  if (error !== undefined) {
+    throw new LibmesosError(
+      image === undefined
+        ? `this machine cannot load libmesos ${version}: ${error}\n${useTestImage}`
+        : `test.image cannot load libmesos ${version}: ${error}\nuse an x86-64 image based on Debian 12, Ubuntu 24.04 or newer`,
+    );
+  }
+  if (image === undefined) return { library: path.join(folder, "libmesos.so"), setsAddress };
+  const mount = portableMount(folder);
+  return { library: `${mount.target}/libmesos.so`, mount, setsAddress };
+}
+
+/** Fetches libmesos for the user's containers, if the cluster has both and runs on this machine. */
+export async function libmesosForContainers(
+  { libmesos, containers, target, registry }: ClusterSpec,
+  { say, signal }: WorkOptions,
+): Promise<MountSpec | undefined> {
+  if (libmesos === undefined || containers === undefined || target.kind !== "local") return undefined;
+  return portableMount(
+    await portableCopy(libmesos, { say, signal, refresh: false, registry: registryOf(registry) }),
+  );
+}
+
+/** With `libmesos: true`, an upgrade replaces none of the user's containers for the sake of the library. */
+export function keepingLibmesos(
+  spec: ClusterSpec,
+  plan: ClusterPlan,
+  before: ClusterPlan,
+  { say }: WorkOptions,
+): ClusterPlan {
+  if (spec.libmesosFollowsMasters !== true) return plan;
+  const kept = withEarlierLibmesos(plan, before, markUsed);
+  const names = kept.containers.filter((one, i) => !same(one, plan.containers[i])).map(({ key }) => key);
+  if (names.length > 0 && plan.libmesos !== before.libmesos)
+    say(
+      `the earlier libmesos stays in ${list(names)}\nto recreate ${names.length === 1 ? "that container" : "those containers"} with the new one, write libmesos: "${plan.libmesos ?? ""}"`,
+    );
+  return kept;
+}
+
+/** Keeps a cached library from being deleted as unused. Returns false if it is gone. */
+function markUsed(folder: string): boolean {
+  try {
+    utimesSync(folder, new Date(), new Date());
+    return true;
+  } catch {
+    return existsSync(folder);
+  }
+}
+
+/**
+ * Returns which of the two libmesos variables the user has set. Values left by `eval "$(mesos-matrix env
+ * ...)"` do not count.
+ */
+export function setByUser(env: Environment): { readonly library: boolean; readonly address: boolean } {
+  const { MESOS_NATIVE_JAVA_LIBRARY: library = "", LIBPROCESS_IP: address = "" } = env;
+  const isOurs = typeof library === "string" && library.startsWith(`${portableCopies()}${path.sep}`);
+  return {
+    library: library !== "" && !isOurs,
+    address: address !== "" && address !== env.MESOS_MATRIX_HOST_IP,
+  };
+}
+
+/**
+ * Checks that the published libmesos is available for this platform and architecture.
+ * @throws LibmesosError if it is not
+ */
+export function requirePlatform(platform: string, arch: string): void {
+  if (platform === "linux" && arch === "x64") return;
+  const system = platform === "darwin" ? "macOS" : platform;
+  throw new LibmesosError(
+    `libmesos needs Linux on x86-64, and this machine is ${system} on ${arch}\n${useTestImage}`,
+  );
+}
+
+/**
+ * Builds the error for a test that needs libmesos but can reach its cluster only through the relay container.
+ * libmesos cannot work through the relay, because the masters must be able to connect back to the test.
+ */
+export function relayOnlyError(): LibmesosError {
+  return new LibmesosError(
+    `the Docker engine is on another network, so masters cannot connect back to a libmesos scheduler on this machine\n${useTestImage}`,
+  );
+}
+
+async function requireRouteToScheduler(
+  { target, registry }: LibmesosCluster,
+  image: string | undefined,
+  work: WorkOptions,
+): Promise<void> {
+  if (target.kind !== "local") {
+    throw new LibmesosError(
+      `tests reach a cluster of target ${target.kind} through tunnels, so masters cannot connect back to a libmesos scheduler\n` +
+        "use target: local, or set LIBPROCESS_IP yourself if the hosts and this machine can reach each other directly",
+    );
+  }
+  if (image === undefined && !(await isDefaultBridgeRouted({ registry }, work))) throw relayOnlyError();
+}

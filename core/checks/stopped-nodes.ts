@@ -1,0 +1,92 @@
+import { type HostLinks, withHosts } from "../engine/hosts";
+import { PreconditionError } from "../engine/precondition";
+import { addressOf, hostName } from "../plan/hosts/moves";
+import { shellWord } from "../plan/hosts/shell";
+import type { ClusterPlan, ReadinessNode, ReadinessPlan, SshHostPlan } from "../plan/types";
+import type { NodeObservation } from "../readiness/observation";
+import { observeContainers } from "../readiness/observe";
+import { hasFinished } from "../readiness/judge-user";
+import { readRecord } from "../inventory/cluster-record";
+import type { VisibleDeployment } from "../inventory/deployed";
+import { programPlace } from "../inventory/program-record";
+
+/** A node that is down and will not restart automatically. */
+export interface DownNode {
+  readonly node: ReadinessNode;
+  readonly state: "stopped" | "paused" | "missing";
+}
+
+/** Lists the nodes that are down, in plan order. A node that the engine is restarting does not count. */
+export function findDownNodes(seen: readonly NodeObservation[]): DownNode[] {
+  return seen.flatMap((one): DownNode[] => {
+    const { node, container } = one;
+    if (container === undefined) return [{ node, state: "missing" }];
+    if (container.status === "running" || container.status === "restarting") return [];
+    if (hasFinished(one) || node.user?.isTest === true) return [];
+    return [{ node, state: container.status === "paused" ? "paused" : "stopped" }];
+  });
+}
+
+/** Lists the nodes that are down now. */
+export async function downNodes(plan: ReadinessPlan, links: HostLinks): Promise<DownNode[]> {
+  return findDownNodes(await observeContainers(plan, links));
+}
+
+/**
+ * Builds the lines that report stopped or missing nodes, with the command that restores them. Empty if no
+ * node is down.
+ */
+export function downLines(cluster: string, down: readonly DownNode[]): string[] {
+  const keys = (missing: boolean): string[] =>
+    down.filter(({ state }) => (state === "missing") === missing).map(({ node }) => node.key);
+  const [stopped, missing] = [keys(false), keys(true)];
+  const [first = ""] = stopped;
+  return [
+    ...(stopped.length === 1
+      ? [`${first} is down`, `start it with: mesos-matrix start ${cluster} ${first}`]
+      : []),
+    ...(stopped.length > 1
+      ? [`${stopped.join(", ")} are down`, `start them with: mesos-matrix start ${cluster}`]
+      : []),
+    ...(missing.length > 0
+      ? [
+          `the ${missing.length === 1 ? "container" : "containers"} of ${missing.join(", ")} ${missing.length === 1 ? "was" : "were"} removed`,
+          programPlace(cluster) === undefined || readRecord(cluster) !== undefined
+            ? `run mesos-matrix up again with the file or options of ${cluster}`
+            : "run pulumi up --refresh in its project",
+        ]
+      : []),
+  ];
+}
+
+/** Checks which of the cluster's nodes are down now, and builds the lines that report them. */
+export async function downLinesNow(cluster: string, plan: ReadinessPlan): Promise<string[]> {
+  return downLines(cluster, await withHosts(plan.hosts, (links) => downNodes(plan, links)));
+}
+
+/** Builds the error for a command that needs a leading master when there is none. */
+export async function withoutLeader({ cluster, readiness }: ClusterPlan): Promise<PreconditionError> {
+  const down = await downLinesNow(cluster, readiness);
+  const first = `${cluster} has no leading master now`;
+  return new PreconditionError(
+    down.length === 0 ? `${first}\nsee mesos-matrix logs ${cluster}` : [first, ...down].join("\n"),
+  );
+}
+
+export function forgetHostAdvice(cluster: string, host: SshHostPlan): string {
+  return `if that machine is gone for good: mesos-matrix forget-host ${cluster} ${shellWord(hostName(host))}`;
+}
+
+/** Names the hosts that do not answer, and the nodes on them. */
+export function deadHostLines({ plan, unreachable = [] }: VisibleDeployment): string[] {
+  return unreachable.flatMap(({ host, why }) => {
+    const keys = plan.readiness.nodes
+      .filter((node) => addressOf(plan, node) === host.ip)
+      .map(({ key }) => key);
+    return [
+      why,
+      ...(keys.length === 0 ? [] : [`  it has ${keys.join(", ")}`]),
+      `  ${forgetHostAdvice(plan.cluster, host)}`,
+    ];
+  });
+}

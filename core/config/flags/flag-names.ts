@@ -1,0 +1,193 @@
+import { everyFlagName, flagNames, flagRow, isNewFlag, type MesosRole } from "../../mesos/flags/flags";
+import { flagStatus, type FlagStatus } from "../../mesos/flags/flag-history";
+import { atLeast } from "../../mesos/versions";
+import type { Finding } from "../problems/fault";
+import { nearest } from "../problems/nearest";
+import { oneOf, show } from "../problems/wording";
+
+/** The role and Mesos version of the nodes that a flag is passed to: the masters, or one agent group. */
+export interface FlagRecipient {
+  readonly role: MesosRole;
+  readonly version: string;
+  /** Whether the nodes run a build that the tables do not describe. */
+  readonly unlisted?: boolean;
+}
+
+/**
+ * Flags that are reserved for mesos-matrix, each with advice on what to do instead. Users can
+ * override every other flag that we set.
+ */
+export const RESERVED: Readonly<Record<MesosRole, Readonly<Record<string, string>>>> = {
+  master: {
+    ...addressFlags(),
+    zk: "remove it: the masters get the ZooKeeper addresses from zookeeper:",
+    quorum: "remove it: the quorum is derived from masters: { count: ... }",
+    cluster: "write name: instead",
+  },
+  agent: {
+    ...addressFlags(),
+    master: "remove it: the agents get the ZooKeeper addresses from zookeeper:",
+    resources: "write resources: in the group below agents:",
+    attributes: "write attributes: in the group below agents:",
+  },
+};
+
+/** The form of every name in Mesos' flag tables. Anything else cannot be passed as `--name=value`, or name a file. */
+const FLAG_NAME = /^[a-z][a-z0-9_]{0,99}$/;
+
+/**
+ * Reports a flag that is not accepted by any of the masters or agents that would receive it. An unlisted build may have
+ * any flag, so its image is checked later (core/images/build-flags.ts).
+ */
+export function flagNameFault(
+  name: string,
+  takers: readonly FlagRecipient[],
+  roles: readonly MesosRole[],
+  besideUnlisted = false,
+): Finding | undefined {
+  const reserved = roles.map((role) => own(RESERVED[role], name)).find((cure) => cure !== undefined);
+  if (reserved !== undefined) return { message: `--${name} is set by mesos-matrix itself`, cure: reserved };
+  if (name === "version" || name === "help") {
+    const message = `--${name} makes a master or an agent print something and exit`;
+    return {
+      message,
+      cure: name === "version" ? "remove it; a version goes under mesos:" : "remove it",
+    };
+  }
+  const standings = takers.map((taker) => ({
+    taker,
+    standing: flagStatus(taker.role, taker.version, name),
+  }));
+  if (standings.some(({ standing }) => standing.kind === "known")) return undefined;
+  const renamed = standings.flatMap(({ taker, standing }) =>
+    standing.kind === "renamed" ? [{ taker, ...standing }] : [],
+  )[0];
+  if (renamed !== undefined) return renamedFinding(name, renamed.taker, renamed.to, renamed.isOld);
+  const isNew = besideUnlisted && isNewFlag(name);
+  if (FLAG_NAME.test(name) && (isNew || takers.some(({ unlisted }) => unlisted === true))) return undefined;
+  const missing = standings.filter(({ standing }) => standing.kind === "absent");
+  if (missing.length > 0) return absentFinding(name, missing);
+  // Without a valid version, we can only check whether any version has this flag.
+  if (takers.length === 0 && roles.some((role) => flagRow(role, name) !== undefined)) return undefined;
+  return unknownFinding(name, takers, roles);
+}
+
+/** Describes the nodes that a flag is passed to, for an error message: `masters of 1.11.0`. */
+export function recipientName({ role, version }: FlagRecipient): string {
+  return `${role}s of ${version}`;
+}
+
+/** Explains when a flag that this Mesos version lacks was added or removed: `it was added in 1.5.0-rc1`. */
+export function absenceOf({ before, after }: Extract<FlagStatus, { kind: "absent" }>): string {
+  if (before === undefined) return `it was added in ${after ?? "none"}`;
+  if (after === undefined) return `the last version with it is ${before}`;
+  return `${before} has it, and then ${after}`;
+}
+
+function renamedFinding(name: string, taker: FlagRecipient, to: string, isOld: boolean): Finding {
+  const relation = isOld ? `the old name of ${to}` : `the later name of ${to}`;
+  return {
+    message: `${show(name)} is ${relation}, and ${recipientName(taker)} want ${to}`,
+    cure: `write ${to}, or give both names the same value so that each version gets the one it needs`,
+  };
+}
+
+function absentFinding(
+  name: string,
+  missing: readonly { taker: FlagRecipient; standing: FlagStatus }[],
+): Finding {
+  const parts = missing.flatMap(({ taker, standing }) =>
+    standing.kind === "absent" ? [{ taker, standing, text: absenceOf(standing) }] : [],
+  );
+  const verb = (standing: { before: string | undefined; after: string | undefined }): string =>
+    standing.before === undefined
+      ? "do not have it yet"
+      : standing.after === undefined
+        ? "no longer have it"
+        : "do not have it";
+  const details = [
+    ...new Set(
+      parts.map(({ taker, standing, text }) => `${recipientName(taker)} ${verb(standing)} (${text})`),
+    ),
+  ];
+  const versions = [
+    ...new Set(
+      parts.flatMap(({ standing }) => [standing.before, standing.after].filter((v) => v !== undefined)),
+    ),
+  ];
+  return {
+    message: `--${name} is not a flag here: ${details.slice(0, 4).join(", ")}`,
+    cure: `remove it, or use a version that has it, such as ${oneOf(versions.slice(0, 4))}`,
+  };
+}
+
+function unknownFinding(
+  name: string,
+  takers: readonly FlagRecipient[],
+  roles: readonly MesosRole[],
+): Finding {
+  const bare = name.replace(/^-+/, "").replace(/^MESOS_/i, "");
+  const other: MesosRole = roles[0] === "master" ? "agent" : "master";
+  if (roles.length === 1 && flagRow(other, bare) !== undefined) {
+    const place = other === "master" ? "flags: below masters:" : "flags: in a group below agents:";
+    return {
+      message: `${show(name)} is a flag of ${other}s, not of ${roles.join()}s`,
+      cure: `write it under ${place}`,
+    };
+  }
+  const variable = [
+    ["LIBPROCESS_", flagRow("libprocess", bare.replace(/^libprocess_/i, "").toLowerCase())],
+    ["LIBPROCESS_SSL_", flagRow("ssl", bare.replace(/^(?:libprocess_)?ssl_/i, "").toLowerCase())],
+  ].find(
+    ([prefix, row]) =>
+      row !== undefined && bare.toLowerCase().startsWith(prefix === "LIBPROCESS_" ? "libprocess_" : "ssl_"),
+  );
+  if (variable !== undefined) {
+    const old = takers.some(({ version }) => !atLeast(version, "1.0.0-rc1"));
+    const wanted = bare.toUpperCase().replace(/^SSL_/, old ? "SSL_" : "LIBPROCESS_SSL_");
+    return {
+      message: `${show(name)} is not a flag of Mesos: libprocess reads it from the environment only`,
+      cure: `write it under env:, as ${wanted}`,
+    };
+  }
+  const who = [...new Set(takers.map(recipientName))].slice(0, 3);
+  const message = `${show(name)} is not a flag of ${who.length === 0 ? oneOf(roles.map((role) => `${role}s`)) : oneOf(who)}`;
+  return { message: `${message}, nor of any other version`, cure: unknownFlagRemedy(bare, takers, roles) };
+}
+
+function unknownFlagRemedy(
+  bare: string,
+  takers: readonly FlagRecipient[],
+  roles: readonly MesosRole[],
+): string {
+  const available = [...new Set(takers.flatMap(({ role, version }) => flagNames(role, version)))];
+  const off = /^no[-_](.+)$/i.exec(bare)?.[1]?.toLowerCase();
+  if (off !== undefined && available.includes(off)) return `write ${off}: false`;
+  const near = nearest(bare, available);
+  if (near !== undefined) return `did you mean ${near}?`;
+  const anywhere = nearest(bare, roles.flatMap(everyFlagName));
+  const elsewhere = nearest(bare, everyFlagName(roles[0] === "master" ? "agent" : "master"));
+  if (anywhere === undefined && elsewhere !== undefined) {
+    return `did you mean ${elsewhere}? It is a flag of ${roles[0] === "master" ? "agents" : "masters"}`;
+  }
+  return anywhere === undefined
+    ? "remove it; Mesos exits when it is given a flag that it does not know"
+    : `did you mean ${anywhere}, which other versions have?`;
+}
+
+function addressFlags(): Readonly<Record<string, string>> {
+  const address = "remove it: every container has an address of its own, which is its hostname too";
+  return {
+    ip: address,
+    hostname: address,
+    advertise_ip: address,
+    advertise_port: address,
+    ip_discovery_command: address,
+    port: "remove it: masters listen on 5050 and agents on 5051 at addresses of their own",
+    work_dir: "remove it: it is a volume that lives as long as the cluster",
+  };
+}
+
+function own(table: Readonly<Record<string, string>>, name: string): string | undefined {
+  return Object.hasOwn(table, name) ? table[name] : undefined;
+}

@@ -1,0 +1,39 @@
+// Pulumi runs this program when a cluster no longer needs our copies of its private keys (see key-removal.ts).
+import { rmSync } from "node:fs";
+import { DockerError } from "../engine/docker";
+import { onEngines } from "../inventory/all-engines";
+import { readRecord } from "../inventory/cluster-record";
+import { leftoversOf } from "../inventory/engine-labels";
+import { forgetHosts, recordedHosts } from "../inventory/host-record";
+import { removeUnusedLoginFiles, usesCopiedKey } from "../inventory/login-files";
+import { accessFolder, forgetProgramPlan } from "../inventory/program-record";
+
+async function main(cluster: string): Promise<void> {
+  const hosts = recordedHosts(cluster).filter(
+    ({ login }) => usesCopiedKey(login) || login.stored !== undefined,
+  );
+  if (hosts.length > 0)
+    forgetHosts(
+      cluster,
+      hosts.map(({ key }) => key),
+    );
+  rmSync(accessFolder(cluster), { recursive: true, force: true });
+  if (readRecord(cluster) === undefined && (await isGone(cluster))) {
+    forgetHosts(cluster);
+    forgetProgramPlan(cluster);
+  }
+  removeUnusedLoginFiles();
+}
+
+/** Pulumi also runs this program for a cluster that stays, such as one whose TLS is turned off. */
+async function isGone(cluster: string): Promise<boolean> {
+  try {
+    const { found, unreachable } = await onEngines(cluster, ({ engine }) => leftoversOf(cluster, engine));
+    return found.flat().length === 0 && unreachable.length === 0;
+  } catch (error) {
+    if (!(error instanceof DockerError)) throw error;
+    return false;
+  }
+}
+
+void main(process.argv[2] ?? "");

@@ -1,0 +1,48 @@
+import { z } from "zod";
+import type { SshHostSpec } from "../config/spec";
+import { buildHost } from "../config/targets/target";
+import { hostSchema } from "../config/targets/target-schema";
+import { writeLoginFile } from "../inventory/login-files";
+import { PreconditionError } from "../engine/precondition";
+import { findStackOf } from "../inventory/find-stack";
+
+/** The schema of a stack's `hosts` output. Each host may include the private key that the stack generated. */
+const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loose()).min(1);
+
+/**
+ * Reads the hosts that another stack created. Its `hosts` output is a list of mappings in the format of
+ * `target.hosts`, each with an optional secret `privateKey`.
+ * @throws PreconditionError if the stack does not exist or outputs no hosts
+ */
+export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
+  const place = await findStackOf(stack);
+  if (place.kind === "unknown") throw new PreconditionError(place.why);
+  const found = await (await import("../pulumi/stack.js")).findStack(stack, place);
+  if (found === undefined) {
+    throw new PreconditionError(
+      `there is no stack ${stack} to take hosts from\nset hostsFrom: to a stack of this project that has a hosts output`,
+    );
+  }
+  const outputs = await found.workspace.stackOutputs(stack);
+  const given = hostsSchema.safeParse(outputs.hosts?.value);
+  if (!given.success) {
+    throw new PreconditionError(
+      `the stack ${stack} has no hosts output with a list of hosts\nbring it up first, or check its outputs`,
+    );
+  }
+  return given.data.map(({ privateKey, ...rest }, i) => {
+    const identity = privateKey === undefined ? {} : { identity: keyFile(stack, i, privateKey) };
+    const host = hostSchema.safeParse({ ...rest, ...identity });
+    if (host.success) return buildHost(host.data, i);
+    const wrong = host.error.issues.map(({ path: at, message }) => `${at.join(".")}: ${message}`).join("; ");
+    throw new PreconditionError(`hosts[${i}] of the stack ${stack} is not a host (${wrong})`);
+  });
+}
+
+/**
+ * Writes a private key to a file in the state folder, because ssh reads keys only from files. Only the current
+ * user can read the file.
+ */
+export function keyFile(stack: string, index: number, key: string): string {
+  return writeLoginFile("keys", `${stack}-${index + 1}`, key.endsWith("\n") ? key : `${key}\n`);
+}

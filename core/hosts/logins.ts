@@ -1,0 +1,38 @@
+import { createHash } from "node:crypto";
+import * as os from "node:os";
+import * as path from "node:path";
+import type { SshHostSpec, SshLogin } from "../config/spec";
+import { pinnedLine } from "../engine/ssh/login";
+import { writeLoginFile } from "../inventory/login-files";
+
+/**
+ * Makes an ssh login usable from any process on this machine, by making its paths absolute and writing its
+ * pinned host key to a file.
+ */
+export function usableLogin({ login }: SshHostSpec): SshLogin {
+  const { hostKey, identity, knownHosts } = login;
+  return {
+    ...login,
+    identity: identity === undefined ? undefined : absolute(identity),
+    knownHosts:
+      hostKey !== undefined
+        ? pinned(login, hostKey)
+        : knownHosts === undefined
+          ? undefined
+          : absolute(knownHosts),
+  };
+}
+
+function absolute(file: string): string {
+  return path.resolve(file.replace(/^~(?=\/)/, os.homedir()));
+}
+
+/**
+ * Writes a known_hosts file with only the pinned key. The file must persist, because the providers in a stack of an
+ * earlier release read it on every connection.
+ */
+function pinned(login: SshLogin, hostKey: string): string {
+  const line = pinnedLine(login, hostKey);
+  const name = createHash("sha256").update(line).digest("hex").slice(0, 16);
+  return writeLoginFile("known_hosts", name, line);
+}

@@ -1,0 +1,252 @@
+import { LABEL } from "../plan/labels";
+import type { ClusterSpec, SshHostSpec } from "../config/spec";
+import { wantedPorts } from "../plan/addresses-and-ports";
+import type { PortsOf, RemoteHost, RemoteInputs } from "../plan/inputs";
+import { hostNeeds } from "../plan/hosts/needs";
+import { sshHostsOf } from "../plan/hosts/moves";
+import { asDeployed, placeNodes } from "../plan/hosts/placement";
+import type { ClusterPlan } from "../plan/types";
+import { trafficOf } from "../plan/hosts/traffic";
+import {
+  choosePorts,
+  covers,
+  deployedPorts,
+  portsFrom,
+  type PortTaken,
+  type TakenPorts,
+} from "../plan/ports";
+import { defaultLogDriver, listContainers, listVolumes } from "../engine/docker-queries";
+import { throwCombined, withOpenedLinks } from "../engine/hosts";
+import { engineProblem, forwardingProblem } from "../engine/ssh/forwarding";
+import { HostError, type SshLink } from "../engine/ssh/link";
+import { where } from "../engine/ssh/login";
+import { ownAddress } from "../engine/ssh/own-address";
+import { reserve, reservedByOther } from "../system/reservation";
+import type { WorkOptions } from "../engine/docker-stream";
+import { checkPortsBetweenHosts } from "./between-hosts";
+import { checkHost, type HostCheck } from "./check";
+import { mountProblems } from "./mounts";
+import { hostAddress } from "./host-address";
+import { logIn } from "./log-in";
+import { poolHosts } from "./hosts-of-stack";
+import { addressProblems, survey, type Survey } from "./survey";
+
+/** The port with which forwarding is tried. */
+export const masterPort = 5050;
+
+/** The result of inspecting a reachable host. */
+interface InspectedHost {
+  readonly link: SshLink;
+  readonly host: RemoteHost;
+  readonly survey: Survey;
+  readonly check: HostCheck;
+  readonly containers: readonly Existing[];
+}
+
+/** An existing mesos-matrix container on a host. */
+interface Existing {
+  readonly cluster: string;
+  readonly key: string;
+  readonly ports: PortsOf;
+}
+
+/**
+ * Inspects each host in the cluster's target, and chooses the ports to use on that host.
+ * @param deployed the cluster's newest plan, whose nodes keep their hosts
+ * @throws HostError listing the problems of all hosts
+ */
+export async function prepareRemote(
+  spec: ClusterSpec,
+  work: WorkOptions,
+  deployed?: ClusterPlan,
+): Promise<RemoteInputs> {
+  const { say } = work;
+  const { target } = spec;
+  if (target.kind !== "ssh") throw new Error("a target on this machine has no hosts");
+  const hosts = asDeployed(
+    target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom),
+    deployed,
+  );
+  const listed = {
+    hosts: hosts.map((host) => ({ ...host, ip: knownAddress(host.name, deployed) })),
+    callerIp: "",
+  };
+  const ofContainers = wantedPorts(spec, placeNodes(spec, listed, deployed)).find(
+    ({ role }) => role === "user",
+  )?.host;
+  return withOpenedLinks(
+    hosts.map((host) => logIn(host, spec, work)),
+    async (links) => {
+      const tries = await Promise.allSettled(
+        hosts.flatMap((host, i) => {
+          const link = links[i];
+          return link === undefined ? [] : [inspectHost(link, spec, host, host.name === ofContainers)];
+        }),
+      );
+      const inspected = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+      // Only now is it known whether another name in the file leads to a host that the cluster has.
+      const seen = asDeployed(
+        inspected.map((one) => ({ ...one.host, one })),
+        deployed,
+      ).map(({ one, ...host }): InspectedHost => ({ ...one, host }));
+      throwCombined([
+        ...tries.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : [])),
+        ...seen.flatMap(({ link, host, survey: found, check }) => [
+          ...check.problems,
+          ...addressProblems(link, host.ip, found),
+        ]),
+        ...duplicates(seen),
+      ]);
+      for (const { check } of seen) for (const plan of check.plans) say(plan);
+      const caller = await ownAddress(
+        seen.map(({ link }) => link),
+        seen.map(({ host }) => host.ip),
+      );
+      if (!caller.reached) {
+        const value = caller.address === "" ? "is empty" : `(${caller.address}) may not work`;
+        say(`the hosts cannot connect to this machine, so MESOS_MATRIX_HOST_IP ${value}`);
+      }
+      const inputs = reservePorts(spec, seen, caller.address, deployed);
+      // Do not test connections to hosts that are already part of the cluster, because their firewalls do not yet
+      // accept traffic from newly added hosts.
+      const alreadyRunning = seen.filter(
+        ({ host, containers }) =>
+          containers.some(({ cluster }) => cluster === spec.name) ||
+          sshHostsOf(deployed).some(({ ip }) => ip === host.ip),
+      );
+      const traffic = trafficOf(wantedPorts(spec, inputs), inputs.ports).filter(({ to }) =>
+        alreadyRunning.every(({ host }) => host.name !== to),
+      );
+      throwCombined(
+        await checkPortsBetweenHosts(
+          seen.map(({ link, host }) => ({ link, ip: host.ip })),
+          traffic,
+        ),
+      );
+      return inputs;
+    },
+  );
+}
+
+function knownAddress(name: string, deployed: ClusterPlan | undefined): string {
+  return sshHostsOf(deployed).find(({ key }) => key === name)?.ip ?? "";
+}
+
+/** Finds hosts that are one machine under two names, or that have the same address in different networks. */
+function duplicates(seen: readonly InspectedHost[]): HostError[] {
+  return seen.flatMap(({ link, host, survey: { addresses } }) => {
+    const isSame = (other: InspectedHost): boolean =>
+      other.host.ip === host.ip ||
+      (addresses.includes(other.host.ip) && other.survey.addresses.includes(host.ip));
+    const first = seen.find(isSame)?.link ?? link;
+    if (first === link) return [];
+    return new HostError(
+      `${where(link.host)}: its address ${host.ip} is also that of ${where(first.host)}\n  list each machine once, or set privateAddress: to an address of its own`,
+    );
+  });
+}
+
+/** Chooses ports and reserves them, so that clusters created at the same time do not pick the same ports. */
+function reservePorts(
+  spec: ClusterSpec,
+  seen: readonly InspectedHost[],
+  callerIp: string,
+  deployed: ClusterPlan | undefined,
+): RemoteInputs {
+  const machines = placeNodes(spec, { hosts: seen.map(({ host }) => host), callerIp }, deployed);
+  const containers = wantedPorts(spec, machines);
+  const of = (key: string): InspectedHost => {
+    const found = seen.find(({ host }) => host.name === key);
+    if (found === undefined) throw new Error(`nothing is known of host ${key}`);
+    return found;
+  };
+  for (;;) {
+    const { ports, taken } = choosePorts(
+      containers,
+      (key) => takenPortsOn(of(key), spec.name),
+      (host, key) =>
+        of(host).containers.find((one) => one.cluster === spec.name && one.key === key)?.ports ??
+        deployedPorts(deployed, key, of(host).host.ip),
+    );
+    throwCombined(taken.map((one) => portTaken(one, of(one.host))));
+    // If another process has already reserved one of these ports, the loop runs again and picks different ports.
+    const won = containers.map(({ key, host }) => {
+      const chosen = ports[key];
+      const folder = reservations(of(host).host.ip);
+      return (
+        chosen === undefined ||
+        [...chosen.listen, ...(chosen.tasks ?? [])].every((port) => reserve(folder, String(port), spec.name))
+      );
+    });
+    if (won.every(Boolean)) return { ...machines, ports };
+  }
+}
+
+function takenPortsOn({ host, survey: found, containers }: InspectedHost, cluster: string): TakenPorts {
+  const others = containers.filter((one) => one.cluster !== cluster);
+  const folder = reservations(host.ip);
+  return {
+    ours: (port) =>
+      others.some(({ ports }) => covers(ports, port)) || reservedByOther(folder, String(port), cluster),
+    foreign: (port) => found.listening.has(port) && !containers.some(({ ports }) => covers(ports, port)),
+  };
+}
+
+function reservations(ip: string): string {
+  return `ports-${ip}`;
+}
+
+function portTaken({ container, port }: PortTaken, { link }: InspectedHost): HostError {
+  return new HostError(
+    `${where(link.host)}: port ${port}, which ${container} needs, is already in use\n  stop the process that listens on it, or run ${container} on another host (roles:)`,
+  );
+}
+
+async function inspectHost(
+  link: SshLink,
+  spec: ClusterSpec,
+  { name, roles, privateAddress }: SshHostSpec,
+  runsContainers: boolean,
+): Promise<InspectedHost> {
+  const [found, lacks, unmounted, logDriver] = await Promise.all([
+    survey(link),
+    checkHost(link, spec),
+    mountProblems(link, spec, { roles, runsContainers }),
+    // The check reports an engine that is missing or does not answer.
+    defaultLogDriver({ engine: link.engine }).catch(() => undefined),
+  ]);
+  const ip = privateAddress ?? (await hostAddress(link, spec.name, found));
+  const expectsEngine = lacks.problems.length + lacks.plans.length === 0;
+  const blocked =
+    (await forwardingProblem(link, ip, masterPort)) ??
+    (expectsEngine ? await engineProblem(link) : undefined);
+  const check = {
+    ...lacks,
+    problems: [...lacks.problems, ...unmounted, ...(blocked === undefined ? [] : [blocked])],
+  };
+  // Ignore a Docker error if the host failed its check or needs preparing, because Docker may be missing.
+  const hostIsReady = check.problems.length + check.plans.length === 0;
+  const unlessReady = (error: unknown): undefined => {
+    if (hostIsReady) throw error;
+  };
+  const [containers = [], volumes] = await Promise.all([
+    existing(link.engine).catch(unlessReady),
+    // Docker itself recreates a missing volume without its labels.
+    listVolumes({ name: [spec.name] }, { engine: link.engine }).catch(unlessReady),
+  ]);
+  // If the cluster needs cgroup v1, treat the host as a cgroup v1 host. This is safe, because a cgroup v2 host will
+  // either be rebooted with cgroup v1 or be rejected.
+  const cgroupV2 = found.cgroupV2 && !hostNeeds(spec).cgroupV1;
+  const host = { name, roles, ip, login: link.host.login, cgroupV2, logDriver, hostsFile: found.hostsFile };
+  const kept = volumes && { volumes: volumes.map(({ Name }) => Name) };
+  return { link, host: { ...host, ...kept }, survey: found, check, containers };
+}
+
+async function existing(engine: string): Promise<Existing[]> {
+  const containers = await listContainers({ label: [LABEL.ports] }, { engine });
+  return containers.flatMap(({ labels }) => {
+    const { [LABEL.cluster]: cluster = "", [LABEL.node]: key = "", [LABEL.ports]: text = "" } = labels;
+    const ports = portsFrom(text);
+    return ports === undefined ? [] : [{ cluster, key, ports }];
+  });
+}

@@ -1,0 +1,80 @@
+import { createHash } from "node:crypto";
+import { helperCommand, helperVariables } from "../engine/helper-command";
+import { startProgram } from "../engine/program";
+import { bridgeOptions } from "../engine/ssh/helpers";
+import { type Reachable, sshDestination } from "../engine/ssh/login";
+import { isSameLogin } from "../engine/ssh/stored-login";
+import type { HostPlan, SshHostPlan } from "../plan/types";
+import { workerVariable } from "../system/leftover-processes";
+
+/** How long an idle connection stays open, in seconds. */
+const idleSeconds = 60;
+
+/** The address of a host's engine for Pulumi's Docker provider. */
+export function engineUrl({ login: { user, address, port } }: Reachable): string {
+  // The bridge has the real login, so a name that a URL cannot hold, such as a domain account, is left out.
+  return `ssh://${/^[\w.-]+$/.test(user) ? `${user}@` : ""}${address}:${port}`;
+}
+
+/**
+ * The options for the Docker provider's ssh, which talks to our bridge (core/engine/ssh/bridge-main.ts). They depend neither
+ * on this machine nor on its ssh. All of a provider's ssh processes share one bridge, which ends when it is idle.
+ * @param socketOf the login that the shared connection is named after
+ */
+export function providerOptions(cluster: string, { key, login }: Reachable, socketOf = login): string[] {
+  const order = Buffer.from(JSON.stringify({ key, login })).toString("base64url");
+  const { address, port, user, hostKey } = socketOf;
+  const name = createHash("sha256")
+    .update(JSON.stringify([cluster, address, port, user, hostKey]))
+    .digest("hex");
+  return [
+    ...bridgeOptions([...helperCommand("engine/ssh/bridge-main"), order]),
+    // ssh expands the tilde. The name is short, because socket paths are limited in length.
+    ...[
+      "-oControlMaster=auto",
+      `-oControlPath=~/.ssh/mm-${name.slice(0, 10)}`,
+      `-oControlPersist=${idleSeconds}`,
+    ],
+  ];
+}
+
+/**
+ * Starts each host's bridge while Pulumi is still busy with other things. The provider would otherwise start one for each
+ * of its first requests. A failure is ignored, because the provider reports it.
+ */
+export function openBridges(cluster: string, hosts: readonly Reachable[]): void {
+  for (const host of hosts) void ssh(providerOptions(cluster, host), host, "true");
+}
+
+/**
+ * Opens the bridges for a refresh, which comes before the program and so uses the logins in the state. If a host's login
+ * has changed, as with a new host key, the bridge that those settings lead to uses the new one.
+ */
+export async function openBridgesForRefresh(
+  cluster: string,
+  deployed: readonly SshHostPlan[],
+  planned: readonly HostPlan[],
+): Promise<void> {
+  for (const old of deployed) {
+    const now = planned.find(
+      (host) => host.kind === "ssh" && host.ip === old.ip && host.login.address !== "",
+    );
+    if (now?.kind !== "ssh" || isSameLogin(old.login, now.login)) openBridges(cluster, [old]);
+    else {
+      await closeBridges(cluster, [old]);
+      await ssh(providerOptions(cluster, now, old.login), now, "true");
+    }
+  }
+}
+
+export async function closeBridges(cluster: string, hosts: readonly Reachable[]): Promise<void> {
+  await Promise.all(hosts.map((host) => ssh(["-Oexit", ...providerOptions(cluster, host)], host)));
+}
+
+function ssh(options: readonly string[], { login }: Reachable, ...command: string[]): Promise<unknown> {
+  // Pipe nothing, because ssh's background control master may keep a pipe open. Detach ssh, so that Ctrl-C does not cut
+  // the connection while Pulumi finishes its operations. A removal uses the bridge too, so it is not a leftover process.
+  const env = { ...helperVariables(), [workerVariable]: undefined };
+  const args = [...options, ...sshDestination(login), ...command];
+  return startProgram("ssh", args, { stdio: "ignore", env, timeout: 30, detached: true }).ended;
+}

@@ -1,0 +1,80 @@
+// A host without systemd loses its rules when it reboots, and any host does when they are flushed. Pulumi cannot see
+// that, and would bring the cluster back with its ports open.
+import { asRoot, script, sshPort } from "./script";
+import { withLinks } from "../engine/hosts";
+import { HostError, type SshLink } from "../engine/ssh/link";
+import type { CommandResult } from "../engine/ssh/session";
+import { type FirewallPlan, firewallVariables } from "../plan/hosts/firewall";
+import { withStdin } from "../plan/hosts/shell";
+import type { ClusterPlan, SshHostPlan } from "../plan/types";
+
+/**
+ * Loads a cluster's firewall rules on the hosts that have lost them. A host that does not answer is skipped, because the
+ * caller's next step reports it.
+ * @param applied the deployed plan; only its rules are sure to be removed with the cluster
+ * @throws HostError if the rules cannot be loaded
+ */
+export async function restoreFirewalls(
+  plan: ClusterPlan,
+  applied: ClusterPlan | undefined,
+  say: (line: string) => void,
+): Promise<void> {
+  const had = new Set(applied && firewallsOf(applied).map(({ host }) => host.ip));
+  const failures = await Promise.all(
+    firewallsOf(plan)
+      .filter(({ host }) => had.has(host.ip))
+      .map(({ host, firewall }) =>
+        withLinks([host], async ([link]) => link && restoreOn(link, firewall, say)).catch(
+          (error: unknown) => {
+            if (!(error instanceof HostError)) throw error;
+          },
+        ),
+      ),
+  );
+  if (failures.some(Boolean)) throw new HostError(failures.filter(Boolean).join("\n"));
+}
+
+/** Lists the hosts that have lost a cluster's firewall rules. */
+export async function unguardedHosts(plan: ClusterPlan): Promise<SshHostPlan[]> {
+  const found = firewallsOf(plan).map(({ host, firewall }) =>
+    withLinks([host], async ([link]) => (link && (await hasLostRules(link, firewall)) ? [host] : [])),
+  );
+  return (await Promise.all(found)).flat();
+}
+
+/** Leaves out the machines that a stack creates, which have systemd, and a firewall in front of them. */
+function firewallsOf({ hosts, setups }: ClusterPlan): { host: SshHostPlan; firewall: FirewallPlan }[] {
+  return hosts.flatMap((host) => {
+    if (host.kind !== "ssh" || host.machine !== undefined) return [];
+    const firewall = setups.find((setup) => setup.host === host.key)?.firewall;
+    return firewall === undefined ? [] : [{ host, firewall }];
+  });
+}
+
+/** @returns a message if the rules are missing, and cannot be loaded */
+async function restoreOn(
+  link: SshLink,
+  firewall: FirewallPlan,
+  say: (line: string) => void,
+): Promise<string | undefined> {
+  const { key } = link.host;
+  if (!(await hasLostRules(link, firewall))) return undefined;
+  say(`${key} has lost the cluster's firewall rules; loading them again`);
+  const { code, stderr } = await runAsRoot(
+    link,
+    script(["firewall"], firewallVariables(firewall, key)),
+    "apply",
+    sshPort,
+  );
+  if (code === 0) return undefined;
+  return `${key}: the cluster's ports are open, because its rules cannot be loaded: ${stderr.trim()}\n  repair iptables there, or write firewall: unmanaged`;
+}
+
+async function hasLostRules(link: SshLink, { chain }: FirewallPlan): Promise<boolean> {
+  const rules = await runAsRoot(link, 'PATH="/usr/sbin:/sbin:$PATH" iptables -w -t mangle -S PREROUTING');
+  return rules.code === 0 && !rules.stdout.includes(`-j ${chain}-bar`);
+}
+
+function runAsRoot(link: SshLink, text: string, ...words: string[]): Promise<CommandResult> {
+  return link.shell(withStdin(text, asRoot(...words)), { timeout: 60 });
+}

@@ -1,0 +1,33 @@
+import { readFile } from "node:fs/promises";
+import * as path from "node:path";
+import { clientConfigFolder } from "../engine/docker-address";
+import type { ClientProxies } from "./proxy/settings";
+
+/** An entry of `auths`. The docker client and skopeo use the same format. */
+export interface Login {
+  readonly auth?: string;
+  readonly identitytoken?: string;
+}
+
+/** The docker client's config.json. */
+interface ClientConfig {
+  readonly currentContext?: string;
+  readonly HttpHeaders?: unknown;
+  /** Proxy settings, keyed by the engine's address or `default`. */
+  readonly proxies?: Readonly<Record<string, ClientProxies>>;
+  /** The login for each registry. Logins that are stored by a credential helper are not included. */
+  readonly auths?: Readonly<Record<string, Login>>;
+  /** The credential helper for each registry, and the default helper for all other registries. */
+  readonly credHelpers?: Readonly<Record<string, string>>;
+  readonly credsStore?: string;
+}
+
+/** Reads the docker client's config file. An unreadable file is ignored, just as the client ignores it. */
+export async function clientConfig(): Promise<ClientConfig> {
+  try {
+    const text = await readFile(path.join(clientConfigFolder(), "config.json"), "utf8");
+    return (JSON.parse(text) as ClientConfig | null) ?? {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,107 @@
+import { referencesFor } from "../../config/images/references";
+import { readFileSync } from "node:fs";
+import { chmod, writeFile } from "node:fs/promises";
+import * as path from "node:path";
+import type { MesosDnsSpec } from "../../config/spec";
+import { customImageExample, missingImageFinding } from "../../config/services/mesos-dns-config";
+import { isPatchedMesosDns, mesosDnsBuilt, mesosDnsImages } from "../../mesos/services/mesos-dns";
+import { packageRoot } from "../../system/paths";
+import { PreconditionError } from "../../engine/precondition";
+import { runDownloadJob } from "../build/download-job";
+import { packageFunctions } from "../build/package-functions";
+import { baseImage, presentBase } from "../debian-base";
+import { buildOnce, buildReference, findImage, type BuildContext } from "../engine-images";
+import { architectureOf, enginePlatform } from "../platform";
+import { containerProxy } from "../proxy/container-proxy";
+import { thisMachine } from "../proxy/machine";
+import { unavailable } from "../registry/failures";
+import { found, isFailed, publishedOrBuilt, type Found, type ImageOptions } from "../registry/look-up";
+import { goFailure, goSettings } from "./go-settings";
+import { isOwn, ownImage } from "./user-image";
+
+const folder = path.join(packageRoot, "images", "mesos-dns");
+const sources = {
+  "run.sh": path.join(folder, "compile.sh"),
+  "go.mod": path.join(folder, "go.mod"),
+  "go.sum": path.join(folder, "go.sum"),
+  ...packageFunctions,
+};
+
+/**
+ * Finds the Mesos-DNS image. By default this uses the published image if the engine or a registry has it, and otherwise
+ * builds an image from the Go module. Only that build has the patched binary.
+ * @param mesos the masters' version
+ */
+export async function mesosDnsImage(
+  dns: Pick<MesosDnsSpec, "version" | "image">,
+  mesos: string,
+  options: ImageOptions,
+): Promise<Found> {
+  const { version, image } = dns;
+  if (image !== undefined && isOwn(image)) return ownImage(image, options);
+  const missing = missingImageFinding(version, image?.kind);
+  if (missing !== undefined) throw new PreconditionError(`${missing.message}\n${missing.cure}`);
+  if (image?.kind === "go" || isPatchedMesosDns(dns, mesos)) return built(options);
+  const buildable = image === undefined && version === mesosDnsBuilt;
+  const ofModule = { before: () => findExistingBuild(options), make: () => built(options) };
+  const tag = mesosDnsImages.tags[version] ?? version;
+  const references = referencesFor(`${mesosDnsImages.repository}:${tag}`, options.registry);
+  const answer = await publishedOrBuilt(references, buildable ? ofModule : undefined, options);
+  if (!isFailed(answer)) return answer;
+  throw await unavailable(
+    answer,
+    options,
+    `use version ${mesosDnsBuilt}, which can be built, or write mesosDns: { ${customImageExample} }`,
+  );
+}
+
+async function built(options: ImageOptions): Promise<Found> {
+  const image = await buildOnce(context(await baseImage(options), options), options);
+  return found(image.reference, image, "build");
+}
+
+async function findExistingBuild(options: ImageOptions): Promise<Found | undefined> {
+  const base = await presentBase(options);
+  if (base === undefined) return undefined;
+  const reference = buildReference(context(base, options));
+  const image = await findImage(reference);
+  return image === undefined ? undefined : found(reference, image, "build");
+}
+
+function context(base: string, options: ImageOptions): BuildContext {
+  return {
+    name: "mesos-dns",
+    files: { Dockerfile: path.join(folder, "Dockerfile"), ...sources },
+    args: { BASE: base },
+    generate: async (into) => {
+      const results = await compile(options);
+      for (const name of ["mesos-dns", "mesos-dns-patched"]) {
+        const program = results.get(name);
+        if (program === undefined) throw new Error(`compile.sh succeeded without writing ${name}`);
+        await writeFile(path.join(into, name), program);
+        await chmod(path.join(into, name), 0o755);
+      }
+    },
+  };
+}
+
+/** Compiles on the engine's own platform, so that hosts with another processor need no emulation. */
+async function compile(options: ImageOptions): Promise<ReadonlyMap<string, Buffer>> {
+  const native = await enginePlatform();
+  const proxy = await containerProxy();
+  const settings = goSettings(thisMachine(), proxy);
+  return runDownloadJob(
+    {
+      ...settings,
+      name: `Mesos-DNS ${mesosDnsBuilt}`,
+      image: await baseImage(options, native),
+      env: { ...settings.env, GOARCH: architectureOf(options.platform ?? native) },
+      files: {
+        ...settings.files,
+        ...Object.fromEntries(Object.entries(sources).map(([name, file]) => [name, readFileSync(file)])),
+      },
+      explain: (output) => goFailure(output, proxy),
+    },
+    options,
+  );
+}

@@ -1,0 +1,121 @@
+import { lstat, readFile, realpath, stat, writeFile } from "node:fs/promises";
+import * as path from "node:path";
+import type { OwnImage } from "../../config/spec";
+import { PreconditionError } from "../../engine/precondition";
+import { withContextFolder } from "../build/context";
+import { contentHash } from "../content-hash";
+import { build } from "../engine-images";
+import { enginePlatform, samePlatform } from "../platform";
+import { found, type Found, type ImageOptions } from "../registry/look-up";
+import { baseImage } from "../debian-base";
+import { allFiles } from "./build-context";
+import { currentImage, markCurrent } from "./build-inputs";
+import { imagesIn } from "./dockerfile";
+
+type Build = Extract<OwnImage, { kind: "build" }>;
+type ListFiles = (context: string, dockerfile: string, withFolders: boolean) => Promise<string[]>;
+
+/** A Dockerfile with this argument gets the name of our Debian image, which exists even without a registry. */
+const baseArgument = "MESOS_MATRIX_DEBIAN";
+
+/**
+ * Builds the user's Dockerfile. Docker's cache decides what is built anew, and Docker is not even asked as long as
+ * nothing that a build reads has changed.
+ * @param listFiles chooses the files that count. A node's image counts all, because another name would replace the node.
+ */
+export function userBuild(
+  source: Build,
+  options: ImageOptions,
+  listFiles: ListFiles = allFiles,
+): Promise<Found> {
+  const { context, dockerfile = "Dockerfile", inline } = source;
+  if (inline === undefined) return buildFrom(path.join(context, dockerfile), source, options, listFiles);
+  return withContextFolder(async (folder) => {
+    const file = path.join(folder, "Dockerfile");
+    await writeFile(file, inline);
+    return buildFrom(file, source, options, listFiles);
+  });
+}
+
+async function buildFrom(
+  file: string,
+  { context, dockerfile = "Dockerfile", args, target }: Build,
+  options: ImageOptions,
+  listFiles: ListFiles,
+): Promise<Found> {
+  if ((await stat(context).catch(() => undefined))?.isDirectory() !== true)
+    throw new PreconditionError(
+      `build: there is no folder ${path.resolve(context)}\ncorrect the path of context:`,
+    );
+  if ((await stat(file).catch(() => undefined))?.isFile() !== true)
+    throw new PreconditionError(
+      `build: there is no ${path.resolve(file)}\nset dockerfile: to its path relative to the context`,
+    );
+  const entries = await listFiles(context, file, true).catch(explainUnreadable);
+  const stats = await Promise.all(entries.map((name) => lstat(path.join(context, name)))).catch(
+    explainUnreadable,
+  );
+  const names = entries.filter((_, i) => stats[i]?.isDirectory() === false);
+  const files = names.map((name) => ({ name, file: path.join(context, name) }));
+  // Docker also reads a Dockerfile that is outside the context, or that a link in it points to.
+  if (!names.includes(path.relative(context, file)) || (await lstat(file)).isSymbolicLink())
+    files.push({ name: dockerfile, file: await realpath(file) });
+  const platform = await otherPlatform(options);
+  const recipe = await readFile(file, "utf8");
+  const asksForDebian = recipe.includes(baseArgument) && !(baseArgument in args);
+  const base = asksForDebian ? await baseImage(options, platform) : undefined;
+  const settings = [
+    JSON.stringify(Object.entries(args).sort()),
+    ...(platform === undefined ? [] : [platform]),
+    ...(target === undefined ? [] : [`target ${target}`]),
+    ...(base === undefined ? [] : [base]),
+  ];
+  const hash = await contentHash(files, dockerfile, ...settings).catch(explainUnreadable);
+  const reference = `mesos-matrix/build:${hash}`;
+  // A node's labels have that name, so it must not depend on more. A second tag covers the rest of what a build reads.
+  const inputs = {
+    reference,
+    entries,
+    stats,
+    images: imagesIn(recipe, { ...(base && { [baseArgument]: base }), ...args }),
+  };
+  const present = options.refresh ? undefined : await currentImage(inputs);
+  if (present !== undefined) return found(reference, present, "build");
+  options.say(`building ${reference} of ${context}`);
+  const headline = "build: the image cannot be built:";
+  const built = await build(
+    {
+      reference,
+      name: reference,
+      headline,
+      context,
+      dockerfile: file,
+      isProject: true,
+      args,
+      platform,
+      target,
+      base,
+      baseArgument,
+    },
+    options,
+  );
+  await markCurrent(built.id, inputs);
+  return found(reference, built, "build");
+}
+
+function explainUnreadable(error: unknown): never {
+  const { code, path: file = "" } = error as NodeJS.ErrnoException;
+  if (code !== "EACCES") throw error;
+  throw new PreconditionError(
+    `build: ${path.resolve(file)} is in the context, but cannot be read\nmake it readable or move it; a container's or test's build also skips what .dockerignore lists`,
+    { cause: error },
+  );
+}
+
+/** The platform to build for, unless it is the engine's. A local cluster follows `docker build` in the user's shell. */
+async function otherPlatform({
+  platform = process.env.DOCKER_DEFAULT_PLATFORM,
+}: ImageOptions): Promise<string | undefined> {
+  if (platform === undefined || platform === "") return undefined;
+  return samePlatform(platform, await enginePlatform()) ? undefined : platform;
+}

@@ -1,0 +1,181 @@
+import { mkdirSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+import type { ClusterSpec, RegistrySpec } from "../config/spec";
+import { nameRule } from "../config/fields/name";
+import type { Ownership } from "../plan/inputs";
+import type { PreparedCluster } from "../plan/prepared-cluster";
+import type { ClusterPlan } from "../plan/types";
+import { stackFolder } from "../pulumi/stack-folder";
+import { replaceFile } from "../system/replace-file";
+import { backendOf, pointerTo } from "../pulumi/backend-choice";
+
+/**
+ * The local record of a cluster that was created from this machine. Reading it needs neither Docker nor
+ * Pulumi.
+ */
+export interface ClusterRecord {
+  readonly schema: 1;
+  readonly name: string;
+  readonly target: ClusterSpec["target"]["kind"];
+  /**
+   * The address of a local cluster's Docker engine. The engines of a remote cluster are in its host record. Absent in
+   * records from earlier releases.
+   */
+  readonly engine?: string | undefined;
+  /** The backend of the cluster's stack, from `pointerTo`. Absent in records from earlier releases. */
+  readonly backend?: string | undefined;
+  readonly mesos: string;
+  /** The ISO time at which the cluster was created. */
+  readonly made: string;
+  readonly ownership: Ownership;
+  /** For a matrix cell, the working directory of its run. */
+  readonly folder?: string | undefined;
+  /** Whether a run deliberately left the cluster running. */
+  readonly kept: boolean;
+  /** The `test.env` variables from the matrix file, excluding secrets. Set only if a run left the cluster running. */
+  readonly testEnv?: Readonly<Record<string, string>> | undefined;
+  /** The new expiry as an ISO time, if the user has extended the cluster's lifetime. */
+  readonly extended: string | undefined;
+  /**
+   * The name of the separate stack that owns this cluster's machines. Undefined if the cluster runs on the user's
+   * machines or creates the machines itself.
+   */
+  readonly hostsFrom: string | undefined;
+  /** The arguments of the `up` command that created the cluster. Absent if it was created in another way. */
+  readonly given?: GivenCluster | undefined;
+  /** The cluster's registry. Its login names the variable or file that holds the password, never the password. */
+  readonly registry?: RegistrySpec | undefined;
+}
+
+/** The last plan that the CLI tried to apply. */
+export interface RecordedPlan {
+  readonly plan: ClusterPlan;
+  /** Whether Pulumi finished applying the plan. Absent in records from earlier releases. */
+  readonly applied?: boolean | undefined;
+  /** The `planDigest` of the plan that the stack had before. If it has a third one now, this attempt is outdated. */
+  readonly base?: string | undefined;
+}
+
+/**
+ * The content of a record file. A record without a plan describes a pool of machines that clusters use
+ * through `hostsFrom`.
+ */
+type StoredRecord = ClusterRecord & Partial<RecordedPlan>;
+
+/** A cluster file and the command-line options that were passed with it. */
+export interface GivenCluster {
+  /** The file's absolute path. Undefined if the cluster was created without a file. */
+  readonly file: string | undefined;
+  readonly image: string | undefined;
+  /** The master and agent counts from the command line. They are set only if no cluster file was given. */
+  readonly masters?: number | undefined;
+  readonly agents?: number | undefined;
+}
+
+/**
+ * Records a plan before it is applied to the stack. An existing cluster keeps its creation time and any
+ * extended expiry.
+ * @param engine the selected Docker engine; by default, the recorded one is kept
+ */
+export function recordCluster(
+  { spec, ownership, plan }: PreparedCluster,
+  engine?: string,
+  base?: string,
+): void {
+  const earlier = readRecord(spec.name);
+  const before = earlier?.ownership.id === ownership.id ? earlier : undefined;
+  write({
+    schema: 1,
+    name: spec.name,
+    target: spec.target.kind,
+    engine: spec.target.kind === "local" ? (engine ?? before?.engine) : undefined,
+    backend: pointerTo(backendOf(spec.name)),
+    mesos: spec.masters.version,
+    made: before?.made ?? new Date().toISOString(),
+    ownership,
+    folder: before?.folder ?? (ownership.owner === undefined ? undefined : process.cwd()),
+    kept: before?.kept ?? false,
+    testEnv: before?.testEnv,
+    // A permanent cluster must not inherit the expiry of an earlier one whose containers were removed by hand.
+    extended: ownership.expires === undefined ? undefined : before?.extended,
+    plan,
+    applied: false,
+    base,
+    hostsFrom: spec.target.kind === "ssh" ? spec.target.hostsFrom : undefined,
+    given: before?.given,
+    registry: spec.registry && withoutPassword(spec.registry),
+  });
+}
+
+function withoutPassword({ address, login }: RegistrySpec): RegistrySpec {
+  return { address, login: login !== undefined && "value" in login.password.secret ? undefined : login };
+}
+
+/** Records machines that are about to be created for a run's clusters. */
+export function recordPool(name: string, ownership: Ownership): void {
+  write({
+    schema: 1,
+    name,
+    target: "gcp",
+    backend: pointerTo(backendOf(name)),
+    mesos: "",
+    made: new Date().toISOString(),
+    ownership,
+    kept: false,
+    extended: undefined,
+    hostsFrom: undefined,
+  });
+}
+
+/** Whether the record describes a pool of machines. */
+export function isPool(record: ClusterRecord | undefined): boolean {
+  return record !== undefined && !("plan" in record);
+}
+
+/** Updates a cluster's record. Does nothing if the record does not exist. */
+export function changeRecord(
+  name: string,
+  change: Partial<Pick<StoredRecord, "kept" | "testEnv" | "extended" | "given" | "applied" | "engine">>,
+): void {
+  const before = readRecord(name);
+  if (before === undefined) return;
+  try {
+    replaceFile(fileOf(name), `${JSON.stringify({ ...before, ...change })}\n`);
+  } catch (error) {
+    // The cluster has just been removed, and its record must not come back.
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+  }
+}
+
+/** Reads a cluster's record. Returns undefined if the record is missing or unreadable. */
+export function readRecord(name: string): ClusterRecord | undefined {
+  return read(name);
+}
+
+/**
+ * Reads the plan from a cluster's local record. Use it only through `reconcile`, which decides
+ * whether the record or the stack's state is more up to date.
+ */
+export function recordedPlan(name: string): RecordedPlan | undefined {
+  const { plan, applied, base } = read(name) ?? {};
+  return plan === undefined ? undefined : { plan, applied, base };
+}
+
+function read(name: string): StoredRecord | undefined {
+  if (nameRule(name) !== undefined) return undefined;
+  try {
+    const record = JSON.parse(readFileSync(fileOf(name), "utf8")) as StoredRecord;
+    return record.name === name && (record.schema as number) === 1 ? record : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function write(record: StoredRecord): void {
+  mkdirSync(stackFolder(record.name), { recursive: true });
+  replaceFile(fileOf(record.name), `${JSON.stringify(record)}\n`);
+}
+
+function fileOf(name: string): string {
+  return path.join(stackFolder(name), "cluster.json");
+}

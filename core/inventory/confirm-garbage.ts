@@ -1,0 +1,42 @@
+import { identityOf } from "../plan/identity";
+import { backendAt, defaultBackend, isPrivate, pointerTo } from "../pulumi/backend-choice";
+import type { Unknown } from "../pulumi/stack-state";
+import { readRecord } from "./cluster-record";
+import { findCluster, hasSilentHost, stackOf } from "./find-cluster";
+import { hasCluster, type StackOfCluster } from "./find-stack";
+import { type Decision, judgeConfirmed } from "./garbage";
+import { type KnownCluster, knownOf } from "./known-clusters";
+
+export interface Confirmed extends Decision {
+  readonly kind: "judged";
+  readonly found: StackOfCluster;
+}
+
+/**
+ * Judges a cluster by its stack and its hosts too, where a colleague may have extended or removed it.
+ * @param listed what this machine alone knows of it
+ */
+export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | Unknown> {
+  const record = readRecord(listed.name);
+  // A run creates no stack in the backend of the user's login, so its remains can be removed while that is away.
+  const isOfRun = record === undefined && (listed.stack || listed.owner !== undefined);
+  const cluster = await findCluster(listed.name, {
+    backend: isOfRun ? pointerTo(defaultBackend()) : record?.backend,
+    inPrograms: listed.owner === undefined && listed.warm === undefined,
+  });
+  if (cluster.kind === "unknown") return cluster;
+  const found = cluster.kind === "found" ? cluster : undefined;
+  const facts = {
+    isOfStack: cluster.stored.proof.identities.includes(identityOf(listed)),
+    isShared: !isPrivate(backendAt(cluster.stored.backend)),
+    found: found && {
+      isOfProgram: found.isOfProgram,
+      isStateLost: found.isStateLost,
+      hasResources: hasCluster(found),
+      hasSilentHost: hasSilentHost(found),
+      seen: found.own && { ...knownOf(found), containers: found.own.containers },
+    },
+  };
+  const decision = judgeConfirmed(listed, facts, new Date());
+  return "kind" in decision ? decision : { kind: "judged", found: stackOf(cluster), ...decision };
+}

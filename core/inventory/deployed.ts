@@ -1,0 +1,290 @@
+// Views of what is deployed: of `findCluster` for the CLI, and of the running stack for a Pulumi program.
+import type { Stack } from "@pulumi/pulumi/automation";
+import { PreconditionError } from "../engine/precondition";
+import { HostError } from "../engine/ssh/host-error";
+import { withReplacements } from "../plan/applied-plan";
+import { same } from "../plan/changes/same";
+import type { Deployed } from "../plan/cluster-change";
+import { generatedType } from "../plan/generated";
+import { onlyOn, sshHostsOf } from "../plan/hosts/moves";
+import { ownershipIn, withIdentity } from "../plan/identity";
+import { logicalName, ownerOf } from "../plan/logical-names";
+import type { Remains } from "../plan/recovered-plan";
+import type { ClusterPlan } from "../plan/types";
+import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
+import { privateState } from "../pulumi/stack-state";
+import type { StackState } from "../pulumi/state";
+import { isPool, recordedPlan } from "./cluster-record";
+import { findCluster, type FoundCluster, requireChangeable, stackOf, usable } from "./find-cluster";
+import { type FindOptions, findStackOf, type StackOfCluster } from "./find-stack";
+import { requireRestorable } from "./damaged-state";
+import { located } from "./host-addresses";
+import { noteStoredHosts } from "./host-record";
+import { remainsIn } from "./remains";
+import { hostsWithResources, isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
+import { storedIdentity, type StoredIdentity } from "./stored-identity";
+import {
+  deployedApps,
+  plansIn,
+  storedFor,
+  type StoredForComponent,
+  type Updates,
+  updatesIn,
+} from "./stored-plans";
+import { readWarm } from "./warm-record";
+import { localHost } from "../plan/host-choice";
+import { requireFreeName } from "./name-reservation";
+
+/**
+ * Selects which Pulumi stack to read:
+ * - `cli`: the stack that the CLI manages for the cluster, together with the cluster's local record.
+ * - `program`: the stack of the running Pulumi program, which may hold several clusters.
+ * - A `Stack` object: that stack of a Pulumi project.
+ */
+export type Source = "cli" | "program" | Stack;
+
+/**
+ * Reads what is deployed for the cluster. Returns undefined if the cluster is in neither the stack's state
+ * nor a local record.
+ * @throws PreconditionError if that cannot be found out, or the cluster must not be changed from here
+ */
+export async function readDeployed(
+  name: string,
+  source: Source = "cli",
+  { toCreate = true }: FindOptions = {},
+): Promise<Deployed | undefined> {
+  if (source === "cli") return (await readWithStack(name, toCreate))?.deployed;
+  const stored = source === "program" ? await inProgram(name) : await inStack(name, source);
+  const { plan, doubts } = stored;
+  return plan === undefined && doubts.length === 0
+    ? undefined
+    : { ...stored, ownership: plan && ownershipIn(plan) };
+}
+
+/** Like `readDeployed` for the CLI, but also returns the stack, which a caller that holds the cluster need not read again. */
+export async function readWithStack(
+  name: string,
+  toCreate = true,
+): Promise<{ readonly deployed: Deployed; readonly stack: StackOfCluster } | undefined> {
+  const cluster = await findCluster(name, { toCreate, inPrograms: false });
+  if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
+  await requireRestorable(cluster);
+  const isOwn = cluster.kind === "found" && !cluster.isOfProgram;
+  if (isOwn) requireChangeable(cluster);
+  const local = { kind: "local", key: localHost } as const;
+  const taken = cluster.others.map(({ host }) => host ?? local);
+  if (!isOwn && cluster.kind === "found") taken.push(...(cluster.stored.plan?.hosts ?? []));
+  await requireFreeName(cluster.cluster, isOwn ? cluster.stored.proof : { identities: [] }, taken);
+  return isOwn ? { deployed: deployedOf(cluster), stack: stackOf(cluster) } : undefined;
+}
+
+function deployedOf({ stored, own, unreachable, record }: FoundCluster): Deployed {
+  const planned = record?.ownership ?? (stored.plan && ownershipIn(stored.plan));
+  // If a host does not answer, assume that the cluster is still there.
+  if (own === undefined) return { ...stored, ownership: unreachable.length > 0 ? planned : undefined };
+  const { run, cell, owner, plannedExpiry: expires } = own;
+  return { ...stored, ownership: withIdentity({ run, cell, owner, expires }, own) };
+}
+
+async function inStack(name: string, stack: Stack): Promise<Stored> {
+  const state = await exported(stack);
+  noteStoredHosts(name, state.resources ?? []);
+  const stored = reconcile(state, undefined);
+  return { ...stored, ...storedIdentity(state.resources ?? [], name, stored.plan?.labels) };
+}
+
+/** Reads how the running program's stack knows a cluster, even one that has no plan yet. */
+export async function readIdentity(name: string, plan: ClusterPlan | undefined): Promise<StoredIdentity> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return storedIdentity(await ownState(), name, plan?.labels);
+}
+
+/**
+ * Reads what the running program's stack has of a cluster that `readDeployed` does not find. Either the cluster's first
+ * update failed, or a failed update by release 8f4ca927 dropped its plan.
+ */
+export async function readRemains(name: string): Promise<Remains | undefined> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return remainsIn(await ownState(), name);
+}
+
+/** Reads the keys, certificates and passwords that the running program's stack has generated for a cluster. */
+export async function readGenerated(name: string): Promise<Readonly<Record<string, string>>> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  const { values } =
+    (await ownState()).find(({ type, urn }) => type === generatedType && ownerOf(urn) === name)?.outputs ??
+    {};
+  return typeof values === "string" ? (JSON.parse(values) as Record<string, string>) : {};
+}
+
+/**
+ * Reads the running program's stack now, for all later calls. Pulumi returns the state as it is at that moment, so this
+ * must come before it changes a cluster's inputs, and drops the outputs in which earlier releases stored the plan.
+ */
+export async function rememberState(): Promise<void> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  await ownState();
+}
+
+/** Whether the running program's stack has a resource. */
+export async function isInState(urn: string): Promise<boolean> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return (await ownState()).some((resource) => resource.urn === urn);
+}
+
+/** Returns the plan that a component of the running program has stored, whichever release wrote it. */
+export async function readStoredFor(urn: string, name: string): Promise<StoredForComponent> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return storedFor(await ownState(), urn, name);
+}
+
+/** Reads the ports that the running program's stack has stored for each container that publishes any. */
+export async function readPublishedPorts(): Promise<Map<string, number[]>> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return new Map(
+    (await ownState()).flatMap(({ type, outputs }): [string, number[]][] => {
+      const ports = type.startsWith("docker:") ? ((outputs?.ports ?? []) as { external: number }[]) : [];
+      return ports.length === 0 ? [] : [[String(outputs?.name), ports.map(({ external }) => external)]];
+    }),
+  );
+}
+
+/** Reads how far the running program's earlier updates of a cluster got. */
+export async function readUpdates(name: string): Promise<Updates> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return updatesIn(await ownState(), name);
+}
+
+/**
+ * Whether the Pulumi stack and the cluster's local record still hold the same plans as `before`. Call this
+ * while holding the cluster's lock.
+ */
+export async function isStillDeployed(name: string, before: Deployed | undefined): Promise<boolean> {
+  return (await unchangedStack(name, before)) !== undefined;
+}
+
+/**
+ * Reads a cluster's stack again. Returns undefined unless `isStillDeployed`.
+ * @throws PreconditionError if the stack cannot be read
+ */
+export async function unchangedStack(
+  name: string,
+  before: Deployed | undefined,
+): Promise<StackOfCluster | undefined> {
+  const now = await findStackOf(name, {
+    toCreate: true,
+    backend: before?.backend ?? pointerTo(defaultBackend()),
+  });
+  if (now.kind === "unknown") throw new PreconditionError(now.why);
+  const { applied, attempted } = now.stored;
+  return same(applied, before?.applied) && same(attempted, before?.attempted) ? now : undefined;
+}
+
+/** Whether the CLI began an update of the cluster that did not finish. */
+export function lastUpdateFailed(name: string): boolean {
+  return recordedPlan(name)?.applied === false;
+}
+
+/** Returns the newest plan of a cluster that the CLI created, reading only local files. */
+export function localPlan(name: string): ClusterPlan | undefined {
+  return reconcile(privateState(name), recordedPlan(name)).plan;
+}
+
+/**
+ * Returns the newest plan of a cluster that the CLI manages.
+ * @throws PreconditionError if there is no such cluster
+ */
+export async function deployedPlan(name: string): Promise<ClusterPlan> {
+  const answer = await findCluster(name);
+  // A fault must not be planned or judged by an old plan. No colleague changes the cluster of a test, though.
+  if (answer.kind === "unknown" && (answer.cached?.own?.owner ?? readWarm(name)) === undefined)
+    throw new PreconditionError(answer.why);
+  const cluster = await usable(answer);
+  if (!cluster.isOfProgram) return planOf(cluster);
+  throw new PreconditionError(
+    `${name} belongs to a Pulumi program, and this command needs a cluster of mesos-matrix up\nsee mesos-matrix ls`,
+  );
+}
+
+/**
+ * Like `deployedPlan`, but also accepts a cluster of the user's own Pulumi program.
+ * @throws PreconditionError if there is no such cluster
+ */
+export async function visiblePlan(name: string): Promise<ClusterPlan> {
+  return planOf(await usable(await findCluster(name)));
+}
+
+/** Like `visiblePlan`, but also lists the apps whose first deployment never succeeded, as far as the stack shows. */
+export async function visibleDeployment(name: string): Promise<VisibleDeployment> {
+  const cluster = await usable(await findCluster(name));
+  const plan = planOf(cluster);
+  return {
+    plan,
+    unreachable: cluster.unreachable.filter(({ host }) => sshHostsOf(plan).some(({ ip }) => ip === host.ip)),
+    undeployed: cluster.state && untrackedApps(plan, cluster.state.resources ?? []).untrackedApps,
+  };
+}
+
+export interface VisibleDeployment {
+  readonly plan: ClusterPlan;
+  readonly undeployed?: ClusterPlan["apps"] | undefined;
+  /** The plan's hosts that do not answer. */
+  readonly unreachable?: FoundCluster["unreachable"];
+}
+
+/**
+ * Returns the part of a cluster that can be reached.
+ * @throws HostError if there is none
+ */
+export function reachablePart({ plan, unreachable = [] }: VisibleDeployment): ClusterPlan {
+  const part = onlyOn(plan, ({ ip }) => unreachable.every(({ host }) => host.ip !== ip));
+  if (part.hosts.length === 0) throw new HostError(unreachable.map(({ why }) => why).join("\n"));
+  return part;
+}
+
+/** Returns the newest plan, without the hosts that the user has declared gone, or that an update has not got to. */
+export function livingPlan({ plan, hosts }: Deployed): ClusterPlan | undefined {
+  return plan && onlyOn(located(plan), ({ ip }) => hosts?.includes(ip) !== false);
+}
+
+export function locatedPlan({ stored: { plan } }: FoundCluster): ClusterPlan | undefined {
+  return plan && located(plan);
+}
+
+function planOf(cluster: FoundCluster): ClusterPlan {
+  const [{ name, record }, plan] = [cluster, locatedPlan(cluster)];
+  if (plan !== undefined) return plan;
+  throw new PreconditionError(
+    isPool(record)
+      ? `${name} is a set of machines, not a cluster\nsee mesos-matrix ls for the clusters on it`
+      : `${name} never became ready, so its stack has no outputs\nsee mesos-matrix logs ${name}, or remove it with mesos-matrix down ${name}`,
+  );
+}
+
+/**
+ * Reads what is deployed from inside a Pulumi program. A program sees only its resources' outputs, so it tells
+ * from the containers' ids which of them have changed since the plan was stored.
+ */
+async function inProgram(name: string): Promise<Stored> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  const resources = await ownState();
+  noteStoredHosts(name, resources);
+  const stored = plansIn(resources).find(({ plan }) => plan.cluster === name);
+  const remains = remainsIn(resources, name);
+  const plan = stored && isReadable(stored.plan) ? withReplacements(stored, remains) : undefined;
+  const containers = plan?.containers.filter((one) => remains?.containers.has(logicalName(plan, one))) ?? [];
+  return {
+    ...untrackedApps(plan, resources),
+    ...hostsWithResources(name, resources),
+    plan,
+    applied: plan && { ...plan, containers, apps: deployedApps(resources, name) },
+    attempted: undefined,
+    unknown: [],
+    doubts: [],
+    interrupted: false,
+  };
+}
+
+async function exported(stack: Stack): Promise<StackState> {
+  return ((await stack.exportStack()).deployment ?? {}) as StackState;
+}

@@ -1,0 +1,187 @@
+// Every command finds its cluster here. The stack's state is the truth, the record points to it and caches it, and the
+// engines show what is left of it.
+import { PreconditionError } from "../engine/precondition";
+import { namesNoEngine } from "../../legacy/data/records";
+import { identityIn } from "../plan/identity";
+import { backendAt, backendText, defaultBackend, localBackend } from "../pulumi/backend-choice";
+import { withoutPassword } from "../pulumi/backend-url";
+import { shellWord } from "../plan/hosts/shell";
+import { warnOf } from "../pulumi/backend-search";
+import type { Unknown } from "../pulumi/stack-state";
+import { wasOpened } from "../pulumi/stack-folder";
+import { type FindOptions, findStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
+import { type RecordedHost, recordedHosts } from "./host-record";
+import { labelledClusters } from "./labelled-clusters";
+import { otherEngineProblem } from "./own-engine";
+import { programPlan } from "./program-record";
+import { lookFor, namesakeText, type Sighting, withoutStateCommand } from "./sighting";
+import { printable } from "../config/problems/wording";
+import { localHost } from "../plan/host-choice";
+import { isPool } from "./cluster-record";
+import type { SshHostPlan } from "../plan/types";
+
+interface Facts extends Omit<StackOfCluster, "kind">, Sighting {
+  readonly name: string;
+}
+
+export interface FoundCluster extends Facts {
+  readonly kind: "found";
+  /** Whether it belongs to a user's own Pulumi program, whose stack the CLI never changes. */
+  readonly isOfProgram: boolean;
+  /** Whether its stack existed, but is not in the backend any more. */
+  readonly isStateLost: boolean;
+}
+
+/** Neither the stack nor the engines have the cluster. An empty stack, an old record or a namesake may exist. */
+export interface AbsentCluster extends Facts {
+  readonly kind: "absent";
+}
+
+export interface UnknownCluster extends Unknown {
+  /** The cluster as this machine last knew it, if its engines still have it. */
+  readonly cached?: FoundCluster | undefined;
+}
+
+interface ClusterOptions extends FindOptions {
+  /** Whether to skip querying the hosts if the stack already shows that the cluster exists. */
+  readonly skipHosts?: boolean;
+}
+
+/**
+ * Finds a cluster by its name. The answer is `absent` only if its backend and its engines were read.
+ * @throws DockerError if the local engine is needed, and does not answer
+ */
+export async function findCluster(
+  name: string,
+  options: ClusterOptions = {},
+): Promise<FoundCluster | AbsentCluster | UnknownCluster> {
+  const stack = await findStackOf(name, { inPrograms: true, ...options });
+  const isRecorded = stack.kind === "unknown" || stack.record !== undefined;
+  const problem = isRecorded ? await otherEngineProblem(name) : undefined;
+  if (problem !== undefined) return { kind: "unknown", why: problem };
+  if (stack.kind === "read") return onItsEngines(name, stack, options);
+  const known = fromRecord(name);
+  if (known.record === undefined && programPlan(name) === undefined) return stack;
+  const cached = await onItsEngines(name, known);
+  return { ...stack, cached: cached.kind === "found" && cached.own !== undefined ? cached : undefined };
+}
+
+async function onItsEngines(
+  name: string,
+  stack: StackOfCluster,
+  { skipHosts = false }: ClusterOptions = {},
+): Promise<FoundCluster | AbsentCluster> {
+  const { record, state } = stack;
+  // A program's stack has no plan until an update has finished.
+  const hasOwnPlan =
+    stack.program === undefined ? hasCluster(stack) || record !== undefined : stack.stored.plan !== undefined;
+  const plan = hasOwnPlan ? undefined : programPlan(name);
+  const stored = { ...stack.stored, ...(plan && { plan, proof: { identities: [identityIn(plan.labels)] } }) };
+  const { hosts, here } = enginesOf({ ...stack, stored });
+  const seen = await lookFor(stack.cluster, stored.proof, skipHosts && hasCluster(stack) ? [] : hosts, here);
+  const facts = { ...stack, ...seen, stored, name };
+  const mayRun = seen.own !== undefined || hasSilentHost(seen);
+  // No engine shows a pool's machines.
+  const mayCost =
+    record?.target === "gcp" &&
+    (record.backend === undefined || (isPool(record) && !isOver(record.ownership.expires)));
+  const isStateLost = record !== undefined && state === undefined && wasOpened(name) && (mayRun || mayCost);
+  const isUnfinished = record !== undefined && (stored.attempted !== undefined || stored.plan === undefined);
+  return hasCluster(stack) || mayRun || isStateLost || isUnfinished || namesNoEngine(name)
+    ? { ...facts, kind: "found", isOfProgram: (plan ?? stack.program) !== undefined, isStateLost }
+    : { ...facts, kind: "absent" };
+}
+
+/** Leaves out the recorded hosts that have left the plan, which may be gone for good. */
+function enginesOf({ cluster, record, stored: { plan, applied } }: StackOfCluster): {
+  readonly hosts: readonly SshHostPlan[];
+  readonly here: boolean;
+} {
+  const recorded = recordedHosts(cluster);
+  const planned = [...(applied?.hosts ?? []), ...(plan?.hosts ?? [])].filter((host) => host.kind === "ssh");
+  const isLocal = record === undefined ? plan?.network !== undefined : record.target === "local";
+  if (planned.length === 0 && !isLocal) return { hosts: recorded, here: recorded.length === 0 };
+  // The stack of an early release has its logins only in the plan. A machine that was never created has no address.
+  const known = planned
+    .flatMap((host) => recorded.find(({ ip }) => ip === host.ip) ?? (applied === undefined ? [] : host))
+    .filter(({ login }) => login.address !== "");
+  const hosts = [...new Map(known.map((host) => [host.ip, host])).values()];
+  return { hosts, here: isLocal || applied?.network !== undefined || hosts.length === 0 };
+}
+
+/** The part of an answer that `findStackOf` gave. */
+export function stackOf({ cluster, state, copy, program, record, stored }: Facts): StackOfCluster {
+  return { kind: "read", cluster, state, copy, record, stored, ...(program && { program }) };
+}
+
+/** Whether a host that may still exist did not answer. */
+export function hasSilentHost({ unreachable }: Sighting): boolean {
+  return unreachable.some(({ host }) => !isOver((host as RecordedHost).until));
+}
+
+/** Whether Google has deleted the machines with this end by now. */
+function isOver(time: string | undefined): boolean {
+  return time !== undefined && Date.parse(time) < Date.now();
+}
+
+/**
+ * Accepts an answer of `findCluster` for a command that works on its containers, and leaves its stack alone.
+ * @throws PreconditionError unless the containers of that name are the cluster's own
+ */
+export async function usable(cluster: FoundCluster | AbsentCluster | UnknownCluster): Promise<FoundCluster> {
+  if (cluster.kind === "unknown") {
+    if (cluster.cached === undefined) throw new PreconditionError(cluster.why);
+    warnOf(cluster, "using this machine's record, which may be out of date");
+    return usable(cluster.cached);
+  }
+  const { name, others } = cluster;
+  if (others.some(({ containers }) => containers > 0))
+    throw new PreconditionError(`${namesakeText(name, others)}\nto use it, pass that stack's --backend`);
+  if (cluster.kind === "found") return cluster;
+  if (cluster.record !== undefined)
+    throw new PreconditionError(
+      `there is no cluster ${name} any more: it was removed from ${backendText(backendAt(cluster.stored.backend))}\nto delete this machine's record: mesos-matrix down ${name}`,
+    );
+  const known = [...new Set((await labelledClusters()).map((one) => one.name))].filter((one) => one !== name);
+  throw new PreconditionError(
+    known.length === 0
+      ? `there is no cluster ${name}, nor any other, on this machine`
+      : `there is no cluster ${name} on this machine; there ${known.length === 1 ? "is" : "are"} ${known.join(", ")}`,
+  );
+}
+
+/** @throws PreconditionError if an update or a removal would not reach the cluster's stack */
+export function requireChangeable(cluster: FoundCluster): void {
+  const { name, otherBackend, isStateLost, stored } = cluster;
+  if (isOnAnotherMachine(cluster))
+    throw new PreconditionError(
+      [
+        `${name} is a local cluster of ${printable(stored.identity?.creator ?? "another machine")}, and this Docker engine has nothing of it`,
+        "run this on that machine, or choose another name",
+        `if its engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+      ].join("\n"),
+    );
+  if (otherBackend !== undefined)
+    throw new PreconditionError(
+      [
+        `this machine's cluster ${name} is in ${backendText(otherBackend)}, but ${backendText(defaultBackend())} is selected`,
+        `to change that cluster, pass --backend ${shellWord(withoutPassword(otherBackend))}`,
+        "for a second cluster, choose another name, or another XDG_STATE_HOME",
+      ].join("\n"),
+    );
+  if (isStateLost)
+    throw new PreconditionError(
+      [
+        `${name} may still run, but its stack is not in ${backendText(backendAt(stored.backend))}`,
+        "if the stack is in another backend, pass that as --backend",
+        `if its state is lost, remove the cluster: ${withoutStateCommand(name, false)}`,
+      ].join("\n"),
+    );
+}
+
+/** Whether a shared backend has the stack of a local cluster that this machine has never managed, and cannot see. */
+export function isOnAnotherMachine({ cluster, record, own, stored }: FoundCluster): boolean {
+  if (record !== undefined || own !== undefined || stored.plan?.network === undefined) return false;
+  const wasHere = stored.proof.identities.includes(identityIn(programPlan(cluster)?.labels ?? {}));
+  return !wasHere && backendAt(stored.backend) !== localBackend();
+}

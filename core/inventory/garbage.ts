@@ -1,0 +1,137 @@
+import { nameRule } from "../config/fields/name";
+import type { KnownCluster } from "./known-clusters";
+import { purposeText, type Holder } from "./holds/purpose";
+import type { Unknown } from "../pulumi/stack-state";
+import { withoutStateCommand } from "./sighting";
+import { isBusy } from "./warm-record";
+import { holderText } from "../system/lock-file";
+import { livenessOf, pidOf, type Liveness } from "../system/process-name";
+
+/** Whether to remove a cluster, and why. */
+export interface Decision {
+  readonly remove: boolean;
+  readonly why: string;
+}
+
+/**
+ * Decides whether `gc` should remove a cluster. The cluster must definitely have been created by
+ * mesos-matrix, and must have expired or lost its owning process. A cluster is not removed if it is in use,
+ * or if a user created it without a `ttl`. A cluster that was deliberately left running or extended is
+ * removed only when it expires.
+ * @param life checks whether a process is alive; tests replace it
+ */
+export function judgeGarbage(
+  cluster: KnownCluster,
+  now: Date,
+  life: (process: string) => Liveness = livenessOf,
+): Decision {
+  const { name, expires, owner, kept, extended, run, stack, warm, otherEngine } = cluster;
+  const worker = cluster.worker ?? warm?.claim;
+  if (worker !== undefined) return { remove: false, why: holderReason(worker, life) };
+  if (otherEngine !== undefined)
+    return { remove: false, why: `it is on another Docker engine, ${otherEngine}` };
+  if (cluster.mayRunElsewhere === true)
+    return {
+      remove: false,
+      why: `it may run on another Docker engine; if it is gone, \`mesos-matrix down ${name} --forget-host local\` deletes its record`,
+    };
+  if (warm?.state === "dirty")
+    return { remove: true, why: "it was warm, but its last test or reset did not finish" };
+  // mesos-matrix always sets a run label as well as a cluster label, so a cluster with no run label may have
+  // been created by another tool.
+  if (run === "" && !stack)
+    return { remove: false, why: "it has no run label, so it may belong to someone else" };
+  if (nameRule(name) !== undefined)
+    return {
+      remove: false,
+      why: "its name is not one that mesos-matrix gives, so it belongs to someone else",
+    };
+  const lives = owner === undefined ? undefined : life(owner);
+  if (lives === "lives" && !kept)
+    return { remove: false, why: `its runner, process ${pidOf(owner ?? "")}, is alive` };
+  if (expires !== undefined && Date.parse(expires) <= now.getTime()) {
+    return { remove: true, why: `it expired at ${expires}` };
+  }
+  if (kept)
+    return { remove: false, why: expires === undefined ? "it is kept" : `it is kept until ${expires}` };
+  if (lives === "dead" && !extended)
+    return { remove: true, why: `its runner, process ${pidOf(owner ?? "")}, is dead` };
+  if (lives === "elsewhere") return { remove: false, why: "its runner is, or was, on another machine" };
+  if (expires !== undefined) return { remove: false, why: `it lives until ${expires}` };
+  const gone = cluster.target === "local" && !cluster.here && !cluster.pool;
+  return {
+    remove: false,
+    why: gone
+      ? `its containers are gone; \`mesos-matrix down ${name}\` removes its record`
+      : "it has no expiry date",
+  };
+}
+
+/** The facts from a cluster's stack and engines. */
+export interface ConfirmedFacts {
+  /** Whether the stack of that name has this cluster. */
+  readonly isOfStack: boolean;
+  /** Whether colleagues may use its backend. */
+  readonly isShared: boolean;
+  readonly found:
+    | undefined
+    | {
+        readonly isOfProgram: boolean;
+        readonly isStateLost: boolean;
+        /** Whether the stack that was read has any resources. */
+        readonly hasResources: boolean;
+        readonly hasSilentHost: boolean;
+        /** Undefined if no engine shows it. */
+        readonly seen: KnownCluster | undefined;
+      };
+}
+
+/** Like `judgeGarbage`, with more facts. `removalRefusal` still has the last word. */
+export function judgeConfirmed(
+  listed: KnownCluster,
+  { isOfStack, isShared, found }: ConfirmedFacts,
+  now: Date,
+  life: (process: string) => Liveness = livenessOf,
+): Decision | Unknown {
+  const { name, worker, warm, target, owner, stack } = listed;
+  const judged = judgeGarbage(listed, now, life);
+  if (!isOfStack) return judged;
+  if (found === undefined)
+    return judged.remove
+      ? judged
+      : { ...judged, why: `it was removed elsewhere; \`mesos-matrix down ${name}\` removes its record` };
+  if (found.isOfProgram && target === "gcp")
+    return { remove: false, why: "only `pulumi destroy` can delete its machines" };
+  if (judged.remove && found.isOfProgram && !found.hasResources)
+    return {
+      remove: false,
+      why: `${judged.why}, but its program's stack may protect it; run this in that project, or \`${withoutStateCommand(name, false)}\``,
+    };
+  if (found.isStateLost && target === "gcp") {
+    const why = `its stack was not found; pass its --backend, or run \`${withoutStateCommand(name, false)}\``;
+    return { kind: "unknown", why };
+  }
+  if (judged.remove && (owner ?? warm) === undefined && !found.hasResources && found.seen?.containers === 0)
+    return {
+      remove: false,
+      why: `its volumes may have been retained; \`mesos-matrix down ${name}\` removes them`,
+    };
+  if (found.seen !== undefined) return judgeGarbage({ ...found.seen, stack, worker, warm }, now, life);
+  if (!(judged.remove && isShared && owner === undefined && found.hasSilentHost)) return judged;
+  const why = `no host answers, and a colleague may have extended it; to remove it: mesos-matrix down ${name}`;
+  return { kind: "unknown", why };
+}
+
+/** Explains that a cluster stays because a process holds it. */
+export function holderReason(holder: Holder, life: (process: string) => Liveness = livenessOf): string {
+  const work = purposeText(holder);
+  return life(holder.process) === "elsewhere"
+    ? holderText({ ...holder, work }, holder.file)
+    : `process ${holder.pid} is using it for ${work}`;
+}
+
+/** Describes a cluster as it was before the caller became its only holder. */
+export function withoutHolders({ warm, ...cluster }: KnownCluster): KnownCluster {
+  const state = warm === undefined || warm.state === "dirty" || isBusy(warm.state) ? "dirty" : warm.state;
+  return { ...cluster, worker: undefined, warm: warm && { ...warm, state, claim: undefined } };
+}

@@ -1,0 +1,113 @@
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import * as path from "node:path";
+import { hasFiles, hostsInState, isSameLogin } from "../engine/ssh/stored-login";
+import { hostRecordFile } from "../engine/state-folder";
+import type { ClusterPlan, SshHostPlan } from "../plan/types";
+import { replaceFile } from "../system/replace-file";
+import { endReservations } from "./login-files";
+
+/** A cluster's host, as recorded on this machine. */
+export interface RecordedHost extends SshHostPlan {
+  /** Set if the cluster's own stack created the host, and will delete it. */
+  readonly made?: true;
+  /** The ISO time at which Google deletes the host. */
+  readonly until?: string;
+}
+
+/**
+ * The hosts that this process has found in a stack's state, and that the record lacks or has with another login, because
+ * another machine created them. A preview must leave nothing behind, so they are recorded only with an update.
+ */
+const unrecorded = new Map<string, readonly RecordedHost[]>();
+
+/** Lets this process reach the hosts in a stack's state, even if this machine has never run the stack. */
+export function noteStoredHosts(cluster: string, resources: Parameters<typeof hostsInState>[0]): void {
+  const stored = hostsInState(resources, cluster);
+  const all = readHosts(cluster);
+  // A host whose key only the stack had is out of reach once it has left the stack.
+  const recorded = all.filter(
+    ({ ip, login }) => login.stored === undefined || stored.some((one) => one.ip === ip),
+  );
+  if (recorded.length < all.length) write(cluster, recorded);
+  const hosts = stored
+    .filter(
+      ({ ip, login }) =>
+        !recorded.some((one) => one.ip === ip && isSameLogin(one.login, login) && hasFiles(one.login)),
+    )
+    .map((host): RecordedHost => (host.until === undefined ? host : { ...host, made: true }));
+  if (hosts.length === 0) unrecorded.delete(cluster);
+  else unrecorded.set(cluster, hosts);
+}
+
+/**
+ * Records a cluster's hosts. Hosts that the cluster no longer uses stay in the record until `keepHosts` drops them,
+ * because Docker objects may have been left on them.
+ */
+export function recordHosts({ cluster, hosts }: Pick<ClusterPlan, "cluster" | "hosts">): void {
+  keep(
+    cluster,
+    hosts.filter((host): host is SshHostPlan => host.kind === "ssh"),
+  );
+}
+
+/** Records a machine that the cluster's own stack created, once its address is known. */
+export function recordMadeHost(cluster: string, host: SshHostPlan, until: string): void {
+  keep(cluster, [{ ...host, made: true, until }]);
+}
+
+/**
+ * Call this in a preview, which records nothing. It leaves the keys of an existing cluster to that cluster's record, so
+ * that a later destroy can delete them while this process still runs.
+ */
+export function relyOnRecordedHosts(cluster: string): void {
+  endReservations(recordedHosts(cluster).map(({ login }) => login));
+}
+
+function keep(cluster: string, hosts: readonly RecordedHost[]): void {
+  if (hosts.length === 0) return;
+  write(cluster, merged(hosts, recordedHosts(cluster)));
+  unrecorded.delete(cluster);
+  endReservations(hosts.map(({ login }) => login));
+}
+
+/** Returns the recorded hosts of a cluster, or an empty list for a local cluster. */
+export function recordedHosts(cluster: string): RecordedHost[] {
+  return merged(unrecorded.get(cluster) ?? [], readHosts(cluster));
+}
+
+function merged(hosts: readonly RecordedHost[], earlier: readonly RecordedHost[]): RecordedHost[] {
+  return [...hosts, ...earlier.filter(({ ip }) => hosts.every((host) => host.ip !== ip))];
+}
+
+function readHosts(cluster: string): RecordedHost[] {
+  try {
+    return JSON.parse(readFileSync(hostRecordFile(cluster), "utf8")) as RecordedHost[];
+  } catch {
+    return [];
+  }
+}
+
+/** Removes the given hosts from a cluster's record, or all hosts if none are given. */
+export function forgetHosts(cluster: string, keys?: readonly string[]): void {
+  const left = keys === undefined ? [] : recordedHosts(cluster).filter((host) => !keys.includes(host.key));
+  unrecorded.delete(cluster);
+  write(cluster, left);
+}
+
+/** Removes the hosts from a cluster's record that have none of these addresses. */
+export function keepHosts(cluster: string, addresses: readonly string[]): void {
+  const all = recordedHosts(cluster);
+  const left = all.filter(({ ip }) => addresses.includes(ip));
+  if (left.length === all.length) return;
+  unrecorded.delete(cluster);
+  write(cluster, left);
+}
+
+function write(cluster: string, hosts: readonly RecordedHost[]): void {
+  if (hosts.length === 0) {
+    rmSync(hostRecordFile(cluster), { force: true });
+    return;
+  }
+  mkdirSync(path.dirname(hostRecordFile(cluster)), { recursive: true });
+  replaceFile(hostRecordFile(cluster), JSON.stringify(hosts));
+}

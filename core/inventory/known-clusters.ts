@@ -1,0 +1,142 @@
+import { namesNoEngine } from "../../legacy/data/records";
+import { mesosKind, type MesosKind } from "../plan/mesos-kind";
+import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
+import { stackNames } from "../pulumi/stack-folder";
+import { isPool, readRecord, type ClusterRecord } from "./cluster-record";
+import { localPlan } from "./deployed";
+import { holdersOf } from "./holds/hold";
+import { otherEngineOf, selectedEngine } from "./own-engine";
+import type { FoundCluster } from "./find-cluster";
+import { identityOf, ownershipIn } from "../plan/identity";
+import type { Identity } from "../plan/inputs";
+import { groupBy } from "../system/group-by";
+import type { Holder } from "./holds/purpose";
+import { warmStatus, type WarmStatus } from "./warm-record";
+
+/** Everything that is known about a cluster from the Docker engine and the local records, without querying Pulumi. */
+export interface KnownCluster extends Identity {
+  readonly name: string;
+  readonly target: ClusterRecord["target"];
+  /** The id of the run that created the cluster. Empty if unknown. */
+  readonly run: string;
+  readonly cell: string;
+  /** The working directory of the run that created the cluster. */
+  readonly folder?: string | undefined;
+  readonly mesos: string;
+  /** Whether the cluster runs real Mesos or the simulator. Undefined if unknown. */
+  readonly kind?: MesosKind | undefined;
+  /** The process that will remove the cluster. Undefined if the user must remove the cluster manually. */
+  readonly owner: string | undefined;
+  readonly kept: boolean;
+  /** Whether a user has extended the cluster's lifetime, so that it outlives the process that created it. */
+  readonly extended: boolean;
+  /** The creation time in ISO format, or an empty string if unknown. */
+  readonly created: string;
+  /** The expiry as an ISO time. Undefined if the cluster never expires. */
+  readonly expires: string | undefined;
+  readonly containers: number;
+  readonly running: number;
+  /** Whether any of the cluster's objects are on the local engine. */
+  readonly here: boolean;
+  /** Whether this is a pool of machines rather than a cluster. */
+  readonly pool: boolean;
+  /** Whether this machine created a Pulumi stack for the cluster. */
+  readonly stack: boolean;
+  /** The address of the cluster's Docker engine, if another one is selected. */
+  readonly otherEngine?: string | undefined;
+  /** Set if the selected engine has nothing of a local cluster, and its record names no engine. */
+  readonly mayRunElsewhere?: true;
+  /** The process that has held the cluster for longest. */
+  readonly worker: Holder | undefined;
+  /** Set if this is a warm cluster, which `run --reuse` keeps running between runs. */
+  readonly warm?: WarmStatus | undefined;
+}
+
+/** Lists every cluster that has objects on the local engine or was created from this machine. Of two with one name, this machine's comes first. */
+export async function inventory(): Promise<KnownCluster[]> {
+  const labelled = groupBy(await labelledClusters(), ({ name }) => name);
+  const stacks = stackNames();
+  const names = [...new Set([...labelled.keys(), ...stacks])].sort();
+  const engine = await selectedEngine();
+  return names.flatMap((name) => {
+    const [record, all] = [readRecord(name), labelled.get(name) ?? []];
+    const own = all.find(
+      (one) => record === undefined || [identityOf(record.ownership), ""].includes(identityOf(one)),
+    );
+    return [
+      {
+        ...known(name, own, record, stacks.includes(name)),
+        otherEngine: otherEngineOf(name, engine, own),
+        ...(own === undefined && namesNoEngine(name) ? { mayRunElsewhere: true as const } : {}),
+      },
+      ...all
+        .filter((one) => one !== own)
+        .map((one) => ({ ...known(name, one, undefined, false), warm: undefined })),
+    ];
+  });
+}
+
+/** Describes a cluster by its stack and all of its engines, which know more than this machine's record. */
+export function knownOf({ name, own, record, stored: { plan } }: FoundCluster): KnownCluster {
+  const cluster = known(name, own, record, record !== undefined);
+  const hosts = plan?.hosts.filter((host) => host.kind === "ssh") ?? [];
+  const mesos = plan?.readiness.nodes.find(({ role }) => role === "master")?.version ?? cluster.mesos;
+  if (plan === undefined || hosts.length === 0) return { ...cluster, mesos };
+  return {
+    ...cluster,
+    // No host may have answered.
+    ...(own === undefined && record === undefined ? ownershipIn(plan) : {}),
+    target: hosts.some(({ machine }) => machine !== undefined) ? "gcp" : "ssh",
+    mesos,
+    kind: mesosKind(plan.containers),
+    containers: plan.containers.length,
+    here: false,
+  };
+}
+
+function known(
+  name: string,
+  seen: LabelledCluster | undefined,
+  record: ClusterRecord | undefined,
+  stack: boolean,
+): KnownCluster {
+  const plan = record === undefined ? undefined : localPlan(name);
+  const containers = plan?.containers.length ?? 0;
+  const elsewhere = record !== undefined && record.target !== "local";
+  const warm = warmStatus(name);
+  const idleUntil = warm?.state === "in-use" ? undefined : warm?.idleUntil;
+  return {
+    name,
+    id: seen?.id ?? record?.ownership.id,
+    creator: seen?.creator ?? record?.ownership.creator,
+    target: record?.target ?? "local",
+    run: seen?.run ?? record?.ownership.run ?? "",
+    cell: seen?.cell ?? record?.ownership.cell ?? "",
+    folder: record?.folder,
+    mesos: record?.mesos ?? "",
+    kind: seen?.kind ?? (plan === undefined ? undefined : mesosKind(plan.containers)),
+    owner: seen?.owner ?? record?.ownership.owner,
+    kept: (seen?.kept ?? false) || (record?.kept ?? false),
+    extended: (seen?.extended ?? false) || record?.extended !== undefined,
+    created: record?.made ?? seen?.created ?? "",
+    expires: latest([
+      ...(idleUntil === undefined ? [seen?.expires, record?.ownership.expires] : [idleUntil]),
+      record?.extended,
+    ]),
+    // Use the planned container count for a remote cluster, because querying its hosts would be too slow.
+    containers: elsewhere ? containers : (seen?.containers ?? 0),
+    running: seen?.running ?? 0,
+    here: seen !== undefined,
+    pool: isPool(record),
+    stack,
+    worker: holdersOf(name)[0],
+    ...(warm === undefined ? {} : { warm }),
+  };
+}
+
+function latest(times: readonly (string | undefined)[]): string | undefined {
+  return times
+    .filter((time) => time !== undefined)
+    .sort()
+    .at(-1);
+}

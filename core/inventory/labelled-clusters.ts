@@ -1,0 +1,94 @@
+import { identityIn } from "../plan/identity";
+import { LABEL } from "../plan/labels";
+import { kindOfImage, type MesosKind } from "../plan/mesos-kind";
+import { groupBy } from "../system/group-by";
+import { type ClusterObject, listObjects } from "./engine-labels";
+
+/** A cluster as described by the labels of its Docker objects. */
+export interface LabelledCluster {
+  readonly name: string;
+  readonly id: string | undefined;
+  readonly creator: string | undefined;
+  readonly run: string;
+  readonly cell: string;
+  /**
+   * The process that created the cluster and will remove it. Undefined if the user must remove the cluster
+   * manually.
+   */
+  readonly owner: string | undefined;
+  /** The latest expiry among the cluster's objects, as an ISO time. */
+  readonly expires: string | undefined;
+  /** The expiry that was set at creation. Container labels are immutable, so it never changes. */
+  readonly plannedExpiry: string | undefined;
+  /** Whether a run deliberately left the cluster running. */
+  readonly kept: boolean;
+  /** Whether a user has extended the cluster's lifetime. */
+  readonly extended: boolean;
+  /** The creation time in ISO format, or an empty string if unknown. */
+  readonly created: string;
+  /**
+   * Whether the cluster runs real Mesos or the simulator. Undefined if the cluster has no master or agent on
+   * this engine.
+   */
+  readonly kind: MesosKind | undefined;
+  readonly containers: number;
+  readonly running: number;
+}
+
+/** Lists all clusters that have objects on an engine (by default the local one), sorted by name. */
+export async function labelledClusters(engine?: string): Promise<LabelledCluster[]> {
+  const byName = groupBy(await listObjects(undefined, engine), ({ labels }) => labels[LABEL.cluster] ?? "");
+  return [...byName.keys()].sort().flatMap((name) => clustersAmong(byName.get(name) ?? []));
+}
+
+/** Describes each cluster among objects of one cluster name. One that has containers comes first. */
+export function clustersAmong(objects: readonly ClusterObject[]): LabelledCluster[] {
+  const main = objects.map(({ labels }) => identityIn(labels)).find(Boolean) ?? "";
+  return [...groupBy(objects, ({ labels }) => identityIn(labels) || main).values()].map(describeCluster);
+}
+
+/** Describes the cluster that these objects belong to. */
+export function describeCluster(objects: readonly ClusterObject[]): LabelledCluster {
+  // Do not count recorder containers, because they are not part of the plan.
+  const made = objects.filter(
+    ({ kind, labels }) => kind === "container" && labels[LABEL.role] !== "recorder",
+  );
+  const planned = objects.filter(({ labels }) => !(LABEL.lease in labels));
+  const values = (label: string, among = objects): string[] =>
+    among
+      .map(({ labels }) => labels[label] ?? "")
+      .filter(Boolean)
+      .sort();
+  return {
+    name: values(LABEL.cluster)[0] ?? "",
+    id: values(LABEL.id)[0],
+    creator: values(LABEL.creator)[0],
+    run: values(LABEL.run)[0] ?? "",
+    cell: values(LABEL.cell)[0] ?? "",
+    owner: values(LABEL.owner)[0],
+    expires: values(LABEL.expires).at(-1),
+    plannedExpiry: values(LABEL.expires, planned)[0],
+    kept: values(LABEL.lease).includes("kept"),
+    extended: values(LABEL.lease).includes("extended"),
+    created:
+      planned
+        .map(({ created }) => created)
+        .filter(Boolean)
+        .map(inWholeSeconds)
+        .sort()[0] ?? "",
+    kind: kindOf(made),
+    containers: made.length,
+    running: made.filter(({ state }) => state === "running").length,
+  };
+}
+
+function kindOf(containers: readonly ClusterObject[]): MesosKind | undefined {
+  const kinds = containers
+    .filter(({ labels }) => ["master", "agent"].includes(labels[LABEL.role] ?? ""))
+    .map(({ labels }) => kindOfImage(labels[LABEL.image] ?? ""));
+  return kinds.includes("simulated") ? "simulated" : kinds[0];
+}
+
+function inWholeSeconds(time: string): string {
+  return new Date(Math.floor(Date.parse(time) / 1000) * 1000).toISOString();
+}

@@ -1,0 +1,80 @@
+import { nameRule } from "../config/fields/name";
+import { containerStates } from "../engine/container-state";
+import { identityOf } from "../plan/identity";
+import type { ReadinessNode } from "../plan/types";
+import { hasFinished } from "../readiness/judge-user";
+import { localBackend, pointerTo } from "../pulumi/backend-choice";
+import { searchedBackends } from "../pulumi/backend-search";
+import { listStacks } from "../pulumi/stack-state";
+import { onEngines } from "./all-engines";
+import { readRecord } from "./cluster-record";
+import { findCluster, type FoundCluster } from "./find-cluster";
+import { inventory, type KnownCluster, knownOf } from "./known-clusters";
+import { programClusterNames } from "./program-record";
+
+export interface Listed extends Omit<KnownCluster, "running"> {
+  /** Undefined if a host did not answer. */
+  readonly running: number | undefined;
+  /** Set if the cluster's stack could not be read, so that this is only what the record says. */
+  readonly unconfirmed?: true;
+}
+
+/** How many clusters are looked up at once. Each may start Pulumi, and log in to its hosts. */
+const batch = 8;
+
+/** Lists the clusters of the local engine, of this machine's records and of the user's backends, sorted by name. */
+export async function listClusters(): Promise<{ readonly clusters: Listed[]; readonly problems: string[] }> {
+  const known = await inventory();
+  const problems: string[] = [];
+  const backends = new Map<string, string>();
+  for (const url of (await searchedBackends()).toReversed()) {
+    const names = typeof url === "string" ? await listStacks(url) : url;
+    if ("why" in names) problems.push(names.why);
+    else if (typeof url === "string") for (const name of names) backends.set(name, url);
+  }
+  for (const name of [...backends.keys()].filter((one) => one.includes("/")))
+    problems.push(
+      `the stack ${name} is in another organization\nto list it: pulumi org set-default ${name.split("/")[0]}`,
+    );
+  const ofPrograms = programClusterNames();
+  const describe = async (name: string): Promise<Listed[]> => {
+    const local = known.filter((one) => one.name === name);
+    const visible = local.filter(({ here, pool, worker }) => here || pool || worker !== undefined);
+    if (nameRule(name) !== undefined || local[0]?.otherEngine !== undefined) return visible;
+    const backend = readRecord(name)?.backend ?? pointerTo(backends.get(name) ?? localBackend());
+    const cluster = await findCluster(name, { backend, inPrograms: ofPrograms.includes(name) });
+    if (cluster.kind === "unknown") {
+      problems.push(cluster.why);
+      return local.map((one) => ({ ...one, running: one.here ? one.running : undefined, unconfirmed: true }));
+    }
+    // Omit a cluster whose containers were removed by hand, and a stack whose cluster is listed under its own name.
+    if (cluster.kind === "absent" || (cluster.own?.name !== name && cluster.unreachable.length === 0))
+      return visible;
+    const own = await listed(cluster);
+    return [own, ...visible.filter((one) => one.here && identityOf(one) !== identityOf(own))];
+  };
+  const names = [...new Set([...known.map(({ name }) => name), ...backends.keys(), ...ofPrograms])].sort();
+  const clusters: Listed[] = [];
+  for (let at = 0; at < names.length; at += batch)
+    clusters.push(...(await Promise.all(names.slice(at, at + batch).map(describe))).flat());
+  return { clusters, problems };
+}
+
+async function listed(cluster: FoundCluster): Promise<Listed> {
+  if (cluster.unreachable.length > 0) return { ...knownOf(cluster), running: undefined };
+  return withoutFinishedJobs(knownOf(cluster), cluster.stored.plan?.readiness.nodes ?? []);
+}
+
+/** Leaves a migration that has finished out of the count, so that the cluster does not look partly down. */
+async function withoutFinishedJobs(cluster: KnownCluster, nodes: readonly ReadinessNode[]): Promise<Listed> {
+  const { name, running, containers } = cluster;
+  if (running === containers) return cluster;
+  const jobs = nodes.filter(({ user }) => user !== undefined);
+  if (jobs.length === 0) return cluster;
+  const names = jobs.map(({ container }) => container);
+  const { found } = await onEngines(name, ({ engine }) => containerStates(names, { engine }));
+  const finished = jobs.filter((job) =>
+    found.some((states) => hasFinished({ node: job, container: states.get(job.container) })),
+  );
+  return { ...cluster, containers: containers - finished.length };
+}

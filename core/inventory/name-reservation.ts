@@ -1,0 +1,124 @@
+// On each engine, a name belongs to the cluster that has objects there. Until a new cluster has any, it holds the name
+// with a reservation: an empty volume. Creating a volume that exists returns the first one, so only one stack gets its reservation.
+import { docker } from "../engine/docker";
+import { PreconditionError } from "../engine/precondition";
+import { judgeName, type NameDecision, reserverLabel, untilLabel } from "../plan/guards/reservation";
+import type { Proof } from "../plan/identity";
+import type { ClusterPlan, HostPlan, SshHostPlan } from "../plan/types";
+import { livenessOf, ownProcess } from "../system/process-name";
+import { type Engine, onHosts } from "./all-engines";
+import { type ClusterObject, listClusterVolumes, listObjects } from "./engine-labels";
+import { type Namesake, namesakesAmong, namesakeText, withoutStateCommand } from "./sighting";
+import type { PreparedCluster } from "../plan/prepared-cluster";
+import { after } from "./expiry";
+import type { ClusterChange } from "../plan/cluster-change";
+
+const reservationSeconds = 3600;
+
+/** Thrown if another stack has a cluster's name on one of its engines. */
+class NameTakenError extends PreconditionError {
+  constructor(name: string, others: readonly Namesake[]) {
+    const isRemote = others.some(({ host }) => host !== undefined);
+    super(
+      [
+        `nothing changed: ${namesakeText(name, others)}`,
+        "choose another name with --name or the key `name`, or use that stack's backend",
+        `if its state is lost, remove it: ${withoutStateCommand(name, isRemote)}`,
+      ].join("\n"),
+    );
+  }
+}
+
+/** Whether this is a cell's cluster, whose name has a hash of its run. Logging in to reserve that name would waste time. */
+export function hasUniqueName({ spec, ownership }: PreparedCluster): boolean {
+  return ownership.owner !== undefined && ownership.cell !== spec.name;
+}
+
+/** @throws NameTakenError */
+export async function requireFreeName(name: string, proof: Proof, hosts: readonly HostPlan[]): Promise<void> {
+  const others = await onEach(hosts, async ({ engine, host }) => {
+    return namesakesAmong(judged(await listObjects(name, engine), proof).takenBy, host);
+  });
+  if (others.length > 0) throw new NameTakenError(name, others);
+}
+
+/**
+ * Reserves a cluster's name on the engines that have nothing of it yet.
+ * @returns the hosts on which to call `releaseName`, once they have objects of the cluster or the update has failed
+ * @throws NameTakenError
+ */
+export async function reserveName({ before, after: { plan }, proof }: ClusterChange): Promise<HostPlan[]> {
+  const reserved: HostPlan[] = [];
+  const held = new Set(before?.ownership === undefined ? [] : before.applied?.hosts.map(addressOf));
+  const sorted = plan.hosts
+    .filter((host) => !held.has(addressOf(host)))
+    .toSorted((a, b) => addressOf(a).localeCompare(addressOf(b)));
+  // Let one host decide first. Otherwise, two stacks that start together could each win some hosts, and both give up.
+  for (const hosts of [sorted.slice(0, 1), sorted.slice(1)]) {
+    const others = await onEach(hosts, async ({ engine, host }) => {
+      const { isReservedForUs, takenBy } = await reserveOn(plan, proof, engine);
+      if (isReservedForUs) reserved.push(...(host === undefined ? hosts : [host]));
+      return namesakesAmong(takenBy, host);
+    });
+    if (others.length === 0) continue;
+    await releaseName(plan.cluster, reserved);
+    throw new NameTakenError(plan.cluster, others);
+  }
+  return reserved;
+}
+
+export async function releaseName(name: string, hosts: readonly HostPlan[]): Promise<void> {
+  await onEach(hosts, ({ engine }) => removeReservation(name, engine).then(() => []));
+}
+
+async function reserveOn(
+  plan: ClusterPlan,
+  proof: Proof,
+  engine: string | undefined,
+): Promise<NameDecision<ClusterObject>> {
+  const { cluster, labels } = plan;
+  const all = Object.entries({
+    ...labels,
+    [reserverLabel]: ownProcess(),
+    [untilLabel]: after(new Date(), reservationSeconds),
+  });
+  const options = all.flatMap((label) => ["--label", label.join("=")]);
+  await docker(["volume", "create", ...options, `${cluster}-reservation`], {
+    engine,
+    ignoreError: /already exists/,
+  });
+  // Pulumi creates a cluster's volumes before its containers, so they show a stack that got here since the planning.
+  const found = judged(await listClusterVolumes(cluster, engine), proof);
+  if (!found.takesOver) return found;
+  await removeReservation(cluster, engine);
+  return reserveOn(plan, proof, engine);
+}
+
+async function removeReservation(cluster: string, engine: string | undefined): Promise<void> {
+  await docker(["volume", "rm", "--force", `${cluster}-reservation`], { engine });
+}
+
+function judged(seen: readonly ClusterObject[], proof: Proof): NameDecision<ClusterObject> {
+  return judgeName({ seen, proof, isPast: (time) => Date.parse(time) < Date.now(), life: livenessOf });
+}
+
+/**
+ * Skips the machines that the stack creates for itself, and hosts whose engine does not answer. Such a host is still to
+ * be prepared, or the update fails on it.
+ */
+async function onEach<T>(hosts: readonly HostPlan[], ask: (engine: Engine) => Promise<T[]>): Promise<T[]> {
+  const remote = hosts.filter(
+    (host): host is SshHostPlan => host.kind === "ssh" && host.machine === undefined,
+  );
+  return (
+    await onHosts(
+      remote,
+      ask,
+      hosts.some(({ kind }) => kind === "local"),
+    )
+  ).found.flat();
+}
+
+function addressOf(host: HostPlan): string {
+  return host.kind === "ssh" ? host.ip : "";
+}

@@ -1,0 +1,67 @@
+import { realpathSync } from "node:fs";
+import { clientAddress } from "../engine/docker-address";
+import { PreconditionError } from "../engine/precondition";
+import { requireKnownEngine } from "../../legacy/data/records";
+import { localHost } from "../plan/host-choice";
+import { shellWord } from "../plan/hosts/shell";
+import { readRecord } from "./cluster-record";
+import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
+import { readWarm } from "./warm-record";
+import { identityOf } from "../plan/identity";
+
+/** The address of the selected Docker engine, as a cluster's record stores it. */
+export async function selectedEngine(): Promise<string> {
+  return resolved(await clientAddress());
+}
+
+/**
+ * Returns the address of a local cluster's engine if another one is selected. One engine may have several addresses,
+ * so the selected engine also counts as the cluster's own if it has the cluster's objects.
+ * @param seen the cluster of that name on the selected engine
+ */
+export function otherEngineOf(
+  name: string,
+  selected: string,
+  seen: LabelledCluster | undefined,
+): string | undefined {
+  const record = readRecord(name);
+  const engine = record?.engine ?? readWarm(name)?.engine;
+  if (engine === undefined || resolved(engine) === selected) return undefined;
+  return seen !== undefined && record !== undefined && identityOf(seen) === identityOf(record.ownership)
+    ? undefined
+    : engine;
+}
+
+/** @throws PreconditionError if the cluster is on another Docker engine than the selected one */
+export async function requireOwnEngine(name: string): Promise<void> {
+  const problem = await otherEngineProblem(name);
+  if (problem !== undefined) throw new PreconditionError(problem);
+}
+
+export async function otherEngineProblem(name: string): Promise<string | undefined> {
+  const selected = await selectedEngine();
+  if (otherEngineOf(name, selected, undefined) === undefined) return undefined;
+  const seen = (await labelledClusters()).find((cluster) => cluster.name === name);
+  const engine = otherEngineOf(name, selected, seen);
+  if (engine === undefined) return undefined;
+  return [
+    `${name} is on the Docker engine ${engine}, but ${selected} is selected`,
+    `run this again with DOCKER_HOST=${shellWord(engine)}`,
+    `if that engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+  ].join("\n");
+}
+
+/** @throws PreconditionError unless a removal on the selected engine would really remove the cluster */
+export async function requireRemovableHere(name: string): Promise<void> {
+  await requireOwnEngine(name);
+  await requireKnownEngine(name);
+}
+
+/** Follows symbolic links, because tools that provide an engine point /var/run/docker.sock at their own socket. */
+function resolved(address: string): string {
+  try {
+    return address.replace(/^unix:\/\/(\/.+)$/, (_, socket: string) => `unix://${realpathSync(socket)}`);
+  } catch {
+    return address;
+  }
+}

@@ -1,0 +1,110 @@
+import { LABEL } from "../plan/labels";
+import { COMMAND, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
+import type { Remains, StoredContainer } from "../plan/recovered-plan";
+import type { ReadinessPlan, Role } from "../plan/types";
+import type { StateResource } from "../pulumi/state";
+
+type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
+
+/** The outputs of a Docker container or volume, as the provider writes them. */
+interface DockerOutputs {
+  readonly id?: string;
+  readonly name?: string;
+  readonly image?: string;
+  readonly cgroupnsMode?: string | null;
+  readonly pidMode?: string | null;
+  readonly labels?: readonly { readonly label: string; readonly value: string }[] | null;
+  readonly entrypoints?: readonly string[] | null;
+  readonly command?: readonly string[] | null;
+  readonly envs?: readonly string[] | null;
+  readonly hosts?: readonly { readonly host: string; readonly ip: string }[] | null;
+  readonly dns?: readonly string[] | null;
+  readonly capabilities?: { readonly adds?: readonly string[] | null } | null;
+  readonly networksAdvanced?: readonly { readonly ipv4Address?: string }[] | null;
+  readonly uploads?:
+    | readonly { file: string; content?: string | null; contentBase64?: string | null }[]
+    | null;
+  readonly volumes?:
+    | readonly { hostPath?: string | null; containerPath: string; readOnly?: boolean | null }[]
+    | null;
+}
+
+/** Collects what a stack's resources show of a cluster. Returns undefined if it has neither containers nor volumes. */
+export function remainsIn(resources: readonly Resource[], cluster: string): Remains | undefined {
+  const ofKind = (kind: string): [string, DockerOutputs][] =>
+    resources.flatMap(({ urn, outputs = {} }): [string, DockerOutputs][] => {
+      const [type, name] = typeAndName(urn);
+      return kindOf(type, name) === kind && labelsOf(outputs)[LABEL.cluster] === cluster
+        ? [[name, outputs]]
+        : [];
+    });
+  const [containers, volumes] = [ofKind("container"), ofKind("volume")];
+  const [any] = [...volumes, ...containers];
+  if (any === undefined) return undefined;
+  // The resources that release 0.2.0 created have no cluster in their names.
+  const owner = ownerOf(resources.find(({ outputs }) => outputs === any[1])?.urn ?? "");
+  const own = resources.filter(
+    ({ urn }) => [cluster, owner].includes(ownerOf(urn)) && urn.includes("mesos:cluster:"),
+  );
+  const check = own.find(({ urn }) => typeAndName(urn)[1] === COMMAND.readiness)?.outputs?.stdin;
+  const ofCluster: readonly string[] = [
+    LABEL.id,
+    LABEL.creator,
+    LABEL.run,
+    LABEL.cluster,
+    LABEL.cell,
+    LABEL.expires,
+    LABEL.owner,
+  ];
+  return {
+    containers: new Map(containers.map(([name, outputs]) => [name, storedContainer(outputs, own)])),
+    volumes: new Map(volumes.map(([name, outputs]) => [name, outputs.name ?? ""])),
+    labels: Object.fromEntries(Object.entries(labelsOf(any[1])).filter(([name]) => ofCluster.includes(name))),
+    readiness: typeof check === "string" ? (JSON.parse(check) as ReadinessPlan) : undefined,
+    // The readiness component keeps its last leader, even while the check itself is being replaced.
+    wasReady: own.some(
+      ({ type, outputs }) => type === "mesos:cluster:Readiness" && outputs?.leader !== undefined,
+    ),
+  };
+}
+
+function storedContainer(outputs: DockerOutputs, resources: readonly Resource[]): StoredContainer {
+  const labels = labelsOf(outputs);
+  const { image = "" } = outputs;
+  // A plan has an image's local id. The command that sent the image to a host printed its id there.
+  const delivery = resources.find((one) => one.outputs?.stdout === image)?.outputs?.triggers as
+    | string[]
+    | undefined;
+  return {
+    id: outputs.id,
+    role: labels[LABEL.role] as Role,
+    image: delivery?.[0] ?? image,
+    entrypoint: outputs.entrypoints ?? [],
+    argv: outputs.command ?? [],
+    labels,
+    env: Object.fromEntries((outputs.envs ?? []).map((line) => line.split(/=(.*)/s, 2) as [string, string])),
+    address: outputs.networksAdvanced?.[0]?.ipv4Address,
+    extraHosts: Object.fromEntries((outputs.hosts ?? []).map(({ host, ip }) => [host, ip])),
+    nameservers: outputs.dns ?? [],
+    hostMounts: (outputs.volumes ?? []).flatMap(({ hostPath, containerPath, readOnly }) =>
+      hostPath ? [{ source: hostPath, path: containerPath, readOnly: readOnly === true }] : [],
+    ),
+    capabilities: outputs.capabilities?.adds ?? [],
+    ...(outputs.cgroupnsMode === "host" ? { hostCgroups: true } : {}),
+    hostProcesses: outputs.pidMode === "host",
+    uploads: new Map(
+      (outputs.uploads ?? []).map(({ file, content, contentBase64 }) => [
+        file,
+        `${content ?? ""}${contentBase64 ?? ""}`,
+      ]),
+    ),
+  };
+}
+
+/** Returns only our labels, because the provider may also read back those of the image. */
+function labelsOf({ labels }: DockerOutputs): Record<string, string> {
+  const ours: readonly string[] = Object.values(LABEL);
+  return Object.fromEntries(
+    (labels ?? []).filter(({ label }) => ours.includes(label)).map(({ label, value }) => [label, value]),
+  );
+}

@@ -1,0 +1,88 @@
+import { plansInOutputs } from "../../legacy/data/plan-outputs";
+import type { AppInput } from "../apps/input";
+import { hasDigest } from "../pulumi/short-diff";
+import { noteVariable } from "../engine/orphans";
+import { type AppliedPlan, storedPlanType } from "../plan/applied-plan";
+import { COMMAND, kindOf, ownerOf, scopedName, typeAndName } from "../plan/logical-names";
+import type { AppPlan, ClusterPlan } from "../plan/types";
+import type { StateResource } from "../pulumi/state";
+
+type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
+
+/** The stored plan of one cluster component. */
+export interface StoredForComponent {
+  readonly applied: AppliedPlan | undefined;
+  /** Set if the plan is only in a component's outputs, as earlier releases stored it. */
+  readonly inherited: ClusterPlan | undefined;
+  readonly hasDigest: boolean;
+}
+
+/** How far the updates of a program's cluster got. Both numbers are 0 before the first. */
+export interface Updates {
+  /** The number of the last update that began. */
+  readonly begun: number;
+  /** The number of the last update that applied its whole plan. */
+  readonly finished: number;
+  /** The ids of all the Docker objects that the stack has recorded. */
+  readonly dockerIds: ReadonlySet<string>;
+  /** The name of the note that its updates leave on a host (see core/engine/orphans.ts). Undefined before the first. */
+  readonly note: string | undefined;
+}
+
+/**
+ * Lists the plans in a stack's resources, the most reliable first. A program's are in the command of `StoredPlan`. Those
+ * of the CLI and of earlier releases are outputs of `MesosCluster`, which `StoredPlan` copies before Pulumi drops them.
+ */
+export function plansIn(resources: readonly Resource[]): AppliedPlan[] {
+  return [...inCommands(resources), ...plansInOutputs(resources)];
+}
+
+/** Finds the plan of the cluster component with this URN and name, for a caller that does not know the cluster's name. */
+export function storedFor(resources: readonly Resource[], urn: string, name: string): StoredForComponent {
+  const child = `${urn.slice(0, -`::${name}`.length)}$${storedPlanType}`;
+  const urns = [
+    urn,
+    `${child}::${scopedName(name, "plan")}`,
+    `${child}$command:local:Command::${scopedName(name, COMMAND.appliedPlan)}`,
+  ];
+  const own = resources.filter((resource) => urns.includes(resource.urn));
+  const [applied] = plansIn(own);
+  return {
+    applied,
+    inherited: inCommands(own).length === 0 ? applied?.plan : undefined,
+    hasDigest: own.some(hasDigest),
+  };
+}
+
+export function updatesIn(resources: readonly Resource[], cluster: string): Updates {
+  const counter = `:MesosCluster$command:local:Command::${scopedName(cluster, COMMAND.update)}`;
+  const objects = resources.filter(({ type }) => type.startsWith("docker:"));
+  return {
+    begun: Number(resources.find(({ urn }) => urn.endsWith(counter))?.outputs?.stdin ?? 0),
+    finished: inCommands(resources).find(({ plan }) => plan.cluster === cluster)?.update ?? 0,
+    dockerIds: new Set(objects.map(({ outputs }) => String(outputs?.id))),
+    note: resources
+      .filter(({ urn }) => ownerOf(urn) === cluster)
+      .map(({ outputs }) => (outputs?.environment as Record<string, string> | undefined)?.[noteVariable])
+      .find((name) => name !== undefined),
+  };
+}
+
+/** Returns a cluster's apps as Pulumi last deployed them. The plan is stored before its apps are deployed or removed. */
+export function deployedApps(resources: readonly Resource[], cluster: string): AppPlan[] {
+  return resources
+    .filter(({ urn }) => (ownerOf(urn) ?? cluster) === cluster && urn.includes(":MarathonApp$"))
+    .filter(({ urn }) => kindOf(...typeAndName(urn)) === "app")
+    .flatMap((resource) => inputOf<AppInput>(resource).app ?? []);
+}
+
+function inCommands(resources: readonly Resource[]): AppliedPlan[] {
+  return resources
+    .filter(({ urn }) => urn.includes(`${storedPlanType}$`))
+    .map((resource) => inputOf<AppliedPlan>(resource))
+    .filter((applied): applied is AppliedPlan => applied.plan !== undefined);
+}
+
+function inputOf<Input>({ outputs }: Resource): Partial<Input> {
+  return typeof outputs?.stdin === "string" ? (JSON.parse(outputs.stdin) as Partial<Input>) : {};
+}

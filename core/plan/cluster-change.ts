@@ -1,0 +1,67 @@
+import type { Review } from "../config/compatibility/review";
+import type { Danger } from "../mesos/dangers";
+import type { PlanChanges } from "./changes/types";
+import type { Proof } from "./identity";
+import type { Identity, Ownership } from "./inputs";
+import type { PreparedCluster } from "./prepared-cluster";
+import type { AppPlan, ClusterPlan } from "./types";
+
+/** What is known about an existing cluster. Only `core/inventory/deployed.ts` creates values of this type. */
+export interface Deployed {
+  /**
+   * The most recent plan, which is the starting point for the next one. It equals `attempted` if that field is set.
+   * Otherwise it is the plan stored in the stack.
+   */
+  readonly plan: ClusterPlan | undefined;
+  /** The last fully applied plan, minus any containers and volumes that are no longer in Pulumi's state. */
+  readonly applied: ClusterPlan | undefined;
+  /**
+   * A newer plan than the one stored in the stack. It exists if an update did not finish, or if a test upgraded the
+   * cluster.
+   */
+  readonly attempted: ClusterPlan | undefined;
+  /** The ownership labels on the cluster's Docker objects. Undefined if no such objects are left. */
+  readonly ownership: Ownership | undefined;
+  /** The resources, such as `container agent-1`, whose Pulumi state does not match the last fully applied plan. */
+  readonly unknown: readonly string[];
+  /**
+   * The apps in `plan` that have no Pulumi resource because their first deployment failed. Marathon may still be
+   * running them.
+   */
+  readonly untrackedApps?: readonly AppPlan[];
+  /** The addresses of the hosts on which the stack has resources. A host of the plan that is missing here is gone. */
+  readonly hosts?: readonly string[];
+  /** Reasons why this information may be incomplete, one sentence each. */
+  readonly doubts: readonly string[];
+  /** Whether Pulumi was killed in the middle of an operation. */
+  readonly interrupted: boolean;
+  /** The identity that the cluster must keep. Undefined if neither its stack nor its record has one. */
+  readonly identity?: Identity | undefined;
+  readonly proof?: Proof;
+  /** The backend of a stack that the CLI manages, without its password. */
+  readonly backend?: string;
+}
+
+/** A planned change to a cluster, or its creation. Only `core/change/change.ts` creates values of this type. */
+export interface ClusterChange {
+  /** The existing cluster, or undefined if the cluster is new. */
+  readonly before: Deployed | undefined;
+  readonly after: PreparedCluster;
+  /** The results of the compatibility checks, including the checks on this machine. */
+  readonly review: Review;
+  /** The changes from the applied plan to the new one. If no plan was ever applied, everything counts as created. */
+  readonly diff: PlanChanges;
+  /** The risky changes that the user has not yet listed under `confirm`. Empty if the cluster never became ready. */
+  readonly dangers: readonly Danger[];
+  /**
+   * Warnings about running tasks that would be killed even though their agents' containers are not replaced. There is
+   * one sentence per framework.
+   */
+  readonly tasksAtRisk: readonly string[];
+  /** Whether it is certain that a Pulumi update would change nothing. */
+  readonly unchanged: boolean;
+  /** Recognises the cluster's objects, before and after the change. */
+  readonly proof: Proof;
+  /** Whether Pulumi's state may be out of date, in which case an update must refresh it first. */
+  readonly needsRefresh: boolean;
+}

@@ -1,0 +1,136 @@
+import { withEarlierLog, hasEarlierDefaults } from "../../legacy/data/plans/defaults";
+import { same } from "./changes/same";
+import { LABEL } from "./labels";
+import { logicalName } from "./logical-names";
+import type { ClusterPlan, ContainerPlan, ReadinessNode, ReadinessPlan, Role, UploadPlan } from "./types";
+import { secretVariableFile } from "./containers/user-containers";
+
+/** What a stack's resources still show of a cluster whose plan is missing. Maps are keyed by resource name. */
+export interface Remains {
+  readonly containers: ReadonlyMap<string, StoredContainer>;
+  /** The volumes' names on the engine. */
+  readonly volumes: ReadonlyMap<string, string>;
+  /** The labels of the network and the volumes. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** What the last successful readiness check required. Pulumi deletes the check when it replaces a container. */
+  readonly readiness: ReadinessPlan | undefined;
+  /** False if the cluster's first update did not finish. */
+  readonly wasReady: boolean;
+}
+
+/** The settings with which a container was created. */
+export interface StoredContainer extends Pick<
+  ContainerPlan,
+  | "image"
+  | "entrypoint"
+  | "argv"
+  | "labels"
+  | "env"
+  | "hostMounts"
+  | "capabilities"
+  | "hostProcesses"
+  | "hostCgroups"
+> {
+  readonly id: string | undefined;
+  readonly role: Role;
+  /** Undefined if the container has no address of its own. */
+  readonly address: string | undefined;
+  readonly extraHosts: Readonly<Record<string, string>>;
+  readonly nameservers: readonly string[];
+  /** The uploaded files' contents by path. They may be secrets. */
+  readonly uploads: ReadonlyMap<string, string>;
+}
+
+/**
+ * Rebuilds a running cluster's plan. It starts from the plan for a new cluster with the wanted settings, and puts in
+ * what the stack's resources show. Containers that are no longer wanted are left out.
+ */
+export function recoveredPlan(wanted: ClusterPlan, remains: Remains): ClusterPlan {
+  const containers = wanted.containers.flatMap((container) => {
+    const stored = remains.containers.get(logicalName(wanted, container));
+    if (stored === undefined) return [];
+    const node = remains.readiness?.nodes.find(({ key }) => key === container.key);
+    // Only releases that ignored `logging` could lose the plan of a working cluster.
+    const planned = remains.wasReady ? withEarlierLog(container) : container;
+    return [withRunningProgram(asStored(planned, stored), node, container)];
+  });
+  const volumes = wanted.volumes.flatMap((volume) => {
+    const name = remains.volumes.get(logicalName(wanted, volume));
+    return name === undefined ? [] : [{ ...volume, name }];
+  });
+  const exists = ({ key }: ReadinessNode): boolean => containers.some((container) => container.key === key);
+  const nodes = (remains.readiness ?? wanted.readiness).nodes.filter(exists);
+  const { mesosDefaults: _, ...earlier } = wanted;
+  const isEarlier = containers.some(({ key, argv }) =>
+    hasEarlierDefaults(argv, wanted.containers.find((one) => one.key === key)?.argv ?? []),
+  );
+  return {
+    ...(isEarlier ? earlier : wanted),
+    labels: remains.labels,
+    containers,
+    volumes,
+    readiness: { ...wanted.readiness, nodes },
+  };
+}
+
+/** Returns the plan that a container was created with, as far as its resource shows it. */
+export function asStored(wanted: ContainerPlan, stored: StoredContainer): ContainerPlan {
+  const { image, labels, hostProcesses, hostCgroups, extraHosts } = stored;
+  // A secret variable has a file too. Its value must not get into a plan.
+  const env = Object.fromEntries(
+    Object.entries(stored.env).filter(([name]) => !stored.uploads.has(secretVariableFile(name))),
+  );
+  // The provider reads back the image's own entrypoint and command, if the plan sets none.
+  const unlessDefault = (key: "entrypoint" | "argv"): readonly string[] =>
+    wanted[key].length === 0 && wanted.image === image ? [] : stored[key];
+  return {
+    ...wanted,
+    ...{ image, labels, env, hostProcesses, hostCgroups },
+    entrypoint: unlessDefault("entrypoint"),
+    argv: unlessDefault("argv"),
+    address: stored.address ?? wanted.address,
+    extraHosts: same(wanted.extraHosts ?? {}, extraHosts) ? wanted.extraHosts : extraHosts,
+    ...(wanted.resolver !== undefined && { resolver: stored.nameservers[0] }),
+    hostMounts: inOrderOf(wanted.hostMounts, stored.hostMounts),
+    capabilities: inOrderOf(wanted.capabilities, stored.capabilities),
+    uploads: inOrderOf(
+      wanted.uploads,
+      [...stored.uploads].map(([path, content]) => storedUpload(wanted, path, content)),
+    ),
+  };
+}
+
+/** Takes a file's content only if the plan has content at that path too, so that no secret gets into a plan. */
+function storedUpload({ uploads }: ContainerPlan, path: string, content: string): UploadPlan {
+  const wanted = uploads.find((upload) => upload.path === path) ?? { path, secret: "unknown" };
+  return "content" in wanted ? { ...wanted, content } : wanted;
+}
+
+/** The provider stores these lists as sets, so their order is no difference. */
+function inOrderOf<T>(wanted: readonly T[], stored: readonly T[]): readonly T[] {
+  const isEqual =
+    wanted.length === stored.length && wanted.every((one) => stored.some((other) => same(one, other)));
+  return isEqual ? wanted : stored;
+}
+
+/** Accounts for upgrades in place, which the readiness check records and the container does not. */
+function withRunningProgram(
+  created: ContainerPlan,
+  node: ReadinessNode | undefined,
+  wanted: ContainerPlan,
+): ContainerPlan {
+  if (node?.program === undefined) return created;
+  const { image, entrypoint, argv, labels } = created;
+  const { image: name, words } = node.program;
+  const [keeper = ""] = entrypoint;
+  const firstFlag = words.findIndex((word) => word.startsWith("--"));
+  if (name === labels[LABEL.image] && same([keeper, ...words], [...entrypoint, ...argv])) return created;
+  return {
+    ...created,
+    image: name === wanted.labels[LABEL.image] ? wanted.image : name,
+    entrypoint: [keeper, ...words.slice(0, firstFlag)],
+    argv: words.slice(firstFlag),
+    labels: { ...labels, [LABEL.image]: name },
+    madeWith: { image, entrypoint, argv, labels },
+  };
+}

@@ -1,0 +1,34 @@
+// Runs Pulumi's CLI without its SDK, which is slow to load.
+import { helperVariables } from "../engine/helper-command";
+import { PreconditionError } from "../engine/precondition";
+import { type ProgramOptions, runProgram } from "../engine/program";
+import { pulumiProgram } from "../engine/pulumi-cli";
+import { shortened } from "./failure";
+
+interface Call {
+  readonly folder: string;
+  readonly env: ProgramOptions["env"];
+  readonly input?: string | undefined;
+  /** In seconds. */
+  readonly timeout: number;
+}
+
+/**
+ * Returns Pulumi's standard output. It starts the process before it returns.
+ * @throws an error like those of the SDK, with Pulumi's reason
+ */
+export async function runPulumi(
+  args: readonly string[],
+  { folder, env, input, timeout }: Call,
+): Promise<string> {
+  const all = [...args, "--cwd", folder, "--non-interactive"];
+  const options = { env: { ...helperVariables(), ...env }, timeout, ...(input !== undefined && { input }) };
+  const { code, stdout, stderr, timedOut, startError } = await runProgram(pulumiProgram(), all, options);
+  if (code === 0) return stdout;
+  if (startError !== undefined) throw new PreconditionError((await import("./plugins.js")).noPulumi());
+  const reason = timedOut ? `error: timed out after ${timeout} s` : stderr;
+  throw shortened(
+    Object.assign(new Error(), { commandResult: { stderr: reason, err: { stdout, stderr: reason } } }),
+    args,
+  );
+}

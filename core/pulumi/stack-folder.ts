@@ -1,0 +1,120 @@
+// The Pulumi project in which the CLI runs a stack: a folder in our state folder.
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { nameRule } from "../config/fields/name";
+import { helperVariables } from "../engine/helper-command";
+import { pulumiProgram } from "../engine/pulumi-cli";
+import { shellWord } from "../plan/hosts/shell";
+import { unlessDiskFull } from "../system/full-disk";
+import { stateDir } from "../system/paths";
+import { replaceFile } from "../system/replace-file";
+import { backendOf, useBackend } from "./backend-choice";
+import { withoutPassword } from "./backend-url";
+import { project, type StackState } from "./state";
+import { environment } from "../engine/own-environment";
+
+/** A stack of a user's own Pulumi project. */
+export interface ProgramStack {
+  readonly folder: string;
+  readonly project: string;
+  readonly stack: string;
+}
+
+const records = ["cluster.json", "warm.json"];
+
+/** The folder for a stack's settings and its cluster's record. It is removed with the stack. */
+export function stackFolder(name: string): string {
+  if (nameRule(name) !== undefined) throw new Error(`${name} is not a valid cluster name`);
+  return path.join(stateDir(), "stacks", name);
+}
+
+/** Returns a folder in which Pulumi takes a bare name for a stack of our project. Reading must not create the stack's own. */
+export function projectFolder(name?: string): string {
+  if (name !== undefined && hasProject(stackFolder(name))) return stackFolder(name);
+  return withProject(path.join(stateDir(), "lookups", project));
+}
+
+/**
+ * Prepares a stack's folder for a change, and returns it. Pulumi takes the secrets provider from the settings there, and
+ * would re-key the stack if they had another one or none. So they always come from the state.
+ * @param state undefined for a new stack
+ */
+export function prepareStackFolder(name: string, state: StackState | undefined): string {
+  const folder = withProject(stackFolder(name));
+  const { salt, url, encryptedkey } = state?.secrets_providers?.state ?? {};
+  const text = Object.entries({ encryptionsalt: salt, secretsprovider: encryptedkey && url, encryptedkey })
+    .flatMap(([key, value]) => (value === undefined ? [] : `${key}: ${value}\n`))
+    .join("");
+  const file = settingsFile(name);
+  if (state === undefined) rmSync(file, { force: true });
+  else if (!wasOpened(name) || readFileSync(file, "utf8") !== text) replaceFile(file, text);
+  return folder;
+}
+
+function withProject(folder: string): string {
+  if (hasProject(folder)) return folder;
+  mkdirSync(folder, { recursive: true });
+  replaceFile(path.join(folder, "Pulumi.yaml"), `name: ${project}\nruntime: nodejs\n`);
+  return folder;
+}
+
+function hasProject(folder: string): boolean {
+  return (statSync(path.join(folder, "Pulumi.yaml"), { throwIfNoEntry: false })?.size ?? 0) > 0;
+}
+
+/** Spells out a Pulumi command on a cluster's stack, so that it works as typed in any folder. */
+export function pulumiCommandLine(name: string, args: string, program?: ProgramStack): string {
+  const url = backendOf(name);
+  const { PULUMI_CONFIG_PASSPHRASE_FILE, PULUMI_HOME } = environment();
+  const { MESOS_MATRIX_NODE, MESOS_MATRIX_PACKAGE } = helperVariables();
+  const variables = Object.entries({
+    PULUMI_BACKEND_URL: withoutPassword(url) === url ? url : "YOUR_URL",
+    ...(!args.startsWith("cancel") && { PULUMI_CONFIG_PASSPHRASE_FILE }),
+    ...(args === "destroy" && { PULUMI_HOME, MESOS_MATRIX_NODE, MESOS_MATRIX_PACKAGE }),
+  }).flatMap(([variable, value = ""]) => (value === "" ? [] : `${variable}=${shellWord(value)}`));
+  const folder = program?.folder ?? unlessDiskFull(() => projectFolder()) ?? stackFolder(name);
+  const place = `--cwd ${shellWord(folder)} --stack ${shellWord(program?.stack ?? name)}`;
+  return [...variables, shellWord(pulumiProgram()), args, place].join(" ");
+}
+
+/** Names of the stacks that the CLI created on this machine. */
+export function stackNames(): string[] {
+  const folder = path.join(stateDir(), "stacks");
+  return existsSync(folder) ? readdirSync(folder).sort() : [];
+}
+
+/** Deletes this machine's folder for a stack, with its cluster's record. */
+export function removeStackFolder(name: string): void {
+  useBackend(name, undefined);
+  const folder = stackFolder(name);
+  forgetSelection(folder);
+  // Delete the cluster's records last. If this process is killed, they tell `gc` to finish the removal.
+  const rest = (existsSync(folder) ? readdirSync(folder) : []).filter((file) => !records.includes(file));
+  for (const file of rest) rmSync(path.join(folder, file), { recursive: true, force: true });
+  rmSync(folder, { recursive: true, force: true });
+}
+
+/** Whether this machine has created or updated the stack. Pulumi then keeps the stack's settings in its folder. */
+export function wasOpened(name: string): boolean {
+  return existsSync(settingsFile(name));
+}
+
+function settingsFile(name: string): string {
+  return path.join(stackFolder(name), `Pulumi.${name}.yaml`);
+}
+
+/**
+ * Deletes the file in Pulumi's home that records which stack is selected in this project folder. Source:
+ * pulumi/pulumi pkg/workspace/workspace.go.
+ */
+function forgetSelection(folder: string): void {
+  if (!existsSync(folder)) return;
+  const { PULUMI_HOME = "" } = environment();
+  const home = PULUMI_HOME === "" ? path.join(os.homedir(), ".pulumi") : PULUMI_HOME;
+  const hash = createHash("sha1")
+    .update(path.join(realpathSync(folder), "Pulumi.yaml"))
+    .digest("hex");
+  rmSync(path.join(home, "workspaces", `${project}-${hash}-workspace.json`), { force: true });
+}

@@ -1,0 +1,242 @@
+// The interface to a stack's state. It asks Pulumi, in whichever backend, and leaves secrets encrypted. Only our private
+// backend has shortcuts, because we choose Pulumi's settings for it.
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+import { failureMessage } from "../engine/failure";
+import { newestCopy } from "../plan/guards/recovery";
+import { isNearlyFull } from "../system/full-disk";
+import { stateDir } from "../system/paths";
+import { backendOf, backendText, isPrivate, variablesFor } from "./backend-choice";
+import { withoutPassword } from "./backend-url";
+import { runPulumi } from "./cli";
+import { prepareState } from "./environment";
+import { reasonOf } from "./failure";
+import { withoutDeadAgent } from "./ssh-agent";
+import { prepareStackFolder, type ProgramStack, projectFolder } from "./stack-folder";
+import { withStackLock } from "./stack-lock";
+import type { StackState } from "./state";
+import { privateStacks, StateFiles } from "./state-files";
+
+/** The answer to a question that could not be answered. `why` ends with a remedy. */
+export interface Unknown {
+  readonly kind: "unknown";
+  readonly why: string;
+}
+
+export type StackRead =
+  | {
+      readonly kind: "found";
+      readonly state: StackState;
+      /** Set if the state is damaged, and this is its newest intact copy. Without one, `state` is empty. */
+      readonly copy?: { readonly file: string | undefined };
+    }
+  | { readonly kind: "absent" }
+  | Unknown;
+
+/** An existing stack of the CLI, in the backend that `backendOf` gives. */
+export interface KnownStack {
+  readonly name: string;
+  readonly state: StackState;
+  /** Set if it is the stack of a user's program instead, which only `editState` accepts. */
+  readonly program?: ProgramStack | undefined;
+}
+
+interface ReadOptions {
+  /** Whether a folder that does not exist is a new backend, rather than one that is not mounted. */
+  readonly mayBeNew?: boolean;
+  /** Whether the backend had a stack before. */
+  readonly wasUsed?: boolean;
+  /** The folder of a user's project, if the stack is one of those. */
+  readonly folder?: string | undefined;
+}
+
+const [readSeconds, changeSeconds] = [60, 7200];
+
+export async function readStack(name: string, url: string, options: ReadOptions = {}): Promise<StackRead> {
+  const { folder } = options;
+  const files = folder === undefined ? StateFiles.of(url, name) : undefined;
+  try {
+    if (isNewFolder(url, options)) return { kind: "absent" };
+    const known = isPrivate(url) ? files?.read() : undefined;
+    if (known !== undefined) return known === "absent" ? { kind: "absent" } : { kind: "found", state: known };
+    // `file://.` is relative to the stack's own folder.
+    const exported = await ask(["stack", "export", "--stack", name], url, folder ?? projectFolder(name));
+    return { kind: "found", state: (exported as { deployment?: StackState | null }).deployment ?? {} };
+  } catch (error) {
+    if (/^no stack named .* found/.test(reasonOf(error))) return { kind: "absent" };
+    const copies = /checkpoint|JSON|EOF/.test(reasonOf(error)) ? files?.copies() : undefined;
+    if (copies === undefined) return unreadable(`the stack ${name}`, url, error);
+    const newest = newestCopy(
+      copies.map((one) => ({ ...one, time: Date.parse(one.state.manifest?.time ?? "") || 0 })),
+    );
+    return { kind: "found", state: newest?.state ?? {}, copy: { file: newest?.file } };
+  }
+}
+
+/** Reads a state without starting Pulumi. Undefined unless it is in our private backend. */
+export function privateState(name: string): StackState | undefined {
+  const state = isPrivate(backendOf(name)) ? StateFiles.of(backendOf(name), name)?.read() : undefined;
+  return state === "absent" ? undefined : state;
+}
+
+/** Lists the stacks of our project, or of the one in `folder`. Another organization's have its name as a prefix. */
+export async function listStacks(url: string, folder?: string): Promise<readonly string[] | Unknown> {
+  try {
+    if (isNewFolder(url, {})) return [];
+    if (isPrivate(url) && folder === undefined) return privateStacks(url);
+    const stacks = (await ask(["stack", "ls", "--json"], url, folder ?? projectFolder())) as {
+      name: string;
+    }[];
+    return stacks.map(({ name }) => name);
+  } catch (error) {
+    return unreadable("the stacks", url, error);
+  }
+}
+
+/**
+ * Takes a stack's lock once and checks its passphrase, by a refresh of nothing. It fails as an update would.
+ * @param clearsPending whether to drop the creations that an interrupted update has left pending
+ */
+export async function claimStack(stack: KnownStack, clearsPending = false): Promise<void> {
+  await refreshStack(stack, "**::no-such-resource", clearsPending ? ["--clear-pending-creates"] : []);
+}
+
+export async function refreshStack(
+  stack: KnownStack,
+  target: string,
+  more: readonly string[] = [],
+): Promise<void> {
+  await change(stack, [
+    "refresh",
+    "--yes",
+    "--skip-preview",
+    "--suppress-outputs",
+    "--target",
+    target,
+    ...more,
+  ]);
+}
+
+/** Reads the state as it is now, also in our private backend. */
+export async function exportState(
+  name: string,
+  program?: ProgramStack,
+): Promise<{ readonly deployment: StackState }> {
+  const args = ["stack", "export", "--stack", program?.stack ?? name];
+  const exported = await ask(args, backendOf(name), program?.folder ?? projectFolder(name));
+  const { deployment, ...rest } = exported as { readonly deployment?: StackState | null };
+  return { ...rest, deployment: deployment ?? {} };
+}
+
+/** Exports the state, and imports the result of `edit` unless that is undefined. */
+export async function editState(
+  stack: KnownStack,
+  edit: (state: StackState) => StackState | undefined,
+): Promise<void> {
+  const exported = await exportState(stack.name, stack.program);
+  const deployment = edit(exported.deployment);
+  if (deployment !== undefined)
+    await change(stack, ["stack", "import"], JSON.stringify({ ...exported, deployment }));
+}
+
+/** Replaces a damaged state with the copy that `readStack` gave. */
+export async function restoreState(stack: KnownStack): Promise<void> {
+  await change(stack, ["stack", "import"], JSON.stringify({ version: 3, deployment: stack.state }));
+}
+
+/**
+ * Destroys a stack's resources.
+ * @param isLocal whether they are all on the local engine
+ * @returns whether the stack is gone too
+ */
+export async function destroyStack(stack: KnownStack, isLocal = false): Promise<boolean> {
+  // `--remove` saves a call, but leaves the backups, which we can delete only in a folder. Ours needs no call anyway.
+  const url = backendOf(stack.name);
+  const files = isLocal && !isPrivate(url) ? StateFiles.of(url, stack.name) : undefined;
+  // An unreachable host must not prevent the cleanup of the others.
+  const how = isLocal ? ["--parallel", "64"] : ["--continue-on-error"];
+  await change(stack, [
+    "destroy",
+    "--yes",
+    "--skip-preview",
+    "--suppress-outputs",
+    ...how,
+    ...(files ? ["--remove"] : []),
+  ]);
+  files?.removeBackups();
+  return files !== undefined;
+}
+
+/** Deletes a stack with its history and backups, whatever it has. The caller has checked the locks that it can see. */
+export async function removeStack(stack: KnownStack, isDamaged = false): Promise<void> {
+  const url = backendOf(stack.name);
+  const files = StateFiles.of(url, stack.name);
+  // Pulumi deletes no stack that it cannot read, and needs room for its lock.
+  if (files !== undefined && (isPrivate(url) || isDamaged || lacksRoom(stack.name))) {
+    files.remove();
+    return;
+  }
+  const backups = /^https?:/.test(url) ? [] : ["--remove-backups"];
+  await change(stack, ["stack", "rm", "--yes", "--force", ...backups]).catch((error: unknown) => {
+    if (!/^no stack named .* found/.test(reasonOf(error))) throw error;
+  });
+}
+
+/** Whether a disk is too full for Pulumi to change a stack in a folder. */
+export function lacksRoom(name: string): boolean {
+  const files = StateFiles.of(backendOf(name), name);
+  return files !== undefined && [files.root, stateDir()].some(isNearlyFull);
+}
+
+export function unreadable(what: string, url: string | undefined, error: unknown): Unknown {
+  const where = url === undefined ? "" : ` in ${backendText(url)}`;
+  const lines = [
+    `cannot read ${what}${where}: ${withoutPassword(reasonOf(error) || failureMessage(error))}`,
+    "check your login and connection, or check --backend and PULUMI_BACKEND_URL",
+  ];
+  return { kind: "unknown", why: lines.join("\n") };
+}
+
+/** @throws if a backend's folder should exist. Pulumi would take an empty mount point for a new backend. */
+function isNewFolder(url: string, { mayBeNew = false, wasUsed = false }: ReadOptions): boolean {
+  const root = StateFiles.of(url, "")?.root;
+  if (root === undefined || existsSync(root)) return false;
+  if (isPrivate(url)) return true;
+  if (wasUsed) throw new Error("its folder is missing or empty");
+  if (existsSync(path.dirname(root))) return false;
+  if (mayBeNew) return true;
+  throw new Error("its folder does not exist");
+}
+
+async function ask(args: readonly string[], url: string, folder: string): Promise<unknown> {
+  return JSON.parse(await runPulumi(args, { folder, env: variablesFor(url), timeout: readSeconds }));
+}
+
+/** @throws StackLockedError, or an error with Pulumi's reason */
+async function change(
+  { name, state, program }: KnownStack,
+  args: readonly string[],
+  input?: string,
+): Promise<void> {
+  prepareState();
+  const env = {
+    GOGC: process.env.GOGC ?? "400",
+    ...variablesFor(backendOf(name)),
+    ...(await withoutDeadAgent()),
+  };
+  if (program !== undefined) {
+    await runPulumi([...args, "--stack", program.stack], {
+      folder: program.folder,
+      env,
+      timeout: changeSeconds,
+      input,
+    });
+    return;
+  }
+  const call = { folder: prepareStackFolder(name, state), env, timeout: changeSeconds };
+  await withStackLock(
+    name,
+    () => runPulumi([...args, "--stack", name], { ...call, input }),
+    () => runPulumi(["cancel", "--yes", "--stack", name], call),
+  );
+}

@@ -1,0 +1,47 @@
+import type { Guard } from "../plan/guards/removal";
+import { typeAndName } from "../plan/logical-names";
+
+/** The project name in Pulumi.yaml, shared by the stacks of `pulumi up` and of the CLI. */
+export const project = "mesos-matrix";
+
+/** The parts of a stack's state that we use, in the format that `pulumi stack export` prints. */
+export interface StackState {
+  readonly manifest?: { readonly time?: string };
+  readonly secrets_providers?: {
+    readonly state?: { readonly salt?: string; readonly url?: string; readonly encryptedkey?: string };
+  } | null;
+  readonly resources?: readonly StateResource[];
+  readonly pending_operations?: readonly { readonly resource?: StateResource }[] | null;
+}
+
+export interface StateResource {
+  readonly type: string;
+  readonly urn: string;
+  readonly parent?: string;
+  readonly protect?: boolean;
+  readonly retainOnDelete?: boolean;
+  readonly inputs?: Readonly<Record<string, unknown>>;
+  readonly outputs?: Readonly<Record<string, unknown>>;
+  readonly dependencies?: readonly string[];
+  readonly propertyDependencies?: Readonly<Record<string, readonly string[]>>;
+}
+
+/** Lists what Pulumi must not delete. Whatever holds data comes first. */
+export function guardsIn(resources: readonly StateResource[] = []): Guard[] {
+  const rank = ({ type }: StateResource): number => Number(!/:(?:Volume|Instance)$/.test(type));
+  return resources
+    .toSorted((a, b) => rank(a) - rank(b))
+    .flatMap((one) =>
+      (["protect", "retainOnDelete"] as const)
+        .filter((option) => one[option] === true)
+        .map((option) => ({
+          name: `${one.type.replace(/^.*:/, "").toLowerCase()} ${typeAndName(one.urn)[1]}`,
+          option,
+        })),
+    );
+}
+
+/** The ids of the Docker objects in a state. A volume's id is its name. */
+export function dockerIdsIn({ resources = [] }: StackState = {}): string[] {
+  return resources.filter(({ type }) => type.startsWith("docker:")).map(({ outputs }) => String(outputs?.id));
+}

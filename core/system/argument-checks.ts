@@ -1,0 +1,179 @@
+// Checks the arguments of a script, which no compiler may have seen.
+import { parseDuration } from "../config/fields/duration";
+import { formatPath, type Path } from "../config/problems/fault";
+import { nearest } from "../config/problems/nearest";
+import { ConfigError, type Problem } from "../config/problems/problem";
+import { oneOf, show } from "../config/problems/wording";
+import { inJavaScript } from "../config/problems/script-hints";
+
+/** What an argument or option must be. */
+export interface Kind {
+  /** Completes the sentence "pass ...". */
+  readonly wanted: string;
+  readonly accepts: (value: unknown) => boolean;
+  /** The kinds of an object's keys, all of which are optional. */
+  readonly keys?: Readonly<Record<string, Kind>>;
+  /** The remedies for keys that users expect, but that do not exist. */
+  readonly instead?: ReadonlyMap<string, string>;
+  /** Keeps the option out of suggestions. */
+  readonly isHidden?: true;
+}
+
+export const text: Kind = {
+  wanted: "a string that is not empty",
+  accepts: (value) => typeof value === "string" && value !== "",
+};
+export const flag: Kind = { wanted: "true or false", accepts: (value) => typeof value === "boolean" };
+export const callback: Kind = { wanted: "a function", accepts: (value) => typeof value === "function" };
+export const count: Kind = { wanted: "a whole number from 0", accepts: (value) => isWhole(value, 0) };
+export const seconds: Kind = {
+  wanted: 'a number of seconds, or a time such as "5m"',
+  accepts: (value) =>
+    typeof value === "string" ? parseDuration(value) !== undefined : typeof value === "number" && value >= 0,
+};
+export const internal: Kind = { wanted: "anything", accepts: () => true, isHidden: true };
+export const abortSignal: Kind = {
+  wanted: "an AbortSignal",
+  accepts: (value) => isObject(value) && "aborted" in value,
+};
+
+/** Converts a value that `seconds` has accepted. */
+export function inSeconds(time: number | string | undefined): number | undefined {
+  return typeof time === "string" ? parseDuration(time) : time;
+}
+
+export function choice(values: readonly string[]): Kind {
+  return { wanted: oneOf(values.map(show)), accepts: (value) => values.some((one) => one === value) };
+}
+
+export function listOf(item: Kind): Kind {
+  return {
+    wanted: `an array, in which each item is ${item.wanted}`,
+    accepts: (value) => Array.isArray(value) && value.every(item.accepts),
+  };
+}
+
+/** The type parameter makes the compiler ask for the kind of each new option. */
+export function objectOf<Options>(
+  keys: Readonly<Record<keyof Options, Kind>>,
+  instead: Readonly<Record<string, string>> = {},
+): Kind {
+  return { wanted: "an object", accepts: isObject, keys, instead: new Map(Object.entries(instead)) };
+}
+
+export function isWhole(value: unknown, least: number): value is number {
+  return typeof value === "number" && Math.floor(value) === value && value >= least;
+}
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/**
+ * Checks the argument `name` of the function `call`.
+ * @param unknownKeys `warn` is for the calls that earlier releases accepted, which ignored such keys
+ * @throws ConfigError with every problem
+ */
+export function checkArgument(
+  call: string,
+  name: string,
+  value: unknown,
+  kind: Kind,
+  unknownKeys: "refuse" | "warn" = "refuse",
+): void {
+  const problems: Problem[] = [];
+  const ignored = unknownKeys === "warn" ? [] : problems;
+  const check = (path: Path, given: unknown, { wanted, accepts, keys, instead }: Kind): void => {
+    if (!accepts(given))
+      problems.push(argumentProblem(call, path, `${described(given)} was given`, `pass ${wanted}`));
+    else if (keys !== undefined) {
+      for (const [key, inner] of Object.entries(given as object)) {
+        const known = Object.hasOwn(keys, key) ? keys[key] : undefined;
+        if (inner === undefined || inner === null) continue;
+        if (known !== undefined) check([...path, key], inner, known);
+        else
+          ignored.push(
+            argumentProblem(
+              call,
+              [...path, key],
+              "there is no such option",
+              instead?.get(key) ?? suggestion(key, keys),
+            ),
+          );
+      }
+    }
+  };
+  check([name], value, kind);
+  if (problems.length > 0) throw new ConfigError(problems);
+  if (ignored.length > 0) process.emitWarning(new ConfigError(ignored).message, "ConfigWarning");
+}
+
+/**
+ * Refuses the values that converting settings to JSON would drop, change or fail on.
+ * @throws ConfigError
+ */
+export function requirePlain(
+  call: string,
+  value: unknown,
+  path: Path = [],
+  parents: readonly unknown[] = [],
+): void {
+  if (value === null || ["undefined", "string", "boolean"].includes(typeof value) || Number.isFinite(value))
+    return;
+  const isCircular = parents.includes(value);
+  if (isCircular || !(Array.isArray(value) || classOf(value) === "Object")) {
+    const message = isCircular ? "this object contains itself" : `${described(value)} was given`;
+    const cure =
+      classOf(value) === "Promise"
+        ? "await it first"
+        : classOf(value) === "URL"
+          ? "pass a string, such as fileURLToPath(url)"
+          : typeof value === "function" && ["test", "test.command"].includes(formatPath(path))
+            ? 'write test: { command: ["npm", "test"] }, or pass the function to withCluster'
+            : "pass only strings, numbers, booleans, arrays and plain objects";
+    throw new ConfigError([argumentProblem(call, path, message, cure)]);
+  }
+  for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value as object))
+    requirePlain(call, inner, [...path, key], [...parents, value]);
+}
+
+/**
+ * Parses text that we generated from an object. The user never sees that text, so its problems get no line numbers,
+ * and remedies in JavaScript.
+ */
+export function withoutLines<T>(file: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const place = { file, line: 0, column: 0 };
+    throw new ConfigError(
+      error.problems.map((one) => (one.place.file === file ? inJavaScript({ ...one, place }) : one)),
+    );
+  }
+}
+
+export function argumentProblem(call: string, path: Path, message: string, cure: string): Problem {
+  return { place: { file: call, line: 0, column: 0 }, path: formatPath(path), message, cure };
+}
+
+function suggestion(key: string, keys: Readonly<Record<string, Kind>>): string {
+  const known = Object.keys(keys).filter((one) => keys[one]?.isHidden !== true);
+  const near = nearest(key, known);
+  return near === undefined ? `the options are ${known.join(", ")}` : `did you mean ${near}?`;
+}
+
+/** Never prints an object's contents, which may be secret. */
+function described(value: unknown): string {
+  if (typeof value === "string") return show(value);
+  if (value === undefined || value === null || typeof value === "number" || typeof value === "boolean")
+    return String(value);
+  if (Array.isArray(value) && value.every((item) => typeof item === "string"))
+    return `[${value.map(show).join(", ")}]`;
+  return `a value of type ${classOf(value)}`;
+}
+
+/** Unlike `instanceof`, this also works for the objects of a test runner's sandbox. */
+function classOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice("[object ".length, -1);
+}

@@ -1,0 +1,28 @@
+import { existsSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import * as path from "node:path";
+import { packageRoot, stateDir } from "./paths";
+
+/**
+ * Links this package into the state folder, where a stack's commands look last (core/engine/helper-command.ts). They need the
+ * link if the Pulumi project does not have the package in its node_modules, as with an inline program or a dependency
+ * of a dependency under pnpm.
+ * @param options `replace: false` keeps a working link to another installation
+ */
+export function linkInstallation({ replace } = { replace: true }): void {
+  const link = path.join(stateDir(), "installation");
+  if (targetOf(link) === packageRoot || (!replace && existsSync(link))) return;
+  // Replace the link atomically, because another stack's commands may be using it.
+  const draft = `${link}.${process.pid}`;
+  mkdirSync(stateDir(), { recursive: true, mode: 0o700 });
+  rmSync(draft, { force: true });
+  symlinkSync(packageRoot, draft);
+  renameSync(draft, link);
+}
+
+function targetOf(link: string): string | undefined {
+  try {
+    return readlinkSync(link);
+  } catch {
+    return undefined;
+  }
+}

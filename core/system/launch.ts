@@ -1,0 +1,48 @@
+import { createRequire } from "node:module";
+import * as path from "node:path";
+import { packageRoot } from "./paths";
+
+/**
+ * The types of the plain JavaScript modules in `core/launch/`. Each script is listed under `files` in
+ * package.json, and packages/toolchain/launch-types.js checks these types against the scripts.
+ */
+export interface Scripts<Decision = unknown> {
+  readonly backend: {
+    readonly backendUrl: (folder: string) => string;
+    readonly folderOf: (url: string) => string | undefined;
+  };
+  readonly "chosen-tools": { readonly readDecision: () => Decision };
+  readonly environment: {
+    readonly environmentOf: (decision: Decision) => Record<string, string>;
+    readonly markedAsOurs: (variables: Record<string, string>) => Record<string, string>;
+  };
+  readonly lock: {
+    readonly tryLock: <Holder>(
+      file: string,
+      text: string,
+      liveHolder: (text: string) => Holder | undefined,
+    ) => Holder | undefined;
+    readonly lockText: (file: string) => string | undefined;
+    readonly processExists: (pid: number) => boolean;
+  };
+  readonly "node-version": { readonly packageNodeProblem: () => string | undefined };
+  readonly "patches/index": object;
+  readonly "patches/source-positions": object;
+  readonly "pinned-node": {
+    readonly version: string;
+    readonly canFetch: boolean;
+    readonly cachedNode: string;
+    readonly fetchNode: (options: {
+      say: (line: string) => void;
+      signal: AbortSignal | undefined;
+    }) => Promise<void>;
+  };
+  readonly secrets: {
+    readonly prepareState: (env: NodeJS.ProcessEnv, say: (line: string) => void) => void;
+  };
+}
+
+/** Loads `core/launch/<name>.js`. */
+export function launchScript<Name extends keyof Scripts>(name: Name): Scripts[Name] {
+  return createRequire(path.join(packageRoot, "package.json"))(`./core/launch/${name}.js`) as Scripts[Name];
+}

@@ -1,0 +1,54 @@
+import { getServers } from "node:dns";
+import { readFileSync } from "node:fs";
+import { isIPv4 } from "node:net";
+import type { UsedRange } from "../plan/subnet-choice";
+
+/**
+ * Lists this machine's IPv4 routes (from all routing tables) and the addresses of its name servers. A cluster's
+ * subnet must not overlap any of them.
+ */
+export function machineRanges(): UsedRange[] {
+  const servers = getServers().filter((address) => isIPv4(address));
+  return [
+    ...routesOf(routingTables()),
+    ...servers.map((ip): UsedRange => ({ cidr: `${ip}/32`, name: `the name server ${ip}`, kind: "fixed" })),
+  ];
+}
+
+/**
+ * Reads all routing tables from /proc/net/fib_trie. The alternatives are unsuitable: /proc/net/route has only the
+ * main table, and `ip` may not be installed.
+ */
+function routingTables(): string {
+  try {
+    return readFileSync("/proc/net/fib_trie", "utf8");
+  } catch {
+    // The file exists only on Linux. On other systems the routes do not matter, because Docker runs in a virtual
+    // machine that has its own routes.
+    return "";
+  }
+}
+
+/**
+ * Parses /proc/net/fib_trie. The file has a heading for each routing table. Under the heading, each address
+ * is followed by one line per prefix length.
+ */
+export function routesOf(trie: string): UsedRange[] {
+  const routes = new Map<string, UsedRange>();
+  let table: string | undefined;
+  let address = "";
+  for (const line of trie.split("\n")) {
+    if (/^\S/.test(line)) table = /^Id (\d+):/.exec(line)?.[1];
+    address = /\|-- ([\d.]+)/.exec(line)?.[1] ?? address;
+    const [, bits, type] = /^\s+\/(\d+) \S+ (\w+)/.exec(line) ?? [];
+    // Skip `throw` routes, because they only pass the lookup on to another routing table.
+    if (bits === undefined || type === "THROW" || type === "BROADCAST") continue;
+    const cidr = `${address}/${bits}`;
+    const name =
+      type === "LOCAL" && bits === "32"
+        ? `this machine's address ${address}`
+        : `the route ${cidr}${table === undefined ? "" : ` in table ${table}`}`;
+    routes.set(name, { cidr, name, kind: table === undefined ? "route" : "policy" });
+  }
+  return [...routes.values()];
+}

@@ -1,0 +1,130 @@
+import { readFileSync } from "node:fs";
+import { errorMessage } from "../engine/error-message";
+import { aclFinding } from "../config/flags/closed-acls";
+import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../config/spec";
+import { credentialsFor, CredentialsError } from "../mesos/flags/credentials";
+import { credentialsIn } from "../mesos/flags/flag-files";
+import type { FlagFile } from "../plan/containers/user-flags";
+import { contentsOf, secretVariables, type Content } from "../plan/contents";
+import { PreconditionError } from "../engine/precondition";
+
+/** The contents of secrets and files, keyed by their names in the plan. */
+type Texts = Record<"secrets" | "files", Record<string, string>>;
+
+/** Reads secrets and files. @throws PreconditionError with a line for each problem */
+export function readContents(contents: readonly Content[]): Texts {
+  const texts: Texts = { secrets: {}, files: {} };
+  const problems = new Map<string, string>();
+  for (const content of contents) {
+    try {
+      texts[content.secret ? "secrets" : "files"][content.name] = textOf(content);
+    } catch (error) {
+      if (!(error instanceof PreconditionError)) throw error;
+      // Masters, agents and cells often use the same file or variable, so report each problem only once.
+      const problem = error.message.slice(content.name.length);
+      if (!problems.has(problem)) problems.set(problem, error.message);
+    }
+  }
+  if (problems.size > 0) throw new PreconditionError([...problems.values()].join("\n"));
+  return texts;
+}
+
+/** Returns all the secrets to redact from a cell's output. @throws PreconditionError if a secret is missing */
+export function cellSecrets(cluster: ClusterSpec, test: TestSpec): string[] {
+  const contents = [...contentsOf(cluster), ...secretVariables(test.env, "test")];
+  const { secrets } = readContents(contents.filter(({ kind, secret }) => secret && kind !== "private"));
+  return [...Object.values(secrets), ...mountedSecrets(cluster), ...generatedSecrets(cluster)];
+}
+
+/** Reads Compose's secret files, except those that no log would quote, such as a key store. */
+function mountedSecrets({ containers = [] }: ClusterSpec): string[] {
+  return containers
+    .flatMap(({ mounts = [] }) => mounts.filter(({ isSecret }) => isSecret))
+    .flatMap(({ source }) => {
+      try {
+        return fileText(source, source).trim();
+      } catch {
+        return [];
+      }
+    });
+}
+
+/** Returns the generated passwords of a planned cluster, also in the form that an Authorization header has. */
+export function generatedSecrets({ passwords = {} }: Pick<ClusterSpec, "passwords">): string[] {
+  return Object.entries(passwords).flatMap(([principal, password]) => [
+    password,
+    Buffer.from(`${principal}:${password}`).toString("base64"),
+  ]);
+}
+
+/** Returns a setting's value, reading it from its source if it is a secret. The caller must not print the result. */
+export function plainValue(value: EnvValue, where: string): string {
+  return typeof value === "string" ? value : secretValue(value, where);
+}
+
+function textOf(content: Content): string {
+  if (content.kind === "variable") return secretValue(content.source, content.name);
+  if (content.kind === "file") return sourceText(content.source, content.name);
+  if (content.kind === "mesos-flag") return mesosText(content);
+  const text = sourceText(content.source, content.name);
+  // Strip a secret's trailing newline, because Marathon reads the file verbatim.
+  return content.secret ? text.replace(/\r?\n$/, "") : text;
+}
+
+/**
+ * Converts a credentials file to the format that this Mesos version reads. Other files are returned
+ * unchanged.
+ */
+function mesosText({ name, flag, version, source }: FlagFile): string {
+  const text = sourceText(source, name);
+  if (flag === "acls") {
+    const finding = aclFinding(name.startsWith("masters") ? "master" : "agent", version, text);
+    if (finding !== undefined) throw new PreconditionError(`${name}: ${finding.message}\n  ${finding.cure}`);
+  }
+  const count = credentialsIn(flag);
+  if (count === undefined) return text;
+  try {
+    return credentialsFor(version, count, text);
+  } catch (error) {
+    if (!(error instanceof CredentialsError)) throw error;
+    const remedy =
+      'write {"credentials": [{"principal": ..., "secret": ...}]}, or lines of a principal and a secret';
+    throw new PreconditionError(`${name}: ${error.message}\n  ${remedy}`, { cause: error });
+  }
+}
+
+function sourceText(source: FileValue | SecretValue, where: string): string {
+  if ("file" in source) return fileText(source.file, where);
+  return "file" in source.secret ? fileText(source.secret.file, where) : secretValue(source, where);
+}
+
+function fileText(file: string, where: string): string {
+  try {
+    // TextDecoder strips a byte order mark, which Mesos would treat as content.
+    return new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(file));
+  } catch (error) {
+    const why = errorMessage(error);
+    throw new PreconditionError(`${where}: the file ${file} cannot be read as text (${why})`, {
+      cause: error,
+    });
+  }
+}
+
+function secretValue({ secret }: SecretValue, where: string): string {
+  if ("value" in secret) return secret.value;
+  if ("env" in secret) {
+    const value = process.env[secret.env];
+    if (value !== undefined && value !== "") return value;
+    throw new PreconditionError(
+      `${where}: the environment variable ${secret.env} is not set\n  export it first`,
+    );
+  }
+  try {
+    return readFileSync(secret.file, "utf8")
+      .replace(/^\uFEFF/, "")
+      .replace(/\r?\n$/, "");
+  } catch (error) {
+    const why = errorMessage(error);
+    throw new PreconditionError(`${where}: the secret's file cannot be read (${why})`, { cause: error });
+  }
+}
