@@ -21,8 +21,6 @@ async function script(code: string, home: Scratch, flags: string[] = []): Promis
   return stdout.trim().split("\n").at(-1);
 }
 
-const library = (name: string): string =>
-  JSON.stringify(path.join(root, `dist/automation/library/${name}.js`));
 const dependency = (name: string): string => JSON.stringify(require.resolve(name));
 
 /** Defines `watch`, which returns a function that lists what has changed since. Pulumi's own changes come before. */
@@ -61,8 +59,8 @@ describe("the library in a user's process", function () {
         await pulumi.runtime.setMocks({ newResource: ({ name, inputs }) => ({ id: name, state: inputs }) }, "shop", "dev");
         await new Promise((done) => new pulumi.ComponentResource("my:own:Thing", "first").urn.apply(done));
         const changed = watch();
-        const { Cluster, readStackSettings } = require(${library("program")});
-        const mm = require(${library("automation")});
+        const { Cluster, readStackSettings } = require(${dependency("mesos-matrix")});
+        const mm = require(${dependency("mesos-matrix/automation")});
         const settings = { name: "guest", mesos: "1.11.0" };
         const matrix = { cluster: { mesos: "1.11.0" }, axes: { mesos: ["1.11.0"] }, test: { command: ["/bin/true"] } };
         const calls = {
@@ -91,8 +89,21 @@ describe("the library in a user's process", function () {
 
   it("links its installation, for the destroy of an inline program on a new machine", async () => {
     using home = new Scratch();
-    await script(`require(${library("program")}); setTimeout(() => {}, 1);`, home);
+    await script(`require(${dependency("mesos-matrix")}); setTimeout(() => {}, 1);`, home);
     assert.equal(readlinkSync(path.join(home.path, ".local/state/mesos-matrix/installation")), root);
+  });
+
+  it("loads nothing of automation/ for a Pulumi program", async () => {
+    using home = new Scratch();
+    const code = `require(${dependency("mesos-matrix")}); console.log(JSON.stringify(Object.keys(require.cache)));`;
+    const loaded = (JSON.parse((await script(code, home)) ?? "") as string[]).map((file) =>
+      path.relative(root, file),
+    );
+    assert.ok(loaded.includes("dist/components/cluster.js"));
+    assert.deepEqual(
+      loaded.filter((file) => file.startsWith("dist/automation/")),
+      [],
+    );
   });
 
   it("needs neither import() nor a require of an ES module, both of which Jest refuses", async () => {
@@ -110,8 +121,8 @@ describe("the library in a user's process", function () {
     // Only the CLI uses Commander.
     const packages = Object.keys(manifest.dependencies).filter((name) => name !== "commander");
     const code = `
-      for (const file of [${[library("program"), library("automation"), ...packages.map(dependency)].join()}]) require(file);
-      console.log(require(${library("../terminal/columns")}).columnsOf("日本"));`;
+      for (const file of [${[dependency("mesos-matrix"), dependency("mesos-matrix/automation"), ...packages.map(dependency)].join()}]) require(file);
+      console.log(require(${dependency("../../../automation/terminal/columns")}).columnsOf("日本"));`;
     assert.equal(await script(code, home, ["--no-experimental-require-module"]), "4");
   });
 });
