@@ -157,7 +157,10 @@ describe("the library's types", function () {
   function keysIn(pattern: RegExp): (ts.PropertySignature | ts.PropertyDeclaration)[] {
     const keys: ReturnType<typeof keysIn> = [];
     const visit = (node: ts.Node): void => {
-      if (ts.isPropertySignature(node) || (ts.isPropertyDeclaration(node) && !node.initializer))
+      if (
+        ts.isPropertySignature(node) ||
+        (ts.isPropertyDeclaration(node) && !node.initializer && !ts.isPrivateIdentifier(node.name))
+      )
         keys.push(node);
       node.forEachChild(visit);
     };
@@ -172,7 +175,7 @@ describe("the library's types", function () {
 
   it("describe every key, output and field of a report", () => {
     const keys = keysIn(
-      /library\/(?:settings\/|matrix-settings|cluster-component|(?:lasting-|started-)?cluster\.|drill)|report-types/,
+      /components\/(?:settings\/|cluster\.)|library\/(?:matrix-settings|(?:lasting-|started-)?cluster\.|drill)|report-types/,
     );
     assert.deepEqual(
       keys.filter((key) => ts.getJSDocCommentsAndTags(key).length === 0).map((key) => key.getText()),
@@ -182,7 +185,7 @@ describe("the library's types", function () {
 
   it("give the default of every optional setting and option, or say when it is needed", () => {
     const keys = keysIn(
-      /library\/(?:settings\/|matrix-settings|(?:lasting-)?cluster\.|drill|progress)/,
+      /components\/settings\/|library\/(?:matrix-settings|(?:lasting-)?cluster\.|drill|progress)/,
     ).filter(
       (key) =>
         key.questionToken !== undefined &&

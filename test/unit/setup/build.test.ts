@@ -64,7 +64,7 @@ describe("automatic compilation before a run", () => {
     for (const folder of Object.keys(bundles).filter((name) => name.startsWith("images/"))) {
       machine.write(`clone/${folder}/main.ts`, "export const started = true;\n");
     }
-    machine.write("clone/components/hosts/google-sdk.ts", "export {};\n");
+    machine.write("clone/core/hosts/gcp/google-sdk.ts", "export {};\n");
     machine.write("clone/automation/terminal/string-width.ts", "export {};\n");
     machine.make("clone/node_modules");
     for (const name of ["typescript-native", "esbuild"]) {
@@ -132,7 +132,7 @@ describe("automatic compilation before a run", () => {
       assert.equal(stdout, "");
       assert.match(
         stderr,
-        /^plan\/part\.ts:2:14: error TS2322: Type 'number' is not assignable to type 'string'/m,
+        /^core\/plan\/part\.ts:2:14: error TS2322: Type 'number' is not assignable to type 'string'/m,
       );
     }
     machine.write("clone/core/plan/part.ts", 'export const part: string = "mended";\n');
@@ -156,7 +156,7 @@ describe("automatic compilation before a run", () => {
       }`;
     assert.match(
       (await machine.node(["-e", code])).stdout,
-      /^true plan\/part\.ts:2:14: error TS2322: no\.\n/,
+      /^true core\/plan\/part\.ts:2:14: error TS2322: no\.\n/,
     );
   });
 

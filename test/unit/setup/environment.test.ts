@@ -267,13 +267,13 @@ describe("Node version check", () => {
       machine.node([
         "--no-experimental-require-module",
         "-e",
-        `Object.defineProperty(process.versions, "node", { value: "20.18.3" }); require("./dist/automation/${file}.js")`,
+        `Object.defineProperty(process.versions, "node", { value: "20.18.3" }); require("./dist/${file}.js")`,
       ]);
-    const command = await run("cli/main");
+    const command = await run("automation/cli/main");
     assert.equal(command.code, 3);
     assert.match(command.stderr, /^this program needs Node .*\nput a newer node first on PATH\n$/);
-    for (const library of ["program", "automation"])
-      assert.match((await run(`library/${library}`)).stderr, /mesos-matrix: this program needs Node/);
+    for (const library of ["components/index", "automation/library/automation"])
+      assert.match((await run(library)).stderr, /mesos-matrix: this program needs Node/);
   });
 
   it("stops the CLI with exit code 3 on an old Node", async () => {

@@ -30,7 +30,7 @@ describe("loading of the Pulumi SDK", () => {
   it("loads no schema in the programs that only carry out a plan", () => {
     const files = [
       "./dist/core/plan/cluster.js",
-      "./dist/components/cluster.js",
+      "./dist/components/infrastructure.js",
       "./dist/core/readiness/prove.js",
       "zod",
     ];

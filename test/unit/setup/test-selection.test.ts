@@ -152,7 +152,7 @@ describe("a path given to npm test", () => {
   it("is refused if it has no tests", () => {
     assert.throws(
       () => chosen("test", "test/unit/no.test.ts", "core/plan/cluster.ts"),
-      /no tests at test\/unit\/no.test.ts or plan\/cluster.ts\n/,
+      /no tests at test\/unit\/no.test.ts or core\/plan\/cluster.ts\n/,
     );
   });
 });
