@@ -47,7 +47,7 @@ const volumeInUse = "/var/lib/mesos-volume";
  * Docker provider reads back from the engine.
  * @param sharing the container whose network namespace the new container joins, if any
  */
-export function planContainer(
+export function declareContainer(
   planned: ContainerPlan,
   infrastructure: ClusterInfrastructure,
   parent: pulumi.Resource,

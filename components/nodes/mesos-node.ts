@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterPlan, ContainerPlan, Role } from "../../core/plan/types";
-import { planContainer, serviceUrl } from "../container";
+import { declareContainer, serviceUrl } from "../container";
 import { type ClusterInfrastructure, infrastructureOf, type OnInfrastructure } from "../infrastructure";
 import { startOrder } from "./start-order";
 import type { ZookeeperEnsemble } from "./zookeeper-ensemble";
@@ -47,8 +47,8 @@ export class MesosNode extends pulumi.ComponentResource {
     super(types[role], name, {}, opts);
     const { plan, proxy } = args;
     const infrastructure = infrastructureOf(args);
-    this.proxy = proxy === undefined ? undefined : planContainer(proxy, infrastructure, this);
-    this.container = planContainer(plan, infrastructure, this, this.proxy);
+    this.proxy = proxy === undefined ? undefined : declareContainer(proxy, infrastructure, this);
+    this.container = declareContainer(plan, infrastructure, this, this.proxy);
     this.url = serviceUrl(plan, this.proxy ?? this.container, infrastructure.scheme(plan.key));
     this.registerOutputs(role === "user" || role === "resolver" ? {} : { url: this.url });
   }

@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { ContainerPlan } from "../../core/plan/types";
-import { planContainer } from "../container";
+import { declareContainer } from "../container";
 import { infrastructureOf, type OnInfrastructure } from "../infrastructure";
 
 export type ZookeeperEnsembleArgs = OnInfrastructure & {
@@ -15,7 +15,7 @@ export class ZookeeperEnsemble extends pulumi.ComponentResource {
 
   constructor(name: string, args: ZookeeperEnsembleArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:cluster:ZookeeperEnsemble", name, {}, opts);
-    this.servers = args.servers.map((plan) => planContainer(plan, infrastructureOf(args), this));
+    this.servers = args.servers.map((plan) => declareContainer(plan, infrastructureOf(args), this));
     this.registerOutputs({});
   }
 }

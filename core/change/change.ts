@@ -33,7 +33,7 @@ import { throwIfRefused, reviewForLocalEngine } from "../checks/engine-review";
 import { requireWrittenRoles } from "../../legacy/data/compose-mesos";
 import { withClusterPasswords } from "../security/passwords";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
-import { findImages, prepareCluster } from "./prepare";
+import { findImages, placeAndPlan } from "./prepare";
 import { tasksAtRisk } from "../checks/tasks-at-risk";
 import { localHost } from "../plan/host-choice";
 import { proofWith, withIdentity } from "../plan/identity";
@@ -111,7 +111,7 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
   const hosts = hostsWithImages(spec, running?.plan);
   const resolver = refresh || !lacksResolver(running?.plan);
   const images = options.images ?? (await findImages(spec, { say, signal, refresh, kept, hosts, resolver }));
-  const prepared = await prepareCluster(spec, ownership, images, {
+  const prepared = await placeAndPlan(spec, ownership, images, {
     say,
     signal,
     refresh,

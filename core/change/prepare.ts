@@ -51,7 +51,7 @@ export async function findImages(
 }
 
 /** Finds a free network or free ports for a cluster, and plans it. Only `planChange` calls this. */
-export async function prepareCluster(
+export async function placeAndPlan(
   wanted: ClusterSpec,
   ownership: Ownership,
   images: PlanInputs["images"],
