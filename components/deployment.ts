@@ -67,7 +67,7 @@ export class AlreadyPlanned implements ClusterSource {
 type Deployed = PlannedCluster & DeclaredCluster;
 
 interface Deployment {
-  /** Makes an output that resolves once the cluster is ready. */
+  /** Makes an output. A resource that uses it waits until the cluster is ready. */
   readonly output: <T>(pick: (cluster: Deployed) => T | pulumi.Output<T>) => pulumi.Output<T>;
   /** Resolves once the children are declared, or a preview has left them out. */
   readonly declared: Promise<void>;
@@ -112,12 +112,19 @@ function dependingOnlyOn<T>(
   resource: Promise<pulumi.Resource>,
   make: () => pulumi.Output<T>,
 ): pulumi.Output<T> {
-  return pulumi.output(resource.then(({ urn }) => urn)).apply(async () => {
-    const output = make();
-    let known: { readonly value: T } | undefined;
-    const isSecret = await pulumi.isSecret(output.apply((value) => void (known = { value })));
-    // Pulumi stores no dependencies of a value that it does not know.
-    if (known === undefined) return output;
-    return isSecret ? pulumi.secret(known.value) : known.value;
-  }) as pulumi.Output<T>;
+  return pulumi.output(
+    resource.then(async (last) => {
+      const output = make();
+      let known: { readonly value: T } | undefined;
+      const isSecret = await pulumi.isSecret(output.apply((value) => void (known = { value })));
+      // Pulumi stores no dependencies of a value that it does not know.
+      if (known === undefined) return output;
+      // The resource's own outputs would delay the value, and a callback may create something that an app waits for.
+      const parts = [known.value, true, isSecret, [last]].map((part) => Promise.resolve(part));
+      return Reflect.construct(pulumi.Output as unknown as new () => unknown, [
+        [last],
+        ...parts,
+      ]) as pulumi.Output<T>;
+    }),
+  ) as pulumi.Output<T>;
 }

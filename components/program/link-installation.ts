@@ -6,7 +6,7 @@ import { isMocked } from "./mocked-cluster";
 // Wait, so that a unit test can set its mocks first.
 setImmediate(() => {
   try {
-    if (!isMocked()) linkInstallation({ replace: false });
+    if (!isMocked()) linkInstallation();
   } catch {
     // If a command needs the link, it reports that it cannot find this package.
   }

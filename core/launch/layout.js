@@ -33,7 +33,7 @@ const cacheDir = xdg("XDG_CACHE_HOME", ".cache");
 const stateDir = path.join(xdg("XDG_STATE_HOME", ".local/state"), "pulumi");
 /** The passphrase file is stored separately from the state that it encrypts. */
 const passphraseFile = path.join(xdg("XDG_CONFIG_HOME", ".config"), "passphrase");
-/** The file that records which Pulumi CLI and plugins the setup script chose (see decision.js). */
+/** The file that records which Pulumi CLI and plugins the setup script chose (see chosen-tools.js). */
 const decisionFile = path.join(cacheDir, "toolchain.json");
 /** The PULUMI_HOME for plugins that we install. */
 const ownPulumiHome = path.join(cacheDir, "pulumi-home");

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot, stateDir } from "./paths";
 
@@ -6,11 +6,10 @@ import { packageRoot, stateDir } from "./paths";
  * Links this package into the state folder, where a stack's commands look last (core/engine/helper-command.ts). They need the
  * link if the Pulumi project does not have the package in its node_modules, as with an inline program or a dependency
  * of a dependency under pnpm.
- * @param options `replace: false` keeps a working link to another installation
  */
-export function linkInstallation({ replace } = { replace: true }): void {
+export function linkInstallation(): void {
   const link = path.join(stateDir(), "installation");
-  if (targetOf(link) === packageRoot || (!replace && existsSync(link))) return;
+  if (targetOf(link) === packageRoot) return;
   // Replace the link atomically, because another stack's commands may be using it.
   const draft = `${link}.${process.pid}`;
   mkdirSync(stateDir(), { recursive: true, mode: 0o700 });

@@ -3,6 +3,7 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { withDockerProvider } from "../../components/program/docker-provider";
 import { fromSettings, refuse } from "../../components/program/from-settings";
+import { isMocked } from "../../components/program/mocked-cluster";
 import { refuseMove } from "../../components/program/moved-cluster";
 import type { MesosClusterArgs } from "../../components/program/prepare-cluster";
 import type { ClientAccess, ClientCertificate, Login } from "../../components/client-access";
@@ -145,6 +146,6 @@ function withPlainValues(cluster: pulumi.Resource, name: string, given: MesosClu
     { clusterName: plan.cluster },
     Object.fromEntries(properties.map((key) => [key, found[key]])),
   );
-  const stored = storePlan(cluster, name, Promise.resolve({ ...found, plan, update }), update !== undefined);
+  const stored = storePlan(cluster, name, Promise.resolve({ ...found, plan, update }), !isMocked());
   return { plan: stored.plan, leader: found.leader };
 }

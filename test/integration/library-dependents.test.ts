@@ -21,6 +21,7 @@ for (const [key, value] of Object.entries(values))
     environment: { CLUSTER: settings.name },
     triggers: [pulumi.jsonStringify([value])],
   });
+cluster.clusterName.apply((name) => require("child_process").execSync(\`docker ps --quiet --filter label=mesos-matrix.cluster=\${name} >early\`));
 exports.values = pulumi.secret(values);`;
 
 describe("the resources that use a Cluster", function () {
@@ -77,6 +78,11 @@ describe("the resources that use a Cluster", function () {
   it("are created once it is ready", async () => {
     await update({});
     assert.equal(takeLog().length, 20);
+    assert.equal(
+      readFileSync(path.join(project.path, "early"), "utf8"),
+      "",
+      "a callback waited for the nodes",
+    );
     const { resources = [] } = (await project.state()).deployment;
     const position = (ending: string): number => resources.findIndex(({ urn }) => urn.endsWith(ending));
     assert.ok(position("/ready") > 0 && position("/ready") < position("::clusterName"));

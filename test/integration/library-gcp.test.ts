@@ -17,7 +17,7 @@ describe("a Pulumi program that uses GcpHosts", () => {
 
   // Under mocks, a cluster is planned without contacting its hosts. This test is about the real planning.
   before(() => {
-    const library = createRequire(__filename)("../../automation/library/mocked-cluster") as {
+    const library = createRequire(__filename)("../../components/program/mocked-cluster") as {
       isMocked: () => boolean;
     };
     mock.method(library, "isMocked", () => false);

@@ -6,7 +6,7 @@ import { packageRoot } from "../../core/system/paths";
 
 const launch = createRequire(path.join(packageRoot, "core", "launch", "layout.js"));
 const { versions } = launch("./layout") as { versions: Record<"pulumi" | "docker" | "command", string> };
-const { readDecision } = launch("./decision") as {
+const { readDecision } = launch("./chosen-tools") as {
   readDecision: () => { pulumiRoot: string; pulumiHome: string | null } | undefined;
 };
 
