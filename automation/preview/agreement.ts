@@ -1,5 +1,6 @@
 import type { Change, ResourceOperation } from "../../core/plan/changes/types";
 import type { ContainerPlan } from "../../core/plan/types";
+import { onlyPathChanged, onlyTransportChanged } from "../../legacy/resources/harmless-updates";
 import type { PulumiOperation } from "./pulumi";
 import { idOf } from "../../core/inventory/resource-ids";
 import { COMMAND } from "../../core/plan/logical-names";
@@ -66,30 +67,6 @@ export function compare(
     disagreements.push(`Pulumi would not ${operation} the ${kind} ${key}, which was explained`);
   }
   return { more, disagreements };
-}
-
-/**
- * Whether an update only removes the paths that an earlier release stored with a command: those of Node, the helper and
- * the ssh keys. Such an update reruns the helper, but does not change the cluster.
- */
-function onlyPathChanged({ operation, properties }: PulumiOperation): boolean {
-  return operation === "update" && properties.includes("interpreter");
-}
-
-/**
- * Whether an operation changes only how Pulumi reaches a host: the path of a helper in the provider's ssh options, or a
- * setup script that moves from an earlier release's remote command to a local one. A changed login shows in the plan.
- */
-function onlyTransportChanged(found: PulumiOperation, all: readonly PulumiOperation[]): boolean {
-  const { type, name, operation, properties } = found;
-  // Pulumi adds its built-in provider when the program looks for those remote commands in the state.
-  if (type === "pulumi:providers:pulumi") return true;
-  if (type === "pulumi:providers:docker") return operation === "update" && !properties.includes("host");
-  const twins = all.filter((one) => one.name === name).map((one) => `${one.type} ${one.operation}`);
-  return (
-    twins.includes("command:local:Command create") &&
-    twins.some((one) => /^command:remote:Command (?:update|delete)$/.test(one))
-  );
 }
 
 /**

@@ -30,8 +30,8 @@ export interface Updates {
 }
 
 /**
- * Lists the plans in a stack's resources, the most reliable first. A program's are in the command of `StoredPlan`. Those
- * of the CLI and of earlier releases are outputs of `MesosCluster`, which `StoredPlan` copies before Pulumi drops them.
+ * Lists the plans in a stack's resources, the most reliable first. They are in the command of `StoredPlan`. The cluster's
+ * outputs have a copy, which is all that an earlier release or a failed destroy may have left.
  */
 export function plansIn(resources: readonly Resource[]): AppliedPlan[] {
   return [...inCommands(resources), ...plansInOutputs(resources)];

@@ -196,6 +196,7 @@ const subjects = {
   "legacy/": [...quick, ...stored, "components"],
   "legacy/api/": [named("library own-program package scripts"), "api"],
   "legacy/data/compose-mesos": [named("compose")],
+  "legacy/data/moved-helpers": [named("moved-helpers")],
   "legacy/resources/": hosts,
   "packages/simulator/": ["simulator", "simulator-all"],
   "packages/simulator/src/": [services],

@@ -20,7 +20,7 @@ import { lookFor, type Namesake, type Sighting, withoutStateCommand } from "../.
 import { forgetWarm } from "../../../core/inventory/warm-record";
 import { defaultBackend, pointerTo } from "../../../core/pulumi/backend-choice";
 import { isRefusal } from "../../../core/pulumi/failure";
-import { followMovedHelpers } from "../../../core/pulumi/moved-helpers";
+import { followMovedHelpers } from "../../../legacy/data/moved-helpers";
 import { removeStackFolder, stackNames } from "../../../core/pulumi/stack-folder";
 import {
   claimStack,

@@ -11,7 +11,7 @@ import { updateSshRule } from "../machines/ssh-access";
 import { located } from "../../../core/inventory/host-addresses";
 import { recordedHosts } from "../../../core/inventory/host-record";
 import { abortOnUncaughtError } from "../../../core/pulumi/lost-program";
-import { followMovedHelpers } from "../../../core/pulumi/moved-helpers";
+import { followMovedHelpers } from "../../../legacy/data/moved-helpers";
 import { withoutDeadAgent } from "../../../core/pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../../../core/pulumi/stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";

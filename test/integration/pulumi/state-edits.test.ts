@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { exportState, type KnownStack } from "../../../core/pulumi/stack-state";
 import { pulumiProgram } from "../../../core/engine/pulumi-cli";
 import { dropHosts } from "../../../automation/clusters/removal/destroy-stack";
-import { followMovedHelpers } from "../../../core/pulumi/moved-helpers";
+import { followMovedHelpers } from "../../../legacy/data/moved-helpers";
 import { openStack } from "../../../core/pulumi/stack";
 import type { StackState } from "../../../core/pulumi/state";
 import { Scratch } from "../../helpers/harness";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../system/paths";
-import { editState, type KnownStack } from "./stack-state";
-import type { StackState, StateResource } from "./state";
+import { packageRoot } from "../../core/system/paths";
+import { editState, type KnownStack } from "../../core/pulumi/stack-state";
+import type { StackState, StateResource } from "../../core/pulumi/state";
 
 type Properties = NonNullable<StateResource["inputs"]>;
 
