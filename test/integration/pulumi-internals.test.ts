@@ -1,3 +1,5 @@
+// A worker loads these patches, one of which keeps secrets out of the events.
+import "../../core/system/patches";
 // These tests cover the Pulumi internals that mesos-matrix uses (see docs/contributing/outside-services.md). They fail if
 // a new Pulumi release changes those internals.
 import assert from "node:assert/strict";
