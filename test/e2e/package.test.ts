@@ -60,10 +60,9 @@ describe("the npm package installed in an empty project", function () {
 
   after(() => scratch[Symbol.dispose]());
 
-  it("has every file that its pages for users link to", () => {
+  it("has every file that its pages link to", () => {
     const cwd = path.join(project, "node_modules", "mesos-matrix");
-    // Contributors work in a clone.
-    const pages = globSync("**/*.md", { cwd }).filter((page) => !/contributing|^node_modules/i.test(page));
+    const pages = globSync("**/*.md", { cwd }).filter((page) => !page.startsWith("node_modules"));
     assert.ok(pages.includes("docs/library.md"));
     const dead = pages.flatMap((page) =>
       [...withoutCodeBlocks(readFileSync(path.join(cwd, page), "utf8")).matchAll(/\]\((?!https?:)([^)#]+)/g)]
