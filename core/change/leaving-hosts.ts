@@ -5,11 +5,10 @@ import { HostError } from "../engine/ssh/host-error";
 import { where } from "../engine/ssh/login";
 import type { Deployed } from "../plan/cluster-change";
 import { addressOf, hostName, isMade, moveRefusal, movesBetween, sshHostsOf } from "../plan/hosts/moves";
-import { shellWord } from "../plan/hosts/shell";
 import type { Proof } from "../plan/identity";
 import type { RemoteInputs } from "../plan/inputs";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
-import { forgetHostAdvice } from "../checks/stopped-nodes";
+import { cleanHostCommand, forgetHostAdvice } from "../checks/stopped-nodes";
 import { type AllEnginesResult, onHosts } from "../inventory/all-engines";
 import { located } from "../inventory/host-addresses";
 import { recordedHosts } from "../inventory/host-record";
@@ -61,7 +60,7 @@ export async function requireCleanNewHosts(
         [
           `nothing changed: ${where(host)} is not in the stack, but has containers of ${after.cluster}`,
           "if it is one of the cluster's hosts under another address, list it as before",
-          `if it has come back, clean it: mesos-matrix forget-host ${after.cluster} ${shellWord(host.login.address)}`,
+          `if it has come back, clean it: ${cleanHostCommand(after.cluster, host)}`,
         ].join("\n"),
       );
   }

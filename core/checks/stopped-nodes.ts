@@ -77,6 +77,12 @@ export function forgetHostAdvice(cluster: string, host: SshHostPlan): string {
   return `if that machine is gone for good: mesos-matrix forget-host ${cluster} ${shellWord(hostName(host))}`;
 }
 
+/** The stack keeps neither the name nor the login of a former host, so the command that cleans it spells the login out. */
+export function cleanHostCommand(cluster: string, { login }: SshHostPlan): string {
+  const destination = `${login.user}@${login.address}:${login.port}`;
+  return `mesos-matrix forget-host ${cluster} ${shellWord(destination)}`;
+}
+
 /** Names the hosts that do not answer, and the nodes on them. */
 export function deadHostLines({ plan, unreachable = [] }: VisibleDeployment): string[] {
   return unreachable.flatMap(({ host, why }) => {

@@ -1,3 +1,5 @@
+import { cleanHostCommand } from "../../../core/checks/stopped-nodes";
+import { isMade } from "../../../core/plan/hosts/moves";
 import { forgetHost } from "../../clusters/removal/forget-host";
 import { answer, warn } from "../messages";
 
@@ -7,14 +9,16 @@ export async function forgetHostCommand(
   host: string,
   options: { readonly json?: boolean },
 ): Promise<number> {
-  const did = await forgetHost(name, host, warn);
+  const { did, host: found } = await forgetHost(name, host, warn);
   const lines =
     did === "cleaned"
       ? [`nothing of ${name} is left on ${host}`]
       : [
           `${name} has forgotten ${host}`,
           "update the cluster without it, or with it once it is reinstalled",
-          "if it comes back with its old containers, run this command again",
+          ...(isMade(found)
+            ? []
+            : [`if it comes back with its old containers: ${cleanHostCommand(name, found)}`]),
         ];
   answer(options, { cluster: name, host, [did]: true }, `${lines.join("\n")}\n`);
   return 0;

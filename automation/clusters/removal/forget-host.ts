@@ -1,7 +1,4 @@
 // Pulumi can neither update nor destroy a stack that has resources on a dead host, and only the user knows that it is dead.
-import { printable } from "../../../core/config/problems/wording";
-import type { SshLogin } from "../../../core/config/spec";
-import { destinationOf } from "../../../core/config/targets/destination";
 import { PreconditionError } from "../../../core/engine/precondition";
 import { isMade, sshHostsOf } from "../../../core/plan/hosts/moves";
 import { hostOfResource } from "../../../core/plan/logical-names";
@@ -19,6 +16,7 @@ import { lookFor, withoutStateCommand } from "../../../core/inventory/sighting";
 import { dockerIdsIn, guardsIn } from "../../../core/pulumi/state";
 import { forgetDeletedMachines } from "./deleted-machines";
 import { dropHosts } from "./destroy-stack";
+import { hostCalled } from "./host-lookup";
 import { cleanFormerHost } from "./without-state";
 
 /**
@@ -31,15 +29,19 @@ export async function forgetHost(
   name: string,
   wanted: string,
   warn: (line: string) => void,
-): Promise<"forgotten" | "cleaned"> {
+): Promise<{ did: "forgotten" | "cleaned"; host: SshHostPlan }> {
   using _hold = holdCluster(name, "removal");
   const answer = await findCluster(name, { skipHosts: true });
   if (answer.kind === "unknown") throw new PreconditionError(answer.why);
   const found = await usable(answer);
   if (!found.isOfProgram) requireChangeable(found);
   const { cluster, state = {}, program, stored } = found;
-  const host = hostCalled(found, wanted);
-  if (isMade(host)) return await forgetMachine(found, host);
+  const host = hostCalled(wanted, {
+    name,
+    recorded: recordedHosts(cluster),
+    planned: sshHostsOf(stored.plan),
+  });
+  if (isMade(host)) return { did: await forgetMachine(found, host), host };
   const { hosts: inStack } = hostsWithResources(cluster, state.resources);
   // Without a state that shows the other hosts, this one may well be in use.
   if (inStack === undefined || found.copy !== undefined)
@@ -62,7 +64,7 @@ export async function forgetHost(
       throw new PreconditionError(
         [`${wanted} is not in the stack of ${name}, but could not be cleaned:`, ...left].join("\n"),
       );
-    return "cleaned";
+    return { did: "cleaned", host };
   }
   const guard = guardsIn(state.resources?.filter(({ urn }) => hostOfResource(urn) === host.ip)).find(
     ({ option }) => option === "protect",
@@ -76,7 +78,7 @@ export async function forgetHost(
     cluster,
     inStack.filter((ip) => ip !== host.ip),
   );
-  return "forgotten";
+  return { did: "forgotten", host };
 }
 
 /** Only Google can say that one of its machines is gone. */
@@ -86,42 +88,4 @@ async function forgetMachine(
 ): Promise<"forgotten"> {
   if ((await forgetDeletedMachines({ name, state, program }, cluster)).includes(key)) return "forgotten";
   throw new PreconditionError(`Google still has the machine ${key} of ${name}\nstart or delete it there`);
-}
-
-function hostCalled({ name, cluster, stored: { plan } }: FoundCluster, wanted: string): SshHostPlan {
-  const recorded = recordedHosts(cluster);
-  const [sibling] = recorded;
-  if (sibling === undefined) throw new PreconditionError(`${name} has no ssh hosts`);
-  // The key of a forgotten host has left the stack and the record, so it gets that of the others.
-  const { identity, knownHosts } = sibling.login;
-  const withSiblingsKey = ({ address, port, user, hostKey }: SshLogin): SshLogin => ({
-    address,
-    port,
-    user,
-    hostKey,
-    identity,
-    knownHosts,
-  });
-  const former = sshHostsOf(plan)
-    .filter(({ ip }) => recorded.every((host) => host.ip !== ip))
-    .map((host) => ({ ...host, login: withSiblingsKey(host.login) }));
-  const all = [...recorded, ...former];
-  const { address, user = sibling.login.user, port } = destinationOf(wanted);
-  const [known, ...others] = all.filter(
-    ({ key, ip, login }) =>
-      key === wanted || ip === wanted || (login.address === address && (port ?? login.port) === login.port),
-  );
-  if (known !== undefined && others.length === 0) return known;
-  if (known !== undefined || isMade(sibling) || !/^\w[\w-]*\.[\w.-]+$/.test(address))
-    throw new PreconditionError(
-      `${printable(wanted)} does not name one host of ${name}\nchoose one of ${all.map(({ ip }) => ip).join(", ")}, or give a former host's full address`,
-    );
-  const login = withSiblingsKey({
-    ...sibling.login,
-    address,
-    user,
-    port: port ?? sibling.login.port,
-    hostKey: undefined,
-  });
-  return { kind: "ssh", key: address, ip: address, login };
 }
