@@ -164,7 +164,7 @@ class ValidTasksTest(unittest.TestCase):
 
     def test_the_docker_executor_accepts_them(self) -> None:
         flags = [f"--{name}=a" for name in ("docker_socket", "container", "sandbox_directory", "mapped_directory")]
-        for _ in range(2 * ROUNDS):
+        for _ in range(4 * ROUNDS):
             launch = {"task": through_protobuf(self.tasks.task("a", "docker"))}
             self.execute(
                 docker_executor, {"type": "LAUNCH", "launch": launch}, f"--docker={self.programs}/docker", *flags
