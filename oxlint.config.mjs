@@ -11,7 +11,10 @@ const layers = [
   ...below("automation/clusters", "access removal machines update warm"),
   ...below("automation", "observation/exchange report"),
   ...below("automation/observation", "recorder claims evidence"),
-  ...below("automation", "worker drills runs operations doctor explain preview terminal library cli"),
+  ...below(
+    "automation",
+    "worker drills runs operations doctor explain preview terminal library cli declarations",
+  ),
 ];
 /** Each folder of legacy/ serves a range of layers. Only those may import it, and it imports nothing above them. */
 const legacy = {

@@ -17,7 +17,10 @@ interface Node {
 export const keySubject: Subject = {
   kind: "key",
   find(word) {
-    const found = keys().filter(({ name }) => name === word || name.endsWith(`.${word}`));
+    const found = keys()
+      .filter(({ name }) => name === word || name.endsWith(`.${word}`))
+      // The least nested key is the likeliest to be meant.
+      .sort((a, b) => a.name.split(".").length - b.name.split(".").length);
     const [first] = found;
     if (first === undefined) return undefined;
     const others = found.slice(1).map(({ name }) => name);
@@ -40,7 +43,7 @@ function keys(): readonly Topic[] {
 function allKeys(): readonly Topic[] {
   const schema = fileJsonSchema("matrix") as Node & { readonly $defs: Readonly<Record<string, Node>> };
   const resolved = ({ $ref, ...node }: Node): Node =>
-    $ref === undefined ? node : { ...schema.$defs[$ref.split("/").at(-1) ?? ""], ...node };
+    $ref === undefined ? node : { ...resolved(schema.$defs[$ref.split("/").at(-1) ?? ""] ?? {}), ...node };
   // Guard against infinite recursion, because app definitions can be nested.
   const below = (given: Node, place: string, above: readonly string[] = []): Topic[] => {
     const { $ref = "" } = given;
@@ -53,11 +56,13 @@ function allKeys(): readonly Topic[] {
     const own = Object.entries(properties).flatMap(([key, value]): Topic[] => {
       const name = place === "" ? key : `${place}.${key}`;
       const { description = "a value", enum: words } = resolved(value);
-      const facts = words === undefined ? [] : [{ label: "values", text: words.join(", ") }];
-      return [
-        { kind: "key", name, title: `in a file: ${description}`, facts },
-        ...below(value, name, around),
-      ];
+      const [about = ""] = description.split("\n");
+      const facts = [...description.matchAll(/\n(\w+): (.*)/g)].map(([, label = "", text = ""]) => ({
+        label,
+        text,
+      }));
+      if (words !== undefined) facts.push({ label: "values", text: words.join(", ") });
+      return [{ kind: "key", name, title: `in a file: ${about}`, facts }, ...below(value, name, around)];
     });
     return [...own, ...parts];
   };

@@ -5,10 +5,11 @@
 import "../../core/system/node-check";
 
 export { readMatrixFile, runMatrix } from "./matrix";
+export type * from "./matrix-settings.generated";
 export type * from "./matrix-settings";
 export type { RunMatrixOptions } from "./run-options";
 export { formatReport, readReport } from "./report";
-export type * from "../report/report-types";
+export type * from "../report/report-types.generated";
 export type { ReportFormat } from "../runs/results/renderers";
 export type { Selection } from "../runs/selection";
 export type { Timings } from "../runs/scheduling/order";
@@ -24,7 +25,7 @@ export type {
 
 export { startCluster, withCluster, type StartClusterOptions, type WithClusterOptions } from "./cluster";
 export type { KillOptions, KillResult, LogOptions, RunningCluster, StartedCluster } from "./started-cluster";
-export { DrillError, type DrillConfig, type DrillOptions, type DrillSettings } from "./drill";
+export { DrillError, type DrillConfig, type DrillOptions } from "./drill";
 export type {
   ClaimId,
   DifferenceKind,
@@ -54,15 +55,9 @@ export { ClusterError } from "./lending/cluster-error";
 
 export type { ProgressOptions } from "./progress";
 export type * from "../../components/settings/args";
-export type * from "../../components/settings/cluster";
-export type * from "../../components/settings/containers";
-export type * from "../../components/settings/images";
+export type * from "../../components/settings/cluster.generated";
 export type * from "../../components/settings/inputs";
-export type * from "../../components/settings/messages";
-export type * from "../../components/settings/rule-ids";
-export type * from "../../components/settings/services";
-export type * from "../../components/settings/targets";
-export type * from "../../components/settings/values";
+export type * from "../../components/settings/open-keys";
 export type { ClusterSource, MatrixSource } from "./spec-from-argument";
 export type { ClusterSpec, TestSpec } from "../../core/config/spec";
 export { clusterSpec, readClusterFile } from "../../components/program/cluster-spec";

@@ -17,7 +17,7 @@ import {
 import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
-import type { ClusterSettings } from "../../components/settings/cluster";
+import type { ClusterSettings } from "../../components/settings/cluster.generated";
 import { clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { type StartedCluster, startedCluster } from "./started-cluster";
 

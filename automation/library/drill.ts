@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { buildDrill, drillInput, drillSchema } from "../../core/config/drills/drill-schema";
-import type { ClaimId, DrillMoment, DrillName, DrillSpec } from "../../core/config/drills/drill-spec";
+import type { DrillName, DrillSpec } from "../../core/config/drills/drill-spec";
 import { ConfigError } from "../../core/config/problems/problem";
 import { checkSchema } from "../../core/config/problems/schema-check";
 import { readSource } from "../../core/config/yaml/source";
@@ -10,45 +10,10 @@ import { drillCluster, type SiteOptions } from "../drills/running-cluster";
 import type { DrillResult } from "../report/run-report";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import { requirePlain, withoutLines } from "../../core/system/argument-checks";
+import type { DrillSettings } from "./matrix-settings.generated";
 
 /** A drill in the same format as `test.drill` in a matrix file. */
 export type DrillConfig = DrillName | DrillSettings;
-
-/** A drill with its details. Durations include a unit, such as `"20s"`. */
-export interface DrillSettings {
-  /** Which fault to cause. */
-  readonly name: DrillName;
-  /**
-   * What the fault waits for: a running task, a subscribed framework, or nothing.
-   * @default "task"
-   */
-  readonly when?: DrillMoment;
-  /**
-   * The delay between that moment and the fault.
-   * @default none
-   */
-  readonly after?: string;
-  /**
-   * How long the fault lasts.
-   * @default until it has taken effect
-   */
-  readonly for?: string;
-  /**
-   * How long the recovery may take.
-   * @default "90s"
-   */
-  readonly recovery?: string;
-  /**
-   * The ids of the claims that must not fail the drill.
-   * @default none
-   */
-  readonly waive?: readonly ClaimId[];
-  /**
-   * The container that `scheduler-dies` kills.
-   * @default "scheduler"
-   */
-  readonly container?: string;
-}
 
 /** The options of a cluster's `drill`. */
 export interface DrillOptions {

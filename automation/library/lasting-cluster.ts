@@ -25,7 +25,7 @@ import {
 } from "../../core/system/argument-checks";
 import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
-import type { ClusterSettings } from "../../components/settings/cluster";
+import type { ClusterSettings } from "../../components/settings/cluster.generated";
 import { clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { previewInChild } from "./preview-process";
 

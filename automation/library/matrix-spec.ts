@@ -4,7 +4,7 @@ import type { MatrixConfig } from "../../legacy/api/config-types";
 import { asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import { withoutLines } from "../../core/system/argument-checks";
 import { apiVersion, jsonOf } from "../../components/program/cluster-spec";
-import type { MatrixSettings } from "./matrix-settings";
+import type { MatrixSettings } from "./matrix-settings.generated";
 
 /**
  * Validates the keys of a matrix file and builds a spec.

@@ -18,7 +18,7 @@ import {
 } from "../../core/system/argument-checks";
 import { loadClusterOrStack, settingsIn } from "../../components/program/cluster-in-file";
 import type { RunMatrixSettings } from "./matrix-settings";
-import type { ClusterSettings } from "../../components/settings/cluster";
+import type { ClusterSettings } from "../../components/settings/cluster.generated";
 
 /** A cluster: the path of its file, its settings, or the result of `readClusterFile` or `clusterSpec`. */
 export type ClusterSource = string | ClusterSettings | ClusterSpec;

@@ -37,359 +37,428 @@ const warningIds = [
 
 const phases = ["images", "create", "ready", "turn", "test", "destroy"] as const;
 
-const time = z
-  .string()
-  .regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/)
-  .describe("UTC, with milliseconds");
-const seconds = z.number().min(0).describe("seconds, measured by a monotonic clock");
-const lines = z.array(quote).describe("lines as they were written; they may hold terminal escapes");
+const time = z.string().regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/);
+const seconds = z.number().min(0);
+const lines = z.array(quote);
 
 const file = z
   .string()
   .max(4096)
-  .regex(/^(?!(?:.*\/)?\.\.?(?:\/|$))[a-z0-9-]+(?:\/[^/\0]+)+$/)
-  .describe("file of the run's folder, relative to it, with slashes");
+  .regex(/^(?!(?:.*\/)?\.\.?(?:\/|$))[a-z0-9-]+(?:\/[^/\0]+)+$/);
 
-const phaseSpan = z.strictObject({ phase: z.enum(phases), started: time, seconds });
+const phaseSpan = z.strictObject({
+  phase: z.enum(phases).describe("The phase's name. `turn` is the wait for other cells' tests."),
+  started: time.describe("When the phase began."),
+  seconds: seconds.describe("How long the phase took."),
+});
 
 const event = z.strictObject({
-  at: time,
-  source: verbatim.describe("the source of the event: a phase, or a node"),
-  text: sentence,
+  at: time.describe("When it happened."),
+  source: verbatim.describe("The phase or node that reported it."),
+  text: sentence.describe("What happened."),
 });
 
 const image = z.strictObject({
-  role: verbatim.describe("zookeeper, masters or agents[0]"),
-  reference: verbatim,
-  id: verbatim.describe("sha256:..."),
-  simulated: z.boolean().describe("whether it is the simulator, not a real Mesos"),
+  role: verbatim.describe("Which nodes ran it, such as `zookeeper`, `masters` or `agents[0]`."),
+  reference: verbatim.describe("The image's name and tag."),
+  id: verbatim.describe("The image's id, `sha256:...`."),
+  simulated: z.boolean().describe("Whether the image is the simulator."),
   sameCommit: z
-    .strictObject({ version: verbatim, as: verbatim })
+    .strictObject({
+      version: verbatim.describe("The version that was requested."),
+      as: verbatim.describe("The version for which the image was made."),
+    })
     .optional()
-    .describe("present if the image was made for another tag (as) of the requested version's commit"),
+    .describe("Set if the image was made for another tag of the same commit."),
 });
 
 const build = z.strictObject({
-  role: z.enum(["masters", "agents"]),
-  version: verbatim,
-  commit: verbatim.optional().describe("absent if Mesos was not built from a git checkout"),
-  built: verbatim.optional().describe("the build date, as Mesos reports it"),
-  image: verbatim.describe("the id of the image, sha256:..."),
-  upgraded: z.literal(true).optional().describe("present if the nodes ran it only after test.upgrade"),
+  role: z.enum(["masters", "agents"]).describe("Which nodes ran it."),
+  version: verbatim.describe("The version that they reported."),
+  commit: verbatim
+    .optional()
+    .describe("The build's commit. Absent if Mesos was not built from a git checkout."),
+  built: verbatim.optional().describe("The build's date, as Mesos reports it."),
+  image: verbatim.describe("The image's id, `sha256:...`."),
+  upgraded: z.literal(true).optional().describe("Set if the nodes ran this build only after `test.upgrade`."),
 });
 
 const agent = z.strictObject({
-  name: verbatim.describe("the key of its node or container, or else its ip:port, or unknown"),
-  version: verbatim.optional().describe("as a master last listed it; absent if none did"),
-  tasks: z.int().min(0).describe("tasks that ran on it, apart from those that ended before the test"),
-  foreign: z.literal(true).optional().describe("present if it is not one of the cluster's agents"),
-  otherVersion: z
+  name: verbatim.describe("The key of its node or container, or else its `ip:port`, or `unknown`."),
+  version: verbatim.optional().describe("Its version, as a master last listed it. Absent if none did."),
+  tasks: z.int().min(0).describe("How many tasks ran on it, apart from those that ended before the test."),
+  foreign: z
     .literal(true)
     .optional()
-    .describe("present if none of the cluster's agents had its version"),
+    .describe("Set if it is not one of the cluster's agents, but for example one of your containers."),
+  otherVersion: z.literal(true).optional().describe("Set if none of the cluster's agents had its version."),
 });
 
 const project = z.strictObject({
-  commit: verbatim.describe("HEAD of the git repository in which the run started"),
-  changed: z.boolean().describe("whether tracked files differed from that commit"),
+  commit: verbatim.describe("The hash of `HEAD`."),
+  changed: z.boolean().describe("Whether tracked files differed from that commit."),
 });
 
 /** The programs of a cell that may be ours, although a user of Mesos would run Mesos' own. */
 export const ownParts = ["simulator", "executors", "java-binding", "cgroup-view", "marathon"] as const;
 
 const setup = z.strictObject({
-  project: quote.describe("the name of the folder in which the run started"),
-  command: quote.describe("test.command as a shell would take it, with its variables not expanded"),
-  cluster: verbatim.describe("the number of nodes, where they ran, and the main features"),
-  system: verbatim.describe("the operating system, kernel and processor of the machine that started the run"),
-  tool: verbatim.describe("the version of mesos-matrix"),
-  ownParts: z.array(z.enum(ownParts)).describe("what mesos-matrix supplied in place of the real program"),
-  containers: z.array(verbatim).optional().describe("the names of the user's containers, if there are any"),
-  service: verbatim.optional().describe("the one of them that was the test"),
+  project: quote.describe("The name of the folder in which the run started."),
+  command: quote.describe("`test.command` as a shell would take it, with its variables not expanded."),
+  cluster: verbatim.describe("The number of nodes, where they ran, and the main features."),
+  system: verbatim.describe(
+    "The operating system, kernel and processor of the machine that started the run.",
+  ),
+  tool: verbatim.describe("The version of mesos-matrix."),
+  ownParts: z.array(z.enum(ownParts)).describe("What mesos-matrix supplied in place of the real program."),
+  containers: z.array(verbatim).optional().describe("The names of your own containers, if there are any."),
+  service: verbatim.optional().describe("The container that was the test, with `test.service`."),
 });
 
 const cause = z.strictObject({
-  id: verbatim.describe("a row of the table of causes, or unknown"),
-  text: sentence.describe("one sentence"),
+  id: verbatim.describe("The id of a known cause (docs/contributing/formats.md), or `unknown`."),
+  text: sentence.describe("The explanation, in one sentence."),
 });
 
-const contact = z
-  .enum(["framework", "none", "unknown"])
-  .optional()
-  .describe("whether a new framework contacted Mesos during the test; absent if that was not observed");
+const contact = z.enum(["framework", "none", "unknown"]).optional();
 
 const testCase = z.strictObject({
-  suite: caseName,
-  classname: caseName,
-  name: caseName,
-  outcome: z.enum(["passed", "failed", "error", "skipped"]),
-  started: time.optional().describe("an estimate; absent if the JUnit file does not allow one"),
-  seconds: z.number().min(0).describe("seconds, as the test's own tool says"),
-  message: quote,
-  detail: quote.describe("a failure's text, such as a stack trace; cut if it is long"),
+  suite: caseName.describe("The name of the case's suite."),
+  classname: caseName.describe("The case's class or module."),
+  name: caseName.describe("The case's own name."),
+  outcome: z.enum(["passed", "failed", "error", "skipped"]).describe("How the case ended."),
+  started: time.optional().describe("An estimate of when the case began, if the file allows one."),
+  seconds: z.number().min(0).describe("How long the case took, according to the test's tool."),
+  message: quote.describe("Why the case failed or was skipped."),
+  detail: quote.describe("A failure's text, such as a stack trace. Long texts are cut."),
   flaky: z
     .literal(true)
     .optional()
     .describe(
-      "present if it passed only when its tool reran it; message and detail are of the first failure",
+      "Set if the case passed only when its tool reran it. `message` and `detail` describe the first failure.",
     ),
   expectedFailure: z
     .literal(true)
     .optional()
-    .describe("present if it ran, and failed as its author expected; its outcome is then skipped"),
+    .describe("Set if the case failed as its author expected. Its outcome is then `skipped`."),
 });
 
 const unreadFile = z.strictObject({
-  file: caseName.describe("as the pattern test.junit matched it"),
-  reason: quote.describe("continues a sentence that begins with the file's name"),
+  file: caseName.describe("The path that `test.junit` matched."),
+  reason: quote.describe("The rest of a sentence that begins with the file's name."),
 });
 
 const tests = z.strictObject({
-  files: z.int().min(0).describe("JUnit files that were read"),
-  total: z.int().min(0),
-  failures: z.int().min(0),
-  errors: z.int().min(0),
-  skipped: z.int().min(0),
-  flaky: z.int().min(1).optional().describe("passed cases that failed before their tool reran them"),
-  expectedFailures: z.int().min(1).optional().describe("skipped cases that ran, and failed as expected"),
-  cases: z.array(testCase).describe("those that did not pass first if there are too many to keep"),
+  files: z.int().min(0).describe("How many files were read."),
+  total: z.int().min(0).describe("How many cases they list."),
+  failures: z.int().min(0).describe("How many cases failed."),
+  errors: z.int().min(0).describe("How many cases ended with an error."),
+  skipped: z.int().min(0).describe("How many cases were skipped."),
+  flaky: z
+    .int()
+    .min(1)
+    .optional()
+    .describe("How many of the passed cases failed before their tool reran them."),
+  expectedFailures: z
+    .int()
+    .min(1)
+    .optional()
+    .describe("How many of the skipped cases ran, and failed as expected."),
+  cases: z
+    .array(testCase)
+    .describe("The cases. If there are too many to keep, those that did not pass come first."),
 });
 
 const attempt = z.strictObject({
-  verdict: z.enum(verdicts),
-  reason: sentence,
-  started: time,
-  seconds,
-  testTail: lines.describe("the last lines of the test's output in this attempt"),
-  contact,
-  tests: tests.optional().describe("what the JUnit files of this attempt report"),
+  verdict: z.enum(verdicts).describe("How the attempt ended."),
+  reason: sentence.describe("Why the attempt got its verdict."),
+  started: time.describe("When the attempt began."),
+  seconds: seconds.describe("How long the attempt took."),
+  testTail: lines.describe("The last lines of the test's output."),
+  contact: contact.describe("Whether a new framework contacted Mesos. Absent if that was not observed."),
+  tests: tests.optional().describe("The results in the attempt's JUnit files."),
 });
 
 const claim = z.strictObject({
-  id: z.enum(claimIds),
-  title: verbatim,
-  outcome: z.enum(["passed", "failed", "skipped"]),
-  message: sentence.describe("what was observed and, after a failure, what to do; it may have several lines"),
+  id: z.enum(claimIds).describe("The id to list under `waive`."),
+  title: verbatim.describe("A short description of the claim."),
+  outcome: z.enum(["passed", "failed", "skipped"]).describe("Whether the claim held."),
+  message: sentence.describe(
+    "The observed result, plus a remedy if the claim failed. May span several lines.",
+  ),
   blame: z
     .literal("cluster")
     .optional()
-    .describe("present if it failed because of the cluster, not the framework"),
-  waived: z.literal(true).optional().describe("present if the user waived it; its outcome is then skipped"),
+    .describe("Set if the claim failed because of the cluster, not the framework."),
+  waived: z.literal(true).optional().describe("Set if the claim was waived. Its outcome is then `skipped`."),
   unverified: z
     .literal(true)
     .optional()
-    .describe("present if it applies, but could not be checked; its outcome is then skipped"),
+    .describe("Set if the claim applies, but could not be checked. Its outcome is then `skipped`."),
   remedy: sentence
     .optional()
-    .describe("how to get an unverified claim checked, if known; the message includes it"),
+    .describe("How to get an unverified claim checked, if known. The message includes it."),
 });
 
 const lane = z.strictObject({
-  kind: z.enum(["leader", "framework", "task"]),
-  name: quote,
+  kind: z.enum(["leader", "framework", "task"]).describe("The kind of object that this lane tracks."),
+  name: quote.describe("The lane's label."),
   changes: z
-    .array(z.strictObject({ at: time, state: verbatim }))
-    .describe("a master's key or none; subscribed, disconnected or removed; a task state or unknown"),
+    .array(
+      z.strictObject({
+        at: time.describe("When the state was observed."),
+        state: verbatim.describe(
+          "A master's name or `none`; `subscribed`, `disconnected` or `removed`; a task's state or `unknown`.",
+        ),
+      }),
+    )
+    .describe("The states, in time order."),
 });
 
 const heldMessage = z.strictObject({
-  kind: z.enum(["call", "event", "request", "response"]),
-  type: verbatim,
-  at: time.describe("when it reached the drill's proxy"),
-  status: z.int().optional().describe("of a response"),
-  state: verbatim.optional().describe("of an update"),
-  task: quote.optional().describe("the id of the task that it is about"),
-  key: quote.optional().describe("the id of its first offer, or the uuid of its update"),
+  kind: z
+    .enum(["call", "event", "request", "response"])
+    .describe("A call or event of the scheduler API, or an HTTP request or response."),
+  type: verbatim.describe("The message's type, such as `ACCEPT`."),
+  at: time.describe("When the message reached the proxy."),
+  status: z.int().optional().describe("A response's HTTP status."),
+  state: verbatim.optional().describe("The task's state in an update."),
+  task: quote.optional().describe("The id of the task that the message is about."),
+  key: quote.optional().describe("The id of the message's first offer, or the uuid of its update."),
 });
 
 const moment = z.strictObject({
-  name: verbatim.describe("such as: after ACCEPT"),
-  delivery: z.enum(["before", "after"]),
-  message: heldMessage,
+  name: verbatim.describe("The moment in words, such as `after ACCEPT`."),
+  delivery: z
+    .enum(["before", "after"])
+    .describe("Whether the fault began before or after the message was delivered."),
+  message: heldMessage.describe("The message that triggered the fault."),
   lost: z
     .array(heldMessage)
-    .describe("the first messages that the fault kept from arriving; exchange.jsonl has only the calls"),
+    .describe("The first messages that the fault kept from arriving. `exchange.jsonl` has only the calls."),
 });
 
 const baseline = z.strictObject({
-  folder: file.describe("the folder of one of its runs, relative to the folder of this run"),
-  started: time,
-  seconds: seconds.describe("until its last run had ended"),
+  folder: file.describe("The folder of one of them, relative to the run's folder."),
+  started: time.describe("When the first began."),
+  seconds: seconds.describe("The time until the last had ended."),
 });
 
 const drill = z.strictObject({
-  name: verbatim,
-  targets: z.array(verbatim).describe("the nodes that the fault hit"),
-  started: time,
-  seconds: seconds.describe("from the start of the fault until it was undone"),
-  ended: time.describe("when the claims were judged"),
-  claims: z.array(claim),
-  lanes: z.array(lane).describe("what the leading master reported over time"),
-  omittedLanes: z.int().min(0).describe("frameworks and tasks that are left out of lanes"),
-  moment: moment.optional().describe("present if the fault came at a message"),
-  baseline: baseline.optional().describe("present if the test also ran without the fault"),
+  name: verbatim.describe("The drill's name, such as `leader-dies`."),
+  targets: z.array(verbatim).describe("The nodes that the fault hit."),
+  started: time.describe("When the fault began."),
+  seconds: seconds.describe("The time until the fault was undone."),
+  ended: time.describe("When the claims were judged."),
+  claims: z.array(claim).describe("The checks of the recovery."),
+  lanes: z.array(lane).describe("Timelines of the state reported by the leading master."),
+  omittedLanes: z.int().min(0).describe("How many frameworks and tasks are left out of `lanes`."),
+  moment: moment.optional().describe("Set if the fault came at a message."),
+  baseline: baseline.optional().describe("Set if the test also ran without the fault."),
 });
 
 const messageId = z.int().min(0).optional();
 
 const finding = z.strictObject({
-  text: sentence.describe("one sentence"),
-  message: messageId.describe("id in this cell's exchange.jsonl; absent if the message was never sent"),
-  counterpart: messageId.describe("id of the corresponding message in the other cell's exchange.jsonl"),
+  text: sentence.describe("The difference, in one sentence."),
+  message: messageId.describe(
+    "The message's id in this cell's `exchange.jsonl`. Absent if it was never sent.",
+  ),
+  counterpart: messageId.describe("The id of the corresponding message in the other cell."),
   change: z
-    .strictObject({ since: verbatim, fact: verbatim, source: verbatim })
+    .strictObject({
+      since: verbatim.describe("The first version with the change."),
+      fact: verbatim.describe("A description of the change."),
+      source: verbatim.describe("The source that documents the change."),
+    })
     .optional()
-    .describe("the known change between the two releases that accounts for it"),
-  reaction: messageId.describe("id of the call with which the framework reacted"),
+    .describe("The change in Mesos that accounts for the difference."),
+  reaction: messageId.describe("The id of the call with which the framework reacted."),
   tie: z
     .enum(["stopped", "named"])
     .optional()
-    .describe("present if the test stopped at it, or if its failure names it"),
-  case: caseName.optional().describe("the failed test case that it is tied to"),
+    .describe("Set if the test stopped at this difference, or if its failure names it."),
+  case: caseName.optional().describe("The failed test case that the difference is tied to."),
   confirmed: z
     .literal(true)
     .optional()
-    .describe("present if an earlier attempt failed at it too, which makes it a cause rather than a lead"),
+    .describe("Set if an earlier attempt failed here too, which makes this a cause rather than a lead."),
 });
 
 const difference = z.strictObject({
-  against: z.strictObject({ name: z.string().regex(/^[a-z0-9-]{1,40}$/), displayName: verbatim }),
+  against: z
+    .strictObject({
+      name: z
+        .string()
+        .regex(/^[a-z0-9-]{1,40}$/)
+        .describe("That cell's subfolder in the run's folder."),
+      displayName: verbatim.describe("That cell's name in output."),
+    })
+    .describe("The cell that this one was compared with."),
   outcome: z
     .enum(["found", "minor", "none", "unknown"])
     .describe(
-      "found: the first finding had an effect; minor: no finding visibly had one; none: both records are complete, and nothing differs; unknown: a record is incomplete",
+      "`found`: the first finding had an effect. `minor`: no finding visibly had one. `none`: both records are complete, and nothing differs. `unknown`: nothing was found, but a record is missing or incomplete.",
     ),
-  findings: z.array(finding).describe("the most relevant first"),
-  omitted: z.int().min(1).optional().describe("how many further findings were left out"),
-  notes: z.array(sentence).describe("what the records lack, and how the framework's own calls differed"),
+  findings: z.array(finding).describe("The differences, the most relevant first."),
+  omitted: z.int().min(1).optional().describe("How many further findings were left out."),
+  notes: z
+    .array(sentence)
+    .describe("Notes on gaps in the recordings, and on differences in the framework's own calls."),
 });
 
 const refusal = z.strictObject({
-  text: sentence.describe("what was refused, with Mesos' status and words"),
-  message: z.int().min(0).describe("id of the last such message in this cell's exchange.jsonl"),
-  count: z.int().min(1),
+  text: sentence.describe("What was refused, with Mesos' status and message."),
+  message: z.int().min(0).describe("The id of the last such message in the cell's `exchange.jsonl`."),
+  count: z.int().min(1).describe("How often Mesos sent it."),
 });
 
 const failedTask = z.strictObject({
-  task: quote.describe("the id of one such task"),
-  state: verbatim,
-  reason: verbatim.describe("such as REASON_CONTAINER_LAUNCH_FAILED; may be empty"),
-  message: quote.describe("Mesos' words; may be empty"),
-  lastLine: quote.describe("from the task's sandbox; may be empty"),
-  count: z.int().min(1),
+  task: quote.describe("The id of one such task."),
+  state: verbatim.describe("Its final state, such as `TASK_FAILED`."),
+  reason: verbatim.describe("Mesos' reason, such as `REASON_CONTAINER_LAUNCH_FAILED`. May be empty."),
+  message: quote.describe("Mesos' message. May be empty."),
+  lastLine: quote.describe("The last line of output in its sandbox. May be empty."),
+  count: z.int().min(1).describe("How many tasks failed in this way."),
 });
 
 const cell = z.strictObject({
-  index: z.int().min(0).describe("index among all cells of the run, counted from 0"),
+  index: z.int().min(0).describe("The cell's position among all cells of the run, counted from 0."),
   name: z
     .string()
     .regex(/^[a-z0-9-]{1,40}$/)
-    .describe("name of its stack, containers and folder"),
-  displayName: verbatim,
-  coordinates: z.record(verbatim, verbatim).describe("its value on each axis, in the order of the axes"),
+    .describe("The cell's subfolder in the run's folder, and usually its cluster's name."),
+  displayName: verbatim.describe("The cell's name in output, such as `mesos=1.11.0`."),
+  coordinates: z
+    .record(verbatim, verbatim)
+    .describe("The cell's value on each axis, in the order of the axes."),
   fingerprint: z
     .string()
     .regex(/^[0-9a-f]{16}$/)
-    .describe("hash of its cluster and test: equal ones may use its verdict again"),
-  simulated: z.boolean().describe("whether the Mesos in it is the simulator"),
+    .describe("A hash of the cell's cluster and test. A cell with the same hash may reuse the verdict."),
+  simulated: z.boolean().describe("Whether the cell ran the simulator instead of Mesos."),
   sweep: z
     .literal(true)
     .optional()
-    .describe("present if it stands for a sweep whose steps never became known; every shard then has it"),
-  images: z.array(image).describe("empty when the run ended before they were found"),
-  builds: z.array(build).optional().describe("what the masters and agents reported about themselves"),
-  agents: z.array(agent).optional().describe("those that the masters knew during the test, by name"),
-  project: project.optional().describe("absent if the run did not start in a git repository"),
+    .describe("Set if the cell stands for a sweep whose steps never became known. Every shard then has it."),
+  images: z.array(image).describe("The cluster's images. Empty if the run ended before they were found."),
+  builds: z.array(build).optional().describe("What the masters and agents reported about themselves."),
+  agents: z.array(agent).optional().describe("The agents that the masters knew during the test, by name."),
+  project: project.optional().describe("The code that was tested. Absent outside a git repository."),
   setup: setup
     .optional()
-    .describe("absent if no cluster was planned for it, and in reports of earlier releases"),
-  verdict: z.enum(verdicts),
-  reason: sentence.describe("why, in words; usually empty when it passed"),
-  exitCode: z.int().describe("the exit code that this cell alone would give"),
-  cause: cause.nullable().describe("why a cell did not pass, as far as its evidence shows"),
-  kept: z.boolean().describe("whether its cluster was left running on purpose"),
+    .describe("How the test was run. Absent if no cluster was planned, and in reports of earlier releases."),
+  verdict: z.enum(verdicts).describe("How the cell ended."),
+  reason: sentence.describe("Why the cell got its verdict. Usually empty if it passed."),
+  exitCode: z.int().describe("The exit code that this cell alone would give."),
+  cause: cause.nullable().describe("Why the cell did not pass, as far as its evidence shows."),
+  kept: z.boolean().describe("Whether the cluster was left running on purpose."),
   cluster: z
     .string()
     .regex(/^[a-z0-9-]{1,40}$/)
     .optional()
-    .describe("with --reuse, or in a sweep: the name of its stack and containers, if not that of its folder"),
-  reused: z.boolean().optional().describe("with --reuse: whether its cluster existed before the cell began"),
-  attempts: z.array(attempt).describe("attempts before the last one, in their order"),
-  started: time.nullable().describe("null: it was never started"),
-  seconds: seconds.describe("seconds of all its phases except turn, the wait for other cells' tests"),
-  phases: z.array(phaseSpan).describe("in the order in which they began"),
-  events: z.array(event).describe("what happened, in time order"),
-  testTail: lines.describe("the last lines of the test's output"),
-  tests: tests.nullable().describe("what the JUnit files of the test report; null: there are none"),
+    .describe("The cluster's name if it differs from `name`, as with `reuse` or in a sweep."),
+  reused: z.boolean().optional().describe("With `reuse`, whether the cluster existed before the cell began."),
+  attempts: z.array(attempt).describe("The attempts before the last one."),
+  started: time.nullable().describe("When the cell began. Null if it never did."),
+  seconds: seconds.describe("The length of all phases except `turn`."),
+  phases: z.array(phaseSpan).describe("The phases, in the order in which they began."),
+  events: z.array(event).describe("What happened, in time order."),
+  testTail: lines.describe("The last lines of the test's output, which may contain terminal escapes."),
+  tests: tests.nullable().describe("The results in the test's JUnit files. Null without such files."),
   unreadJunit: z
     .array(unreadFile)
     .optional()
-    .describe("present if JUnit files could not be read or were left out, so that tests is incomplete"),
-  drill: drill.optional().describe("present if a drill was performed"),
-  logs: z.array(z.strictObject({ file, tail: lines })).describe("the last lines of the containers' logs"),
-  evidence: z.array(file).describe("every file that was kept, sorted"),
-  warnings: z.array(sentence).describe("what went wrong without changing the verdict"),
+    .describe("The JUnit files whose results are missing from `tests`."),
+  drill: drill.optional().describe("The drill, if one was performed."),
+  logs: z
+    .array(
+      z.strictObject({
+        file: file.describe("The whole log, relative to the run's folder."),
+        tail: lines.describe("The last lines, which may contain terminal escapes."),
+      }),
+    )
+    .describe("The ends of the containers' logs."),
+  evidence: z.array(file).describe("Every file that was kept, sorted and relative to the run's folder."),
+  warnings: z.array(sentence).describe("What went wrong without changing the verdict."),
   warningIds: z
     .array(z.enum(warningIds))
     .optional()
-    .describe("the id of each warning, in the same order; absent if the cell never started, and up to 0.5.0"),
-  contact,
+    .describe(
+      "The id of each warning, in the same order. Absent if the cell never started, and up to 0.5.0.",
+    ),
+  contact: contact.describe(
+    "Whether a new framework contacted Mesos during the test. Absent if that was not observed.",
+  ),
   reached: z
     .boolean()
     .optional()
-    .describe("whether a request of the test led to Mesos; absent if that was not observed"),
+    .describe("Whether a request of the test led to Mesos. Absent if that was not observed."),
   untested: z
     .literal(true)
     .optional()
     .describe(
-      "present if the test exited with 0, but did not reach Mesos, ran no test case, ran tasks only on another version, or had a framework only elsewhere in the run",
+      "Set if the test exited with 0, but did not reach Mesos, ran no test case, ran tasks only on another version, or had a framework only in other cells.",
     ),
   unverified: z
     .literal(true)
     .optional()
-    .describe("present if the test exited with 0, but some of the evidence for a pass could not be gathered"),
+    .describe("Set if the test exited with 0, but some of the evidence for a pass could not be gathered."),
   failedTasks: z
     .array(failedTask)
     .optional()
-    .describe("for a cell that did not pass: the ways in which tasks failed, the latest first; at most 10"),
+    .describe("For a cell that did not pass, up to 10 ways in which tasks failed, the latest first."),
   refusals: z
     .array(refusal)
     .optional()
-    .describe(
-      "for a failed cell: the 4xx and 5xx responses and ERROR events, the latest first; at most 30 kinds",
-    ),
+    .describe("For a failed cell, up to 30 kinds of error that Mesos sent, the latest first."),
   difference: difference
     .optional()
-    .describe("for a failed cell: how its exchange with Mesos differs from that of the nearest passing cell"),
+    .describe("For a failed cell, how its messages differ from those of the nearest passing cell."),
   changes: difference
     .optional()
-    .describe(
-      "for a passing cell that is not a release: what its framework saw differently than on a release",
+    .describe("For a passing cell that is not a release, how its messages differ from those on a release."),
+  confirm: verbatim
+    .optional()
+    .describe("For a cell that failed once, the command that would confirm a lead."),
+});
+
+/** The schema of `report.json`, from which the build also generates the report's types. */
+export const runReportSchema = z
+  .strictObject({
+    schema: z.literal(reportSchema).describe("The version of the report's format."),
+    run: verbatim.min(1).describe("The run's id."),
+    matrix: verbatim.min(1).describe("The matrix's name."),
+    out: verbatim.describe(
+      "The run's folder, with `junit.xml`, the other reports and a subfolder for each cell.",
     ),
-  confirm: verbatim.optional().describe("for a cell that failed once: the command that would confirm a lead"),
-});
+    started: time.describe("When the run began."),
+    ended: time.describe("When the run ended."),
+    images: z
+      .strictObject({
+        started: time.describe("When it began."),
+        seconds: seconds.describe("How long it took."),
+      })
+      .nullable()
+      .describe(
+        "The preparation of all cells' images. Null if the run ended before the first cell had its images.",
+      ),
+    total: z.int().min(0).describe("The number of cells in all of the run's shards."),
+    cells: z.array(cell).describe("The cells' results, in the matrix's order."),
+    warnings: z.array(sentence).describe("What went wrong outside the cells."),
+    exitCode: z
+      .int()
+      .describe(
+        "The exit code of `mesos-matrix run`: 0 for success, 4 if a cluster was not ready, 5 if a test failed, 130 if interrupted.",
+      ),
+    strict: z.literal(true).optional().describe("Set if the run had the option `strict`."),
+    untested: z.literal("fail").optional().describe('Set if the matrix has `test.untested: "fail"`.'),
+  })
+  .describe(
+    "The results of a run, as in its `report.json`. Times are in UTC, such as `2025-01-31T12:00:00.000Z`, and seconds come from a monotonic clock.",
+  );
 
-/** The schema of `report.json`. */
-export const runReportSchema = z.strictObject({
-  schema: z.literal(reportSchema),
-  run: verbatim.min(1),
-  matrix: verbatim.min(1),
-  out: verbatim.describe("the run's folder on the machine that wrote this"),
-  started: time,
-  ended: time,
-  images: z
-    .strictObject({ started: time, seconds })
-    .nullable()
-    .describe("until the last cell's images were prepared; null: the run ended before the first cell's were"),
-  total: z.int().min(0).describe("cells of the run, those of all its shards together"),
-  cells: z.array(cell).describe("by index"),
-  warnings: z.array(sentence),
-  exitCode: z.int(),
-  strict: z.literal(true).optional().describe("present if the run used --strict"),
-  untested: z.literal("fail").optional().describe("present if the matrix has test.untested: fail"),
-});
-
-export type * from "./report-types";
+export type * from "./report-types.generated";
 
 /** The JSON Schema of `report.json`. */
 export function reportJsonSchema(): object {

@@ -16,7 +16,7 @@ import {
 } from "../../core/system/argument-checks";
 import { loadClusterOrStack } from "./cluster-in-file";
 import type { ClusterConfig } from "../../legacy/api/config-types";
-import type { ClusterSettings } from "../settings/cluster";
+import type { ClusterSettings } from "../settings/cluster.generated";
 
 export const apiVersion = "mesos-matrix/v1";
 

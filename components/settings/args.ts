@@ -1,10 +1,15 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { GcpHosts } from "../hosts/gcp-hosts";
-import type { ClusterSettings } from "./cluster";
+import type {
+  ClusterSettings,
+  GcpTarget,
+  Host,
+  LocalTarget,
+  Registry,
+  SecretSource,
+  SshTarget,
+} from "./cluster.generated";
 import type { Inputs } from "./inputs";
-import type { Registry } from "./images";
-import type { GcpTarget, Host, LocalTarget, SshTarget } from "./targets";
-import type { SecretSource } from "./values";
 
 /**
  * The arguments of a `Cluster`: the keys of a cluster file, in which any value may be a Pulumi input. A Pulumi secret is

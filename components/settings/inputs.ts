@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { GcpMachines } from "./targets";
+import type { GcpMachines } from "./cluster.generated";
 
 /** A value that may be a Pulumi input, or may contain Pulumi inputs at any depth. */
 export type DeepInput<T> =

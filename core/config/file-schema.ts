@@ -7,7 +7,7 @@ import { referenceRule } from "./images/docker-names";
 import { testEnvNameRule } from "./fields/env-names";
 import { testValueRule } from "./fields/test-variables";
 import type { Finding, Rule } from "./problems/fault";
-import { customIssue, field, withRule } from "./problems/hints";
+import { customIssue, field, optional, required, withRule } from "./problems/hints";
 import type { Hint } from "./problems/hints";
 import { upgradeRule } from "./test-upgrade";
 import { apiVersionRule, processTextRule } from "./fields/field-rules";
@@ -19,17 +19,22 @@ import { fixedPart } from "./test-service";
 const anyMapping = z.record(z.string(), z.unknown());
 
 const header = (kind: "Cluster" | "Matrix") => ({
-  apiVersion: field(withRule(z.string(), apiVersionRule), {
+  apiVersion: required(withRule(z.string(), apiVersionRule), {
+    about: "The file's format.",
     wanted: "the version of this file format",
     example: "mesos-matrix/v1",
     editor: { const: "mesos-matrix/v1" },
   }),
-  kind: field(withRule(z.string(), kindRule(kind)), {
+  kind: required(withRule(z.string(), kindRule(kind)), {
+    about: "`Cluster` or `Matrix`.",
     wanted: "what the file describes",
     example: kind,
     editor: { const: kind },
   }),
-  name: nameSchema.optional(),
+  name: optional(nameSchema, {
+    about: "Up to 40 of a-z, 0-9 and hyphens; it can also go under `cluster`.",
+    otherwise: "the file's name",
+  }),
 });
 
 const cells = field(
@@ -42,79 +47,135 @@ const word = field(withRule(z.string(), processTextRule), {
   example: "node",
 });
 
-const testBuild = withRule(z.strictObject({ build: buildSchema }), (image) =>
-  JSON.stringify(image).includes("{version}")
-    ? { message: "all cells share the test's image, so it has no {version}", cure: "remove {version}" }
-    : undefined,
+const testBuild = withRule(
+  z.strictObject({
+    build: required(buildSchema, { about: "A folder with a Dockerfile, or the settings of a build." }),
+  }),
+  (image) =>
+    JSON.stringify(image).includes("{version}")
+      ? { message: "all cells share the test's image, so it has no {version}", cure: "remove {version}" }
+      : undefined,
 );
 
 const testSchema = field(
   z
     .strictObject({
-      command: field(withRule(z.array(word), commandRule), {
+      command: optional(withRule(z.array(word), commandRule), {
+        about: "The program and its arguments, as a list. No shell reads them.",
+        needed: true,
+        see: "matrix.md#the-test",
+        samples: [["npm", "test"]],
         wanted: "a list of strings, the program and its arguments, since no shell reads it",
         example: "[node, my-test.js]",
         remedyFor: argumentListHint,
-      }).optional(),
-      service: field(z.string().min(1), {
+      }),
+      service: optional(z.string().min(1), {
+        about:
+          "The container to run as the test. It is one of the cluster's `containers`, and runs `command` in place of its own.",
+        otherwise: "none",
+        see: "matrix.md#a-service-as-the-test",
         wanted: "the name of one of the containers, whose exit code is the result",
         example: "sut",
-      }).optional(),
-      build: field(withRule(z.array(word), commandRule), {
+      }),
+      build: optional(withRule(z.array(word), commandRule), {
+        about: "A command that runs once, before any cluster is created.",
+        otherwise: "none",
         wanted: "a list of strings: a command that runs once, before any cluster is created",
         example: "[mvn, test-compile]",
         remedyFor: argumentListHint,
-      }).optional(),
-      image: field(z.union([withRule(z.string(), referenceRule), testBuild]), {
+      }),
+      image: optional(z.union([withRule(z.string(), referenceRule), testBuild]), {
+        about: "The test's Docker image, or `{ build: FOLDER }`.",
+        otherwise: "this machine",
         wanted: "the name of a Docker image to run the command in, or { build: FOLDER }",
         example: "node:24",
-      }).optional(),
-      timeout: durationSchema("10m").optional(),
-      junit: field(z.string(), {
+      }),
+      timeout: optional(durationSchema("10m"), {
+        about: "How long the command may run; above `10m`, it also limits `build`.",
+        default: "10m",
+      }),
+      junit: optional(z.string(), {
+        about: "A glob of JUnit files, relative to `MESOS_MATRIX_OUT`.",
+        otherwise: "none",
         wanted: "a pattern of files below the folder MESOS_MATRIX_OUT, or an absolute one in the service",
         example: '"junit/**/*.xml"',
-      }).optional(),
-      parallel: field(z.boolean(), {
+      }),
+      parallel: optional(z.boolean(), {
+        about: "Whether tests may run concurrently. They share this folder.",
+        default: true,
+        see: "matrix.md#taking-turns",
         wanted: "false if two tests cannot run in this folder at once, so that the cells take turns",
         example: "false",
-      }).optional(),
-      framework: field(z.boolean(), {
+      }),
+      framework: optional(z.boolean(), {
+        about:
+          "Whether drills need a framework, and a pass needs evidence. Set it to false if the test registers no framework.",
+        default: true,
+        see: "matrix.md#untested-cells",
         wanted: "false if the test registers no framework, so that no hint, --strict or drill expects one",
         example: "false",
-      }).optional(),
-      untested: field(z.enum(["fail", "warn"]), {
+      }),
+      untested: optional(z.enum(["fail", "warn"]), {
+        about:
+          "How to treat an untested cell. That is one whose test passed without having tested its cluster.",
+        default: "warn",
+        see: "matrix.md#untested-cells",
         wanted: "fail or warn, for a cell whose test passes without having tested its cluster",
         example: "fail",
-      }).optional(),
-      record: field(z.boolean(), {
+      }),
+      record: optional(z.boolean(), {
+        about: "Whether to record the exchange with Mesos.",
+        default: true,
+        see: "reports.md#the-exchange",
         wanted: "false if the exchange between the test and the masters should not be recorded",
         example: "false",
-      }).optional(),
-      show: field(
+      }),
+      show: optional(
         z.array(
           field(z.string().min(1), { wanted: "the name of a variable or a label", example: "LOG_LEVEL" }),
         ),
         {
+          about: "Variables and labels not to hide. Their values may then appear in records and reports.",
+          otherwise: "none",
+          see: "secured-clusters.md#what-is-hidden",
           wanted: "a list of the variables and labels whose values may appear in records and reports",
           example: "[LOG_LEVEL]",
         },
-      ).optional(),
-      upgrade: field(
+      ),
+      upgrade: optional(
         z.strictObject({
-          to: field(z.union([withRule(z.string(), upgradeRule), upgradeBuildSchema]), {
+          to: required(z.union([withRule(z.string(), upgradeRule), upgradeBuildSchema]), {
+            about: "The version or build to upgrade to.",
             wanted: "a release of Mesos, or a version with its image",
             example: '"1.11.0"',
           }),
-          after: durationSchema("10s").optional(),
+          after: optional(durationSchema("10s"), {
+            about: "The delay after the test's start.",
+            default: "5s",
+          }),
         }),
         {
+          about: "An upgrade during the test.",
+          otherwise: "none",
+          see: "matrix.md#testing-an-upgrade",
           wanted: "a mapping with the release that the cluster changes to while the test runs",
           example: '{ to: "1.11.0" }',
         },
-      ).optional(),
-      drill: drillSchema.optional(),
-      env: envSchema(testEnvNameRule, '{ MY_MASTER: "${MESOS_MATRIX_MASTER}" }').optional(),
-      mounts: mountsSchema.optional(),
+      ),
+      drill: optional(drillSchema, {
+        about: "A fault during the test.",
+        otherwise: "none",
+        see: "drills.md",
+      }),
+      env: optional(envSchema(testEnvNameRule, '{ MY_MASTER: "${MESOS_MATRIX_MASTER}" }'), {
+        about: "Further environment variables. A value can contain `${MESOS_MATRIX_MASTER}` and the like.",
+        otherwise: "none",
+      }),
+      mounts: optional(mountsSchema, {
+        about: "Files and folders to mount into `image`.",
+        otherwise: "none",
+        see: "configuration.md#mounts",
+      }),
     })
     .superRefine(({ env = {} }, context) => {
       for (const [name, value] of Object.entries(env)) {
@@ -147,9 +208,12 @@ const axesHint: Hint = {
   example: '{ mesos: ["1.8.0-rc3", "1.11.0"] }',
 };
 
-/** Whether a version range on an axis also covers release candidates (`rc`) or Clusterd releases (`clusterd`). */
-const included = z.enum(["include", "exclude"]).optional();
-const rangeSchema = z.strictObject({ range: z.string(), rc: included, clusterd: included });
+const included = z.enum(["include", "exclude"]);
+const rangeSchema = z.strictObject({
+  range: required(z.string(), { about: 'Such as `">=1.4 <1.8 latest-patch"`.' }),
+  rc: optional(included, { about: "Whether it covers release candidates.", default: "exclude" }),
+  clusterd: optional(included, { about: "Whether it covers Clusterd's releases.", default: "exclude" }),
+});
 
 const axisSchema = z.union([
   z.array(z.union([z.string(), z.number(), rangeSchema, mesosBuildSchema])),
@@ -170,11 +234,33 @@ const matrixFileHint: Hint = {
     "apiVersion: mesos-matrix/v1, kind: Matrix, and cluster:, axes: and test: with their keys below them",
 };
 
-const matrixParts = { include: cells.optional(), exclude: cells.optional(), test: testSchema };
+const matrixParts = {
+  include: optional(cells, {
+    about: "Further cells. Each has a value for every axis.",
+    otherwise: "none",
+    type: "readonly CellPattern[]",
+  }),
+  exclude: optional(cells, {
+    about: "Cells to drop. A pattern drops every cell that it matches.",
+    otherwise: "none",
+    type: "readonly CellPattern[]",
+  }),
+  test: required(testSchema, {
+    about: "Matrix only: each cell's test.",
+    see: "configuration.md#the-test",
+    type: "TestSettings | ServiceTestSettings",
+  }),
+};
 
 /** The schema for a `kind: Cluster` file. */
 export const clusterFileSchema = field(
-  z.strictObject({ ...header("Cluster"), cluster: clusterSchema }),
+  z.strictObject({
+    ...header("Cluster"),
+    cluster: required(clusterSchema, {
+      about: "The cluster's settings.",
+      see: "configuration.md#the-cluster",
+    }),
+  }),
   clusterFileHint,
 );
 
@@ -182,8 +268,16 @@ export const clusterFileSchema = field(
 export const matrixFileSchema = field(
   z.strictObject({
     ...header("Matrix"),
-    cluster: clusterSchema,
-    axes: field(z.record(z.string(), axisSchema), axesHint),
+    cluster: required(clusterSchema, {
+      about: "The settings of every cluster.",
+      see: "configuration.md#the-cluster",
+      type: "Partial<ClusterSettings>",
+    }),
+    axes: required(field(z.record(z.string(), axisSchema), axesHint), {
+      about: "Matrix only: what varies. Each combination of values is a cell, with its own cluster.",
+      see: "matrix.md#axes",
+      type: "Axes",
+    }),
     ...matrixParts,
   }),
   matrixFileHint,

@@ -5,6 +5,7 @@ import { composeKeysForEditors } from "./compose/request";
 import { containerSchema, containersSchema } from "./containers/container-schema";
 import { clusterFileSchema, matrixFileSchema } from "./file-schema";
 import { enumValuesOf } from "./one-meaning";
+import { docOf, hintOf } from "./problems/hints";
 
 /**
  * Editors accept an enum value in any letter case only if the enum has at most this many values. Larger enums, such as
@@ -21,9 +22,23 @@ export function fileJsonSchema(kind: "cluster" | "matrix"): object {
   const json = z.toJSONSchema(schema, {
     io: "input",
     reused: "ref",
-    override: ({ zodSchema, jsonSchema }) => allowOtherSpellings(zodSchema, jsonSchema),
+    override: ({ zodSchema, jsonSchema }) => {
+      describeKey(zodSchema, jsonSchema);
+      allowOtherSpellings(zodSchema, jsonSchema);
+    },
   });
   return { title: `mesos-matrix ${kind} file`, ...json, if: bringsBuild, else: listedOnly() };
+}
+
+/** Gives a key its description and default. `explain` shows each labelled line as a fact. */
+function describeKey(schema: z.core.$ZodType, json: Record<string, unknown>): void {
+  const doc = docOf(schema);
+  if (doc === undefined) return;
+  const hint = hintOf((schema instanceof z.ZodOptional ? schema.unwrap() : schema) as z.ZodType);
+  const fallback = doc.default === undefined ? doc.otherwise : JSON.stringify(doc.default);
+  const lines = [doc.about, hint && `value: ${hint.wanted}`, fallback && `default: ${fallback}`];
+  json.description = lines.filter((line) => line !== undefined).join("\n");
+  if (doc.default !== undefined) json.default = doc.default;
 }
 
 const having = (key: string, schema: object): object => ({

@@ -38,6 +38,13 @@ const storedPaths = {
   "readiness/tasks-main": "core/readiness/tasks-main",
 };
 
+/** The public types, which git ignores: an export of automation/declarations/sources.ts -> its file. */
+const generatedTypes = {
+  cluster: "components/settings/cluster.generated.ts",
+  matrix: "automation/library/matrix-settings.generated.ts",
+  report: "automation/report/report-types.generated.ts",
+};
+
 const sourceRoots = [
   "index.ts",
   "core",
@@ -79,6 +86,7 @@ function ensureBuilt(root = layout.root, begins = () => undefined) {
     // Fingerprint the sources before compiling, so that edits made during the build trigger another build.
     const sources = fingerprint(root);
     fs.rmSync(stamp, { force: true });
+    generateTypes(root);
     compile(root, ["-b", ".", "packages/simulator"]);
     bundle(root);
     forwardStoredPaths(root);
@@ -102,7 +110,11 @@ const stampFile = (root) => path.join(root, "dist", ".built");
 /** Compiles the product and the tests. */
 function buildTests(root = layout.root) {
   ensureBuilt(root);
-  withLock(lockFile(root), () => compile(root, ["-b", "packages/simulator/test"]));
+  withLock(lockFile(root), () => {
+    // A dist/ from another copy of the sources comes without them.
+    if (!hasTypes(root)) generateTypes(root);
+    compile(root, ["-b", "packages/simulator/test"]);
+  });
 }
 
 /** @param {string} root */
@@ -112,6 +124,30 @@ const lockFile = (root) => path.join(root, "node_modules", ".mesos-matrix-build"
 function requirePackages(root) {
   if (fs.existsSync(path.join(root, "node_modules", compiler))) return;
   throw new CompileError(`the packages are not installed in ${root}\nrun: node packages/toolchain/setup.js`);
+}
+
+/** @param {string} root */
+const hasTypes = (root) =>
+  Object.values(generatedTypes).every((file) => fs.existsSync(path.join(root, file)));
+
+/** Runs the schemas through esbuild, because the compiler needs their types first. @param {string} root */
+function generateTypes(root) {
+  const options = {
+    entryPoints: ["automation/declarations/sources.ts"],
+    outfile: "./dist/automation/declarations/bundle.js",
+    bundle: true,
+    packages: "external",
+    platform: "node",
+    logLevel: "silent",
+  };
+  const call = `const [options, files] = JSON.parse(process.argv[1]);
+    require("esbuild").buildSync(options);
+    for (const [name, text] of Object.entries(require(options.outfile))) fs.writeFileSync(files[name], text);`;
+  const result = node(root, ["-e", call, JSON.stringify([options, generatedTypes])], 60_000);
+  if (result.status === 0) return;
+  // The compiler explains a mistake in a schema's source, or a missing package, better than a stack trace does.
+  if (hasTypes(root) || !packagesPresent(root)) compile(root, ["-b", "."]);
+  throw new CompileError(result.text);
 }
 
 /** @param {string} root @param {string[]} args */
@@ -191,7 +227,7 @@ function fingerprint(root) {
 function files(file, kind = fs.statSync(file, { throwIfNoEntry: false })) {
   if (kind === undefined) return [];
   if (kind.isSymbolicLink()) return files(file);
-  if (!kind.isDirectory()) return /\.(ts|js|json)$/.test(file) ? [file] : [];
+  if (!kind.isDirectory()) return /(?<!\.generated)\.(ts|js|json)$/.test(file) ? [file] : [];
   return fs
     .readdirSync(file, { withFileTypes: true })
     .flatMap((entry) => files(`${file}/${entry.name}`, entry));

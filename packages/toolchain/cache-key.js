@@ -24,7 +24,7 @@ function currentKey() {
 function sourceFiles(folder) {
   return fs
     .readdirSync(path.join(root, folder), { withFileTypes: true })
-    .filter(({ name }) => !generated.includes(name))
+    .filter(({ name }) => !generated.includes(name) && !name.endsWith(".generated.ts"))
     .flatMap((entry) => {
       const file = path.join(folder, entry.name);
       if (entry.isDirectory()) return sourceFiles(file);

@@ -67,6 +67,7 @@ const subjects = {
   ],
   "automation/clusters/update/": [...stored, named("up accidents library-updates subnet-race costs")],
   "automation/clusters/warm/": [named("reuse reset zookeeper-path"), "pairs", "warm"],
+  "automation/declarations/": [named("installed-library package"), "api"],
   "automation/doctor/": [named("host-facts workplace"), "podman"],
   "automation/drills/": drills,
   "automation/drills/gate/": ["tls"],

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { parseCluster } from "../../core/config/cluster-file";
 import type { ClusterSpec } from "../../core/config/spec";
 import { takeDown } from "../../automation/clusters/removal/take-down";
-import type { ClusterSettings } from "../../components/settings/cluster";
+import type { ClusterSettings } from "../../components/settings/cluster.generated";
 import { clusterSpec } from "../../components/program/cluster-spec";
 import { againstDeployed, type ClusterComparison } from "../../automation/preview/against-deployed";
 import { changesBetween } from "../../core/plan/changes/changes";

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { filePathRule } from "../fields/field-rules";
 import { isMapping, viewAt, type View } from "../problems/document-part";
 import type { Fault } from "../problems/fault";
-import { field, withRule } from "../problems/hints";
+import { field, optional, required, withRule } from "../problems/hints";
 import { checkSchema } from "../problems/schema-check";
 import type { WrittenRoles } from "./roles";
 
@@ -56,26 +56,45 @@ const replaced = (nodes: string, example: string): z.ZodType<string | string[], 
     example: `[${example}]`,
   });
 
-const keys = z.strictObject({
-  file: field(z.union([file, z.array(file).min(1)]), {
+export const composeKeys = z.strictObject({
+  file: required(z.union([file, z.array(file).min(1)]), {
+    about: "The path of a Compose file, or a list of them.",
     wanted: "the path of a Compose file, or a list of them",
     example: "compose.yaml",
   }),
-  services: names("a list of the Compose file's services to take", "db").optional(),
-  profiles: names("a list of the Compose file's profiles to enable", "test").optional(),
-  masters: replaced("masters", "mesos-master").optional(),
-  agents: replaced("agents", "mesos-agent").optional(),
-  zookeeper: replaced("ZooKeeper servers", "zk").optional(),
+  services: optional(names("a list of the Compose file's services to take", "db"), {
+    about: "Exactly the services to take.",
+    otherwise: "all that are enabled",
+  }),
+  profiles: optional(names("a list of the Compose file's profiles to enable", "test"), {
+    about: "The profiles to enable.",
+    otherwise: "none",
+  }),
+  masters: optional(replaced("masters", "mesos-master"), {
+    about: "The services that the cluster's masters replace.",
+    otherwise: "those that are recognised as masters",
+    type: "string | readonly string[] | Container",
+  }),
+  agents: optional(replaced("agents", "mesos-agent"), {
+    about: "The services that the cluster's agents replace.",
+    otherwise: "those that are recognised as agents",
+    type: "string | readonly string[] | Container",
+  }),
+  zookeeper: optional(replaced("ZooKeeper servers", "zk"), {
+    about: "The services that the cluster's ZooKeeper replaces.",
+    otherwise: "those that the file's Mesos uses",
+    type: "string | readonly string[] | Container",
+  }),
 });
 
 /** The keys under `containers` that name a Compose file. */
-export type ComposeKeys = Pick<z.input<typeof keys>, "file" | "services" | "profiles">;
+export type ComposeKeys = Pick<z.input<typeof composeKeys>, "file" | "services" | "profiles">;
 
 /** A mapping under one of those keys is a container of that name. */
 export const composeKeysForEditors = {
   type: ["object", "string"],
   properties: Object.fromEntries(
-    Object.keys(keys.shape).map((key) => [key, { type: ["string", "array", "object"] }]),
+    Object.keys(composeKeys.shape).map((key) => [key, { type: ["string", "array", "object"] }]),
   ),
 };
 
@@ -94,13 +113,13 @@ export function writtenContainers(cluster: View): WrittenContainers | undefined 
   const written = typeof view.value === "string" ? { file: view.value } : view.value;
   if (!isMapping(written)) return undefined;
   const isOurs = ([key, value]: [string, unknown]): boolean =>
-    Object.hasOwn(keys.shape, key) && !isMapping(value);
+    Object.hasOwn(composeKeys.shape, key) && !isMapping(value);
   const entries = Object.entries(written);
   if (!entries.some(isOurs)) return undefined;
   const { output, faults } = checkSchema(
-    keys,
+    composeKeys,
     viewAt(view, [], Object.fromEntries(entries.filter(isOurs))),
-    keys,
+    composeKeys,
   );
   const list = (one: string | string[] | undefined): string[] | undefined =>
     typeof one === "string" ? [one] : one;

@@ -13,7 +13,11 @@ export const text = (rule: Rule<string>, wanted: string, example: string): z.Zod
 
 export const flag = (wanted: string): z.ZodBoolean => field(z.boolean(), { wanted, example: "true" });
 
-export const duration = text(durationRule, "a time with its unit, such as 500ms, 5s or 1m30s", "5s");
+export const duration = field(withRule(z.string(), durationRule), {
+  wanted: "a time with its unit, such as 500ms, 5s or 1m30s",
+  example: "5s",
+  type: "Duration",
+});
 
 /** A mapping, which may also be written as a list of `NAME=value`. */
 export function namedTexts(

@@ -1,12 +1,12 @@
 import { z } from "zod";
 import { envNameRule } from "../fields/env-names";
 import { filePathRule, processTextRule } from "../fields/field-rules";
-import { secretSchema } from "../fields/field-schemas";
+import { secretSourceSchema } from "../fields/field-schemas";
 import { targetRule } from "../fields/mounts";
 import { referenceRule } from "../images/docker-names";
 import { buildArgNameRule, filled, placeholderRule, sourcePathRule } from "../images/image-rules";
 import type { Finding } from "../problems/fault";
-import { field, recordWithKeyRule, withRule, type Hint } from "../problems/hints";
+import { field, optional, required, recordWithKeyRule, withRule, type Hint } from "../problems/hints";
 import { show } from "../problems/wording";
 import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
 import { anyText, duration, flag, namedTexts, text, wordRule } from "./container-fields";
@@ -35,17 +35,30 @@ export const buildSchema = field(
   z.union([
     path("."),
     z.strictObject({
-      context: path(".").optional(),
-      dockerfile: path("Dockerfile.test").optional(),
-      dockerfile_inline: text(inlineRule, "the text of a Dockerfile", '"FROM postgres:16"').optional(),
-      target: text(wordRule, "the name of a stage in the Dockerfile", "runtime").optional(),
-      args: field(
+      context: optional(path("."), { about: "The folder to build.", default: "." }),
+      dockerfile: optional(path("Dockerfile.test"), {
+        about: "The Dockerfile's path.",
+        default: "Dockerfile",
+      }),
+      dockerfile_inline: optional(text(inlineRule, "the text of a Dockerfile", '"FROM postgres:16"'), {
+        about: "The text of a Dockerfile, instead of `dockerfile`.",
+      }),
+      target: optional(text(wordRule, "the name of a stage in the Dockerfile", "runtime"), {
+        about: "The stage to build.",
+        otherwise: "the last",
+      }),
+      args: optional(
         z.union([
           recordWithKeyRule(text(argumentValueRule, anyText, '"{version}"'), buildArgNameRule),
           z.array(text(argumentRule, "NAME=value", "MODE=debug")),
         ]),
-        { wanted: "the Dockerfile's ARGs, as a mapping or a list of NAME=value", example: "{ MODE: debug }" },
-      ).optional(),
+        {
+          about: "The Dockerfile's `ARG`s, by name or as `NAME=value`.",
+          otherwise: "none",
+          wanted: "the Dockerfile's ARGs, as a mapping or a list of NAME=value",
+          example: "{ MODE: debug }",
+        },
+      ),
     }),
   ]),
   { wanted: "a folder with a Dockerfile, or a mapping with its context", example: "." },
@@ -54,7 +67,7 @@ export const buildSchema = field(
 const environment = field(
   z.union([
     recordWithKeyRule(
-      field(z.union([withRule(z.string(), valueRule), z.null(), z.strictObject({ secret: secretSchema })]), {
+      field(z.union([withRule(z.string(), valueRule), z.null(), secretSourceSchema]), {
         wanted: `${anyText}, or { secret: { env: NAME } }`,
         example: '"some text"',
       }),
@@ -70,10 +83,21 @@ const volume = field(
     withRule(z.string(), shortVolumeRule),
     withRule(
       z.strictObject({
-        type: field(z.enum(["volume", "bind"]), { wanted: "volume or bind", example: "volume" }),
-        source: text(filePathRule, "a volume's name, or a path on the machine", "rows").optional(),
-        target: text(targetRule, "the path at which the container sees it", "/data"),
-        read_only: flag("true, or false if the container may write there").optional(),
+        type: required(z.enum(["volume", "bind"]), {
+          about: "`volume` belongs to the cluster, and `bind` is a path on the machine.",
+          wanted: "volume or bind",
+          example: "volume",
+        }),
+        source: optional(text(filePathRule, "a volume's name, or a path on the machine", "rows"), {
+          about: "The volume's name, or the path on the machine. Required for `bind`.",
+        }),
+        target: required(text(targetRule, "the path at which the container sees it", "/data"), {
+          about: "The path in the container.",
+        }),
+        read_only: optional(flag("true, or false if the container may write there"), {
+          about: "Whether the container may only read.",
+          default: false,
+        }),
       }),
       volumeRule,
     ),
@@ -102,19 +126,35 @@ const port = field(
 
 const healthcheck = field(
   z.strictObject({
-    test: field(z.union([withRule(z.string(), wordRule), withRule(z.array(word), healthTestRule)]), {
+    test: optional(z.union([withRule(z.string(), wordRule), withRule(z.array(word), healthTestRule)]), {
+      about: "A shell command, or a list that begins with `CMD` or `CMD-SHELL`.",
+      otherwise: "the image's own",
       wanted: "a shell command, or a list that begins with CMD or CMD-SHELL",
       example: "pg_isready",
-    }).optional(),
-    interval: duration.optional(),
-    timeout: duration.optional(),
-    start_period: duration.optional(),
-    start_interval: duration.optional(),
-    retries: field(z.int().min(1).max(100_000), {
+    }),
+    interval: optional(duration, {
+      about: "The time between two checks.",
+      otherwise: "every second, with 90 s to pass",
+    }),
+    timeout: optional(duration, { about: "How long one check may take.", default: "30s" }),
+    start_period: optional(duration, {
+      about: "The time after the start in which failures do not count.",
+      otherwise: '"90s", or "0s" with an interval',
+    }),
+    start_interval: optional(duration, {
+      about: "Accepted for Compose's sake, but ignored: `interval` also applies during `start_period`.",
+      otherwise: "none",
+    }),
+    retries: optional(z.int().min(1).max(100_000), {
+      about: "How many failures in a row make the container unhealthy.",
+      default: 3,
       wanted: "a whole number above 0",
       example: "3",
-    }).optional(),
-    disable: flag("true to turn off the image's health check").optional(),
+    }),
+    disable: optional(flag("true to turn off the image's health check"), {
+      about: "Whether to turn off the image's check.",
+      default: false,
+    }),
   }),
   { wanted: "a mapping with the test", example: "{ test: pg_isready }" },
 );
@@ -126,7 +166,14 @@ const dependsOn = field(
     z.record(
       z.string(),
       field(
-        z.strictObject({ condition, required: flag("true").optional(), restart: flag("true").optional() }),
+        z.strictObject({
+          condition: required(condition, { about: "The state of the other container to wait for." }),
+          required: optional(flag("true"), {
+            about: "Whether the other container must exist.",
+            default: true,
+          }),
+          restart: flag("true").optional(),
+        }),
         {
           wanted: "a mapping with the condition",
           example: "{ condition: service_healthy }",
@@ -139,33 +186,90 @@ const dependsOn = field(
 
 const container = field(
   z.strictObject({
-    image: text(imageRule, "the name of a Docker image", '"postgres:16"').optional(),
-    build: buildSchema.optional(),
-    command: command.optional(),
-    entrypoint: command.optional(),
-    environment: environment.optional(),
-    volumes: field(z.array(volume), { wanted: "a list of volumes", example: '["rows:/data"]' }).optional(),
-    ports: field(z.array(port), { wanted: "a list of ports", example: '["5432"]' }).optional(),
-    healthcheck: healthcheck.optional(),
-    depends_on: dependsOn.optional(),
-    user: text(wordRule, "a user, or user:group", "postgres").optional(),
-    job: flag("true if the test must wait until the container has exited with 0").optional(),
-    restart: field(z.union([withRule(z.string(), restartRule), z.literal(false)]), {
+    image: optional(text(imageRule, "the name of a Docker image", '"postgres:16"'), {
+      about: "The Docker image, in which `{version}` stands for the masters' version. Give this or `build`.",
+    }),
+    build: optional(buildSchema, {
+      about: "A folder with a Dockerfile, or the settings of a build. Give this or `image`.",
+    }),
+    command: optional(command, { about: "Overrides the image's command.", otherwise: "the image's own" }),
+    entrypoint: optional(command, {
+      about: "Overrides the image's entry point.",
+      otherwise: "the image's own",
+    }),
+    environment: optional(environment, {
+      about:
+        "Environment variables, by name or as `NAME=value`. A value may use `${MESOS_MATRIX_MASTER}` and the like.",
+      otherwise: "none",
+    }),
+    volumes: optional(z.array(volume), {
+      about: "Volumes and folders, such as `rows:/data` or `./config:/config:ro`.",
+      otherwise: "none",
+      wanted: "a list of volumes",
+      example: '["rows:/data"]',
+    }),
+    ports: optional(z.array(port), {
+      about: "The container's ports, each of which is published at a free port.",
+      otherwise: "none",
+      type: "readonly (string | number)[]",
+      wanted: "a list of ports",
+      example: '["5432"]',
+    }),
+    healthcheck: optional(healthcheck, {
+      about: "A check that must pass before the cluster is ready.",
+      otherwise: "the image's own",
+    }),
+    depends_on: optional(dependsOn, { about: "The containers that must start first.", otherwise: "none" }),
+    user: optional(text(wordRule, "a user, or user:group", "postgres"), {
+      about: "The user, or `user:group`.",
+      otherwise: "the image's own",
+    }),
+    job: optional(flag("true if the test must wait until the container has exited with 0"), {
+      about: "Whether to wait until the container has exited with 0.",
+      default: false,
+    }),
+    restart: optional(z.union([withRule(z.string(), restartRule), z.literal(false)]), {
+      about: "When Docker restarts the container.",
+      default: "no",
+      type: '"no" | "always" | "unless-stopped" | "on-failure" | `on-failure:${number}`',
       wanted: "no, always, on-failure or unless-stopped",
       example: "on-failure",
-    }).optional(),
-    platform: text(wordRule, "the image's platform", "linux/amd64").optional(),
-    labels: namedTexts(labelRule, "labels").optional(),
-    container_name: text(aliasRule, "another name for the container", "postgres").optional(),
-    networks: networksSchema.optional(),
-    links: field(z.array(text(linkRule, "a container, or container:alias", "db:database")), {
+    }),
+    platform: optional(text(wordRule, "the image's platform", "linux/amd64"), {
+      about: "The image's platform, such as `linux/amd64`.",
+      otherwise: "the engine's own",
+    }),
+    labels: optional(namedTexts(labelRule, "labels"), {
+      about: "Docker labels, by name or as `name=value`.",
+      otherwise: "none",
+    }),
+    container_name: optional(text(aliasRule, "another name for the container", "postgres"), {
+      about: "A further host name for the container.",
+      otherwise: "none",
+    }),
+    networks: optional(networksSchema, {
+      about: "Compose's networks. Only their `aliases` count, because all containers share one network.",
+      otherwise: "none",
+      type: "readonly string[] | Readonly<Record<string, unknown>>",
+    }),
+    links: optional(z.array(text(linkRule, "a container, or container:alias", "db:database")), {
+      about: "Other containers, each optionally with a further host name: `db:database`.",
+      otherwise: "none",
       wanted: "a list of containers",
       example: "[db]",
-    }).optional(),
-    deploy: deploySchema.optional(),
+    }),
+    deploy: optional(deploySchema, {
+      about: "Compose's `deploy`, of which `resources` and `restart_policy` count.",
+      otherwise: "none",
+      type: "Readonly<Record<string, unknown>>",
+    }),
     ...settingsShape,
     ...ignoredShape,
-    logging: loggingSchema.optional(),
+    logging: optional(loggingSchema, {
+      about: "Compose's `logging`, of which the options `max-size` and `max-file` count.",
+      otherwise: "the same rotation as for the cluster's nodes",
+      type: "Readonly<Record<string, unknown>>",
+    }),
   }),
   { wanted: "a mapping with an image or a build", example: '{ image: "postgres:16" }', otherKeyRemedy },
 );

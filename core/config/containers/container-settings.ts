@@ -2,7 +2,7 @@
 // Source: compose-spec/compose-spec, 05-services.md and deploy.md.
 import { z } from "zod";
 import type { Finding } from "../problems/fault";
-import { field, withRule } from "../problems/hints";
+import { field, optional, withRule } from "../problems/hints";
 import { show } from "../problems/wording";
 import { bytes } from "./compose-syntax";
 import { anyText, duration, flag, namedTexts, text, wordRule } from "./container-fields";
@@ -20,26 +20,95 @@ const size = field(z.union([withRule(z.string(), sizeRule), z.int()]), {
 const cpus = field(z.number().min(0), { wanted: "a number of processors", example: "0.5" });
 const device = z.strictObject({ source: word, target: word.optional(), permissions: word.optional() });
 
-const settings = z
-  .strictObject({
-    ...{ working_dir: word, hostname: text(aliasRule, "a host name", "db"), domainname: word },
-    ...{ stop_signal: word, stop_grace_period: duration },
-    ...{ init: yesOrNo, read_only: yesOrNo, stdin_open: yesOrNo, tty: yesOrNo },
-    ...{ cap_add: words, cap_drop: words, security_opt: words, group_add: words },
-    ...{ runtime: word, userns_mode: word, cgroup_parent: word },
-    ...{ dns: wordOrWords, dns_search: wordOrWords, dns_opt: words },
-    ...{ shm_size: size, mem_limit: size, mem_reservation: size, memswap_limit: size },
-    ...{ cpus, cpuset: word, cpu_shares: count, cpu_quota: count, cpu_period: count },
-    tmpfs: wordOrWords,
-    extra_hosts: namedTexts(wordRule, "host names with their addresses"),
-    sysctls: namedTexts(wordRule, "kernel parameters"),
-    ulimits: field(z.record(z.string(), z.union([count, z.strictObject({ soft: count, hard: count })])), {
-      wanted: "a mapping from limits to a number, or to soft and hard",
-      example: "{ nofile: 20000 }",
-    }),
-    devices: field(z.array(z.union([word, device])), { wanted: "a list of devices", example: "[/dev/fuse]" }),
-  })
-  .partial();
+const settings = z.strictObject({
+  working_dir: optional(word, { about: "The command's working directory.", otherwise: "the image's own" }),
+  hostname: optional(text(aliasRule, "a host name", "db"), {
+    about: "The container's host name.",
+    otherwise: "its name under containers",
+  }),
+  domainname: optional(word, { about: "The container's domain.", otherwise: "none" }),
+  stop_signal: optional(word, {
+    about: "The signal that stops the container.",
+    otherwise: "the image's own",
+  }),
+  stop_grace_period: optional(duration, {
+    about: "How long the container may take to stop before it is killed.",
+    default: "5s",
+  }),
+  init: optional(yesOrNo, {
+    about: "Whether an init process forwards signals and reaps children.",
+    default: false,
+  }),
+  read_only: optional(yesOrNo, { about: "Whether the root file system is read-only.", default: false }),
+  stdin_open: optional(yesOrNo, { about: "Whether standard input stays open.", default: false }),
+  tty: optional(yesOrNo, { about: "Whether the command gets a terminal.", default: false }),
+  cap_add: optional(words, { about: "Linux capabilities to add.", otherwise: "none" }),
+  cap_drop: optional(words, { about: "Linux capabilities to drop.", otherwise: "none" }),
+  security_opt: optional(words, { about: "Options for seccomp, AppArmor and SELinux.", otherwise: "none" }),
+  group_add: optional(words, { about: "Further groups of the container's user.", otherwise: "none" }),
+  runtime: optional(word, { about: "The OCI runtime, such as `runc`.", otherwise: "the engine's setting" }),
+  userns_mode: optional(word, {
+    about: "The user namespace, such as `host`.",
+    otherwise: "the engine's setting",
+  }),
+  cgroup_parent: optional(word, {
+    about: "The cgroup below which the container's own is created.",
+    otherwise: "the engine's setting",
+  }),
+  dns: optional(wordOrWords, { about: "Name servers.", otherwise: "the engine's setting" }),
+  dns_search: optional(wordOrWords, { about: "Search domains.", otherwise: "the engine's setting" }),
+  dns_opt: optional(words, { about: "Options of the resolver.", otherwise: "the engine's setting" }),
+  shm_size: optional(size, {
+    about: "The size of `/dev/shm`, in bytes or like `512m`.",
+    otherwise: "the engine's setting",
+  }),
+  mem_limit: optional(size, { about: "The hard limit of memory.", otherwise: "unlimited" }),
+  mem_reservation: optional(size, { about: "The soft limit of memory.", otherwise: "unlimited" }),
+  memswap_limit: optional(size, {
+    about: "The limit of memory and swap together.",
+    otherwise: "twice mem_limit",
+  }),
+  cpus: optional(cpus, {
+    about: "How many processors the container may use, such as 0.5.",
+    otherwise: "unlimited",
+  }),
+  cpuset: optional(word, {
+    about: "Which processors the container may use, such as `0-3`.",
+    otherwise: "all",
+  }),
+  cpu_shares: optional(count, { about: "The container's weight when processors are scarce.", default: 1024 }),
+  cpu_quota: optional(count, {
+    about: "The microseconds of CPU time in each `cpu_period`.",
+    otherwise: "unlimited",
+  }),
+  cpu_period: optional(count, { about: "The period of `cpu_quota`, in microseconds.", default: 100000 }),
+  tmpfs: optional(wordOrWords, {
+    about: "Paths at which to mount a temporary file system.",
+    otherwise: "none",
+  }),
+  extra_hosts: optional(namedTexts(wordRule, "host names with their addresses"), {
+    about: "Further host names with their addresses.",
+    otherwise: "none",
+  }),
+  sysctls: optional(namedTexts(wordRule, "kernel parameters"), {
+    about: "Kernel parameters.",
+    otherwise: "none",
+  }),
+  ulimits: optional(z.record(z.string(), z.union([count, z.strictObject({ soft: count, hard: count })])), {
+    about: "Resource limits, such as `nofile`.",
+    otherwise: "the engine's setting",
+    type: 'Readonly<Record<string, number | Readonly<Record<"soft" | "hard", number>>>>',
+    wanted: "a mapping from limits to a number, or to soft and hard",
+    example: "{ nofile: 20000 }",
+  }),
+  devices: optional(z.array(z.union([word, device])), {
+    about: "Devices of the machine, such as `/dev/fuse`.",
+    otherwise: "none",
+    type: "readonly string[]",
+    wanted: "a list of devices",
+    example: "[/dev/fuse]",
+  }),
+});
 
 /** The settings that Docker's container is simply given, in Compose's spelling. */
 export type ContainerSettings = z.output<typeof settings>;

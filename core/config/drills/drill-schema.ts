@@ -3,7 +3,7 @@ import { parseDuration } from "../fields/duration";
 import { notOneOf } from "../fields/field-rules";
 import { durationSchema } from "../fields/field-schemas";
 import type { Finding, Rule } from "../problems/fault";
-import { field, withRule } from "../problems/hints";
+import { field, optional, withRule } from "../problems/hints";
 import {
   claimIds,
   differenceKinds,
@@ -69,22 +69,49 @@ export const drillSchema = field(
   z.union([
     nameSchema,
     z.strictObject({
-      name: nameSchema.optional(),
-      when: whenSchema.optional(),
-      after: durationSchema("5s").optional(),
-      for: durationSchema("20s").optional(),
-      recovery: durationSchema("90s").optional(),
-      work: durationSchema("1m").optional(),
-      waive: waiveSchema.optional(),
-      guarantee: field(withRule(z.string(), choiceRule(guarantees, "a guarantee")), {
+      name: optional(nameSchema, {
+        about: "Which fault to cause. Required unless the matrix has a `drill` axis.",
+      }),
+      when: optional(whenSchema, {
+        about: "What the fault waits for. `every` makes a cell for each message.",
+        default: "task",
+        see: "drills.md#choosing-the-moment",
+      }),
+      after: optional(durationSchema("5s"), {
+        about: "The fault's delay after that moment.",
+        otherwise: "none",
+      }),
+      for: optional(durationSchema("20s"), {
+        about: "How long the fault lasts.",
+        otherwise: "until it has taken effect",
+      }),
+      recovery: optional(durationSchema("90s"), { about: "How long the recovery may take.", default: "90s" }),
+      work: optional(durationSchema("1m"), {
+        about:
+          "How long the framework's work takes. It counts from the first call, and the runs without a fault last at least this long.",
+        otherwise: "until it idles after launching a task",
+        see: "drills.md#at-a-message",
+      }),
+      waive: optional(waiveSchema, {
+        about:
+          "What must not fail the drill. List claims, differences, or `coverage` to accept an incomplete sweep or comparison.",
+        otherwise: "none",
+        see: "drills.md#the-outcome",
+      }),
+      guarantee: optional(withRule(z.string(), choiceRule(guarantees, "a guarantee")), {
+        about: "The scheduler's guarantee. It says how often each piece of work runs.",
+        default: "exactly-once",
+        see: "drills.md#the-outcome",
         wanted: "how often the scheduler runs its work: exactly-once, at-least-once or at-most-once",
         example: "at-least-once",
         editor: { enum: guarantees },
-      }).optional(),
-      container: field(z.string(), {
+      }),
+      container: optional(z.string(), {
+        about: "The container that `scheduler-dies` kills.",
+        default: "scheduler",
         wanted: "the name of the container that scheduler-dies kills",
         example: "scheduler",
-      }).optional(),
+      }),
     }),
   ]),
   {

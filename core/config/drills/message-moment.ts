@@ -2,7 +2,7 @@ import { z } from "zod";
 import { everyCall } from "../../mesos/api/calls";
 import { everyField } from "../../mesos/api/fields";
 import type { Finding } from "../problems/fault";
-import { field, withRule } from "../problems/hints";
+import { field, optional, withRule } from "../problems/hints";
 import { nearest } from "../problems/nearest";
 import { show } from "../problems/wording";
 import type { DrillName, MessageMoment, Step } from "./drill-spec";
@@ -21,14 +21,14 @@ function nameSchema(
   names: readonly string[],
   { wanted, example }: { readonly wanted: string; readonly example: string },
   cureFor: (text: string) => string | undefined = () => undefined,
-): z.ZodOptional<z.ZodString> {
+): z.ZodString {
   const rule = (text: string): Finding | undefined => {
     if (names.includes(text)) return undefined;
     const near = nearest(text, names) ?? names.find((name) => name.endsWith(`_${text.toUpperCase()}`));
     const guess = near === undefined ? `write one such as ${example}` : `did you mean ${near}?`;
     return { message: `${show(text)} is not ${wanted}`, cure: cureFor(text) ?? guess };
   };
-  return field(withRule(z.string(), rule), { wanted, example, editor: { enum: names } }).optional();
+  return field(withRule(z.string(), rule), { wanted, example, editor: { enum: names } });
 }
 
 const underKey =
@@ -37,19 +37,28 @@ const underKey =
     types[kind].includes(text) ? `write ${kind}: ${text}` : undefined;
 
 const messageKeys = z.strictObject({
-  call: nameSchema(
-    types.call,
-    { wanted: "a call of the scheduler API", example: "ACCEPT" },
-    underKey("event"),
+  call: optional(
+    nameSchema(types.call, { wanted: "a call of the scheduler API", example: "ACCEPT" }, underKey("event")),
+    { about: "The type of a call. Give this or `event`." },
   ),
-  event: nameSchema(
-    types.event,
-    { wanted: "an event of the scheduler API", example: "UPDATE" },
-    underKey("call"),
+  event: optional(
+    nameSchema(types.event, { wanted: "an event of the scheduler API", example: "UPDATE" }, underKey("call")),
+    { about: "The type of an event. Give this or `call`." },
   ),
-  state: nameSchema(states, { wanted: "the state of a task", example: "TASK_RUNNING" }),
-  occurrence: field(z.int().min(1), { wanted: "a whole number from 1", example: "2" }).optional(),
-  delivery: nameSchema(["before", "after"], { wanted: "before or after", example: "before" }),
+  state: optional(nameSchema(states, { wanted: "the state of a task", example: "TASK_RUNNING" }), {
+    about: "The task's state in an `UPDATE` or `ACKNOWLEDGE`.",
+    otherwise: "any",
+  }),
+  occurrence: optional(z.int().min(1), {
+    about: "Which of the matching messages.",
+    default: 1,
+    wanted: "a whole number from 1",
+    example: "2",
+  }),
+  delivery: optional(nameSchema(["before", "after"], { wanted: "before or after", example: "before" }), {
+    about: "When the fault begins.",
+    otherwise: '"before" an event or a lost message is delivered, and "after" a call',
+  }),
 });
 
 type MessageInput = z.output<typeof messageKeys>;

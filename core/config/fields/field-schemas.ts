@@ -2,22 +2,24 @@ import { z } from "zod";
 import { durationRule, ttlRule } from "./duration";
 import { envNameRule } from "./env-names";
 import type { Rule } from "../problems/fault";
-import { customIssue, field, withRule, recordWithKeyRule } from "../problems/hints";
+import { customIssue, field, optional, required, withRule, recordWithKeyRule } from "../problems/hints";
 import type { Hint } from "../problems/hints";
 import { filePathRule, processTextRule } from "./field-rules";
 
 /** The source of a secret value. */
-export const secretSchema = field(
+const secretSchema = field(
   z
     .strictObject({
-      env: field(withRule(z.string(), envNameRule), {
+      env: optional(withRule(z.string(), envNameRule), {
+        about: "The name of an environment variable.",
         wanted: "the name of an environment variable",
         example: "MY_PASSWORD",
-      }).optional(),
-      file: field(withRule(z.string(), filePathRule), {
+      }),
+      file: optional(withRule(z.string(), filePathRule), {
+        about: "The path of a file.",
         wanted: "the path of a file",
         example: "password.txt",
-      }).optional(),
+      }),
     })
     .superRefine((value, context) => {
       const given = Object.values(value).filter((part) => part !== undefined).length;
@@ -28,13 +30,14 @@ export const secretSchema = field(
   { wanted: "a place to read the secret from", example: "{ env: MY_PASSWORD }" },
 );
 
-const envValue = field(
-  z.union([withRule(z.string(), processTextRule), z.strictObject({ secret: secretSchema })]),
-  {
-    wanted: "text, in quotes where YAML would read something else, or { secret: { env: NAME } }",
-    example: '"some text"',
-  },
-);
+export const secretSourceSchema = z.strictObject({
+  secret: required(secretSchema, { about: "Where to read the secret.", oneKey: true }),
+});
+
+const envValue = field(z.union([withRule(z.string(), processTextRule), secretSourceSchema]), {
+  wanted: "text, in quotes where YAML would read something else, or { secret: { env: NAME } }",
+  example: '"some text"',
+});
 
 const flagValue = field(
   z.union([
@@ -43,10 +46,12 @@ const flagValue = field(
     z.boolean(),
     z
       .strictObject({
-        file: field(withRule(z.string(), filePathRule), {
+        file: optional(withRule(z.string(), filePathRule), {
+          about: "The file's path.",
+          needed: true,
           wanted: "the path of a file",
           example: "acls.json",
-        }).optional(),
+        }),
         secret: secretSchema.optional(),
       })
       .superRefine((value, context) => {
@@ -59,12 +64,14 @@ const flagValue = field(
   {
     wanted: "a value as Mesos reads it, or { file: PATH }, or { secret: { file: PATH } }",
     example: "10secs",
+    type: "string | number | boolean | LocalFile | SecretSource",
   },
 );
 
 export const flagsSchema = field(z.record(z.string(), flagValue), {
   wanted: "a mapping from flags of Mesos to values",
   example: "{ zk_session_timeout: 2secs }",
+  type: "Flags",
 });
 
 /** Builds the schema for an integer field that is validated by `rule`. */
@@ -79,16 +86,19 @@ export const envSchema = (
   field(recordWithKeyRule(envValue, rule), {
     wanted: "a mapping from names to text",
     example,
+    type: "Environment",
   });
 
 export const ttlSchema = field(withRule(z.string(), ttlRule), {
   wanted: "how long the cluster may live, with its unit, such as 8h",
   example: "8h",
+  type: "Duration",
 });
 
 export const durationSchema = (example: string): z.ZodString =>
   field(withRule(z.string(), durationRule), {
     wanted: "a time with its unit, such as 30s, 2m or 1h",
     example,
+    type: "Duration",
     editor: { pattern: "^(?=\\d)(?:\\d{1,6}h)?(?:\\d{1,6}m)?(?:\\d{1,6}s)?$" },
   });

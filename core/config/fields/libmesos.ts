@@ -28,6 +28,7 @@ export const libmesosSchema = field(
       wanted: "a release of Mesos in quotes",
       example: '"1.11.0"',
       editor: { enum: apacheVersions() },
+      type: "string",
     }),
   ]),
   {

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { z } from "zod";
-import { customIssue, field, withRule } from "../problems/hints";
+import { customIssue, field, optional, required, withRule } from "../problems/hints";
 import type { Rule } from "../problems/fault";
 import { show } from "../problems/wording";
 import type { MountSpec } from "../spec";
@@ -15,18 +15,22 @@ export const mountsSchema = field(
     .array(
       field(
         z.strictObject({
-          source: field(withRule(z.string(), filePathRule), {
+          source: required(withRule(z.string(), filePathRule), {
+            about: "A path on this machine, or an absolute path on an ssh host.",
             wanted: "the path of a folder or file on the machine",
             example: "shared",
           }),
-          target: field(withRule(z.string(), targetRule), {
+          target: required(withRule(z.string(), targetRule), {
+            about: "The path in the container.",
             wanted: "the path at which the container sees it",
             example: "/shared",
           }),
-          readOnly: field(z.boolean(), {
+          readOnly: optional(z.boolean(), {
+            about: "`false` lets the container write.",
+            default: true,
             wanted: "true, or false if the container may write there",
             example: "false",
-          }).optional(),
+          }),
         }),
         {
           wanted: "a folder on the machine and its path in the container",

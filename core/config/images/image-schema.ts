@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { repositoryRule, tagRule } from "./docker-names";
 import type { Finding } from "../problems/fault";
-import { customIssue, field, withRule, recordWithKeyRule } from "../problems/hints";
+import { customIssue, field, optional, required, withRule, recordWithKeyRule } from "../problems/hints";
 import { buildArgNameRule, keyRule, packagesRule, placeholderRule, sourcePathRule } from "./image-rules";
 import { imageNameRule, IMAGES } from "../fields/field-rules";
 import { oneOf } from "../problems/wording";
@@ -15,11 +15,13 @@ const path = (example: string): z.ZodString =>
 const custom = (program: string) =>
   field(
     z.strictObject({
-      repository: field(withRule(z.string(), repositoryRule), {
+      repository: required(withRule(z.string(), repositoryRule), {
+        about: "The Docker repository, such as `my/mesos`.",
         wanted: `a Docker repository such as my/${program}`,
         example: `my/${program}`,
       }),
-      tag: field(withRule(z.string(), tagRule), {
+      tag: required(withRule(z.string(), tagRule), {
+        about: "The tag, such as `{version}`.",
         wanted: "a tag in quotes, in which {version} stands for the version",
         example: '"{version}"',
       }),
@@ -29,9 +31,12 @@ const custom = (program: string) =>
 
 const build = field(
   z.strictObject({
-    context: path("images/mesos"),
-    dockerfile: path('"Dockerfile.{version}"').optional(),
-    args: field(
+    context: required(path("images/mesos"), { about: "The folder to build." }),
+    dockerfile: optional(path('"Dockerfile.{version}"'), {
+      about: "The Dockerfile's path.",
+      default: "Dockerfile",
+    }),
+    args: optional(
       recordWithKeyRule(
         field(withRule(z.string(), placeholderRule), {
           wanted: "text, in quotes where YAML would read something else",
@@ -40,10 +45,12 @@ const build = field(
         buildArgNameRule,
       ),
       {
+        about: "The values of the Dockerfile's `ARG`s.",
+        otherwise: "none",
         wanted: "a mapping from the Dockerfile's ARGs to text",
         example: '{ MESOS_VERSION: "{version}" }',
       },
-    ).optional(),
+    ),
   }),
   {
     wanted: "a folder with a Dockerfile, and what to build it with",
@@ -56,11 +63,13 @@ const installTree = field(
   z.union([
     path('"builds/{version}"'),
     z.strictObject({
-      folder: path('"builds/{version}"'),
-      base: field(withRule(z.string(), baseImageRule), {
+      folder: required(path('"builds/{version}"'), { about: "The folder's path." }),
+      base: optional(withRule(z.string(), baseImageRule), {
+        about: "An image of the system on which Mesos was built, such as `ubuntu:22.04`.",
+        otherwise: "Debian 12",
         wanted: "an existing base image with the system on which Mesos was built",
         example: '"ubuntu:22.04"',
-      }).optional(),
+      }),
     }),
   ]),
   { wanted: "the folder of a make install", example: '"builds/{version}"' },
@@ -70,11 +79,13 @@ const deb = field(
   z.union([
     path('"mesos_{version}_amd64.deb"'),
     z.strictObject({
-      file: path('"mesos_{version}_amd64.deb"'),
-      base: field(withRule(z.string(), baseImageRule), {
+      file: required(path('"mesos_{version}_amd64.deb"'), { about: "The package's path." }),
+      base: optional(withRule(z.string(), baseImageRule), {
+        about: "An image of the system for which the package was built, such as `ubuntu:24.04`.",
+        otherwise: "Debian 12",
         wanted: "an image of the system for which the package was built",
         example: '"ubuntu:24.04"',
-      }).optional(),
+      }),
     }),
   ]),
   { wanted: "the file of a Debian package", example: '"mesos_{version}_amd64.deb"' },
@@ -82,18 +93,24 @@ const deb = field(
 
 const clusterd = field(
   z.strictObject({
-    key: field(withRule(z.string(), keyRule), {
+    key: optional(withRule(z.string(), keyRule), {
+      about: "The path or https address of the key that signed the packages.",
+      otherwise: "that of Clusterd's publisher",
       wanted: "the file of the key with which the packages are signed, or its https address",
       example: "support_aventer.asc",
-    }).optional(),
-    packages: field(withRule(z.string(), packagesRule), {
+    }),
+    packages: optional(withRule(z.string(), packagesRule), {
+      about: "Where the packages are, as apt expects it: URL, suite and component.",
+      otherwise: "that of Clusterd's publisher",
       wanted: "where the packages are, as apt expects it: URL, suite, component",
       example: '"http://mirror.example.com/Ubuntu/noble noble main"',
-    }).optional(),
-    base: field(withRule(z.string(), baseImageRule), {
+    }),
+    base: optional(withRule(z.string(), baseImageRule), {
+      about: "An image of the system for which the packages were built.",
+      otherwise: "that of Clusterd's publisher",
       wanted: "an image of the system for which the packages were built",
       example: '"ubuntu:24.04"',
-    }).optional(),
+    }),
   }),
   {
     wanted: "what differs from Clusterd's publisher: key, packages, base",
@@ -102,9 +119,13 @@ const clusterd = field(
 );
 
 const own = (program: string) => ({
-  custom: custom(program).optional(),
-  archive: path(`"img/${program}-{version}.tar"`).optional(),
-  build: build.optional(),
+  custom: optional(custom(program), {
+    about: "An existing image. It is in a registry or on the Docker engine.",
+  }),
+  archive: optional(path(`"img/${program}-{version}.tar"`), {
+    about: "A file from `docker save`.",
+  }),
+  build: optional(build, { about: "A Dockerfile to build." }),
 });
 
 /** Builds the schema for a component's custom image, which comes from a registry, an archive or a Dockerfile. */
@@ -112,10 +133,10 @@ export const ownImageSchema = (program: string) => onlyOne(z.strictObject(own(pr
 
 const ownMesosImage = onlyOne(
   z.strictObject({
-    clusterd: clusterd.optional(),
-    deb: deb.optional(),
+    clusterd: optional(clusterd, { about: "Clusterd's packages." }),
+    deb: optional(deb, { about: "Your Debian package of Mesos." }),
     ...own("mesos"),
-    installTree: installTree.optional(),
+    installTree: optional(installTree, { about: "The folder that `make install` wrote." }),
   }),
 );
 
@@ -125,6 +146,7 @@ export const mesosImageSchema = field(
   {
     wanted: "an image source such as simulator or mesosphere",
     example: "simulator",
+    type: "MesosImage",
   },
 );
 

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { isRepository } from "./docker-names";
 import type { Finding, Rule } from "../problems/fault";
-import { secretSchema } from "../fields/field-schemas";
-import { customIssue, field, withRule } from "../problems/hints";
+import { secretSourceSchema } from "../fields/field-schemas";
+import { customIssue, field, optional, required, withRule } from "../problems/hints";
 import { processTextRule } from "../fields/field-rules";
 import type { RegistrySpec } from "../spec";
 import { secretSource } from "../flags/spec-values";
@@ -33,18 +33,20 @@ const address = field(withRule(z.string(), registryRule), {
 
 const login = z
   .strictObject({
-    address,
-    username: field(withRule(z.string(), usernameRule), {
+    address: required(address, { about: "`host:port`, optionally with a path." }),
+    username: optional(withRule(z.string(), usernameRule), {
+      about: "The login name.",
+      otherwise: "no login",
       wanted: "the user name for the login",
       example: "robot",
-    }).optional(),
-    password: field(
-      z.union([withRule(z.string(), clearTextRule), z.strictObject({ secret: secretSchema })]),
-      {
-        wanted: "a reference to a secret, since a password must not be in this file",
-        example: "{ secret: { env: REGISTRY_PASSWORD } }",
-      },
-    ).optional(),
+    }),
+    password: optional(z.union([withRule(z.string(), clearTextRule), secretSourceSchema]), {
+      about: "The user's password, as a secret. Required with `username`.",
+      see: "configuration.md#secrets",
+      type: "SecretSource",
+      wanted: "a reference to a secret, since a password must not be in this file",
+      example: "{ secret: { env: REGISTRY_PASSWORD } }",
+    }),
   })
   .superRefine((value, context) => {
     if ((value.username === undefined) === (value.password === undefined)) return;

@@ -13,9 +13,51 @@ export interface Hint {
   readonly otherKeyRemedy?: (key: string) => string | undefined;
   /** Additional JSON Schema keywords for editors, such as `enum` or `pattern`. */
   readonly editor?: Readonly<Record<string, unknown>>;
+  /** The strings that the field's rule accepts, for the public type, if `editor` has no `enum`. */
+  readonly values?: readonly string[];
+  /** The public type in TypeScript, if it does not follow from the schema. */
+  readonly type?: string;
+}
+
+/** What the JSON Schema, the public types and the manual say about a key. */
+export interface KeyDoc extends Pick<Hint, "type"> {
+  /** The key's meaning. The manual's table shows the first sentence. */
+  readonly about: string;
+  /** The value that applies if the key is left out. The schema itself does not fill it in. */
+  readonly default?: string | number | boolean | readonly string[];
+  /** The default in words, if no fixed value expresses it. */
+  readonly otherwise?: string;
+  /** Set if a later rule requires the key, although the schema does not. */
+  readonly needed?: boolean;
+  /** Set if the key's mapping must have exactly one of its keys. */
+  readonly oneKey?: boolean;
+  /** The page that explains the key, relative to docs/. */
+  readonly see?: string;
+  /** Values for the `@example` tags of the public type. */
+  readonly samples?: readonly unknown[];
 }
 
 const hints = z.registry<Hint>();
+const docs = new WeakMap<z.core.$ZodType, KeyDoc>();
+
+/** Defines a key that may be left out. Its hint can be given here, unless the schema already has one. */
+export function optional<S extends z.ZodType>(schema: S, doc: KeyDoc | (KeyDoc & Hint)): z.ZodOptional<S> {
+  const key = ("wanted" in doc ? field(schema, doc) : schema).optional();
+  docs.set(key, doc);
+  return key;
+}
+
+/** Defines a key that must be given. */
+export function required<S extends z.ZodType>(schema: S, doc: KeyDoc | (KeyDoc & Hint)): S {
+  // Other keys may share the schema, so the description goes on a copy.
+  const key = "wanted" in doc ? field(schema, doc) : schema.clone();
+  docs.set(key, doc);
+  return key;
+}
+
+export function docOf(key: z.core.$ZodType): KeyDoc | undefined {
+  return docs.get(key);
+}
 
 /** Attaches a hint (the expected value and an example) to a Zod schema, for error messages and editors. */
 export function field<S extends z.ZodType>(schema: S, hint: Hint): S {

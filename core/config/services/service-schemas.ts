@@ -3,7 +3,7 @@ import { appFindings } from "./apps";
 import { marathonEnvNameRule } from "../fields/env-names";
 import type { Rule } from "../problems/fault";
 import { countSchema, envSchema, flagsSchema } from "../fields/field-schemas";
-import { customIssue, field, withRule } from "../problems/hints";
+import { customIssue, field, optional, withRule } from "../problems/hints";
 import { ownImageSchema, type OwnImageInput } from "../images/image-schema";
 import { filePathRule, processTextRule } from "../fields/field-rules";
 import {
@@ -69,17 +69,25 @@ export const marathonSchema = field(
   z.union([
     marathonVersion,
     z.strictObject({
-      count: countSchema(marathonCountRule, "2").optional(),
-      version: marathonVersion.optional(),
-      image: imageOf(
-        marathonImageRule,
-        MARATHON_IMAGES,
-        "an image source such as simulator or mesosphere",
-        "simulator",
-        "marathon",
-      ).optional(),
-      flags: flagsSchema.optional(),
-      env: envSchema(marathonEnvNameRule).optional(),
+      count: optional(countSchema(marathonCountRule, "2"), { about: "The number of instances.", default: 1 }),
+      version: optional(marathonVersion, {
+        about: "The Marathon version, such as `1.8.244`. Required, unless a matrix has it as an axis.",
+      }),
+      image: optional(
+        imageOf(
+          marathonImageRule,
+          MARATHON_IMAGES,
+          "an image source such as simulator or mesosphere",
+          "simulator",
+          "marathon",
+        ),
+        { about: "Marathon's image.", default: "mesosphere" },
+      ),
+      flags: optional(flagsSchema, { about: "Marathon's flags.", otherwise: "none" }),
+      env: optional(envSchema(marathonEnvNameRule), {
+        about: "Marathon's environment variables.",
+        otherwise: "none",
+      }),
     }),
   ]),
   {
@@ -93,23 +101,29 @@ export const mesosDnsSchema = field(
   z.union([
     mesosDnsVersion,
     z.strictObject({
-      version: mesosDnsVersion.optional(),
-      image: imageOf(
-        mesosDnsImageRule,
-        MESOS_DNS_IMAGES,
-        "an image source: go or mesosphere",
-        "go",
-        "mesos-dns",
-      ).optional(),
-      domain: field(withRule(z.string(), domainRule), {
+      version: optional(mesosDnsVersion, {
+        about: "The Mesos-DNS version, such as `0.6.0`. Required, unless a matrix has it as an axis.",
+      }),
+      image: optional(
+        imageOf(mesosDnsImageRule, MESOS_DNS_IMAGES, "an image source: go or mesosphere", "go", "mesos-dns"),
+        {
+          about: "Mesos-DNS' image. `go` builds it from source.",
+          otherwise: '"mesosphere" if available, else "go"',
+        },
+      ),
+      domain: optional(withRule(z.string(), domainRule), {
+        about: "The names' domain.",
+        default: "mesos",
         wanted: "the domain of the names, such as mesos",
         example: "mesos",
-      }).optional(),
+      }),
       // Accept any JSON here, because mesos-dns-config.ts checks the keys and values against the Mesos-DNS version.
-      config: field(z.record(z.string(), z.json()), {
+      config: optional(z.record(z.string(), z.json()), {
+        about: "Further Mesos-DNS settings, such as `refreshSeconds`.",
+        otherwise: "none",
         wanted: "a mapping from keys of Mesos-DNS to values",
         example: "{ refreshSeconds: 5 }",
-      }).optional(),
+      }),
     }),
   ]),
   { wanted: "a Mesos-DNS version in quotes, or its version and domain", example: '"0.6.0"' },
@@ -121,35 +135,49 @@ export const loadBalancerSchema = field(
     loadBalancerVersion,
     balancerRules(
       z.strictObject({
-        version: loadBalancerVersion.optional(),
-        image: imageOf(
-          loadBalancerImageRule,
-          LOAD_BALANCER_IMAGES,
-          "an image source: haproxy or marathon-lb",
-          "haproxy",
-          "marathon-lb",
-        ).optional(),
-        groups: field(
+        version: optional(loadBalancerVersion, {
+          about: "The version of HAProxy or marathon-lb.",
+          otherwise: '"2.6" for haproxy, "1.14.1" for marathon-lb',
+        }),
+        image: optional(
+          imageOf(
+            loadBalancerImageRule,
+            LOAD_BALANCER_IMAGES,
+            "an image source: haproxy or marathon-lb",
+            "haproxy",
+            "marathon-lb",
+          ),
+          { about: "The image.", default: "haproxy" },
+        ),
+        groups: optional(
           z.array(
             field(withRule(z.string(), groupNameRule), {
               wanted: "a value of the label HAPROXY_GROUP",
               example: "external",
             }),
           ),
-          { wanted: "a list of values of the label HAPROXY_GROUP", example: "[external]" },
-        ).optional(),
-        mode: field(withRule(z.string(), loadBalancerModeRule), {
+          {
+            about: "The `HAPROXY_GROUP` values to serve. Apps have it as a label.",
+            default: ["external"],
+            wanted: "a list of values of the label HAPROXY_GROUP",
+            example: "[external]",
+          },
+        ),
+        mode: optional(withRule(z.string(), loadBalancerModeRule), {
+          about: "How it follows Marathon.",
+          default: "events",
           wanted: "events or poll",
           example: "events",
           editor: { enum: ["events", "poll"] },
-        }).optional(),
-        command: field(
+        }),
+        command: optional(
           z.array(field(withRule(z.string(), processTextRule), { wanted: "a word", example: "-v" })),
           {
+            about: "Your own image's arguments. Give them instead of `groups` and `mode`.",
             wanted: "a list of arguments for an image of your own",
             example: '["--marathon", "${MESOS_MATRIX_MARATHON}"]',
           },
-        ).optional(),
+        ),
       }),
     ),
   ]),
@@ -183,10 +211,11 @@ export const appsSchema = field(
     field(
       z
         .looseObject({
-          file: field(withRule(z.string(), filePathRule), {
+          file: optional(withRule(z.string(), filePathRule), {
+            about: "The path of a JSON file with an app or a group.",
             wanted: "the path of a file with an app or a group in JSON",
             example: "apps/web.json",
-          }).optional(),
+          }),
         })
         .superRefine((app, context) => {
           for (const { finding, path, at } of appFindings(app)) {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { parseDuration } from "../fields/duration";
-import { defaultDisk } from "./gcp-disks";
+import { defaultDisk, diskTypes } from "./gcp-disks";
 import {
   diskSizeRule,
   diskTypeRule,
@@ -16,49 +16,82 @@ import {
   zoneRule,
 } from "./gcp-rules";
 import type { GcpTargetSpec } from "../spec";
-import { field, withRule, recordWithKeyRule } from "../problems/hints";
+import { field, optional, withRule, recordWithKeyRule } from "../problems/hints";
+
+/** 2 vCPUs and 8 GB: enough for Docker, a master, ZooKeeper and an agent with tasks. */
+export const defaultMachineType = "e2-standard-2";
 
 /** The keys that are specific to `target: { kind: gcp, ... }`. */
 export const gcpFields = {
-  project: field(withRule(z.string(), projectRule), {
+  project: optional(withRule(z.string(), projectRule), {
+    about: "The project's id.",
+    otherwise: "the project of the gcp provider",
     wanted: "a Google Cloud project id",
     example: "my-project",
-  }).optional(),
-  region: field(withRule(z.string(), regionRule), {
+  }),
+  region: optional(withRule(z.string(), regionRule), {
+    about: "The region, such as `europe-west1`.",
+    needed: true,
     wanted: "a Google Cloud region",
     example: "europe-west1",
-  }).optional(),
-  zones: field(
+  }),
+  zones: optional(
     z.array(field(withRule(z.string(), zoneRule), { wanted: "a zone", example: "europe-west1-b" })),
     {
+      about: "The zones over which the machines are spread.",
+      otherwise: "the region's first three zones",
       wanted: "a list of zones of the region",
       example: "[europe-west1-b, europe-west1-c]",
     },
-  ).optional(),
-  count: field(withRule(z.int(), machineCountRule), {
+  ),
+  count: optional(withRule(z.int(), machineCountRule), {
+    about: "The number of machines.",
+    otherwise: "as many as the cluster needs",
     wanted: "the number of machines",
     example: "3",
-  }).optional(),
-  machineType: field(withRule(z.string(), machineTypeRule), {
+  }),
+  machineType: optional(withRule(z.string(), machineTypeRule), {
+    about: "The machines' type.",
+    default: defaultMachineType,
     wanted: "a type of machine",
     example: "e2-standard-2",
-  }).optional(),
-  machineImage: field(withRule(z.string(), machineImageRule), {
+  }),
+  machineImage: optional(withRule(z.string(), machineImageRule), {
+    about: "A project and its family of Debian images.",
+    default: "debian-cloud/debian-12",
     wanted: "a project and a Debian image family",
     example: "debian-cloud/debian-12",
-  }).optional(),
-  disk: field(
+  }),
+  disk: optional(
     z.strictObject({
-      size: field(withRule(z.int(), diskSizeRule), { wanted: "gigabytes", example: "30" }).optional(),
-      type: field(withRule(z.string(), diskTypeRule), {
+      size: optional(withRule(z.int(), diskSizeRule), {
+        about: "The size in gigabytes.",
+        default: 30,
+        wanted: "gigabytes",
+        example: "30",
+      }),
+      type: optional(withRule(z.string(), diskTypeRule), {
+        about: "The disk's type.",
+        values: diskTypes,
+        otherwise: '"pd-balanced", or "hyperdisk-balanced" if the machine type takes nothing else',
         wanted: "a type of disk",
         example: "pd-ssd",
-      }).optional(),
+      }),
     }),
-    { wanted: "the size and type of every machine's disk", example: "{ size: 30 }" },
-  ).optional(),
-  spot: field(z.boolean(), { wanted: "true or false", example: "true" }).optional(),
-  labels: field(
+    {
+      about: "Each machine's disk.",
+      otherwise: "30 GB",
+      wanted: "the size and type of every machine's disk",
+      example: "{ size: 30 }",
+    },
+  ),
+  spot: optional(z.boolean(), {
+    about: "Whether to use spot machines, which cost less but which Google may delete at any time.",
+    default: false,
+    wanted: "true or false",
+    example: "true",
+  }),
+  labels: optional(
     recordWithKeyRule(
       field(withRule(z.string(), labelTextRule), {
         wanted: "a Google Cloud label value",
@@ -66,26 +99,36 @@ export const gcpFields = {
       }),
       labelNameRule,
     ),
-    { wanted: "a mapping from names to text", example: "{ team: schedulers }" },
-  ).optional(),
-  sshFrom: field(
+    {
+      about: "Labels of the machines and their disks.",
+      otherwise: "none",
+      wanted: "a mapping from names to text",
+      example: "{ team: schedulers }",
+    },
+  ),
+  sshFrom: optional(
     z.array(
       field(withRule(z.string(), sourceRangeRule), { wanted: "an IPv4 range", example: "203.0.113.7/32" }),
     ),
-    { wanted: "a list of IPv4 ranges that may reach ssh", example: "[203.0.113.7/32]" },
-  ).optional(),
-  ttl: field(withRule(z.string(), machineTtlRule), {
+    {
+      about: "The IPv4 ranges that may connect over ssh.",
+      otherwise: "this machine's public address",
+      wanted: "a list of IPv4 ranges that may reach ssh",
+      example: "[203.0.113.7/32]",
+    },
+  ),
+  ttl: optional(withRule(z.string(), machineTtlRule), {
+    about: "The time after which Google deletes the machines.",
+    default: "8h",
+    type: "Duration",
     wanted: "the time until Google deletes the machines, with its unit",
     example: "8h",
-  }).optional(),
+  }),
 };
 
 export type GcpInput = z.output<z.ZodObject<typeof gcpFields>>;
 
 const HOURS = 3600;
-
-/** 2 vCPUs and 8 GB: enough for Docker, a master, ZooKeeper and an agent with tasks. */
-export const defaultMachineType = "e2-standard-2";
 
 /**
  * Builds a gcp target, filling in defaults.

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { placements } from "./agent-placement";
 import { diskFinding } from "./gcp-disks";
 import { defaultMachineType, gcpFields } from "./gcp-schema";
-import { customIssue, field, withRule } from "../problems/hints";
+import { customIssue, field, optional, required, withRule } from "../problems/hints";
 import { nameRule } from "../fields/name";
 import { filePathRule } from "../fields/field-rules";
 import { subnetRule } from "./subnet-rule";
@@ -37,14 +37,27 @@ const address = field(withRule(z.string(), addressRule), {
 });
 
 /** SSH login settings. They can be set on the target for all hosts, or on an individual host. */
-const login = {
-  user: field(withRule(z.string(), loginUserRule), {
+export const loginKeys = {
+  user: optional(withRule(z.string(), loginUserRule), {
+    about: "The user to log in as.",
+    otherwise: "the `User` in your ssh configuration, root or your local name",
     wanted: "a user's name on the hosts",
     example: "root",
-  }).optional(),
-  port: field(withRule(z.int(), portRule), { wanted: "the port of sshd", example: "22" }).optional(),
-  identity: file("the file of a private key", "~/.ssh/id_ed25519").optional(),
-  knownHosts: file("a known_hosts file", "known_hosts").optional(),
+  }),
+  port: optional(withRule(z.int(), portRule), {
+    about: "The port of sshd.",
+    otherwise: "the `Port` in your ssh configuration, else 22",
+    wanted: "the port of sshd",
+    example: "22",
+  }),
+  identity: optional(file("the file of a private key", "~/.ssh/id_ed25519"), {
+    about: "The path of a private key.",
+    otherwise: "the ssh agent and the usual key files",
+  }),
+  knownHosts: optional(file("a known_hosts file", "known_hosts"), {
+    about: "The path of the file with the hosts' public keys.",
+    default: "~/.ssh/known_hosts",
+  }),
 };
 
 /** A host as given in a config file or a stack output. */
@@ -52,18 +65,27 @@ export const hostSchema = field(
   z.union([
     address,
     z.strictObject({
-      address,
-      name: name("a name for the host in this cluster", "h1").optional(),
-      ...login,
-      hostKey: field(withRule(z.string(), hostKeyRule), {
+      address: required(address, {
+        about: "The host's name, alias or IPv4 address, for ssh. It may also be written as `user@host:port`.",
+      }),
+      name: optional(name("a name for the host in this cluster", "h1"), {
+        about: "Its name in the cluster.",
+        otherwise: '"h1", "h2", ...',
+      }),
+      ...loginKeys,
+      hostKey: optional(withRule(z.string(), hostKeyRule), {
+        about: "The host's public key. Write it like `ssh-ed25519 AAAA...`.",
+        otherwise: "its entry in `knownHosts`",
         wanted: "the host's public key",
         example: '"ssh-ed25519 AAAA..."',
-      }).optional(),
-      privateAddress: field(withRule(z.string(), ipRule), {
+      }),
+      privateAddress: optional(withRule(z.string(), ipRule), {
+        about: "Its IPv4 address for the other hosts.",
+        otherwise: "the one behind `address`",
         wanted: "the IPv4 address at which the other hosts reach it",
         example: "10.0.0.11",
-      }).optional(),
-      roles: field(
+      }),
+      roles: optional(
         z.array(
           field(withRule(z.string(), placementRule), {
             wanted: "what the host may run",
@@ -71,8 +93,13 @@ export const hostSchema = field(
             editor: { enum: placements },
           }),
         ),
-        { wanted: "a list of what the host may run", example: "[agent]" },
-      ).optional(),
+        {
+          about: 'What may run on it, such as `["agent"]`.',
+          otherwise: "everything",
+          wanted: "a list of what the host may run",
+          example: "[agent]",
+        },
+      ),
     }),
   ]),
   { wanted: "an address, or a mapping with it", example: "{ address: 192.0.2.10, user: root }" },
@@ -88,21 +115,41 @@ export const targetSchema = field(
     }),
     z
       .strictObject({
-        kind,
-        subnet: field(withRule(z.string(), subnetRule), {
+        kind: required(kind, { about: "Where the containers run." }),
+        subnet: optional(withRule(z.string(), subnetRule), {
+          about: "A local cluster's IPv4 range. It must be /20 or larger.",
+          otherwise: "any free private range",
+          see: "configuration.md#the-clusters-addresses",
           wanted: "an IPv4 range of /20 or larger for the addresses of local clusters",
           example: "10.99.0.0/16",
-        }).optional(),
-        hosts: field(z.array(hostSchema), { wanted: "a list of hosts", example: "[192.0.2.10]" }).optional(),
-        hostsFrom: name("the name of the stack that created the hosts", "my-hosts").optional(),
-        ...login,
+        }),
+        hosts: optional(z.array(hostSchema), {
+          about: "The hosts, each as `[user@]host[:port]` or with its settings.",
+          wanted: "a list of hosts",
+          example: "[192.0.2.10]",
+        }),
+        hostsFrom: optional(name("the name of the stack that created the hosts", "my-hosts"), {
+          about: "A stack whose output `hosts` lists the hosts.",
+          see: "hosts.md#a-pool-of-hosts",
+        }),
+        ...loginKeys,
         ...gcpFields,
-        prepare: field(z.boolean(), { wanted: "true or false", example: "true" }).optional(),
-        firewall: field(withRule(z.string(), firewallRule), {
+        prepare: optional(z.boolean(), {
+          about: "Whether to install missing software, such as Docker.",
+          default: false,
+          see: "hosts.md#preparing-hosts",
+          wanted: "true or false",
+          example: "true",
+        }),
+        firewall: optional(withRule(z.string(), firewallRule), {
+          about:
+            "The hosts' firewall. `managed` blocks access to the cluster's ports from anywhere except its own hosts. `strict` also blocks the service ports on which the load balancer serves apps.",
+          default: "managed",
+          see: "hosts.md#the-firewall",
           wanted: "managed, strict or unmanaged",
           example: "unmanaged",
           editor: { enum: ["managed", "strict", "unmanaged"] },
-        }).optional(),
+        }),
       })
       .superRefine((target, context) => {
         if (context.issues.length > 0) return;

@@ -3,11 +3,17 @@ import { verdicts } from "../../../automation/report/run-report";
 import { matrixFileSchema } from "../../../core/config/file-schema";
 import { pathsIn } from "../../../core/config/problems/schema-walk";
 import { commandReference } from "../../helpers/docs/command-reference";
+import { withKeyTables } from "../../helpers/docs/key-tables";
 import { firstColumn, read } from "../../helpers/docs/pages";
 
 describe("the reference documentation", () => {
   it("describes the current commands and options (if not, run `npm run docs`)", () => {
     assert.equal(read("docs/commands.md"), commandReference());
+  });
+
+  it("has the schemas' descriptions and defaults in its tables of keys (if not, run `npm run docs`)", () => {
+    const page = read("docs/configuration.md");
+    assert.equal(page, withKeyTables(page));
   });
 
   it("lists exactly the keys that a config file accepts", () => {

@@ -7,7 +7,7 @@ type Complete<T> = { readonly [Key in keyof T]-?: Complete<T[Key]> };
 type Parsed = Frozen<z.infer<typeof runReportSchema>>;
 type Fits<Given extends Wanted, Wanted> = Given;
 
-/** This stops compiling, and names the field, if the report's schema and its documented types differ. */
+/** This stops compiling, and names the field, if the report's schema and its generated types differ. */
 export type Agreement = [
   Fits<Parsed, RunReport>,
   Fits<RunReport, Parsed>,

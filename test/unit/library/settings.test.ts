@@ -19,7 +19,7 @@ type SameKeys<A, B> = [Exclude<A, B> | Exclude<B, A>] extends [never] ? true : n
 type Key<Name extends keyof ClusterConfig> = Exclude<ClusterConfig[Name], string | undefined>;
 type Host = Exclude<NonNullable<Key<"target">["hosts"]>[number], string>;
 
-// These assertions stop compiling if the config schema and the documented settings types have different keys.
+// These assertions stop compiling if the config schema and the generated settings types have different keys.
 true satisfies SameKeys<keyof library.ClusterArgs, keyof ClusterConfig>;
 true satisfies SameKeys<keyof library.Masters, keyof Key<"masters">>;
 true satisfies SameKeys<keyof library.AgentGroup, keyof Key<"agents">[number]>;

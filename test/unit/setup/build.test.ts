@@ -66,6 +66,7 @@ describe("automatic compilation before a run", () => {
     }
     machine.write("clone/core/hosts/gcp/google-sdk.ts", "export {};\n");
     machine.write("clone/automation/terminal/string-width.ts", "export {};\n");
+    machine.write("clone/automation/declarations/sources.ts", "export {};\n");
     machine.make("clone/node_modules");
     for (const name of ["typescript-native", "esbuild"]) {
       symlinkSync(path.join(root, "node_modules", name), path.join(clone, "node_modules", name));
@@ -158,6 +159,24 @@ describe("automatic compilation before a run", () => {
       (await machine.node(["-e", code])).stdout,
       /^true core\/plan\/part\.ts:2:14: error TS2322: no\.\n/,
     );
+  });
+
+  it("generates the public types before it compiles, without taking them for changed sources", () => {
+    const generator = "clone/automation/declarations/sources.ts";
+    machine.make("clone/components/settings");
+    machine.write(generator, 'export const cluster = "export type Count = number;";\n');
+    machine.write(
+      "clone/index.ts",
+      'export const count: import("./components/settings/cluster.generated").Count = 1;\n',
+    );
+    ensureBuilt(clone);
+    const before = compiledAt();
+    ensureBuilt(clone);
+    assert.equal(compiledAt(), before);
+    machine.write(generator, 'throw new Error("the key has no description");\n');
+    assert.throws(() => ensureBuilt(clone), /the key has no description/);
+    machine.write(generator, 'export const cluster = "export type Count = string;";\n');
+    assert.throws(() => ensureBuilt(clone), /'number' is not assignable to type 'string'/);
   });
 
   it("adds a hint to a compile error if node_modules does not match the lock file", () => {

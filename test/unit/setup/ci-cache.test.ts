@@ -74,6 +74,9 @@ describe("the cache of a CI job", function () {
     assert.equal(readFileSync(path.join(jobs.clone, "dist", "index.js"), "utf8"), "compiled");
     assert.match(jobs.run("save"), /packages: unchanged/);
 
+    jobs.start(() => jobs.write("cluster.generated.ts", "left by an earlier build"));
+    assert.deepEqual(jobs.state, [true, true]);
+
     const edited = jobs.start(() => jobs.write("index.ts", "other"));
     assert.match(edited, /compiled: not used, because it is for sources [0-9a-f]{20} on /);
     assert.deepEqual(jobs.state, [false, false]);
