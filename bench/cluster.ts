@@ -1,7 +1,6 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { packageRoot } from "../core/system/paths";
-import { cli, execute, limits, progress, specOf, text } from "./common";
+import { cli, progress, specOf, text } from "./common";
 import { composeCommand, measureCompose } from "./compose";
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";
 import { alternate } from "./rounds";
@@ -48,30 +47,5 @@ export async function measureCluster(bench: Bench): Promise<void> {
   } catch (error) {
     for (const one of [name, `${name}-floor`]) await cli("down", one).catch(() => undefined);
     throw error;
-  }
-}
-
-/** Measures `pulumi up` on this project, and then a second `pulumi up` that changes nothing. */
-export async function measurePulumi(bench: Bench): Promise<void> {
-  const { rounds, name, samples, signal } = bench;
-  const cluster = clusterOf(bench);
-  const stack = `${name}-stack`;
-  const config = path.join(packageRoot, `Pulumi.${stack}.yaml`);
-  const pulumi = (...args: string[]): Promise<unknown> =>
-    execute(path.join(packageRoot, "bin", "pulumi"), args, limits);
-  const here = ["--yes", "--skip-preview", "--stack", stack];
-  for (let round = 1; round <= rounds; round++) {
-    signal.throwIfAborted();
-    progress(`pulumi: round ${round} of ${rounds}`);
-    writeFileSync(config, JSON.stringify({ config: { "mesos-matrix:cluster": cluster } }));
-    try {
-      await pulumi("stack", "init", stack);
-      await samples.time("pulumi up", () => pulumi("up", ...here));
-      await samples.time("pulumi up: no change", () => pulumi("up", ...here));
-    } finally {
-      await pulumi("destroy", ...here).catch(() => cli("down", stack));
-      await pulumi("stack", "rm", stack, "--yes", "--force").catch(() => undefined);
-      rmSync(config, { force: true });
-    }
   }
 }

@@ -7,9 +7,10 @@ import { packageRoot } from "../core/system/paths";
 import { engineVersion } from "../core/engine/docker-queries";
 import { startProgram } from "../core/engine/program";
 import { measureCiJob } from "./ci-job";
-import { measureCluster, measurePulumi } from "./cluster";
+import { measureCluster } from "./cluster";
 import { progress } from "./common";
 import { measureFirstBuild } from "./first-build";
+import { measureFullStack } from "./full-stack";
 import { measureLend } from "./lend";
 import { measureRun, measureScale, measureWaiting, measureWarm } from "./matrix";
 import { Samples } from "./samples";
@@ -20,7 +21,7 @@ const parts = {
   ci: measureCiJob,
   run: measureRun,
   cluster: measureCluster,
-  pulumi: measurePulumi,
+  pulumi: measureFullStack,
   warm: measureWarm,
   lend: measureLend,
   build: measureFirstBuild,
@@ -36,6 +37,7 @@ interface Options {
   readonly cells: number;
   readonly testSeconds: number;
   readonly replicatedLog?: boolean;
+  readonly stackConfig: string;
   readonly engine: "local" | "current" | "both";
 }
 
@@ -93,6 +95,7 @@ async function measureHere(rounds: number, chosen: readonly Part[], options: Opt
     cells,
     testSeconds,
     replicatedLog,
+    stackConfig: options.stackConfig,
     name: `bench-${process.pid}`,
     folder,
     samples,
@@ -125,6 +128,11 @@ void new Command("npm run bench --")
   .option("--cells <count>", "the size of the matrix; scale runs ten times as many", positive, 8)
   .option("--test-seconds <count>", "how long each test of the part waiting takes", positive, 30)
   .option("--replicated-log", "include the random time that three masters take to initialise their log")
+  .option(
+    "--stack-config <file>",
+    "the stack of the part pulumi, on this machine's engine",
+    "Pulumi.full.yaml",
+  )
   .addOption(new Option("--only-up").hideHelp())
   .addOption(
     new Option("--engine <which>", "this machine's Docker, or the newest one in the test lab (needs root)")

@@ -1,4 +1,5 @@
 import { row } from "./common";
+import { stackCommands } from "./full-stack";
 import { cpuOf, median, type Samples } from "./samples";
 
 /** Names a measurement and, optionally, its baseline. */
@@ -20,11 +21,10 @@ function timeRows(cells: number): Row[] {
     ["save to test, right after a round"],
     ["up", "docker client: start"],
     ["up", "Compose: start"],
-    ["pulumi up", "docker client: start"],
     ["up: no change", "Compose: no change"],
-    ["pulumi up: no change", "Compose: no change"],
     ["down", "docker client: remove"],
     ["down", "Compose: down"],
+    ...[...Object.keys(stackCommands), "destroy"].map((name): Row => [`pulumi ${name}`, `plain ${name}`]),
     [`${10 * cells} cells: per cell`, `${cells} cells: per cell`],
     ["first build"],
     ["lend --reuse: warm", "lend: cold"],
