@@ -61,7 +61,8 @@ export async function imageStore(references: readonly string[]): Promise<string>
     mkdirSync(draft, { recursive: true });
     try {
       await fill(draft, references);
-      renameSync(draft, folder);
+      // The lock does not reach a run with another state folder, which may have been quicker.
+      if (!existsSync(folder)) renameSync(draft, folder);
     } finally {
       rmSync(draft, { recursive: true, force: true });
     }
