@@ -12,7 +12,9 @@ import type { Deployed } from "../plan/cluster-change";
 import { movesBetween, successionOf } from "../plan/hosts/moves";
 import { localHost } from "../plan/host-choice";
 import { changingPrograms, withLivingContainers } from "../plan/living-containers";
-import type { ClusterPlan } from "../plan/types";
+import { LABEL } from "../plan/labels";
+import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import { listContainers } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker-stream";
 import { targetPlatform } from "../hosts/platform";
 import { prepareAccess } from "../checks/engine-access";
@@ -63,13 +65,17 @@ export async function placeAndPlan(
   const { before } = work;
   const place = await placeOf(spec, work);
   const cgroupV2Hosts = await hostsWithCgroupV2(place);
-  const docker = await dockerInputs(spec, { images, cgroupV2Hosts, ...place }, before, work);
+  const running = await runningLocally(work);
+  const [docker, unavailable] = await Promise.all([
+    dockerInputs(spec, { images, cgroupV2Hosts, ...place }, before, running, work),
+    unavailableRights(spec, images, running, work),
+  ]);
   const hasKeyLogs = before?.containers.some(logsKeys) === true;
   const inputs = {
     ...{ images, docker, ownership, cgroupV2Hosts, ...place },
     keyLogs: hasKeyLogs ? await keyLogs(spec, images, before, work) : work.keyLogs,
     libmesos: await libmesosForContainers(spec, work),
-    unavailableRights: await unavailableRights(spec, { images, docker }, work),
+    unavailableRights: unavailable,
   };
   const renewed = work.refresh ? { earlierAgents: [], renewAgents: true } : {};
   const prepared = preparedCluster(spec, { ...inputs, ...renewed }, before);
@@ -92,6 +98,17 @@ export async function placeAndPlan(
   const lost = work.running === undefined ? [] : requireSafeMoves(work.running, plan, place.remote);
   const known = { ...prepared, localEngine, hostEngines, ...(lost.length > 0 && { lost }) };
   return { ...known, plan: await keepingWhatRuns(spec, plan, lost, work) };
+}
+
+/** Lists the deployed containers that are running. They show what the engine can do, which saves starting trial containers. */
+async function runningLocally({ running, refresh, signal }: PrepareOptions): Promise<ContainerPlan[]> {
+  const plan = running?.applied;
+  if (refresh || plan?.network === undefined) return [];
+  // Only agents with extra rights, as for Docker tasks, need any trial.
+  if (plan.containers.every(({ capabilities }) => capabilities.length === 0)) return [];
+  const filters = { label: [`${LABEL.cluster}=${plan.cluster}`], status: ["running"] };
+  const names = new Set((await listContainers(filters, { signal })).map(({ name }) => name));
+  return plan.containers.filter(({ name }) => names.has(name));
 }
 
 async function keepingWhatRuns(

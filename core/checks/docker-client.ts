@@ -8,13 +8,13 @@ import type { DockerInputs, PlanInputs } from "../plan/inputs";
 import { localHost } from "../plan/host-choice";
 import { bindMountArgs } from "../engine/bind-mount";
 import { docker, DockerError } from "../engine/docker";
-import { engineInfo } from "../engine/docker-queries";
 import { PreconditionError } from "../engine/precondition";
 import type { WorkOptions } from "../engine/docker-stream";
-import type { ClusterPlan } from "../plan/types";
+import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { dockerProxyImage } from "../images/sources/docker-proxy";
 import { cgroupViews } from "./preloads";
+import { engineFacts } from "./engine-review";
 import { findEngineSocket } from "./engine-socket";
 
 /** The docker client's path on ssh hosts. */
@@ -32,6 +32,7 @@ type EngineInputs = Pick<DockerInputs, "roots" | "clients" | "socket">;
  * Collects the host details that agents need to run Docker tasks. Returns undefined if no agent group runs
  * Docker tasks.
  * @param deployed the plan of the running cluster, if there is one
+ * @param running its containers that run on the local engine
  * @throws PreconditionError if no docker client works in a group's image, or containers cannot reach the
  * engine
  */
@@ -39,6 +40,7 @@ export async function dockerInputs(
   spec: ClusterSpec,
   { images, remote, cgroupV2Hosts = [] }: Pick<PlanInputs, "images" | "remote" | "cgroupV2Hosts">,
   deployed: ClusterPlan | undefined,
+  running: readonly ContainerPlan[],
   { say, signal }: WorkOptions,
 ): Promise<DockerInputs | undefined> {
   const groups = spec.agents
@@ -47,7 +49,9 @@ export async function dockerInputs(
   if (groups.length === 0) return undefined;
   const options = { say, signal, refresh: false, registry: registryOf(spec.registry) };
   const engines =
-    remote === undefined ? await localEngine(groups, images, options) : remoteEngines(groups, images);
+    remote === undefined
+      ? await localEngine(groups, images, running, options)
+      : remoteEngines(groups, images);
   if (cgroupV2Hosts.length === 0) return engines;
   return { ...engines, cgroupViews: await cgroupViews(spec, images, deployed, options) };
 }
@@ -62,25 +66,24 @@ function remoteEngines(groups: readonly DockerGroup[], images: PlanInputs["image
   };
 }
 
-/** Caches the local engine's data folder, because `docker info` runs every client plugin and is slow. */
-let dataFolder: string | undefined;
-
 async function localEngine(
   groups: readonly DockerGroup[],
   images: PlanInputs["images"],
+  running: readonly ContainerPlan[],
   options: ImageOptions,
 ): Promise<EngineInputs> {
-  dataFolder ??= (await engineInfo()).DockerRootDir ?? "";
+  const { dataFolder = "" } = await engineFacts();
   const clients: Record<string, string> = {};
   for (const { group, owner } of groups) {
     const mounted = await clientFor(group, owner, images[owner]?.id ?? "");
     if (mounted !== undefined) clients[owner] = mounted;
   }
   const withNode = images.dockerProxy ?? (await dockerProxyImage(options));
+  const inUse = running.find(({ role }) => role === "docker-proxy")?.hostMounts[0]?.source;
   return {
     roots: { [localHost]: dataFolder },
     clients,
-    socket: await findEngineSocket(withNode.id, options.signal),
+    socket: inUse ?? (await findEngineSocket(withNode.id, options.signal)),
   };
 }
 
@@ -89,6 +92,8 @@ async function localEngine(
  * Otherwise returns the path of this machine's client, which is then mounted into the container.
  */
 async function clientFor(group: AgentGroupSpec, owner: string, image: string): Promise<string | undefined> {
+  // We build this image, so its client needs no trial.
+  if (group.image.kind === "apache") return undefined;
   const expected = hasBundledClient(group);
   if (expected || group.image.kind !== "simulator") {
     const own = await probeClient(image, "docker", []);

@@ -70,6 +70,7 @@ async function queryEngine(): Promise<HostFacts> {
     withoutCgroups:
       about.CgroupDriver === "none" || (rootless && podman !== undefined && about.CgroupDriver !== "systemd"),
     podman,
+    dataFolder: about.DockerRootDir,
     logDriver: about.LoggingDriver,
     oldestApi: server.MinAPIVersion,
     coveringRoute: coveringRoute(),

@@ -4,12 +4,14 @@ import { docker, DockerError } from "../engine/docker";
 import type { WorkOptions } from "../engine/docker-stream";
 import { type Right, rights } from "../mesos/rights";
 import { neededRights } from "../plan/containers/agent-rights";
-import { localHost } from "../plan/host-choice";
 import { imageOf, type PlanInputs } from "../plan/inputs";
+import type { ContainerPlan } from "../plan/types";
+import { engineFacts } from "./engine-review";
 
 /** A test container that checks whether the engine can grant a privilege. */
 interface Trial {
   readonly right: Right;
+  readonly isHeldBy: (container: ContainerPlan) => boolean;
   /** The `docker run` options that request the privilege, given the engine's data folder. */
   readonly options: (root: string) => string[];
   /** Matches the error with which the engine refuses the privilege. Other failures are inconclusive. */
@@ -22,6 +24,7 @@ const noCapability = /unable to apply caps|not supported by your kernel or not a
 const trials: readonly Trial[] = [
   {
     right: "shared-mounts",
+    isHeldBy: ({ sharesMounts }) => sharesMounts === true,
     options: (root) =>
       bindMountArgs({ source: `${root}/volumes`, target: "/mnt", readOnly: true, shared: true }),
     refusal: /not a shared mount|propagation|mounts denied|bind source path does not exist/i,
@@ -31,6 +34,7 @@ const trials: readonly Trial[] = [
   },
   {
     right: "limits",
+    isHeldBy: ({ capabilities }) => capabilities.includes(rights.limits.capability),
     options: () => ["--cap-add", rights.limits.capability],
     refusal: noCapability,
     warning:
@@ -39,6 +43,7 @@ const trials: readonly Trial[] = [
   },
   {
     right: "capabilities",
+    isHeldBy: ({ capabilities }) => capabilities.includes(rights.capabilities.capability),
     options: () => ["--cap-add", rights.capabilities.capability],
     refusal: noCapability,
     warning:
@@ -53,18 +58,21 @@ const granted = new Map<Right, boolean>();
 /**
  * Tests whether the local engine can grant the privileges that the agents need, and warns about those it
  * cannot.
+ * @param running containers on that engine, whose privileges need no trial
  */
 export async function unavailableRights(
   spec: ClusterSpec,
-  { images, docker: found }: Pick<PlanInputs, "images" | "docker">,
+  images: PlanInputs["images"],
+  running: readonly ContainerPlan[],
   { say, signal }: WorkOptions,
 ): Promise<Right[]> {
   if (spec.target.kind !== "local") return [];
+  const { dataFolder = "" } = await engineFacts();
   const refused = await Promise.all(
-    trials.map(async ({ right, options, refusal, warning }): Promise<Right[]> => {
+    trials.map(async ({ right, isHeldBy, options, refusal, warning }): Promise<Right[]> => {
       const group = spec.agents.findIndex((one) => neededRights(spec, one).has(right));
-      if (group < 0) return [];
-      const run = ["run", "--rm", "--network", "none", ...options(found?.roots[localHost] ?? "")];
+      if (group < 0 || running.some(isHeldBy)) return [];
+      const run = ["run", "--rm", "--network", "none", ...options(dataFolder)];
       const image = imageOf(images, `agents[${group}]`).id;
       try {
         if (!granted.has(right)) {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { chmodSync, readFileSync } from "node:fs";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../core/images/debian-base";
 import { readDeployed } from "../../core/inventory/deployed";
@@ -7,6 +8,7 @@ import { docker } from "../../core/engine/docker";
 import { Addresses } from "../../core/plan/subnet";
 import type { ClusterPlan } from "../../core/plan/types";
 import { cli, labelled, root, Scratch, uniqueName } from "../helpers/harness";
+import { run } from "../lab/run";
 import { split } from "../helpers/service-steps";
 import { nameSteps, probe, probedCluster, type Caller } from "../helpers/task-names";
 
@@ -47,6 +49,17 @@ describe("a local cluster with Mesos-DNS on 1.11.0, seen from inside", () => {
     );
     return printed.trim().split("\n");
   };
+
+  it("is planned again without trial containers", async () => {
+    const script = `#!/bin/sh\necho "$1" >>"$0.calls"\nexec ${run("which", "docker").trim()} "$@"\n`;
+    const client = scratch.file("docker", script);
+    chmodSync(client, 0o755);
+    const env = { PATH: `${scratch.path}:${process.env.PATH}` };
+    const { code, stderr } = await cli(["up", `${scratch.path}/c.yaml`], { env });
+    assert.equal(code, 0, stderr);
+    assert.deepEqual(readFileSync(`${client}.calls`, "utf8").match(/^(info|run)$/gm), ["info"]);
+    assert.deepEqual((await readDeployed(name))!.applied, plan);
+  });
 
   it("keeps a BRIDGE task away from a container on another network", async () => {
     const other = uniqueName("other");

@@ -47,6 +47,8 @@ export interface HostFacts {
   readonly engine?: string | undefined;
   /** The engine's default log driver. */
   readonly logDriver?: string | undefined;
+  /** The folder in which the engine keeps its volumes and images. */
+  readonly dataFolder?: string | undefined;
   /** The oldest API version that the engine supports, such as `1.24`. */
   readonly oldestApi?: string | undefined;
   /** The CPU architecture, as the engine reports it: `x86_64`, `aarch64`. */
