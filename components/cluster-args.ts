@@ -4,7 +4,7 @@ import type { PlannedCluster } from "./deployment";
 import type { GcpHosts } from "./hosts/gcp-hosts";
 import type { PreparedCluster } from "../core/plan/prepared-cluster";
 import { gcpConnections } from "./hosts/gcp-connections";
-import { declareMachines, type MachineOptions } from "./hosts/declare-machines";
+import type { MachineOptions } from "./hosts/declare-machines";
 import { registryOf } from "../core/images/registry/look-up";
 import { linkInstallation } from "../core/system/installation";
 import { readContents } from "../core/system/secrets";
@@ -69,5 +69,6 @@ export async function machinesOf(
   if (spec.target.kind !== "gcp") return undefined;
   const { name, target } = spec;
   const cgroupV1 = plan.setups.some(({ needs }) => needs.cgroupV1);
+  const { declareMachines } = await import("./hosts/declare-machines.js");
   return declareMachines(`${name}-hosts`, { name, target, ownership, cgroupV1 }, options);
 }

@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { fromSettings } from "./program/from-settings";
+import type * as settings from "./program/from-settings";
 import type { ClusterArgs } from "./settings/args";
 import type { ClusterSpec } from "../core/config/spec";
 import { mastersVersion, zookeeperUrl } from "../core/plan/cluster";
@@ -129,6 +129,11 @@ export class Cluster extends pulumi.ComponentResource {
     await this.#declared;
   }
 }
+
+/** Loads the schemas on first use, because the workers of a matrix get a finished plan. */
+const fromSettings: typeof settings.fromSettings = (...args) =>
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- a constructor cannot await import()
+  (require("./program/from-settings") as typeof settings).fromSettings(...args);
 
 /** Declares a cluster that the CLI or a matrix has planned before it started Pulumi. */
 export function plannedCluster(

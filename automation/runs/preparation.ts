@@ -17,7 +17,6 @@ import { enginePlatform, x86 } from "../../core/images/platform";
 import { checkPlatform, resolveImages, type ResolveOptions } from "../../core/images/resolve";
 import { errorMessage } from "../../core/engine/error-message";
 import { isPrecondition, PreconditionError } from "../../core/engine/precondition";
-import { appImages, pullAgain } from "../../core/change/app-images";
 import { readContents } from "../../core/system/secrets";
 import { maxPreparations } from "./scheduling/next-step";
 import type { ChosenCell } from "./selection";
@@ -91,8 +90,10 @@ export async function prepareCells(
   // Build this alongside the cells' images, which take much longer on a first run.
   const recorder =
     test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
-  if (given.refresh === true && clusters[0]?.target.kind === "local")
+  if (given.refresh === true && clusters[0]?.target.kind === "local") {
+    const { appImages, pullAgain } = await import("../../core/change/app-images.js");
     await pullAgain(clusters[0], [...new Set(clusters.flatMap(appImages))], options);
+  }
   const libmesosOf = libmesosOnce(test, testImage, options);
   const stopped = (): boolean => signal.aborted;
   const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {

@@ -5,8 +5,8 @@ import { type CellLink, type Worker, type WorkerEnd, type WorkerOverrides, Worke
 const beforeRun: WorkerProcess[] = [];
 
 /** Starts a worker for the next pool, so that it loads its modules while this process loads its own. */
-export function startFirstWorker(): void {
-  beforeRun.push(spareWorker({}, "warm"));
+export function startFirstWorker(cluster: Preload["cluster"]): void {
+  beforeRun.push(spareWorker({}, cluster));
 }
 
 /**

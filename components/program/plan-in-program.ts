@@ -26,7 +26,6 @@ import { ownStack } from "../hosts/connections";
 import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
 import { newIdentity } from "../../core/inventory/ownership";
 import { openPortsOf } from "../../core/hosts/open-ports";
-import { pullOnHosts, restartOutdatedApps } from "../../core/change/app-images";
 import { restoreImages } from "../../core/change/restore-images";
 import { driftWarning } from "../../core/change/drift";
 
@@ -112,6 +111,7 @@ export async function changeInProgram(
 
 /** No resource changes when an app restarts, so Pulumi would not wait for it. */
 async function refreshApps(change: ClusterChange, say: (line: string) => void): Promise<void> {
+  const { pullOnHosts, restartOutdatedApps } = await import("../../core/change/app-images.js");
   const work = { say, signal: new AbortController().signal };
   await pullOnHosts(change.after, work);
   const running = change.before?.applied;

@@ -6,7 +6,7 @@ import type { ClusterSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/engine/precondition";
 import { type ClusterInputs, clusterInputs } from "../../core/plan/cluster-inputs";
 import { LABEL } from "../../core/plan/labels";
-import { changeInProgram, type ProgramOwner } from "./plan-in-program";
+import type { ProgramOwner } from "./plan-in-program";
 import { clusterArgs, machinesOf } from "../cluster-args";
 import type { ProgramUpdate } from "../update-start";
 import { readRemains } from "../../core/inventory/deployed";
@@ -89,6 +89,7 @@ async function prepare(
 ): Promise<Prepared> {
   const inputs = clusterInputs(spec);
   if (isMocked()) return { args: { ...mockedArgs(spec), inputs, acceptsProvider: true } };
+  const { changeInProgram } = await import("./plan-in-program.js");
   const change = await inTurn(() => changeInProgram(spec, owner));
   noteChange(change);
   const { after } = change;

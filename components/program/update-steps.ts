@@ -14,12 +14,10 @@ import { localHost } from "../../core/plan/host-choice";
 import { changingPrograms } from "../../core/plan/living-containers";
 import type { ClusterPlan, HostPlan } from "../../core/plan/types";
 import { hostNetworks } from "../../core/plan/host-networks";
-import { rollOut } from "../../core/readiness/rollout";
 import { readRemains, readUpdates } from "../../core/inventory/deployed";
 import { located } from "../../core/inventory/host-addresses";
 import { recordProgramPlan } from "../../core/inventory/program-record";
 import { refusal } from "../../core/pulumi/program-refusal";
-import { readyToChange } from "../../core/change/before-change";
 import { reserveName, releaseName } from "../../core/inventory/name-reservation";
 
 export async function programUpdate(
@@ -54,6 +52,7 @@ export async function programUpdate(
     reserved = await reserveName(change).catch(report);
     // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
     if (change.before?.applied === undefined) recordProgramPlan(plan);
+    const { readyToChange } = await import("../../core/change/before-change.js");
     await readyToChange(change, { onProgress: say }).catch(report);
     hasBegun = true;
     // The network of a local cluster waits for nothing else.
@@ -82,6 +81,7 @@ export async function programUpdate(
       if (applied === undefined) return undefined;
       // If the user has gone back to the stored plan, Pulumi sees no reason to undo what a failed upgrade has changed.
       if (isRetry && hasBegun) {
+        const { rollOut } = await import("../../core/readiness/rollout.js");
         const stuck = await rollOut(located(plan).readiness, { onProgress: say }).catch(report);
         if (stuck !== undefined) throw refusal(stuck.message);
       }

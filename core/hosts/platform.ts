@@ -6,7 +6,6 @@ import type { SshLink } from "../engine/ssh/link";
 import { processorOf, x86 } from "../images/platform";
 import { poolHosts } from "./hosts-of-stack";
 import { logIn } from "./log-in";
-import { masterPort, prepareRemote } from "./prepare";
 
 /** Docker's names for the machine names of `uname -m`, if they differ. */
 const architectures: Readonly<Record<string, string>> = {
@@ -30,6 +29,7 @@ export async function targetPlatform(
   // The rule for machineType refuses Google's Arm machines.
   if (target.kind === "gcp") return x86;
   const hosts = target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom);
+  const { masterPort, prepareRemote } = await import("./prepare.js");
   const quiet = { say: () => undefined, signal };
   const isBlocked = async (link: SshLink): Promise<boolean> =>
     (await forwardingProblem(link, "127.0.0.1", masterPort)) !== undefined ||

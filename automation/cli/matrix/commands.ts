@@ -95,8 +95,8 @@ export function addMatrixCommands(root: Command, act: Act): void {
     .addOption(json)
     .action((file: string, options: RunCommandOptions) =>
       act(async (i) => {
-        if (options.reuse === true && options.dryRun !== true)
-          (await import("../../worker/pool.js")).startFirstWorker();
+        if (options.dryRun !== true)
+          (await import("../../worker/pool.js")).startFirstWorker(options.reuse === true ? "warm" : "new");
         return (await import("./run.js")).runCommand(file, { ...options, ...root.opts<ViewOptions>() }, i);
       }),
     );

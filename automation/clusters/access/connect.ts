@@ -6,7 +6,6 @@ import type { SshLink } from "../../../core/engine/ssh/link";
 import { ownAddress } from "../../../core/engine/ssh/own-address";
 import { sshTunnels } from "../../../core/engine/ssh/tunnels";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
-import { provideRelayImage } from "../../../core/images/sources/relay";
 import { located } from "../../../core/inventory/host-addresses";
 import { findEndpoints, type Endpoints } from "./endpoints";
 import { withoutLeader } from "../../../core/checks/stopped-nodes";
@@ -90,6 +89,7 @@ async function relayImageFor(
   { leader }: Endpoints,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
+  const { provideRelayImage } = await import("../../../core/images/sources/relay.js");
   try {
     return await provideRelayImage({ say: () => undefined, signal, registry: undefined });
   } catch (error) {

@@ -4,7 +4,6 @@ import type { WorkOptions } from "../../../core/engine/docker-stream";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { hasFixedPorts } from "../../../core/plan/fixed-ports";
 import { readDeployed } from "../../../core/inventory/deployed";
-import { planChange } from "../../../core/change/change";
 import { avoidSubnet } from "../../../core/checks/subnet";
 
 /** Whether the engine refused a network because its subnet is in use. @param errors Pulumi's error messages */
@@ -23,6 +22,7 @@ export async function inOtherSubnet({ after }: ClusterChange, options: WorkOptio
   const subnet = plan.network?.subnet ?? "";
   options.say(`another network has taken ${subnet}; choosing another subnet`);
   avoidSubnet(subnet);
+  const { planChange } = await import("../../../core/change/change.js");
   return planChange(spec, {
     ...options,
     deployed: await readDeployed(spec.name),

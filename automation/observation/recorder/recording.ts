@@ -13,7 +13,6 @@ import { ExchangeRecord, type RecordOptions } from "../exchange/capture/record";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
 import type { Reach, Recorder, Recording } from "../exchange/recording";
-import { deliver } from "../../../core/images/deliver";
 import { located } from "../../../core/inventory/host-addresses";
 import { findStandby } from "../../clusters/warm/standby-recorders";
 
@@ -183,12 +182,10 @@ class ClusterRecording implements Recording {
     const work = async (links: HostLinks): Promise<void> => {
       const idOn = async (key: string): Promise<readonly [string, string]> => {
         const { engine } = linkOf(links, key);
+        if (engine === undefined) return [key, recorder.image.id];
+        const { deliver } = await import("../../../core/images/deliver.js");
         const delivery = { signal, say: () => undefined, registry: undefined };
-        return [
-          key,
-          (engine === undefined ? recorder.image : await deliver(recorder.image, { key, engine }, delivery))
-            .id,
-        ];
+        return [key, (await deliver(recorder.image, { key, engine }, delivery)).id];
       };
       const images = new Map(await Promise.all(used.map(({ key }) => idOn(key))));
       signal.throwIfAborted();

@@ -24,7 +24,6 @@ import { followAttempt } from "./attempt-progress";
 import { clusterFields, type Ended, resultOf } from "./attempt-result";
 import { planOrCheckOut, type PlannedCluster } from "./cluster";
 import { type Attempt, report } from "./context";
-import { finishForWorker } from "./dead-worker";
 import { cellImages } from "./images";
 import { jobOf, policyOf } from "./job";
 import { cellSetup } from "./setup";
@@ -103,7 +102,9 @@ async function runInWorker(attempt: Attempt, cluster: PlannedCluster): Promise<C
     },
   });
   const end = await withSignalForwarding(worker, { signal, giveUp: run.options.giveUp });
-  return "answer" in end ? end.answer : finishForWorker(attempt, job, { ...end, log, beforeRemoval });
+  if ("answer" in end) return end.answer;
+  const { finishForWorker } = await import("./dead-worker.js");
+  return finishForWorker(attempt, job, { ...end, log, beforeRemoval });
 }
 
 function notStarted({ run, signal }: Attempt, error: unknown): CellOutcome {

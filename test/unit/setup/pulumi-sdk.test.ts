@@ -40,6 +40,26 @@ describe("loading of the Pulumi SDK", () => {
     assert.equal(first, "zod");
   });
 
+  for (const [who, files, unused] of [
+    [
+      "a worker",
+      ["automation/runs/cell/run", "automation/clusters/update/up"],
+      ["core/config/cluster-schema", "core/change/change", "core/hosts/gcp/project-check"],
+    ],
+    ["a run", ["automation/cli/matrix/run"], ["automation/observation/evidence/keep", "core/hosts/prepare"]],
+    [
+      "the library",
+      ["components/index"],
+      ["core/change/change", "core/images/resolve", "core/readiness/rollout"],
+    ],
+  ])
+    it(`loads in ${String(who)} no large part that it may never use`, () => {
+      const loaded = run(`
+        for (const file of ${JSON.stringify(files)}) require("./dist/" + file);
+        console.log(${JSON.stringify(unused)}.filter((file) => require.resolve("./dist/" + file) in require.cache).join());`);
+      assert.equal(loaded, "");
+    });
+
   it("loads neither schemas nor compatibility rules to parse a command line, or to wait for a cluster", () => {
     const files = [
       "./dist/automation/cli/program.js",
