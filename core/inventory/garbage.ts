@@ -93,8 +93,15 @@ export function judgeConfirmed(
   now: Date,
   life: (process: string) => Liveness = livenessOf,
 ): Decision | Unknown {
-  const { name, worker, warm, target, owner, stack } = listed;
+  const { name, worker, warm, target, owner, stack, creator, here } = listed;
   const judged = judgeGarbage(listed, now, life);
+  // Only a lasting cluster names its creator. Its stack may protect it, or be locked.
+  const lacksStack = isOfStack ? found?.isStateLost === true && target !== "gcp" : here;
+  if (judged.remove && lacksStack && creator !== undefined && owner === undefined)
+    return {
+      remove: false,
+      why: `${judged.why}, but its stack was not found, and may protect it; pass its --backend, or run this in its project`,
+    };
   if (!isOfStack) return judged;
   if (found === undefined)
     return judged.remove

@@ -340,6 +340,7 @@ describe("garbage collection of clusters, with what their stacks and engines say
       target: fc.constantFrom("local", "ssh", "gcp"),
       owner: fc.constantFrom(undefined, "1.1@x"),
       expires: fc.constantFrom(undefined, past, future),
+      creator: fc.constantFrom(undefined, "jane@ci-7"),
       containers: fc.constantFrom(0, 3),
       kept: fc.boolean(),
       extended: fc.boolean(),
@@ -374,12 +375,24 @@ describe("garbage collection of clusters, with what their stacks and engines say
         assert.ok(owner === undefined || life !== "lives" || kept);
         if (own?.hasResources === false && judgeGarbage(listed, now, () => life).remove)
           assert.ok(!own.isOfProgram && (listed.owner !== undefined || own.seen?.containers !== 0));
+        if (listed.creator !== undefined && listed.owner === undefined && listed.expires === past)
+          assert.ok(all.isOfStack && own?.isStateLost !== true);
         if (listed.target === "gcp") assert.ok(own?.isOfProgram !== true && own?.isStateLost !== true);
         if (all.isShared && owner === undefined && own?.hasSilentHost === true) assert.ok(own.seen);
       },
     );
     fc.assert(property, { numRuns: 3000 });
     assert.ok(removals > 100);
+  });
+
+  it("removes another stack's expired cluster only if it is a temporary one", () => {
+    const unseen = { isOfStack: false, isShared: false, found: undefined };
+    const judged = (change: Partial<KnownCluster>): string =>
+      JSON.stringify(judgeConfirmed(known({ expires: past, ...change }), unseen, now, () => "elsewhere"));
+    assert.match(judged({ creator: "jane@ci-7" }), /"remove":false.*pass its --backend/);
+    assert.match(judged({ owner: "1.1@x" }), /"remove":true/);
+    assert.match(judged({}), /"remove":true/, "a colleague's warm cluster");
+    assert.match(judged({ creator: "jane@ci-7", here: false }), /"remove":true/, "only an outdated record");
   });
 });
 
