@@ -23,13 +23,21 @@ interface Note extends Pick<StartedPulumi, "hostname" | "started"> {
   readonly process: string;
 }
 
-/** Checks the locks of a stack in a folder without taking one, and releases those of our own dead processes. */
-export async function clearLocks(name: string, program?: ProgramStack): Promise<LockFacts> {
+/**
+ * Checks the locks of a stack in a folder without taking one, and releases those of our own dead processes.
+ * @param isDiskFull given by a removal, which must work on a full disk
+ */
+export async function clearLocks(
+  name: string,
+  program?: ProgramStack,
+  isDiskFull?: () => boolean,
+): Promise<LockFacts> {
   const files = StateFiles.of(backendOf(name), program?.stack.split("/").at(-1) ?? name, program?.project);
   if (files === undefined) return "unseen";
   // A process that has just been killed takes a moment to end.
   for (let tries = 20; ; tries--) {
-    const decision = judgeLocks(files.locks(), startedHere(name));
+    const locks = files.locks();
+    const decision = judgeLocks(locks, startedHere(name), locks.length > 0 && isDiskFull?.());
     if ("release" in decision) {
       for (const file of decision.release) rmSync(file, { force: true });
       return "free";

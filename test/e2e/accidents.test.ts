@@ -155,6 +155,7 @@ describe("up after an accident", function () {
     mkdirSync(scene.locks, { recursive: true });
     const lock = { pid: 2 ** 22 + 1, username: "jane", hostname: "ci-7", timestamp: "2026-01-31T12:00:00Z" };
     writeFileSync(path.join(scene.locks, "other.json"), JSON.stringify(lock));
+    writeFileSync(path.join(scene.locks, "partial.json"), "");
     const { code, stderr } = await scene.next().ended;
     assert.equal(code, 3, stderr);
     assert.match(stderr, /jane on ci-7/);
@@ -167,7 +168,6 @@ describe("up after an accident", function () {
       `cd / && ${/^.* cancel .*$/m.exec(stderr)?.[0] ?? "false"}`,
     );
     for (const file of [scene.state, `${scene.state}.bak`]) truncateSync(file, 4096);
-    writeFileSync(path.join(scene.locks, "on-a-full-disk.json"), "");
     assert.match(await scene.assertContinues(), /restoring its last intact copy/);
   });
 

@@ -42,7 +42,10 @@ export async function storedFacts(
     name,
     request: asked.request ?? "remove",
     stack,
-    lock: stack.kind === "another" || asked.skipsLocks ? "free" : await clearLocks(name, program),
+    lock:
+      stack.kind === "another" || asked.skipsLocks
+        ? "free"
+        : await clearLocks(name, program, () => lacksRoom(name)),
     isTemporary,
     // A local cell needs no room anyway.
     isDiskFull: (isRemote || !isTemporary) && lacksRoom(name),

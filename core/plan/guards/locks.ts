@@ -5,7 +5,7 @@ export interface StackLock {
   readonly id: string;
   /** Undefined if the backend does not say, or the lock cannot be read. */
   readonly holder?: LockHolder | undefined;
-  /** Pulumi renames a lock into place, so an incomplete one means that its process failed to take it. */
+  /** Whether its file is incomplete, and so names no process. */
   readonly isCutOff?: boolean;
 }
 
@@ -39,11 +39,18 @@ export type LockDecision =
 /** Pulumi locks a stack right after its start. A later lock is that of another process with the same pid. */
 const lockingSeconds = 30;
 
-/** Releases a stack's locks only if none of them can belong to a running process. */
-export function judgeLocks(locks: readonly StackLock[], started: readonly StartedPulumi[]): LockDecision {
+/**
+ * Releases a stack's locks only if none of them can belong to a running process.
+ * @param isDiskFull on a full disk, Pulumi fails to take the lock and leaves an incomplete file
+ */
+export function judgeLocks(
+  locks: readonly StackLock[],
+  started: readonly StartedPulumi[],
+  isDiskFull = false,
+): LockDecision {
   const lifeOf = ({ holder }: StackLock): StartedPulumi["life"] | undefined =>
     holder && started.find((one) => hasTaken(one, holder))?.life;
-  const held = locks.find((lock) => lock.isCutOff !== true && lifeOf(lock) !== "dead");
+  const held = locks.find((lock) => !(isDiskFull && lock.isCutOff === true) && lifeOf(lock) !== "dead");
   if (held === undefined) return { release: locks.map(({ id }) => id) };
   return { holder: holderText(held), isOurs: lifeOf(held) === "lives" };
 }

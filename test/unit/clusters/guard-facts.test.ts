@@ -77,7 +77,20 @@ describe("the facts about a stack", () => {
 
     it("keep a lock that cannot be read", async () => {
       mkdirSync(inBackend(`locks/organization/mesos-matrix/${name}/a.json`), { recursive: true });
-      assert.match(JSON.stringify(await clearLocks(name)), /another update is working/);
+      for (const isFull of [false, true])
+        assert.match(
+          JSON.stringify(await clearLocks(name, undefined, () => isFull)),
+          /another update is working/,
+        );
+    });
+
+    it("keep a lock that was cut off, except for a removal on a full disk", async () => {
+      const file = write(lockFile(), "");
+      noteHolder(ended);
+      assert.match(JSON.stringify(await clearLocks(name)), /another update .* cancel --yes/);
+      await assert.rejects(requireRemovable(name, fromRecord(name)), /cancel --yes/);
+      assert.ok(existsSync(file));
+      assert.equal(await clearLocks(name, undefined, () => true), "free");
     });
   });
 

@@ -180,29 +180,32 @@ describe("a stack's locks", () => {
   }
 
   it("are released only if each was taken by a process that we started, and that has ended", () => {
-    const property = fc.property(fc.array(lock, { maxLength: 2 }), fc.array(started), (locks, all) => {
-      const decision = judgeLocks(locks, all);
-      if ("holder" in decision) return;
-      assert.deepEqual(
-        decision.release,
-        locks.map(({ id }) => id),
-      );
-      for (const { holder } of locks.filter(({ isCutOff }) => isCutOff !== true)) {
-        assert.ok(holder !== undefined && [100_000, 103_000].includes(holder.time));
-        const taker = { hostname: holder.hostname, pid: holder.pid, started: 100_400, life: "dead" };
-        assert.ok(
-          all.some((one) => Object.entries(taker).every(([key, value]) => Reflect.get(one, key) === value)),
+    const property = fc.property(
+      fc.array(lock, { maxLength: 2 }),
+      fc.array(started),
+      rarely,
+      (locks, all, isFull) => {
+        const decision = judgeLocks(locks, all, isFull);
+        if ("holder" in decision) return;
+        assert.deepEqual(
+          decision.release,
+          locks.map(({ id }) => id),
         );
-      }
-    });
+        for (const { holder } of locks.filter(({ isCutOff }) => !isFull || isCutOff !== true)) {
+          assert.ok(holder !== undefined && [100_000, 103_000].includes(holder.time));
+          const taker = { hostname: holder.hostname, pid: holder.pid, started: 100_400, life: "dead" };
+          assert.ok(
+            all.some((one) => Object.entries(taker).every(([key, value]) => Reflect.get(one, key) === value)),
+          );
+        }
+      },
+    );
     fc.assert(property, many);
   });
 
   it("are released after our own Pulumi was killed", () => {
     const left = lockOf({ ...ours, time: 100_000 });
-    assert.deepEqual(judgeLocks([left, { id: "empty", isCutOff: true }], [ours]), {
-      release: [left.id, "empty"],
-    });
+    assert.deepEqual(judgeLocks([left], [ours]), { release: [left.id] });
   });
 
   for (const [what, holder, life] of [
