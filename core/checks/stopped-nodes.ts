@@ -51,12 +51,17 @@ export function downLines(cluster: string, down: readonly DownNode[]): string[] 
     ...(missing.length > 0
       ? [
           `the ${missing.length === 1 ? "container" : "containers"} of ${missing.join(", ")} ${missing.length === 1 ? "was" : "were"} removed`,
-          programPlace(cluster) === undefined || readRecord(cluster) !== undefined
-            ? `run mesos-matrix up again with the file or options of ${cluster}`
-            : "run pulumi up --refresh in its project",
+          recreateAdvice(cluster),
         ]
       : []),
   ];
+}
+
+/** Names the command that recreates a cluster's containers. `mesos-matrix up` does not change a program's stack. */
+export function recreateAdvice(cluster: string): string {
+  return programPlace(cluster) === undefined || readRecord(cluster) !== undefined
+    ? `run mesos-matrix up again with the file or options of ${cluster}`
+    : "run pulumi up --refresh in its project";
 }
 
 /** Checks which of the cluster's nodes are down now, and builds the lines that report them. */
