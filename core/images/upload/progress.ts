@@ -14,7 +14,7 @@ export interface Transfer {
 /** A line of progress, and its time in milliseconds. */
 export interface ProgressLine {
   readonly text: string;
-  readonly tenths: number;
+  readonly sent: number;
   readonly at: number;
 }
 
@@ -34,14 +34,17 @@ export function nextLine(
   const sent = distinct.reduce((sum, one) => sum + one.sent, 0);
   const hosts = [...new Set(distinct.map(({ host }) => host))];
   const to = hosts.length === 1 ? hosts.join() : `${hosts.length} hosts`;
-  const text = `sending images to ${to}: ${Math.ceil(sent / 1e6)} of ${Math.ceil(total / 1e6)} MB`;
+  const [done, queued] = [Math.ceil(sent / 1e6), Math.ceil((total - sent) / 1e6)];
+  // Pulumi starts only a few uploads at a time, so the final total is unknown while they run.
+  const amount = sent === total ? `${done} of ${done} MB` : `${done} MB sent, ${queued} MB queued`;
+  const text = `sending images to ${to}: ${amount}`;
   if (total === 0 || text === last?.text) return undefined;
-  const tenths = Math.floor((10 * sent) / total);
+  const tenthsOf = (bytes: number): number => Math.floor((10 * bytes) / total);
   const isDue =
     last === undefined ||
     sent === total ||
-    at - last.at >= (tenths === last.tenths ? pause.most : pause.least);
-  return isDue ? { text, tenths, at } : undefined;
+    at - last.at >= (tenthsOf(sent) === tenthsOf(last.sent) ? pause.most : pause.least);
+  return isDue ? { text, sent, at } : undefined;
 }
 
 /** Publishes one upload's transfers in the spool, and reports the progress of all uploads there. */

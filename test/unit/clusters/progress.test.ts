@@ -33,4 +33,11 @@ describe("the progress of up", () => {
     }
     assert.deepEqual([lines.length, lines.at(-1)?.text], [11, "sending images to 2 hosts: 200 of 200 MB"]);
   });
+
+  it("promises no total while uploads may join, and logs no line just because one did", () => {
+    const first = { host: "h1", digest: "a", bytes: 68e6, sent: 34e6 };
+    const line = nextLine([first], undefined, 0);
+    assert.equal(nextLine([first, { ...first, digest: "b", sent: 0 }], line, 5000), undefined);
+    assert.equal(line?.text, "sending images to h1: 34 MB sent, 34 MB queued");
+  });
 });
