@@ -50,8 +50,9 @@ export function recoveredPlan(wanted: ClusterPlan, remains: Remains): ClusterPla
     const stored = remains.containers.get(logicalName(wanted, container));
     if (stored === undefined) return [];
     const node = remains.readiness?.nodes.find(({ key }) => key === container.key);
-    // Only releases that ignored `logging` could lose the plan of a working cluster.
-    const planned = remains.wasReady ? withEarlierLog(container) : container;
+    // The releases that ignored `logging` gave a cluster no identity.
+    const hasEarlierLog = remains.wasReady && stored.labels[LABEL.id] === undefined;
+    const planned = hasEarlierLog ? withEarlierLog(container) : container;
     return [withRunningProgram(asStored(planned, stored), node, container)];
   });
   const volumes = wanted.volumes.flatMap((volume) => {

@@ -42,6 +42,7 @@ const releases = [
   { release: "24683eb", name: "change-kept", mesos: "1.7.3", containers: 7, failed: "1.8.1" },
   { release: "12696d20", name: "stored-with-container", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
   { release: "459712c7", name: "stored-portable", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
+  { release: "ce47dd5c", name: "stored-identity", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
 ];
 
 for (const { release, name, mesos, containers, failed } of releases) {
