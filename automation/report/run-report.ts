@@ -298,7 +298,7 @@ const difference = z.strictObject({
   outcome: z
     .enum(["found", "minor", "none", "unknown"])
     .describe(
-      "`found`: the first finding had an effect. `minor`: no finding visibly had one. `none`: both records are complete, and nothing differs. `unknown`: nothing was found, but a record is missing or incomplete.",
+      "It is `found` if the first finding had an effect, and `minor` if no finding visibly had one. Without findings, it is `none` if both records are complete, and `unknown` if one is missing or incomplete.",
     ),
   findings: z.array(finding).describe("The differences, the most relevant first."),
   omitted: z.int().min(1).optional().describe("How many further findings were left out."),
