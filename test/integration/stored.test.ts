@@ -1,6 +1,8 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import { type Deployment, LocalWorkspace, PulumiCommand, Stack } from "@pulumi/pulumi/automation";
+import { plannedCluster } from "../../components/cluster";
+import { allowsShortDiff } from "../../legacy/resources/declarations";
 import { clusterArgs } from "../../components/cluster-args";
 import { clusterProgram } from "../../automation/clusters/update/program";
 import { readDeployed } from "../../core/inventory/deployed";
@@ -32,8 +34,11 @@ async function operationsOn(state: Deployment, { spec, madeBy, component }: Stor
         ? reconcile(stored, undefined)
         : await readDeployed(spec().name, "program");
       const prepared = planAgain(spec(), deployed!.plan!);
-      if (component === undefined) await clusterProgram(prepared);
-      else new MesosCluster(component, await clusterArgs(prepared));
+      if (component !== undefined) new MesosCluster(component, await clusterArgs(prepared));
+      else if (madeBy === "pulumi up") {
+        const shortDiff = await allowsShortDiff(prepared.plan);
+        plannedCluster(prepared.spec.name, { ...(await clusterArgs(prepared)), shortDiff });
+      } else await clusterProgram(prepared);
     },
   });
   const stack = await Stack.create(name, workspace);
