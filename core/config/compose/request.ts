@@ -54,6 +54,7 @@ const replaced = (nodes: string, example: string): z.ZodType<string | string[], 
   field(z.union([z.string(), z.array(field(z.string(), { wanted: "a name", example }))]), {
     wanted: `a list of the Compose file's services that the cluster's ${nodes} replace`,
     example: `[${example}]`,
+    type: "string | readonly string[] | Container",
   });
 
 export const composeKeys = z.strictObject({
@@ -73,17 +74,14 @@ export const composeKeys = z.strictObject({
   masters: optional(replaced("masters", "mesos-master"), {
     about: "The services that the cluster's masters replace.",
     otherwise: "those that are recognised as masters",
-    type: "string | readonly string[] | Container",
   }),
   agents: optional(replaced("agents", "mesos-agent"), {
     about: "The services that the cluster's agents replace.",
     otherwise: "those that are recognised as agents",
-    type: "string | readonly string[] | Container",
   }),
   zookeeper: optional(replaced("ZooKeeper servers", "zk"), {
     about: "The services that the cluster's ZooKeeper replaces.",
     otherwise: "those that the file's Mesos uses",
-    type: "string | readonly string[] | Container",
   }),
 });
 
