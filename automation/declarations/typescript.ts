@@ -3,7 +3,7 @@ import { z } from "zod";
 import { docOf, hintOf, type KeyDoc } from "../../core/config/problems/hints";
 import { shapeOf, type PublicType, type PublicTypes } from "./public-type";
 
-/** What the declarations of one file can refer to. */
+/** The named types that are available in one generated file. */
 export interface Scope {
   readonly types: PublicTypes;
   /** The unions of strings that the file imports. */

@@ -19,7 +19,7 @@ export interface Hint {
   readonly type?: string;
 }
 
-/** What the JSON Schema, the public types and the manual say about a key. */
+/** A key's documentation, which is used in the JSON Schema, the public types and the manual. */
 export interface KeyDoc extends Pick<Hint, "type"> {
   /** The key's meaning. The manual's table shows the first sentence. */
   readonly about: string;
