@@ -4,7 +4,6 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
 import { ownProcess } from "../../core/system/process-name";
-import { findImage } from "../../core/images/engine-images";
 import { docker } from "../../core/engine/docker";
 import { cli, labelled, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
@@ -26,7 +25,6 @@ async function listed(env: Readonly<Record<string, string>>): Promise<Listed[]> 
 /** Creates a cluster's leftovers: a network, a volume, and a container that never started. */
 async function remains(name: string, labels: Readonly<Record<string, string>>): Promise<void> {
   const flags = Object.entries(labels).flatMap(([key, value]) => ["--label", `mesos-matrix.${key}=${value}`]);
-  const image = await anyImage();
   await docker(["network", "create", ...flags, `${name}-net`]);
   await docker(["volume", "create", ...flags, `${name}-agent-1-work-0123abcd`]);
   await docker([
@@ -39,15 +37,9 @@ async function remains(name: string, labels: Readonly<Record<string, string>>): 
     ...flags,
     "--label",
     "mesos-matrix.role=agent",
-    image,
+    localBase,
     "true",
   ]);
-}
-
-async function anyImage(): Promise<string> {
-  const id = (await findImage("debian:bookworm"))?.id;
-  if (id !== undefined) return id;
-  return (await docker(["image", "ls", "--quiet"])).split("\n")[0] ?? "";
 }
 
 function deadProcess(): string {
@@ -107,7 +99,6 @@ describe("mesos-matrix housekeeping", function () {
     const volume = `${ownerless}-agent-1-work-0123abcd`;
     const data = (await docker(["volume", "inspect", "--format", "{{.Mountpoint}}", volume])).trim();
     const sandbox = path.join(data, "slaves", "S0", "frameworks", "F0", "executors", "t", "runs", "latest");
-    const image = await anyImage();
     // Create the folder from a container, because only root can write in Docker's data folder.
     const mkdir = ["--entrypoint", "mkdir", localBase, "-p", sandbox];
     await docker(["run", "--rm", "--network", "none", "--volume", `${volume}:${data}`, ...mkdir]);
@@ -118,10 +109,10 @@ describe("mesos-matrix housekeeping", function () {
       task,
       "--volume",
       `${sandbox}:/mnt/mesos/sandbox`,
-      image,
+      localBase,
       "true",
     ]);
-    await docker(["container", "create", "--name", lookalike, image, "true"]);
+    await docker(["container", "create", "--name", lookalike, localBase, "true"]);
   });
   after(async () => {
     await cli(["down", live], { env });
