@@ -4,5 +4,8 @@
 require("./test-seed");
 require("../../core/launch/patches/lean-pulumi");
 
+// This module reads the XDG variables once. Unit tests share a process, so it must not first load while one has changed them.
+require("../../core/launch/layout");
+
 // Stack traces name lines of the .ts files. The maps of our dependencies would only slow down the start.
 require("node:module").setSourceMapsSupport(true, { nodeModules: false });
