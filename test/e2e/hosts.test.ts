@@ -8,7 +8,7 @@ import type { LabHost } from "../lab/host";
 import { finish } from "../lab/run";
 import { needsLab } from "../helpers/needs";
 import { cli, patient, Scratch, start, uniqueName } from "../helpers/harness";
-import { inOrder } from "../helpers/in-order";
+import { inOrder, standsAlone } from "../helpers/in-order";
 import { until } from "../helpers/until";
 
 needsLab.describe("mesos-matrix on SSH hosts", function () {
@@ -224,7 +224,9 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
   });
 
   // This suite comes last, because it leaves containers on the forgotten host.
-  describe("with an unreachable host @long", () => {
+  describe("with an unreachable host @long", function () {
+    standsAlone(this);
+
     it('skips an unreachable host during "down" only if --forget-host is given', async () => {
       const up = await cli(["up", cluster("agents: [{ count: 2 }]", [3, 4])], { seconds: 600 });
       assert.equal(up.code, 0, up.stderr);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import * as path from "node:path";
-import { inOrder } from "../helpers/in-order";
+import { inOrder, standsAlone } from "../helpers/in-order";
 import { until } from "../helpers/until";
 import type { LabHost } from "../lab/host";
 import { clusterImages } from "../lab/images";
@@ -135,9 +135,11 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
   });
 
   describe("after a removal by name @long", function () {
+    standsAlone(this);
     inOrder(this);
 
     it("keeps a new cluster from the stack whose cluster had that name before", async () => {
+      await succeeds(up(ann));
       await succeeds(bob.cli(["down", name, "--without-state", "--file", clusterFile(bob, settings(1))]));
       await succeeds(up(bob));
       const before = await everythingIn(lab);

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { parse } from "yaml";
 import { read } from "../helpers/docs/pages";
 import { cli, type Ended, root, uniqueName } from "../helpers/harness";
-import { inOrder } from "../helpers/in-order";
+import { inOrder, standsAlone } from "../helpers/in-order";
 import { Project } from "../helpers/library-project";
 
 describe("a user's own program", function () {
@@ -86,17 +86,6 @@ describe("a user's own program", function () {
     assert.doesNotMatch(stdout, /incomplete information/);
   });
 
-  it("gets a cluster with an unknown setting reported as unknown, not as deleted @long", async () => {
-    const timings =
-      'new (require("@pulumi/command").local.Command)("source", { create: "printf fast" }).stdout';
-    const { stdout } = await preview(
-      `new mesos.Cluster("ci", { ...${settings({ name })}, timings: ${timings} });`,
-      10,
-    );
-    assert.match(stdout, /^stack .*: 1 cluster unknown until the update; otherwise 1 change$/m);
-    assert.doesNotMatch(stdout, /delete|^ +[-!] /m);
-  });
-
   it("gets its wrong arguments as problems, and from Pulumi without a stack trace @soak", async () => {
     const problem = /Cluster "ci": masters\.count: /;
     assert.match((await preview(cluster({ masters: { count: 0 } }), 2)).stdout, problem);
@@ -107,6 +96,21 @@ describe("a user's own program", function () {
 
   it("gets a message that it cannot be compared with a revision", async () => {
     assert.match((await preview(cluster(), 2, "--against", "HEAD")).stdout, /leave out --against/);
+  });
+
+  describe("with an unknown setting @long", function () {
+    standsAlone(this);
+
+    it("gets its cluster reported as unknown, not as deleted", async () => {
+      const timings =
+        'new (require("@pulumi/command").local.Command)("source", { create: "printf fast" }).stdout';
+      const { stdout } = await preview(
+        `new mesos.Cluster("ci", { ...${settings({ name })}, timings: ${timings} });`,
+        10,
+      );
+      assert.match(stdout, /^stack .*: 1 cluster unknown until the update; otherwise 1 change$/m);
+      assert.doesNotMatch(stdout, /delete|^ +[-!] /m);
+    });
   });
 });
 

@@ -11,9 +11,10 @@ const { dependencies } = JSON.parse(read("package.json")) as { dependencies: { "
 const range = dependencies["@pulumi/pulumi"];
 
 describe("a user's program with the installed package", () => {
-  // npm resolves the range to the newest release that its registry has.
+  // npm resolves the range to the newest release that its registry has. That changes without a commit of ours,
+  // so it is tried every week.
   for (const [end, sdk] of Object.entries({ oldest: range.replace("^", ""), newest: range }))
-    it(`is tested, deployed and destroyed with the ${end} @pulumi/pulumi that we accept`, async () => {
+    it(`is tested, deployed and destroyed with the ${end} @pulumi/pulumi that we accept${end === "newest" ? " @soak" : ""}`, async () => {
       using project = new Scratch();
       const env = {
         PULUMI_HOME: process.env.PULUMI_HOME ?? "",

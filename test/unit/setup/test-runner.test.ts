@@ -194,8 +194,12 @@ describe("tests that build on each other", () => {
     const file = scratch.file(
       "a.js",
       `describe("a story", function () {
-         require(${JSON.stringify(path.join(root, "dist/test/helpers/in-order.js"))}).inOrder(this);
-         for (const step of ["one", "two @long", "three", "four"]) it(step, () => { console.error(step); });
+         const { inOrder, standsAlone } = require(${JSON.stringify(path.join(root, "dist/test/helpers/in-order.js"))});
+         const tell = (...steps) => steps.forEach((step) => it(step, () => { console.error(step); }));
+         inOrder(this);
+         tell("one", "two @long", "three", "four");
+         describe("its sequel", () => tell("five"));
+         describe("another", function () { standsAlone(this); inOrder(this); tell("six", "seven"); });
        });`,
     );
     const mocha = ["node_modules/mocha/bin/mocha.js", ...flags, file];
@@ -205,10 +209,15 @@ describe("tests that build on each other", () => {
   }
 
   it("run once each if all are selected", () => {
-    assert.equal(steps(), "one, two @long, three, four");
+    assert.equal(steps(), "one, two @long, three, four, five, six, seven");
   });
 
   it("run the earlier ones first, except long ones, if only one is selected", () => {
     assert.equal(steps("--grep", "three"), "one, three");
+  });
+
+  it("run before a nested suite, unless it stands alone", () => {
+    assert.equal(steps("--grep", "five"), "one, three, four, five");
+    assert.equal(steps("--grep", "seven"), "six, seven");
   });
 });
