@@ -1,0 +1,50 @@
+import type { DangerId } from "../../../mesos/dangers";
+
+/** What a cluster holds, and an update can lose. Never rename a value, because `preview --json` prints them. */
+export type Holding =
+  /** The running tasks of frameworks that checkpoint, on one agent. */
+  | "tasks"
+  | "tasks-without-checkpoints"
+  | "agent-id"
+  | "sandboxes"
+  /** An agent's dynamic reservations. */
+  | "reservations"
+  | "persistent-volumes"
+  /** The masters' registry, which has the quotas, the weights and the list of agents. */
+  | "registry"
+  /** What frameworks keep in ZooKeeper, such as Marathon's apps. */
+  | "zookeeper-data"
+  /** The running tasks of one of Marathon's apps. */
+  | "app-tasks"
+  /** The number of instances to which an app was scaled in Marathon. */
+  | "app-scale"
+  /** The files that one of the user's containers wrote outside its volumes. */
+  | "files"
+  /** The contents of one of the user's volumes. */
+  | "volume"
+  /** Stands for all of the above, if the change cannot be judged. */
+  | "anything";
+
+/** A holding and its place. One that belongs to the whole cluster, such as the registry, has no node. */
+export interface Held {
+  readonly what: Holding;
+  /** The key of the container, such as `agent-1` or `db`, or the id of the app. */
+  readonly node?: string;
+  /** The host's name in the spec, or `local`. */
+  readonly host?: string;
+  /** The user's name for a volume, or the id of a persistent volume if the cluster was inspected. */
+  readonly volume?: string;
+}
+
+/** Something that an update loses, or may lose. A holding that no loss names is not harmed. */
+export interface Loss extends Held {
+  /**
+   * `certain` if the update destroys it. `if-any` is the same for persistent volumes that were not looked for.
+   * `possible` if no rule says whether it survives.
+   */
+  readonly certainty: "certain" | "if-any" | "possible";
+  /** The step that causes it, such as `its container is recreated`. */
+  readonly why: string;
+  /** The danger that must be confirmed for it, if any. */
+  readonly danger?: DangerId;
+}
