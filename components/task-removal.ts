@@ -26,7 +26,7 @@ export function taskRemoval(
       update: "none",
       delete: "remove",
       stdin: withLogins(order, { [plan.host.key]: connection }),
-      triggers: [plan.volume, ...triggers],
+      triggers: [plan.volume, ...triggers, ...(plan.idReset === undefined ? [] : [plan.idReset])],
     },
     { ...options, ...connection.onMachine },
   );

@@ -2,7 +2,7 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import type { Review } from "../../core/config/compatibility/review";
 import { stackOf } from "../../core/config/load";
 import type { ClusterSpec } from "../../core/config/spec";
-import type { Change, PlanChanges } from "../../core/plan/changes/types";
+import type { Change, Described, PlanChanges } from "../../core/plan/changes/types";
 import type { Deployed } from "../../core/plan/cluster-change";
 import type { Ownership } from "../../core/plan/inputs";
 import { logicalName } from "../../core/plan/logical-names";
@@ -10,6 +10,11 @@ import type { ClusterPlan, ContainerPlan, HostPlan } from "../../core/plan/types
 import { containerStates } from "../../core/engine/container-state";
 import { linkOf, withHosts } from "../../core/engine/hosts";
 import { clusterProgram } from "../clusters/update/program";
+import { changedApps } from "../../core/change/changed-apps";
+import { reviewForLocalEngine } from "../../core/checks/engine-review";
+import { inspectRemoval } from "../../core/checks/holdings";
+import { renamingInStack } from "../../core/plan/changes/removal";
+import { unusedTtlNotes } from "../../core/plan/notes";
 import { planChange } from "../../core/change/change";
 import { refreshVariable } from "../../components/program/plan-in-program";
 import { readDeployed } from "../../core/inventory/deployed";
@@ -18,6 +23,7 @@ import { followsConfig } from "../../core/inventory/planned-expiry";
 import { located } from "../../core/inventory/host-addresses";
 import { catchRefusal } from "../../core/pulumi/program-refusal";
 import { configuredOwnership, findStack, projectStack } from "../../core/pulumi/stack";
+import { impactOfOperations, withImpact } from "../../core/plan/changes/losses/impacts";
 import { type Agreement, compare } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
 
@@ -60,6 +66,12 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
     source === undefined ? undefined : await readDeployed(spec.name, source, { toCreate: false });
   // Open the CLI's stack only now that its backend is known.
   const stack = source === "cli" ? await findStack(spec.name) : source;
+  const renamed = own || deployed?.plan?.cluster === spec.name ? undefined : deployed?.plan;
+  if (renamed !== undefined) {
+    const changes = [await inspectRemoval(renamed, renamingInStack(renamed, spec.name))];
+    const review = await reviewForLocalEngine(spec);
+    return { against: deployedLabel, doubts: [], changes, steps: [], review, remarks: [], pulumi: undefined };
+  }
   const ownership = own
     ? (deployed?.ownership ?? newOwnership(spec))
     : await ownershipInProject(spec, stack, deployed);
@@ -91,8 +103,8 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   return {
     ...compared,
     doubts: deployed?.doubts ?? [],
-    changes: [...changes, ...more],
-    remarks: change.tasksAtRisk,
+    changes: [...changes, ...more, ...(own ? await changedApps(change) : [])],
+    remarks: [...change.tasksAtRisk, ...unusedTtlNotes(change.after)],
     tasksAtRisk: change.tasksAtRisk,
     pulumi,
   };
@@ -121,13 +133,30 @@ export async function agreementOf(
   pulumi: readonly PulumiOperation[],
   unknown: readonly string[],
   plan: ClusterPlan,
-): Promise<Agreement> {
+): Promise<Agreed> {
   const after = plan.containers.map((container) => ({ ...container, key: logicalName(plan, container) }));
   // Skip machines that have not been created yet, because they have no address.
   const hosts = located(plan).hosts.filter((host) => host.kind === "local" || host.login.address !== "");
   const running = await statesOf(hosts, after);
   const hasPlannedChanges = changes.length > 0;
-  return compare(operations, pulumi, { after, unknown, running, hasPlannedChanges, vacatedHosts });
+  const found = compare(operations, pulumi, { after, unknown, running, hasPlannedChanges, vacatedHosts });
+  return { ...found, more: found.more.map((change) => withOwnImpact(change, plan, running)) };
+}
+
+/** The changes that only Pulumi sees, with their losses. */
+export interface Agreed extends Pick<Agreement, "disagreements"> {
+  readonly more: readonly Change[];
+}
+
+/** A container that is down has lost its tasks already, and bringing it back needs no consent. */
+function withOwnImpact(change: Described, plan: ClusterPlan, running: ReadonlyMap<string, string>): Change {
+  const impact = impactOfOperations(plan, change.touched);
+  const isDown = change.touched.some(
+    ({ kind, key }) => kind === "container" && running.get(key) !== "running",
+  );
+  if (!isDown) return withImpact(change, impact);
+  const losses = impact.losses.filter(({ what }) => what !== "tasks" && what !== "tasks-without-checkpoints");
+  return withImpact(change, { ...impact, losses });
 }
 
 /** Returns the Docker state of every existing container, keyed by node. */

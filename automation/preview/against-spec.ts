@@ -2,6 +2,9 @@ import { withLocatedFiles } from "../../core/config/files-beside";
 import { type Review, reviewCluster } from "../../core/config/compatibility/review";
 import type { ClusterSpec, RuleNote } from "../../core/config/spec";
 import { changesBetween, emptyPlan } from "../../core/plan/changes/changes";
+import { withImpact } from "../../core/plan/changes/losses/impacts";
+import { withUnseenLosses } from "../../core/plan/changes/losses/unseen";
+import { renamingInStack } from "../../core/plan/changes/removal";
 import { same } from "../../core/plan/changes/same";
 import type { Change } from "../../core/plan/changes/types";
 import { hostsOf } from "../../core/plan/host-choice";
@@ -11,6 +14,8 @@ import { planCluster } from "../../core/plan/cluster";
 import { withLivingContainers } from "../../core/plan/living-containers";
 import { unresolvedInputs } from "../../core/plan/sample-inputs";
 import { overlaps } from "../../core/plan/subnet-choice";
+import { ttlNote } from "../../core/plan/notes";
+import { withIdResets, workDirsOf } from "../../core/plan/work-dirs";
 import type { ClusterComparison } from "./against-deployed";
 import type { FileChange } from "./file-changes";
 import { usesOfCluster } from "./named-files";
@@ -20,60 +25,66 @@ import { usesOfCluster } from "./named-files";
  * could not be checked.
  * @param before the earlier config, or undefined if there was none
  * @param files the files whose contents differ between the two
+ * @param isStack whether `pulumi up` applies the config, rather than `mesos-matrix up`
  */
 export function againstSpec(
   before: ClusterSpec | undefined,
   after: ClusterSpec,
   files: readonly FileChange[] = [],
+  { isStack = false }: { readonly isStack?: boolean } = {},
 ): Omit<ClusterComparison, "against" | "doubts"> {
   const [was, is] = [subnetOf(before), subnetOf(after)];
   const moves = was !== undefined && is !== undefined && !overlaps(was, is);
   const earlier =
     before && before.target.kind !== "local" ? planCluster(before, unresolvedInputs(before)) : undefined;
   const inputs = unresolvedInputs(after, before, earlier);
-  const plan = planCluster(after, inputs);
   // A running cluster keeps its addresses, unless it has to be recreated in another subnet.
   const network = moves || before?.target.kind !== after.target.kind ? {} : { subnet: inputs.subnet };
-  const old =
-    before === undefined
-      ? emptyPlan(plan)
-      : withEarlierUploads(
-          planCluster(
-            { ...before, name: after.name },
-            {
-              ...unresolvedInputs(before),
-              ownership: inputs.ownership,
-              images: earlierImages(before, after, files),
-              ...network,
-            },
-          ),
-          files,
-        );
+  // Pulumi recreates a stack's cluster whose `ttl` is removed, because its expiry is a label.
+  const expires = isStack && before?.ttl !== undefined && after.ttl === undefined ? "by its ttl" : undefined;
+  const deployed =
+    before &&
+    planCluster(
+      { ...before, name: after.name },
+      {
+        ...unresolvedInputs(before),
+        ownership: { ...inputs.ownership, expires },
+        images: earlierImages(before, after, files),
+        ...network,
+      },
+    );
+  const plan = planCluster(after, { ...inputs, workDirs: deployed && workDirsOf(deployed) });
+  const old = deployed === undefined ? emptyPlan(plan) : withEarlierUploads(deployed, files);
   const subnetRemarks =
     before === undefined || is === undefined || is === was
       ? []
       : [
           `\`up\` refuses a running cluster whose addresses are outside target.subnet ${is}: run \`down\` first`,
         ];
+  const next = withIdResets(withLivingContainers(plan, old), old);
+  const isRenamed = before !== undefined && before.name !== after.name;
+  // A cluster with a new name is a new cluster, whatever else changes.
+  const { changes, steps } = isRenamed ? changesBetween(emptyPlan(plan), plan) : changesBetween(old, next);
   const renamed =
-    before === undefined || before.name === after.name
-      ? []
-      : [
+    isRenamed && !isStack
+      ? [
           `the cluster was named ${before.name}: what is deployed under that name stays, and ${after.name} is another cluster`,
-        ];
-  const { changes, steps } = changesBetween(old, withLivingContainers(plan, old));
+        ]
+      : [];
   return {
-    changes: [
-      ...renaming(before?.name ?? after.name, after.name),
-      ...sshRuleChange(before, after),
-      ...withFileChanges(changes, files),
-    ],
+    changes: isRenamed
+      ? [renaming(before, after.name, isStack)]
+      : [
+          ...sshRuleChange(before, after),
+          ...withUnseenLosses(withFileChanges(changes, files), old, next, !isStack),
+        ],
     steps,
     review: reviewChange(before, after),
     pulumi: undefined,
     remarks: [
       ...renamed,
       ...subnetRemarks,
+      ...(isRenamed || expires !== undefined ? [] : ttlRemarks(before, after)),
       ...(earlier === undefined || same(rolesOf(before), rolesOf(after)) ? [] : [unknownPlaces]),
       "this compares two configs only: moved tags, secrets in variables and the deployed cluster are not checked",
     ],
@@ -103,16 +114,22 @@ function sshRuleChange(before: ClusterSpec | undefined, { target }: ClusterSpec)
   if (before?.target.kind !== "gcp" || target.kind !== "gcp" || same(before.target.sshFrom, target.sshFrom))
     return [];
   const reasons = [{ what: "other addresses may log in", key: "target.sshFrom" }];
-  return [{ subject: "Google's firewall", reasons, touched: [], consequences: [], dangers: [] }];
+  return [withImpact({ subject: "Google's firewall", reasons, touched: [], consequences: [], dangers: [] })];
 }
 
-function renaming(was: string, is: string): Change[] {
-  if (was === is) return [];
-  const reasons = [{ what: `${was} -> ${is}`, key: "name" }];
+function renaming(before: ClusterSpec, name: string, isStack: boolean): Change {
+  if (isStack) return renamingInStack(planCluster(before, unresolvedInputs(before)), name);
+  const reasons = [{ what: `${before.name} -> ${name}`, key: "name" }];
   const consequences = [
     { about: "endpoints", text: "a second cluster is created, with its own addresses" } as const,
   ];
-  return [{ subject: "name", reasons, touched: [], consequences, dangers: [] }];
+  return withImpact({ subject: "name", reasons, touched: [], consequences, dangers: [] });
+}
+
+function ttlRemarks(before: ClusterSpec | undefined, after: ClusterSpec): string[] {
+  return before === undefined || before.ttl === after.ttl
+    ? []
+    : [ttlNote(after.name, before.ttl !== undefined)];
 }
 
 /**
@@ -153,13 +170,9 @@ function withEarlierUploads(plan: ClusterPlan, files: readonly FileChange[]): Cl
 function withFileChanges(changes: readonly Change[], files: readonly FileChange[]): Change[] {
   const owners = new Set(files.map(({ owner }) => owner));
   for (const { subject } of changes) owners.delete(subject);
-  const untouched = [...owners].map((subject): Change => ({
-    subject,
-    reasons: [],
-    touched: [],
-    consequences: [],
-    dangers: [],
-  }));
+  const untouched = [...owners].map((subject) =>
+    withImpact({ subject, reasons: [], touched: [], consequences: [], dangers: [] }),
+  );
   return [...changes, ...untouched].map((change) => {
     const own = files.filter(({ owner }) => owner === change.subject);
     const distinct = new Map(own.map(({ what, key }) => [`${key} ${what}`, { what, key }]));

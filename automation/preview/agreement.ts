@@ -1,4 +1,4 @@
-import type { Change, ResourceOperation } from "../../core/plan/changes/types";
+import type { Described, ResourceOperation } from "../../core/plan/changes/types";
 import type { ContainerPlan } from "../../core/plan/types";
 import { onlyPathChanged, onlyTransportChanged } from "../../legacy/resources/harmless-updates";
 import type { PulumiOperation } from "./pulumi";
@@ -10,7 +10,7 @@ const machineType = "gcp:compute/instance:Instance";
 /** The result of comparing mesos-matrix's preview with Pulumi's preview. */
 export interface Agreement {
   /** Changes that only Pulumi can see: file contents, and manual changes to containers. */
-  readonly more: readonly Change[];
+  readonly more: readonly Described[];
   /** The operations on which mesos-matrix's preview and Pulumi's preview disagree. This should always be empty. */
   readonly disagreements: readonly string[];
 }
@@ -38,7 +38,7 @@ export function compare(
   const uncertain = new Set(unknown);
   const theirs = new Map(pulumi.map((found) => [idOf(found.type, found.name), found]));
   const ours = new Map(explained.map((found) => [`${found.kind} ${found.key}`, found]));
-  const more: Change[] = [];
+  const more: Described[] = [];
   const disagreements: string[] = [];
   // If any container is recreated, Pulumi reruns the readiness check even if the plan is unchanged. It may list the check
   // first, because it deletes a container's dependents before the container.
@@ -105,7 +105,7 @@ function explanation(
   found: PulumiOperation,
   uncertain: ReadonlySet<string>,
   { after, running }: Circumstances,
-): Change | undefined {
+): Described | undefined {
   const { kind, name, operation } = found;
   if (kind === undefined) return unplannedChange(found);
   const touched: ResourceOperation[] = [{ kind, key: name, operation }];
@@ -114,12 +114,7 @@ function explanation(
     return {
       ...about,
       reasons: [{ what: "its state is unknown after an unfinished `up`", key: "the stack's state" }],
-      consequences: [
-        {
-          about: "tasks",
-          text: `it is changed to match its plan (${operation}); what runs on it now may end`,
-        },
-      ],
+      consequences: [{ about: "order", text: `it is changed to match its plan (${operation})` }],
       dangers: operation === "create" ? [] : ["tasks-lost"],
     };
   }
@@ -131,8 +126,6 @@ function explanation(
       return {
         ...about,
         reasons: [{ what: "changed content of a secret or of a file", key: fileNames(container) }],
-        consequences: [{ about: "tasks", text: `${name} is recreated, as for any change of its files` }],
-        dangers: container.role === "agent" ? ["tasks-lost"] : [],
       };
     }
     const state = running.get(name);
@@ -145,7 +138,7 @@ function explanation(
             key: "nothing: done by hand, or it ended",
           },
         ],
-        consequences: [{ about: "tasks", text: "it is brought back as planned" }],
+        consequences: [{ about: "order", text: "it is brought back as planned" }],
       };
     }
     const owner = container.networkOf && name.replace(/^[^@]+/, container.networkOf);
@@ -158,7 +151,6 @@ function explanation(
             key: "nothing: done by hand, or it ended",
           },
         ],
-        consequences: [{ about: "tasks", text: `${name} is recreated; what runs on it now may end` }],
       };
     }
   }
@@ -166,9 +158,6 @@ function explanation(
     return {
       ...about,
       reasons: [{ what: "changed content of a secret", key: "apps" }],
-      consequences: [
-        { about: "tasks", text: "Marathon replaces the app's tasks, within its upgradeStrategy" },
-      ],
     };
   }
   if ((kind === "volume" || kind === "network") && operation === "create") {
@@ -182,7 +171,7 @@ function explanation(
 }
 
 /** Describes a resource that is not part of the plan: an engine connection, or host preparation. */
-function unplannedChange({ type, name, operation }: PulumiOperation): Change {
+function unplannedChange({ type, name, operation }: PulumiOperation): Described {
   const provider = type.startsWith("pulumi:providers:");
   return {
     subject: provider ? `connection ${name}` : name,

@@ -1,11 +1,17 @@
+import type { Stack } from "@pulumi/pulumi/automation";
+import { inspectRemoval } from "../../core/checks/holdings";
+import { removalFromStack } from "../../core/plan/changes/removal";
+import type { Change } from "../../core/plan/changes/types";
+import { ownerOf } from "../../core/plan/logical-names";
 import { ConfigError } from "../../core/config/problems/problem";
 import { refreshVariable } from "../../components/program/plan-in-program";
+import { storedPlans } from "../../core/inventory/deployed";
 import { projectStack } from "../../core/pulumi/stack";
 import { guardedFolder } from "../../core/system/temp-folders";
 import { agreementOf, type Asked } from "./against-deployed";
 import { combine, type ProgramPreview, stepsOf } from "./program-changes";
 import { notesVariable, readNotes } from "../../components/program/preview-notes";
-import { pulumiSteps } from "./pulumi";
+import { type PulumiStep, pulumiSteps } from "./pulumi";
 
 /**
  * Previews a stack whose program declares its clusters itself. Only the program knows their settings, so it plans their
@@ -38,5 +44,21 @@ export async function previewProgram(
     const own = stepsOf(note.plan.cluster, steps).map(({ operation }) => operation);
     return { ...note, ...(await agreementOf(note.diff, own, [], note.plan)) };
   });
-  return combine(await Promise.all(clusters), { ...found, steps }, yes);
+  const compared = await Promise.all(clusters);
+  const names = compared.map(({ plan }) => plan.cluster);
+  return combine(compared, { ...found, steps }, yes, await removedClusters(stack, steps, names));
+}
+
+/** Only the stack's state says what a cluster holds that the program no longer declares. */
+async function removedClusters(
+  stack: Stack,
+  steps: readonly PulumiStep[],
+  declared: readonly string[],
+): Promise<Change[]> {
+  const isRemoved = (cluster: string): boolean =>
+    !declared.includes(cluster) && stepsOf(cluster, steps).length > 0;
+  if (!steps.some(({ urn }) => isRemoved(ownerOf(urn) ?? ""))) return [];
+  const plans = (await storedPlans(stack)).filter(({ cluster }) => isRemoved(cluster));
+  const distinct = plans.filter((plan) => plans.find(({ cluster }) => cluster === plan.cluster) === plan);
+  return Promise.all(distinct.map((plan) => inspectRemoval(plan, removalFromStack(plan))));
 }

@@ -1,9 +1,11 @@
-import { type DangerId, dangers } from "../../core/mesos/dangers";
-import { dangersOf } from "../../core/plan/changes/dangers";
-import type { Change } from "../../core/plan/changes/types";
+import { dangers } from "../../core/mesos/dangers";
+import { dangersOf, namingLosses } from "../../core/plan/changes/dangers";
+import { impactOfOperations, withImpact } from "../../core/plan/changes/losses/impacts";
+import type { Impact } from "../../core/plan/changes/losses/types";
+import type { Change, ResourceOperation } from "../../core/plan/changes/types";
 import { count } from "../../core/plan/changes/wording";
 import { ownerOf } from "../../core/plan/logical-names";
-import type { Agreement } from "./agreement";
+import type { Agreed } from "./against-deployed";
 import type { PlannedNote } from "../../components/program/preview-notes";
 import { fullName, type PulumiStep, type PulumiSteps } from "./pulumi";
 import type { ClusterPreview } from "./report";
@@ -14,13 +16,17 @@ export interface ProgramPreview {
   readonly doubts: readonly string[];
 }
 
-type Compared = PlannedNote & Agreement;
+type Compared = PlannedNote & Agreed;
 
-/** Combines what a program has planned with the rest of Pulumi's preview. Each line names its cluster. */
+/**
+ * Combines what a program has planned with the rest of Pulumi's preview. Each line names its cluster.
+ * @param removed the clusters that the program no longer declares, as far as the stack has their plans
+ */
 export function combine(
   clusters: readonly Compared[],
   { steps, declared, unknown }: PulumiSteps,
   yes: boolean,
+  removed: readonly Change[] = [],
 ): ProgramPreview {
   const named = (pick: (cluster: Compared) => readonly string[]): string[] =>
     clusters.flatMap((one) => pick(one).map((line) => `${one.plan.cluster}: ${line}`));
@@ -29,6 +35,7 @@ export function combine(
   const rest = otherChanges(
     steps.filter((step) => !planned.has(step)),
     unplanned > 0,
+    removed,
   );
   const parts = clusters.map((one) => ({
     ...one,
@@ -40,6 +47,12 @@ export function combine(
       dangersOf(changes, review).map(({ id }) => ({ id, confirmed: confirm.includes(id) })),
     ),
     ...rest.flatMap((change) => change.dangers.map((id) => ({ id, confirmed: false }))),
+  ];
+  const all = [
+    ...parts.flatMap(({ plan, changes }) =>
+      changes.map((change) => ({ ...change, subject: `${plan.cluster}: ${change.subject}` })),
+    ),
+    ...rest,
   ];
   const tasksAtRisk = named((one) => one.tasksAtRisk);
   return {
@@ -55,18 +68,13 @@ export function combine(
     ],
     cluster: {
       name: clusters.map(({ plan }) => plan.cluster).join(", "),
-      changes: [
-        ...parts.flatMap(({ plan, changes }) =>
-          changes.map((change) => ({ ...change, subject: `${plan.cluster}: ${change.subject}` })),
-        ),
-        ...rest,
-      ],
+      changes: all,
       steps: named(({ diff }) => diff.steps),
       dangers: dangers().flatMap((danger) => {
         const found = risks.filter(({ id }) => id === danger.id);
         return found.length === 0
           ? []
-          : [{ ...danger, confirmed: yes || found.every(({ confirmed }) => confirmed) }];
+          : [{ ...namingLosses(danger, all), confirmed: yes || found.every(({ confirmed }) => confirmed) }];
       }),
       notes: clusters.flatMap(({ plan, review }) =>
         [...review.refused, ...review.warnings].map((note) => ({
@@ -87,7 +95,7 @@ export function stepsOf(cluster: string, steps: readonly PulumiStep[]): PulumiSt
 }
 
 /** A program's own options, such as another provider, can replace what the plan keeps. */
-function changesOf({ diff, more }: Compared, steps: readonly PulumiStep[]): Change[] {
+function changesOf({ plan, diff, more }: Compared, steps: readonly PulumiStep[]): Change[] {
   const touched = (changes: readonly Change[]): string[] =>
     changes
       .flatMap((change) => change.touched)
@@ -107,12 +115,12 @@ function changesOf({ diff, more }: Compared, steps: readonly PulumiStep[]): Chan
     .filter(
       ({ operation: { kind = "", name, operation } }) => !explained.has(`${operation} ${kind} ${name}`),
     );
-  return lost.length === 0
-    ? changes
-    : [...changes, loss("other resources", "no setting explains this", lost)];
+  if (lost.length === 0) return changes;
+  const impact = impactOfOperations(plan, operationsOf(lost));
+  return [...changes, loss("other resources", "no setting explains this", lost, impact)];
 }
 
-function otherChanges(steps: readonly PulumiStep[], mayStay: boolean): Change[] {
+function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: readonly Change[]): Change[] {
   const lost = steps.filter(isLoss);
   const owners = new Set(lost.map(({ urn }) => ownerOf(urn)));
   const what = mayStay ? "it is removed, or its plan is not known yet" : "the cluster is removed or renamed";
@@ -126,35 +134,47 @@ function otherChanges(steps: readonly PulumiStep[], mayStay: boolean): Change[] 
     touched: [],
     consequences: [{ about: "data", text: "not judged; `pulumi preview --diff` has the details" }],
     dangers: [],
+    losses: others.every(({ operation }) => operation.operation === "create")
+      ? []
+      : [{ what: "anything", certainty: "possible", why: "it is not known what these resources hold" }],
+    kept: [],
   };
   return [
-    ...[...owners].map((owner) =>
-      loss(
-        owner ?? "a cluster",
-        what,
-        lost.filter(({ urn }) => ownerOf(urn) === owner),
-      ),
-    ),
+    ...[...owners].map((owner) => {
+      const { losses = [] } = removed.find(({ subject }) => subject === (owner ?? subject)) ?? {};
+      const own = lost.filter(({ urn }) => ownerOf(urn) === owner);
+      return loss(owner ?? "a cluster", what, own, { losses, kept: [] });
+    }),
     ...(others.length === 0 ? [] : [other]),
   ];
 }
 
-function loss(subject: string, what: string, steps: readonly PulumiStep[]): Change {
-  const touched = steps.flatMap(({ operation: { kind, name, operation } }) =>
+/** Without losses from a plan, Pulumi's steps show only that something goes. */
+function loss(subject: string, what: string, steps: readonly PulumiStep[], impact: Impact): Change {
+  const touched = operationsOf(steps);
+  const change = { subject, reasons: [{ what, key: "the program" }], touched, consequences: [] };
+  if (impact.losses.length + impact.kept.length > 0)
+    return withImpact({ ...change, dangers: ["tasks-lost"] }, impact);
+  const hasVolumes = touched.some(({ kind }) => kind === "volume");
+  const why = `its containers${hasVolumes ? " and volumes" : ""} are deleted`;
+  return withImpact(
+    {
+      ...change,
+      dangers: ["tasks-lost", ...(hasVolumes ? (["registry-loss", "zookeeper-data-loss"] as const) : [])],
+    },
+    {
+      losses: [
+        { what: "anything", certainty: "possible", why, ...(hasVolumes && { danger: "data-deleted" }) },
+      ],
+      kept: [],
+    },
+  );
+}
+
+function operationsOf(steps: readonly PulumiStep[]): ResourceOperation[] {
+  return steps.flatMap(({ operation: { kind, name, operation } }) =>
     kind === undefined ? [] : [{ kind, key: name, operation }],
   );
-  const hasVolumes = touched.some(({ kind }) => kind === "volume");
-  const ofData: DangerId[] = hasVolumes ? ["registry-loss", "zookeeper-data-loss"] : [];
-  return {
-    subject,
-    reasons: [{ what, key: "the program" }],
-    touched,
-    consequences: [
-      { about: "tasks", text: "what runs in these containers ends" },
-      ...(hasVolumes ? [{ about: "data", text: "these volumes are deleted" } as const] : []),
-    ],
-    dangers: ["tasks-lost", ...ofData],
-  };
 }
 
 function isLoss({ urn, operation: { kind, operation } }: PulumiStep): boolean {

@@ -1,5 +1,5 @@
 import { count, list } from "../../core/plan/changes/wording";
-import { groupBy } from "../../core/system/group-by";
+import { groupBy } from "../../core/plan/group-by";
 import type { CellAgent, CellResult } from "./run-report";
 import { oneLine } from "./text";
 

@@ -2,7 +2,7 @@
 import { count } from "../../core/plan/changes/wording";
 import type { Case } from "../observation/exchange/difference/cases";
 import { withoutIds } from "../observation/exchange/mask";
-import { groupBy } from "../../core/system/group-by";
+import { groupBy } from "../../core/plan/group-by";
 import type { CellDifference, CellResult } from "./run-report";
 import { badCases, unknownCause } from "./summary";
 

@@ -1,5 +1,5 @@
 import { count } from "../../core/plan/changes/wording";
-import { groupBy } from "../../core/system/group-by";
+import { groupBy } from "../../core/plan/group-by";
 import { strayTasksText } from "./agents";
 import { failedClaims, waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict, Setup } from "./run-report";

@@ -10,6 +10,7 @@ import { rememberState } from "../../core/inventory/deployed";
 import { refusal } from "../../core/pulumi/program-refusal";
 import type { StackSettings } from "./stack-config";
 import { checkShape, configRefusal, isPool } from "./constructor-checks";
+import { noteComponent } from "./declared-clusters";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf } from "./resolve-inputs";
 import { isMocked } from "./mocked-cluster";
@@ -29,6 +30,7 @@ export function fromSettings(
 ): ClusterSource {
   if (component.kind === "Cluster") checkClusterArguments(component.name, given);
   else checkShape(component, given);
+  noteComponent(component.name);
   const hosts = valueAt(given, ["target", "hosts"]);
   const pool = isPool(hosts) ? (hosts as GcpHosts) : undefined;
   const settings = pool === undefined ? given : withPoolHosts(given, pool);
@@ -77,7 +79,12 @@ async function plan(
   pool: GcpHosts | undefined,
 ): Promise<PlannedCluster> {
   const spec = await specOf(component, settings);
-  const prepared = await prepareInside(spec, cluster, (settings as Partial<StackSettings>).ownership);
+  const prepared = await prepareInside(
+    spec,
+    cluster,
+    component.name,
+    (settings as Partial<StackSettings>).ownership,
+  );
   const { args, checked } = withDockerProvider(prepared.args, cluster);
   await checked;
   const hosts = { ...args.hosts };

@@ -8,7 +8,7 @@ import { contentChanges } from "../../core/plan/changes/contents";
 import { dangersOf } from "../../core/plan/changes/dangers";
 import type { ClusterChange } from "../../core/plan/cluster-change";
 import { contentsOf } from "../../core/plan/contents";
-import { billingNotes, buildNotes } from "../../core/plan/notes";
+import { billingNotes, buildNotes, unusedTtlNotes } from "../../core/plan/notes";
 import type { PreparedCluster } from "../../core/plan/prepared-cluster";
 import { readDeployed, readIdentity, readRemains } from "../../core/inventory/deployed";
 import { recordProgramPlace, recordProgramPlan } from "../../core/inventory/program-record";
@@ -17,6 +17,9 @@ import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
 import { readContents } from "../../core/system/secrets";
 import { type ChangeOptions, planChange } from "../../core/change/change";
 import { changeSummary, dangerWarning } from "../../core/change/danger-text";
+import { inspectRemoval } from "../../core/checks/holdings";
+import { renamingInStack } from "../../core/plan/changes/removal";
+import type { ClusterPlan } from "../../core/plan/types";
 import { failingNodes } from "../../core/checks/failing-nodes";
 import { killForgottenProcesses } from "../../core/change/forgotten-processes";
 import { recovered } from "../../core/change/lost-plan";
@@ -57,11 +60,13 @@ export interface ProgramCluster extends PreparedCluster {
  * Plans the change to one cluster from inside a Pulumi program, logs a summary, and warns if data or tasks could be
  * lost. The caller declares the resources of the returned `after` cluster. A program may call this for several clusters
  * with different names.
+ * @param displaced lists the clusters that Pulumi deletes in favour of this one, if it is new
  * @throws PreconditionError if the change cannot begin
  */
 export async function changeInProgram(
   spec: ClusterSpec,
-  owner: ProgramOwner = {},
+  owner: ProgramOwner,
+  displaced: () => Promise<readonly ClusterPlan[]>,
 ): Promise<ClusterChange & { readonly after: ProgramCluster }> {
   const { run = `stack-${spec.name}`, cell = spec.name, expires } = owner;
   const say = (line: string): void => void pulumi.log.info(line);
@@ -82,12 +87,13 @@ export async function changeInProgram(
   const change = await withContents(
     deployed === undefined ? await withRecoveredPlan(planned, options) : planned,
   );
-  [...buildNotes(spec), ...billingNotes(spec)].forEach(say);
+  [...buildNotes(spec), ...billingNotes(spec), ...unusedTtlNotes(change.after)].forEach(say);
   const { lines: open } = openPortsOf(change.after.plan);
   if (open.length > 0) say(open.join("\n"));
   const [summary, warning] = [changeSummary(change), dangerWarning(change)];
   if (summary !== undefined) await pulumi.log.info(summary);
   if (warning !== undefined) await pulumi.log.warn(warning);
+  if (change.before?.applied === undefined) await warnOfRenaming(change, await displaced());
   const drift = await driftWarning(change);
   if (drift !== undefined) await pulumi.log.warn(drift);
   const update = await programUpdate(change, say);
@@ -107,6 +113,17 @@ export async function changeInProgram(
     if (deployed?.plan !== undefined) recordProgramPlan(deployed.plan);
   }
   return { ...change, after: { ...change.after, update } };
+}
+
+/** The earlier cluster's resources are no longer declared, so no plan of this program would mention them. */
+async function warnOfRenaming(change: ClusterChange, displaced: readonly ClusterPlan[]): Promise<void> {
+  const { spec } = change.after;
+  const changes = await Promise.all(
+    displaced.map((old) => inspectRemoval(old, renamingInStack(old, spec.name))),
+  );
+  const dangers = dangersOf(changes, change.review).filter(({ id }) => !spec.confirm.includes(id));
+  const warning = dangerWarning({ ...change, diff: { ...change.diff, changes }, dangers });
+  if (warning !== undefined) await pulumi.log.warn(warning);
 }
 
 /** No resource changes when an app restarts, so Pulumi would not wait for it. */

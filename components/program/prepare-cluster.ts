@@ -3,14 +3,15 @@ import { allowsShortDiff, resourceHistory } from "../../legacy/resources/declara
 import type { GcpHosts } from "../hosts/gcp-hosts";
 import type { ClusterInfrastructureArgs } from "../infrastructure";
 import type { ClusterSpec } from "../../core/config/spec";
-import { PreconditionError } from "../../core/engine/precondition";
 import { type ClusterInputs, clusterInputs } from "../../core/plan/cluster-inputs";
 import { LABEL } from "../../core/plan/labels";
+import type { ClusterPlan } from "../../core/plan/types";
 import type { ProgramOwner } from "./plan-in-program";
 import { clusterArgs, machinesOf } from "../cluster-args";
 import type { ProgramUpdate } from "../update-start";
 import { readRemains } from "../../core/inventory/deployed";
 import { followsConfig, plannedExpiry } from "../../core/inventory/planned-expiry";
+import { displacedClusters, reserveName } from "./declared-clusters";
 import { noteChange } from "./preview-notes";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 
@@ -59,11 +60,13 @@ interface Prepared {
 /**
  * Prepares the cluster of a component. Its labels and its machines' URNs stay as they are, whichever form of the
  * component has created them.
+ * @param component the resource name of `cluster`
  * @param configured the labels from the stack's config
  */
 export async function prepareInside(
   spec: ClusterSpec,
   cluster: pulumi.Resource,
+  component: string,
   configured: Pick<ProgramOwner, "run" | "expires"> | undefined,
 ): Promise<Prepared> {
   reserveName(spec.name);
@@ -75,7 +78,7 @@ export async function prepareInside(
     : undefined;
   const expires = wished ?? (await plannedExpiry(spec));
   const { atRoot } = await resourceHistory(spec.name);
-  return prepare(spec, { run, cell, expires }, atRoot ? undefined : cluster);
+  return prepare(spec, { run, cell, expires }, atRoot ? undefined : cluster, component);
 }
 
 /**
@@ -86,11 +89,14 @@ async function prepare(
   spec: ClusterSpec,
   owner: ProgramOwner,
   parent: pulumi.Resource | undefined,
+  component?: string,
 ): Promise<Prepared> {
   const inputs = clusterInputs(spec);
   if (isMocked()) return { args: { ...mockedArgs(spec), inputs, acceptsProvider: true } };
   const { changeInProgram } = await import("./plan-in-program.js");
-  const change = await inTurn(() => changeInProgram(spec, owner));
+  const displaced = async (): Promise<ClusterPlan[]> =>
+    component === undefined ? [] : displacedClusters(component);
+  const change = await inTurn(() => changeInProgram(spec, owner, displaced));
   noteChange(change);
   const { after } = change;
   const { adoptUnprefixed, ownProvider } = await resourceHistory(spec.name);
@@ -115,21 +121,4 @@ function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
   const result = last.then(work);
   last = result.catch(() => undefined);
   return result;
-}
-
-/**
- * The cluster names that are in use. They are tracked separately for each connection to Pulumi's engine,
- * because one process may run the programs of several stacks.
- */
-const reserved = new WeakMap<object, Set<string>>();
-
-function reserveName(name: string): void {
-  const monitor = pulumi.runtime.getMonitor() as object | undefined;
-  if (monitor === undefined) return;
-  const names = reserved.get(monitor) ?? new Set();
-  if (names.has(name))
-    throw new PreconditionError(
-      `two clusters of this stack are named ${name}\nGive each its own name, or leave name out.`,
-    );
-  reserved.set(monitor, names.add(name));
 }

@@ -3,8 +3,9 @@ import { randomUUID } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Problem } from "../../core/config/problems/problem";
+import type { Impact } from "../../core/plan/changes/losses/types";
 import type { ClusterChange } from "../../core/plan/cluster-change";
-import { billingNotes, buildNotes } from "../../core/plan/notes";
+import { billingNotes, buildNotes, unusedTtlNotes } from "../../core/plan/notes";
 import type { ClusterPlan } from "../../core/plan/types";
 
 /** Names the folder. The program may have another release than the command, so another format needs another name. */
@@ -22,8 +23,9 @@ interface Note {
   readonly problems?: readonly Problem[];
 }
 
-export function noteChange({ after: { spec, plan }, diff, review, tasksAtRisk }: ClusterChange): void {
-  const remarks = [...buildNotes(spec), ...billingNotes(spec), ...tasksAtRisk];
+export function noteChange({ after, diff, review, tasksAtRisk }: ClusterChange): void {
+  const { spec, plan } = after;
+  const remarks = [...buildNotes(spec), ...billingNotes(spec), ...unusedTtlNotes(after), ...tasksAtRisk];
   write({ planned: { plan, diff, review, tasksAtRisk, confirm: spec.confirm, remarks } });
 }
 
@@ -41,10 +43,18 @@ export function readNotes(folder: string): { planned: PlannedNote[]; problems: P
   const notes = [...texts].sort().map((text) => JSON.parse(text) as Note);
   return {
     planned: notes
-      .flatMap(({ planned }) => planned ?? [])
+      .flatMap(({ planned }) => (planned === undefined ? [] : withLosses(planned)))
       .sort((a, b) => (a.plan.cluster < b.plan.cluster ? -1 : 1)),
     problems: notes.flatMap(({ problems }) => problems ?? []),
   };
+}
+
+/** A program with an earlier release of this package reports no losses, which does not mean that it has none. */
+function withLosses(note: PlannedNote): PlannedNote {
+  const why = "the program's release of mesos-matrix does not report losses";
+  const unknown: Impact = { losses: [{ what: "anything", certainty: "possible", why }], kept: [] };
+  const changes = note.diff.changes.map((change) => ({ ...unknown, ...change }));
+  return { ...note, diff: { ...note.diff, changes } };
 }
 
 function write(note: Note): void {

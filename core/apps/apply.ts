@@ -21,18 +21,27 @@ export async function applyApp(client: AppClient, app: AppPlan, say: (line: stri
 /** Checks an app that is already deployed, and resends it only if it was changed or removed in Marathon. */
 export async function keepApp(client: AppClient, app: AppPlan, say: (line: string) => void): Promise<void> {
   await removeStrays(client, app, say);
+  const drift = await appDrift(client, app);
+  if (drift !== undefined) {
+    say(`${drift.text}; restoring it`);
+    await send(client, app, app.kind === "app" ? resetsFor(drift.changed) : {});
+  }
+  await waitUntilHealthy(client, app, say);
+}
+
+/** Finds the first app of an entry that was changed or removed in Marathon, and the settings that differ. */
+export async function appDrift(
+  client: AppClient,
+  app: AppPlan,
+): Promise<{ readonly text: string; readonly changed: readonly string[] } | undefined> {
   for (const [id, definition] of appDefinitions(app.definition)) {
     const { status, body } = await request(client, "GET", `/v2/apps${id}`);
     const shown = status === 200 ? (body as { app?: JsonObject }).app : undefined;
-    const changed = shown === undefined ? [] : changedSettings(shown, definition);
-    if (shown !== undefined && changed.length === 0) continue;
-    const what =
-      shown === undefined ? "is gone from Marathon" : `was changed in Marathon (${changed.join(", ")})`;
-    say(`${id} ${what}; restoring it`);
-    await send(client, app, app.kind === "app" ? resetsFor(changed) : {});
-    break;
+    if (shown === undefined) return { text: `${id} is gone from Marathon`, changed: [] };
+    const changed = changedSettings(shown, definition);
+    if (changed.length > 0) return { text: `${id} was changed in Marathon (${changed.join(", ")})`, changed };
   }
-  await waitUntilHealthy(client, app, say);
+  return undefined;
 }
 
 async function send(

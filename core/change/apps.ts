@@ -61,7 +61,7 @@ async function forEachApp(
 }
 
 /** Reads the password from a master, because the spec of a warm cluster does not have the one in use. */
-async function secretsOfApps({ spec, plan }: PreparedCluster): Promise<AppSecrets> {
+export async function secretsOfApps({ spec, plan }: PreparedCluster): Promise<AppSecrets> {
   const names = plan.apps.flatMap(secretNamesOf);
   const { secrets } = readContents(contentsOf(spec).filter(({ name }) => names.includes(name)));
   const master = plan.apps.some(needsPassword) ? plan.containers.find(hasGeneratedLogins) : undefined;

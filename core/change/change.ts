@@ -34,7 +34,8 @@ import { requireWrittenRoles } from "../../legacy/data/compose-mesos";
 import { withClusterPasswords } from "../security/passwords";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 import { findImages, placeAndPlan } from "./prepare";
-import { tasksAtRisk } from "../checks/tasks-at-risk";
+import { inspectLosses } from "../checks/holdings";
+import { withIdResets } from "../plan/work-dirs";
 import { localHost } from "../plan/host-choice";
 import { proofWith, withIdentity } from "../plan/identity";
 import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
@@ -127,14 +128,21 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
       reachLeavingHosts(running, prepared.plan),
       requireCleanNewHosts(running, prepared.plan, proof),
     ]);
-  const plan = options.heldBack === undefined ? prepared.plan : holdingBack(prepared.plan, options.heldBack);
+  const staged =
+    options.heldBack === undefined ? prepared.plan : holdingBack(prepared.plan, options.heldBack);
+  const plan = before?.plan === undefined ? staged : withIdResets(staged, before.plan, before.applied);
   const after = await withClusterPasswords({ ...prepared, plan }, running !== undefined);
 
-  const diff = changesBetween(
+  const planned = changesBetween(
     portablePlan(stillInStack(before) ?? emptyPlan(after.plan)),
     portablePlan(after.plan),
     after.lost,
   );
+  const { changes, tasksAtRisk } =
+    running === undefined
+      ? { changes: planned.changes, tasksAtRisk: [] }
+      : await inspectLosses(running, after.plan, planned.changes);
+  const diff = { ...planned, changes };
   const dangers = running?.applied === undefined ? [] : dangersOf(diff.changes, review);
   const keepsQuorum =
     options.inStages === true &&
@@ -149,7 +157,7 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
     review,
     diff,
     dangers: dangers.filter(({ id }) => !spec.confirm.includes(id) && !(keepsQuorum && id === "quorum-loss")),
-    tasksAtRisk: running === undefined ? [] : await tasksAtRisk(running, after.plan),
+    tasksAtRisk,
     unchanged: !refresh && !needsRefresh && isApplied(before, after),
     needsRefresh,
   };

@@ -1,5 +1,6 @@
 import { printableLines } from "../config/problems/wording";
 import type { Danger } from "../mesos/dangers";
+import { keptLines, lossLines } from "../plan/changes/losses/text";
 import type { Change } from "../plan/changes/types";
 import { count } from "../plan/changes/wording";
 import type { ClusterChange } from "../plan/cluster-change";
@@ -17,6 +18,7 @@ export function dangerRefusal(change: Risks): string | undefined {
   return [
     `this change to ${change.after.spec.name} ${what}, so nothing was changed:`,
     ...lines,
+    ...lossLines(change.diff.changes.flatMap(({ losses }) => losses)).map((line) => `    ${line}`),
     `review it with mesos-matrix preview; to apply it, pass --yes or write confirm: [${ids}]`,
   ]
     .map(printableLines)
@@ -59,10 +61,12 @@ function isRisky({ dangers }: Change, change: Risks): boolean {
   return change.dangers.some(({ id }) => dangers.includes(id));
 }
 
-function changeLines({ subject, reasons, consequences }: Change): string[] {
+function changeLines({ subject, reasons, consequences, losses, kept }: Change): string[] {
   return [
     `  ${subject}: ${reasons.map(({ what }) => what).join(", ")}`,
-    ...consequences.map(({ text }) => `    ${text}`),
+    ...[...lossLines(losses), ...keptLines(kept), ...consequences.map(({ text }) => text)].map(
+      (line) => `    ${line}`,
+    ),
   ];
 }
 

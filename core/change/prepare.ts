@@ -14,6 +14,9 @@ import { localHost } from "../plan/host-choice";
 import { changingPrograms, withLivingContainers } from "../plan/living-containers";
 import { LABEL } from "../plan/labels";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import { withoutIdResets } from "../plan/agent-identity";
+import { workDirsOf } from "../plan/work-dirs";
+import { outgrownAgents } from "../checks/holdings";
 import { listContainers } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker-stream";
 import { targetPlatform } from "../hosts/platform";
@@ -62,7 +65,7 @@ export async function placeAndPlan(
   // Check the mounted paths here as well as when the config file is read. A cluster that is defined in code has no
   // config file, and a folder may have been deleted in the meantime.
   const spec = withMountedPaths(wanted, wanted.name, inspectPath);
-  const { before } = work;
+  const before = work.before && withoutIdResets(work.before);
   const place = await placeOf(spec, work);
   const cgroupV2Hosts = await hostsWithCgroupV2(place);
   const running = await runningLocally(work);
@@ -78,7 +81,7 @@ export async function placeAndPlan(
     unavailableRights: unavailable,
   };
   const renewed = work.refresh ? { earlierAgents: [], renewAgents: true } : {};
-  const prepared = preparedCluster(spec, { ...inputs, ...renewed }, before);
+  const prepared = await keepingWorkDirs(spec, { ...inputs, ...renewed }, before, work.running);
   for (const note of [
     ...earlierAgentNotes(prepared, inputs),
     ...unwrappedAgentNotes(prepared.plan),
@@ -97,7 +100,20 @@ export async function placeAndPlan(
   );
   const lost = work.running === undefined ? [] : requireSafeMoves(work.running, plan, place.remote);
   const known = { ...prepared, localEngine, hostEngines, ...(lost.length > 0 && { lost }) };
-  return { ...known, plan: await keepingWhatRuns(spec, plan, lost, work) };
+  return { ...known, plan: await keepingWhatRuns(spec, plan, lost, { ...work, before }) };
+}
+
+/** Plans the cluster with its agents' work_dirs, except those on which Mesos would no longer start. */
+async function keepingWorkDirs(
+  spec: ClusterSpec,
+  inputs: PlanInputs,
+  before: ClusterPlan | undefined,
+  running: Deployed | undefined,
+): Promise<PreparedCluster> {
+  const keeping = preparedCluster(spec, inputs, before);
+  const outgrown = running === undefined ? [] : await outgrownAgents(running, keeping.plan);
+  if (before === undefined || outgrown.length === 0) return keeping;
+  return preparedCluster(spec, { ...inputs, workDirs: workDirsOf(before, outgrown) }, before);
 }
 
 /** Lists the deployed containers that are running. They show what the engine can do, which saves starting trial containers. */

@@ -1,6 +1,7 @@
 import { LABEL } from "../plan/labels";
 import { docker } from "./docker";
 import { inspectContainers, listContainers } from "./docker-queries";
+import type { DockerContainer } from "./docker-types";
 
 /**
  * The name prefix of the containers that agents start. Source: DOCKER_NAME_PREFIX, apache/mesos
@@ -19,21 +20,40 @@ export function taskContainers(cluster: string, engine?: string): Promise<string
 /**
  * Removes the task containers that an agent started, and returns their names. The agent is identified by its work_dir
  * volume.
+ * @param before an engine's timestamp. Containers that were created since then stay.
  * @throws DockerError if a container cannot be removed
  */
-export async function removeTaskContainers(volume: string, engine?: string): Promise<string[]> {
-  const names = await containersWithSandbox((path) => volumeOf(path) === volume, engine);
+export async function removeTaskContainers(
+  volume: string,
+  engine?: string,
+  before?: string,
+): Promise<string[]> {
+  const names = await containersWithSandbox((path) => volumeOf(path) === volume, engine, before);
   if (names.length > 0) await docker(["container", "rm", "--force", "--volumes", ...names], { engine });
   return names;
 }
 
-async function containersWithSandbox(own: (path: string) => boolean, engine?: string): Promise<string[]> {
+/** Finds the container of the agent whose work_dir is in a volume. */
+export async function agentOn(volume: string, engine?: string): Promise<DockerContainer | undefined> {
+  const agents = await listContainers({ label: [`${LABEL.role}=agent`] }, { engine });
+  const ids = agents.filter(({ name }) => volume.startsWith(`${name}-work-`)).map(({ id }) => id);
+  return (await inspectContainers(ids, { engine })).find(({ Mounts }) =>
+    Mounts.some(({ Source = "" }) => volumeOf(Source) === volume),
+  );
+}
+
+async function containersWithSandbox(
+  own: (path: string) => boolean,
+  engine?: string,
+  before?: string,
+): Promise<string[]> {
   const named = await listContainers({ name: [`^/?${prefix}`] }, { engine });
   // Skip the cluster's own containers. An agent's container could otherwise be mistaken for a task: it mounts the
   // work_dir, and in a matrix run its name starts with `mesos-`.
   const ids = named.filter(({ labels }) => labels[LABEL.cluster] === undefined).map(({ id }) => id);
   return (await inspectContainers(ids, { engine }))
     .filter(({ Mounts }) => Mounts.some(({ Source = "" }) => own(Source)))
+    .filter(({ Created }) => before === undefined || Date.parse(Created) < Date.parse(before))
     .map(({ Name }) => Name.replace(/^\//, ""))
     .sort();
 }

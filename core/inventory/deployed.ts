@@ -8,7 +8,7 @@ import type { Deployed } from "../plan/cluster-change";
 import { generatedType } from "../plan/generated";
 import { onlyOn, sshHostsOf } from "../plan/hosts/moves";
 import { ownershipIn, withIdentity } from "../plan/identity";
-import { logicalName, ownerOf } from "../plan/logical-names";
+import { clusterType, logicalName, ownerOf } from "../plan/logical-names";
 import type { Remains } from "../plan/recovered-plan";
 import type { ClusterPlan } from "../plan/types";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
@@ -91,6 +91,31 @@ async function inStack(name: string, stack: Stack): Promise<Stored> {
   noteStoredHosts(name, state.resources ?? []);
   const stored = reconcile(state, undefined);
   return { ...stored, ...storedIdentity(state.resources ?? [], name, stored.plan?.labels) };
+}
+
+/** Reads the plans of all clusters in a stack. */
+export async function storedPlans(stack: Stack): Promise<ClusterPlan[]> {
+  const { resources = [] } = await exported(stack);
+  const plans = plansIn(resources)
+    .map(({ plan }) => plan)
+    .filter(isReadable);
+  for (const { cluster } of plans) noteStoredHosts(cluster, resources);
+  return plans;
+}
+
+/** Reads the clusters in the running program's stack, each with the resource name of its component. */
+export async function readComponents(): Promise<{ readonly name: string; readonly plan: ClusterPlan }[]> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  const resources = await ownState();
+  return resources
+    .filter(({ type }) => type === clusterType)
+    .flatMap(({ urn }) => {
+      const name = urn.split("::").slice(3).join("::");
+      const plan = storedFor(resources, urn, name).applied?.plan;
+      if (plan === undefined || !isReadable(plan)) return [];
+      noteStoredHosts(plan.cluster, resources);
+      return [{ name, plan }];
+    });
 }
 
 /** Reads how the running program's stack knows a cluster, even one that has no plan yet. */
@@ -243,7 +268,7 @@ export function reachablePart({ plan, unreachable = [] }: VisibleDeployment): Cl
 }
 
 /** Returns the newest plan, without the hosts that the user has declared gone, or that an update has not got to. */
-export function livingPlan({ plan, hosts }: Deployed): ClusterPlan | undefined {
+export function livingPlan({ plan, hosts }: Pick<Deployed, "plan" | "hosts">): ClusterPlan | undefined {
   return plan && onlyOn(located(plan), ({ ip }) => hosts?.includes(ip) !== false);
 }
 

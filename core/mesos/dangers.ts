@@ -11,7 +11,8 @@ export type DangerId =
   | "downgrade-refused"
   | "zookeeper-data-loss"
   | "marathon-below-minimum"
-  | "container-data-loss";
+  | "container-data-loss"
+  | "data-deleted";
 
 /** A risky change to a running cluster, which the user must confirm. The `explain` command prints this description. */
 export interface Danger extends Fact {
@@ -56,8 +57,13 @@ const table: Readonly<Record<DangerId, Omit<Danger, "id">>> = {
   },
   "container-data-loss": {
     title: "your containers lose the files outside their volumes",
-    fact: "a change of Mesos' version also recreates those of your containers whose image, command or variables contain that version, or whose settings or build files have changed since the last up; on another host, they also lose their volumes",
+    fact: "a change of Mesos' version also recreates those of your containers whose image, command or variables contain that version, or whose settings or build files have changed since the last up; a change of hosts recreates those that move, or whose variables no longer lead to the cluster",
     source: "mesos-matrix docs/containers.md",
+  },
+  "data-deleted": {
+    title: "data is deleted",
+    fact: "an update deletes an agent's persistent volumes with its work_dir, a volume of yours that moves or is no longer mounted, and all volumes of a stack's cluster that gets a new name; no other danger accepts that",
+    source: "mesos-matrix docs/previews.md",
   },
 };
 

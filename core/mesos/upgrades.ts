@@ -13,21 +13,29 @@ export interface UpgradeRule extends Fact {
    * The release line, such as `1.0`, that all nodes must run before this upgrade. If absent, a direct upgrade works.
    */
   readonly first?: string;
+  /** The rule matters only to nodes that have one of these flags. If absent, it matters to all. */
+  readonly flags?: readonly string[];
 }
 
 const upgrades = "apache/mesos docs/upgrades.md";
 const clusterd = "m3scluster/clusterd";
 
 const rows: readonly UpgradeRule[] = [
-  row(
-    "0.22.0",
-    "agents",
-    "the agent flags checkpoint and cgroups_subsystems are gone: an error as arguments, ignored as environment",
+  onlyWith(
+    ["checkpoint", "cgroups_subsystems"],
+    row(
+      "0.22.0",
+      "agents",
+      "the agent flags checkpoint and cgroups_subsystems are gone: an error as arguments, ignored as environment",
+    ),
   ),
-  row(
-    "0.23.0",
-    "order",
-    "slave_ping_timeout and max_slave_ping_timeouts may be changed only when every agent is 0.23 or newer",
+  onlyWith(
+    ["slave_ping_timeout", "max_slave_ping_timeouts"],
+    row(
+      "0.23.0",
+      "order",
+      "slave_ping_timeout and max_slave_ping_timeouts may be changed only when every agent is 0.23 or newer",
+    ),
   ),
   row("0.23.0", "clients", "/stats.json is gone: /metrics/snapshot has its numbers"),
   {
@@ -39,15 +47,19 @@ const rows: readonly UpgradeRule[] = [
     first: "0.23",
   },
   row("0.25.0", "clients", "the *.json endpoints are deprecated"),
-  row(
-    "0.26.0",
-    "masters",
-    "Credential.secret is a string again; 0.24.0, 0.24.1 and 0.25.0 wanted base64 in JSON",
+  onlyWith(
+    ["credentials"],
+    row(
+      "0.26.0",
+      "masters",
+      "Credential.secret is a string again; 0.24.0, 0.24.1 and 0.25.0 wanted base64 in JSON",
+    ),
   ),
-  row("0.27.0", "masters", "roles are implicit: drop the flag roles"),
-  row("0.28.0", "masters", "ACL objects of reserve and create became roles"),
-  row("1.0.0", "agents", "work_dir must be given"),
-  row("1.0.0", "masters", "registry_strict must not be set: the master exits"),
+  onlyWith(["roles"], row("0.27.0", "masters", "roles are implicit: drop the flag roles")),
+  onlyWith(["acls"], row("0.28.0", "masters", "ACL objects of reserve and create became roles")),
+  // We always give it.
+  onlyWith([], row("1.0.0", "agents", "work_dir must be given")),
+  onlyWith(["registry_strict"], row("1.0.0", "masters", "registry_strict must not be set: the master exits")),
   row(
     "1.0.0",
     "agents",
@@ -62,23 +74,41 @@ const rows: readonly UpgradeRule[] = [
     ),
     first: "1.0",
   },
-  row(
-    "1.3.0",
-    "masters",
-    "the ACLs set_quotas, remove_quotas and shutdown_frameworks are gone: use update_quotas and teardown_frameworks",
+  onlyWith(
+    ["acls"],
+    row(
+      "1.3.0",
+      "masters",
+      "the ACLs set_quotas, remove_quotas and shutdown_frameworks are gone: use update_quotas and teardown_frameworks",
+    ),
   ),
-  row("1.5.0", "agents", "reconfiguration_policy needs masters of 1.5 or newer"),
+  onlyWith(
+    ["reconfiguration_policy"],
+    row("1.5.0", "agents", "reconfiguration_policy needs masters of 1.5 or newer"),
+  ),
   row("1.5.0", "frameworks", "the built-in executors send TASK_STARTING"),
-  row("1.6.0", "agents", "storage resource providers of CSI 0.1 must be removed first"),
+  onlyWith(
+    ["resource_provider_config_dir"],
+    row("1.6.0", "agents", "storage resource providers of CSI 0.1 must be removed first"),
+  ),
   row("1.8.0", "clients", "all *.json endpoints are gone"),
-  row("1.8.0", "agents", "agent_features, if set, must hold AGENT_OPERATION_FEEDBACK"),
-  row("1.9.0", "agents", "agent_features, if set, must hold AGENT_DRAINING"),
-  row("1.10.0", "agents", "agent_features, if set, must hold TASK_RESOURCE_LIMITS and RESOURCE_PROVIDER"),
-  row(
-    "1.11.0",
-    "masters",
-    "credentials files must be JSON: the text form is gone",
-    "apache/mesos src/credentials/credentials.hpp",
+  onlyWith(
+    ["agent_features"],
+    row("1.8.0", "agents", "agent_features, if set, must hold AGENT_OPERATION_FEEDBACK"),
+  ),
+  onlyWith(["agent_features"], row("1.9.0", "agents", "agent_features, if set, must hold AGENT_DRAINING")),
+  onlyWith(
+    ["agent_features"],
+    row("1.10.0", "agents", "agent_features, if set, must hold TASK_RESOURCE_LIMITS and RESOURCE_PROVIDER"),
+  ),
+  onlyWith(
+    ["credentials"],
+    row(
+      "1.11.0",
+      "masters",
+      "credentials files must be JSON: the text form is gone",
+      "apache/mesos src/credentials/credentials.hpp",
+    ),
   ),
   row(
     "1.11.0-0.2.0",
@@ -116,11 +146,14 @@ const rows: readonly UpgradeRule[] = [
     "the Docker parameter net or network replaces the network mode of its task",
     `${clusterd} src/docker/docker.cpp`,
   ),
-  row(
-    "1.11.0-0.5.1",
-    "agents",
-    "cgroups_limit_swap=true is an error on a host with cgroup v2",
-    `${clusterd} src/slave/flags.cpp`,
+  onlyWith(
+    ["cgroups_limit_swap"],
+    row(
+      "1.11.0-0.5.1",
+      "agents",
+      "cgroups_limit_swap=true is an error on a host with cgroup v2",
+      `${clusterd} src/slave/flags.cpp`,
+    ),
   ),
   row(
     "1.11.0-0.5.1",
@@ -236,4 +269,8 @@ function firstTagOf(release: string): string {
 
 function row(to: string, concerns: UpgradeRule["concerns"], fact: string, source = upgrades): UpgradeRule {
   return { to, concerns, fact, source };
+}
+
+function onlyWith(flags: readonly string[], rule: UpgradeRule): UpgradeRule {
+  return { ...rule, flags };
 }

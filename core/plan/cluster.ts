@@ -41,6 +41,7 @@ import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from ".
 import { membersProgram } from "./containers/zookeeper-members";
 import { avoidingVarRun } from "./var-run";
 import { planUserContainers } from "./containers/user-containers";
+import { logicalName, workDirKey } from "./logical-names";
 import { shortDigest } from "../config/short-digest";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */
@@ -176,6 +177,7 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
 }
 
 function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: Labels): Planned[] {
+  const hosts = hostPlans(spec, inputs);
   return spec.agents.flatMap((group, g) => {
     const owner = `agents[${g}]`;
     const image = imageOf(inputs.images, owner);
@@ -184,8 +186,10 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
     return numbers(group.count).flatMap((n): Planned[] => {
       const key = nodeKey.agent(g + 1, n);
       const place = places.agent(g + 1, n);
-      const work = `${spec.name}-${key}-work-${identity(group, flags.values, place)}`;
-      const volume = volumePlan(`${key}-work`, work, "agent", place);
+      const work =
+        inputs.workDirs?.[logicalName({ hosts }, { key: workDirKey(key), host: place.host })] ??
+        `${spec.name}-${workDirKey(key)}-${identity(group, flags.values, place)}`;
+      const volume = volumePlan(workDirKey(key), work, "agent", place);
       const docker = dockerTasks(spec, group, { owner, key, host: place.host, volume: work }, inputs);
       const { env, uploads } =
         docker?.cgroupView === undefined ? own : withCgroupView(own, docker.cgroupView);
@@ -273,9 +277,8 @@ function services(
 }
 
 /**
- * Computes a fingerprint of the agent's hostname, port, attributes, resources and domain. The agent gets a new work_dir
- * whenever the fingerprint changes, because Mesos refuses to reuse a work_dir with different values
- * (src/slave/slave.cpp, "incompatible").
+ * Computes the end of the name of a new agent's work_dir. Earlier releases computed it in every update, so a cluster
+ * whose plan is lost finds its volumes by it.
  */
 function identity(group: AgentGroupSpec, flags: UserFlags["values"], place: Place): string {
   const { address, ports, tasks } = place;

@@ -1,3 +1,5 @@
+import { refusesId } from "./agent-identity";
+import { withEarlierAddresses } from "./earlier-addresses";
 import { keeperProgram, waiting } from "./containers/keeper";
 import { firstMembers } from "./containers/zookeeper-members";
 import { movesBetween, successionOf } from "./hosts/moves";
@@ -36,9 +38,10 @@ export function withLivingContainers(
       if (moved.includes(container.key)) return container;
       if (old === undefined && joins(container, before))
         return { ...container, madeWith: idleSettings(container) };
-      // Keep the container only if its volumes are unchanged, because a new volume gives an agent a new identity.
-      const stays = old !== undefined && same(volumesOf(before, old), volumesOf(plan, container));
-      return stays ? reuseInPlace(container, creationSettings(old), old) : container;
+      if (old === undefined || !same(volumesOf(before, old), volumesOf(plan, container))) return container;
+      if (container.role === "user") return withEarlierAddresses(container, old);
+      // The tasks of an agent that gets a new id must end, which they do with its container.
+      return refusesId(old, container) ? container : reuseInPlace(container, creationSettings(old), old);
     }),
   };
 }

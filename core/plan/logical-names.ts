@@ -19,6 +19,11 @@ export function logicalName(
   return `${key}${hostSuffix(found)}`;
 }
 
+/** The key of the volume that holds an agent's work_dir. */
+export function workDirKey(agent: string): string {
+  return `${agent}-work`;
+}
+
 /** The Pulumi type of `Cluster`. It is part of the URN of each of a cluster's resources. */
 export const clusterType = "mesos:cluster:MesosCluster";
 

@@ -8,6 +8,7 @@ import { flagNotes } from "./containers/user-flags";
 import { billingNote } from "./hosts/gcp";
 import { machinePools } from "./hosts/pools";
 import { upgradeWarnings } from "./upgrade-notes";
+import type { PreparedCluster } from "./prepared-cluster";
 
 /**
  * Lists the notes to show for a cluster: compatibility warnings, flags that are omitted for some nodes, and cloud
@@ -90,4 +91,17 @@ function ruleNotes({ masters, agents }: ClusterSpec): string[] {
 function warning(note: RuleNote): string {
   const line = noteLine(note);
   return note.allowed ? line : `${note.verdict === "unknown" ? "not known to work" : "warning"}: ${line}`;
+}
+
+/** Explains why another `ttl` does nothing to a cluster that exists. */
+export function ttlNote(cluster: string, expires: boolean): string {
+  const remedy = expires
+    ? `to keep it longer, run mesos-matrix extend ${cluster}`
+    : `${cluster} does not expire`;
+  return `ttl has no effect on a cluster that exists; ${remedy}`;
+}
+
+/** Returns that note if the config has a `ttl`, and the cluster was created without one. */
+export function unusedTtlNotes({ spec, ownership }: Pick<PreparedCluster, "spec" | "ownership">): string[] {
+  return spec.ttl !== undefined && ownership.expires === undefined ? [ttlNote(spec.name, false)] : [];
 }

@@ -1,4 +1,5 @@
 import { withEarlierLog, hasEarlierDefaults } from "../../legacy/data/plans/defaults";
+import { isIdReset } from "./agent-identity";
 import { same } from "./changes/same";
 import { LABEL } from "./labels";
 import { logicalName } from "./logical-names";
@@ -103,7 +104,8 @@ export function asStored(wanted: ContainerPlan, stored: StoredContainer): Contai
 
 /** Takes a file's content only if the plan has content at that path too, so that no secret gets into a plan. */
 function storedUpload({ uploads }: ContainerPlan, path: string, content: string): UploadPlan {
-  const wanted = uploads.find((upload) => upload.path === path) ?? { path, secret: "unknown" };
+  const unplanned = isIdReset({ path }) ? { path, content } : { path, secret: "unknown" };
+  const wanted = uploads.find((upload) => upload.path === path) ?? unplanned;
   return "content" in wanted ? { ...wanted, content } : wanted;
 }
 

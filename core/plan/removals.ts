@@ -1,3 +1,4 @@
+import { idResetOf } from "./agent-identity";
 import { cgroupRootOf } from "./containers/agent-rights";
 import { LABEL } from "./labels";
 import { asCreated } from "./living-containers";
@@ -35,10 +36,12 @@ export function taskRemoval(
   const cleans =
     (hostProcesses && securityOptions !== undefined) ||
     argv.includes(`--cgroups_root=${cgroupRootOf(volume)}`);
-  if (!cleans) return hostProcesses ? { host, volume } : undefined;
+  const idReset = hostProcesses ? idResetOf(container) : undefined;
+  const tasks = { host, volume, ...(idReset !== undefined && { idReset }) };
+  if (!cleans) return hostProcesses ? tasks : undefined;
   // Refer to the image by name on a remote host, because the image id may be different on that host.
   const { image: id, labels } = asCreated(container);
   const image = host.kind === "local" ? id : (labels[LABEL.image] ?? id);
   const shared = sharesMounts === true ? { sharedFolder: mounts[0]?.path } : {};
-  return { host, volume, cleanup: { cluster, image, ...shared } };
+  return { ...tasks, cleanup: { cluster, image, ...shared } };
 }

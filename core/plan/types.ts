@@ -274,6 +274,8 @@ export interface TaskRemovalPlan {
   readonly host: HostPlan;
   /** The engine's name for the volume that holds the agent's work_dir. */
   readonly volume: string;
+  /** Changes when the agent gets a new id on the same work_dir, which leaves its earlier tasks without an agent. */
+  readonly idReset?: string;
   /** How to remove the agent's cgroups and mounts. Absent if the agent leaves only containers on its host. */
   readonly cleanup?: HostCleanupPlan;
 }

@@ -4,7 +4,7 @@ import { DockerError } from "../engine/docker";
 import { cleanHost } from "../engine/host-cleanup";
 import { linkOf, withHosts } from "../engine/hosts";
 import { HostError } from "../engine/ssh/link";
-import { removeTaskContainers } from "../engine/task-containers";
+import { agentOn, removeTaskContainers } from "../engine/task-containers";
 import { listVolumes } from "../engine/docker-queries";
 import { LABEL } from "../plan/labels";
 
@@ -25,9 +25,11 @@ async function main(verb: string): Promise<void> {
     // The cluster may have expired long ago, and another stack may now have a volume of that name.
     const volumes = await listVolumes({ label: [LABEL.cluster] }, { engine });
     if (volumes.some(({ Name, Labels }) => Name === volume && Labels?.[LABEL.id] !== id)) return;
-    for (const name of await removeTaskContainers(volume, engine))
+    // An agent that got a new id uses the work_dir and the cgroups already, and only its predecessor's tasks must go.
+    const successor = await agentOn(volume, engine);
+    for (const name of await removeTaskContainers(volume, engine, successor?.Created))
       process.stderr.write(`${name}, the container of a task, is removed\n`);
-    if (cleanup === undefined) return;
+    if (cleanup === undefined || successor !== undefined) return;
     await cleanHost(volume, cleanup, engine).catch((error: unknown) => {
       // Report Docker errors as warnings, so that a leftover cgroup or a missing image cannot prevent the stack
       // from being destroyed.

@@ -1,5 +1,5 @@
 import { STATUS_CODES } from "node:http";
-import { groupBy } from "../../../core/system/group-by";
+import { groupBy } from "../../../core/plan/group-by";
 import { nameOf } from "./difference/actions";
 import { textAt } from "./json";
 import { excerpt, withoutIds } from "./mask";

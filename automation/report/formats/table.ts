@@ -1,6 +1,6 @@
 import { stepAxis, withoutStep } from "../../../core/config/axes/axis-names";
 import { printable, printableLines } from "../../../core/config/problems/wording";
-import { groupBy } from "../../../core/system/group-by";
+import { groupBy } from "../../../core/plan/group-by";
 import { claimCounts, claimMark, outcomeWord } from "../claims";
 import {
   answerLines,

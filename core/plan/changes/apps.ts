@@ -3,7 +3,7 @@ import { hideInJson } from "../hidden/in-json";
 import type { AppPlan, ClusterPlan } from "../types";
 import { changedValues } from "./changed-values";
 import { same } from "./same";
-import type { Change, Consequence, Operation, Reason, ResourceOperation } from "./types";
+import type { Consequence, Described, Operation, Reason, ResourceOperation } from "./types";
 import { COMMAND } from "../logical-names";
 
 /**
@@ -26,12 +26,12 @@ export function appChanges(
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
   filter: SecretFilter,
-): Change[] {
+): Described[] {
   const keys = [
     ...after.apps,
     ...before.apps.filter(({ key }) => after.apps.every((app) => app.key !== key)),
   ];
-  return keys.flatMap((app): Change[] => {
+  return keys.flatMap((app): Described[] => {
     const touched = operations.filter(({ kind, key }) => kind === "app" && key === COMMAND.app(app.key));
     if (touched.length === 0) return [];
     const old = before.apps.find(({ key }) => key === app.key);
@@ -58,8 +58,7 @@ function reasonsOf(
 ): Reason[] {
   if (old === undefined) return [{ what: `the ${now?.kind ?? "app"} ${now?.id ?? ""}`, key: place }];
   if (now === undefined) return [{ what: `the ${old.kind} ${old.id} is gone`, key: place }];
-  const names = new Set([...Object.keys(old.definition), ...Object.keys(now.definition)]);
-  const differing = [...names].filter((name) => !same(old.definition[name], now.definition[name])).sort();
+  const differing = changedFields(old, now);
   const deadline =
     old.timeoutSeconds === now.timeoutSeconds
       ? []
@@ -84,21 +83,15 @@ function fieldChanges(name: string, sides: readonly [unknown, unknown], filter: 
   );
 }
 
-function consequencesOf(old: AppPlan | undefined, now: AppPlan | undefined): Consequence[] {
-  if (old === undefined) return [];
-  if (now === undefined) return [{ about: "tasks", text: `Marathon ends the tasks of ${old.id}` }];
+/** Lists the top-level fields in which two definitions differ. */
+export function changedFields(old: AppPlan, now: AppPlan): string[] {
   const names = new Set([...Object.keys(old.definition), ...Object.keys(now.definition)]);
-  const differing = [...names].filter((name) => !same(old.definition[name], now.definition[name]));
-  if (differing.length === 0) return [];
-  const scaled = differing.every((name) => name === "instances");
-  return [
-    {
-      about: "tasks",
-      text: scaled
-        ? `Marathon starts or ends tasks of ${now.id} until their number is right; the others keep running`
-        : `Marathon replaces the tasks of ${now.id}, within its upgradeStrategy`,
-    },
-  ];
+  return [...names].filter((name) => !same(old.definition[name], now.definition[name])).sort();
+}
+
+function consequencesOf(old: AppPlan | undefined, now: AppPlan | undefined): Consequence[] {
+  if (old === undefined || now === undefined || !same(changedFields(old, now), ["instances"])) return [];
+  return [{ about: "tasks", text: `Marathon starts or ends tasks of ${now.id} until their number is right` }];
 }
 
 /** Formats a value from an app definition as one short line. */

@@ -2,17 +2,20 @@ import { marathonFailover } from "../../mesos/services/marathon-exit-codes";
 import { SecretFilter } from "../hidden/filter";
 import { learnPlan, learnVariables } from "../hidden/in-cluster";
 import type { ClusterPlan, Role } from "../types";
+import { zookeeperPathIn } from "../zookeeper-path";
+import { impactsOf, lossesOfRemoval, withImpact } from "./losses/impacts";
+import type { Impact } from "./losses/types";
 import { effectOnAgents } from "./effects/agents";
 import { appChanges } from "./apps";
 import { effectOnMasters } from "./effects/masters";
 import { moveReasons } from "./effects/moves";
 import { operationsBetween, renewedHosts } from "./operations";
-import { effectOnService, effectOnUserContainer, rerunJobs } from "./effects/services";
+import { effectOnService, rerunJobs } from "./effects/services";
 import { ownersOf, type Owner } from "./owners";
 import { reasonsOf } from "./reasons";
 import { same } from "./same";
 import { stepsOf } from "./steps";
-import type { Change, Consequence, Effect, PlanChanges, Reason, ResourceOperation } from "./types";
+import type { Change, Consequence, Described, Effect, PlanChanges, Reason, ResourceOperation } from "./types";
 import { hostChanges, vacatedHosts } from "./hosts";
 import { list } from "./wording";
 import { effectOnZookeeper } from "./effects/zookeeper";
@@ -32,26 +35,30 @@ export function changesBetween(
   const filter = new SecretFilter();
   for (const plan of [before, after]) learnPlan(plan, filter);
   for (const { env } of [...before.containers, ...after.containers]) learnVariables(env, filter);
-  const changes = shared(
+  const impacts = impactsOf({ before, after, operations, lost }, owners);
+  const ofNodes = shared(
     owners,
     owners.flatMap((owner) => {
-      const sideEffects = {
-        consequences: [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)],
-        dangers: lostInUpgrade(owner, owners),
-      };
+      const sideEffects = [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)];
       return changeOf(owner, operations, renewed, sideEffects, filter);
     }),
   );
+  const described = [
+    ...ofNodes,
+    ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
+      ? []
+      : readinessChange(before, after, operations)),
+    ...appChanges(before, after, operations, filter),
+  ];
+  const changes = [
+    ...networkChange(before, after, operations).map((change) => withImpact(change)),
+    ...hostChanges(before, after),
+    ...[...described, ...indirectChanges(described, impacts)].map((change) =>
+      withImpact(change, impacts.get(change.subject)),
+    ),
+  ];
   return {
-    changes: [
-      ...networkChange(before, after, operations),
-      ...hostChanges(before, after),
-      ...changes,
-      ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
-        ? []
-        : readinessChange(before, after, operations)),
-      ...appChanges(before, after, operations, filter),
-    ],
+    changes: needsNewCluster(before, after) ? changes.map((one) => asNewCluster(one, before)) : changes,
     steps: stepsOf(
       after,
       operations,
@@ -87,16 +94,16 @@ const effects: Readonly<Record<Role, (owner: Owner) => Effect>> = {
   "mesos-dns": effectOnService,
   resolver: effectOnService,
   "load-balancer": effectOnService,
-  user: effectOnUserContainer,
+  user: effectOnService,
 };
 
 function changeOf(
   owner: Owner,
   operations: readonly ResourceOperation[],
   renewed: ReadonlySet<string>,
-  sideEffects: Effect,
+  sideEffects: readonly Consequence[],
   filter: SecretFilter,
-): Change[] {
+): Described[] {
   const keys = new Set([...owner.after, ...owner.before].map(({ key }) => key));
   const touched = operations.filter(({ kind, key }) => kind === "container" && keys.has(key));
   if (touched.length === 0 && owner.keptRunning.length === 0) return [];
@@ -110,8 +117,8 @@ function changeOf(
       subject: owner.name,
       reasons,
       touched,
-      consequences: [...consequences, ...sideEffects.consequences],
-      dangers: [...dangers, ...sideEffects.dangers],
+      consequences: [...consequences, ...sideEffects],
+      dangers,
     },
   ];
 }
@@ -127,23 +134,39 @@ function onMarathon(
   return stays && isElection ? [{ about: "frameworks", text: marathonFailover }] : [];
 }
 
-/** A user who changes the version of Mesos does not expect to lose a database. */
-function lostInUpgrade({ role, replaced, deleted }: Owner, owners: readonly Owner[]): Effect["dangers"] {
-  const changesMesos = ({ role: other, versions: { before, after } }: Owner): boolean =>
-    (other === "master" || other === "agent") &&
-    before !== undefined &&
-    after !== undefined &&
-    before !== after;
-  const isLost = role === "user" && replaced.length + deleted.length > 0;
-  return isLost && owners.some(changesMesos) ? ["container-data-loss"] : [];
+/** Gives a change to each part that loses something although none of its containers changes, so that no loss is dropped. */
+function indirectChanges(described: readonly Described[], impacts: ReadonlyMap<string, Impact>): Described[] {
+  const subjects = new Set(described.map(({ subject }) => subject));
+  return [...impacts]
+    .filter(([subject, { losses }]) => losses.length > 0 && !subjects.has(subject))
+    .map(([subject]) => ({
+      subject,
+      reasons: [{ what: "it is affected by the rest of the update", key: subject }],
+      touched: [],
+      consequences: [],
+      dangers: [],
+    }));
+}
+
+/** Only a comparison of two files gets here, because `planChange` refuses another ZooKeeper path. */
+function needsNewCluster(before: ClusterPlan, after: ClusterPlan): boolean {
+  const hasMasters = ({ containers }: ClusterPlan): boolean =>
+    containers.some(({ role }) => role === "master");
+  return hasMasters(before) && hasMasters(after) && zookeeperPathIn(before) !== zookeeperPathIn(after);
+}
+
+function asNewCluster(change: Change, before: ClusterPlan): Change {
+  const losses =
+    change.subject === "masters" ? lossesOfRemoval(before, "the cluster must be created again") : [];
+  return withImpact(change, { losses, kept: [] });
 }
 
 /** If the masters and all agent groups have the same change, reports it once, under the `mesos` or `flags` key. */
-function shared(owners: readonly Owner[], changes: readonly Change[]): Change[] {
+function shared(owners: readonly Owner[], changes: readonly Described[]): Described[] {
   const everyone = owners.filter(({ role }) => role === "master" || role === "agent").map(({ name }) => name);
   const all = changes.filter(({ subject }) => everyone.includes(subject));
   if (all.length < everyone.length || everyone.length < 2) return [...changes];
-  const common = ({ subject, reasons }: Change): Reason[] =>
+  const common = ({ subject, reasons }: Described): Reason[] =>
     reasons.map((reason) => {
       const key = reason.key.startsWith(`${subject}.`) ? reason.key.slice(subject.length + 1) : "";
       if (!/^(?:version|image|flags\..*)$/.test(key)) return reason;
@@ -162,7 +185,7 @@ function networkChange(
   before: ClusterPlan,
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
-): Change[] {
+): Described[] {
   const network = operations.find(({ kind, key }) => kind === "network" && key === "network");
   if (network === undefined) return [];
   const [was, is] = [before.network?.subnet ?? "none", after.network?.subnet ?? "none"];
@@ -187,7 +210,7 @@ function readinessChange(
   before: ClusterPlan,
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
-): Change[] {
+): Described[] {
   if (!operations.some(({ kind, operation }) => kind === "readiness" && operation === "update")) return [];
   const [was, is] = [before.readiness.timeoutSeconds, after.readiness.timeoutSeconds];
   const key = before.readiness.task === after.readiness.task ? "mesos-matrix itself" : "readyTask";

@@ -1,6 +1,7 @@
 import { logicalName } from "../logical-names";
 import type { Remains } from "../recovered-plan";
 import type { ClusterPlan, UploadPlan } from "../types";
+import { impactOfOperations, withImpact } from "./losses/impacts";
 import type { Change, ResourceOperation } from "./types";
 
 /**
@@ -23,20 +24,12 @@ export function contentChanges(
       return was !== undefined && is !== undefined && was !== is;
     });
     if (changed.length === 0) return [];
-    const isAgent = container.role === "agent";
-    const text = `${container.key} is recreated${isAgent ? ", and the tasks there are lost" : ""}`;
-    return [
-      {
-        subject: container.key,
-        reasons: changed.map((upload) => ({
-          what: `new content of ${sourceOf(upload)}`,
-          key: sourceOf(upload),
-        })),
-        touched: [{ kind: "container", key, operation: "replace" }],
-        consequences: [{ about: "tasks", text }],
-        dangers: isAgent ? ["tasks-lost"] : [],
-      },
-    ];
+    const reasons = changed
+      .map(sourceOf)
+      .map((source) => ({ what: `new content of ${source}`, key: source }));
+    const touched = [{ kind: "container", key, operation: "replace" } as const];
+    const change = { subject: container.key, reasons, touched, consequences: [], dangers: [] };
+    return [withImpact(change, impactOfOperations(plan, touched))];
   });
 }
 

@@ -1,6 +1,9 @@
 import type { Review } from "../../config/compatibility/review";
 import { type Danger, dangers } from "../../mesos/dangers";
+import { placedPhrase } from "./losses/text";
+import type { Loss } from "./losses/types";
 import type { Change } from "./types";
+import { list } from "./wording";
 
 /** The compatibility rule that applies if the masters are older than the minimum version that Marathon requires. */
 const marathonRule = "marathon-master-too-old";
@@ -17,12 +20,21 @@ export function dangersOf(changes: readonly Change[], { refused, warnings }: Rev
     found.add("marathon-below-minimum");
   return dangers()
     .filter(({ id }) => found.has(id))
-    .map((danger) => (danger.id === "container-data-loss" ? namingSubjects(danger, changes) : danger));
+    .map((danger) => namingLosses(danger, changes));
 }
 
-function namingSubjects(danger: Danger, changes: readonly Change[]): Danger {
-  const subjects = changes
-    .filter((change) => change.dangers.includes(danger.id))
-    .map(({ subject }) => subject);
-  return { ...danger, title: `${danger.title} (${subjects.join(", ")})` };
+/** A danger about the user's own data says which. */
+export function namingLosses(danger: Danger, changes: readonly Change[]): Danger {
+  const own = changes.filter((change) => change.dangers.includes(danger.id));
+  const names =
+    danger.id === "container-data-loss"
+      ? own.map(({ subject }) => subject)
+      : danger.id === "data-deleted"
+        ? own.flatMap(({ losses }) => losses.filter((loss) => loss.danger === danger.id).map(dataName))
+        : [];
+  return names.length === 0 ? danger : { ...danger, title: `${danger.title} (${list(names, 10)})` };
+}
+
+function dataName(loss: Loss): string {
+  return `${placedPhrase(loss)}${loss.certainty === "if-any" ? ", if it has any" : ""}`;
 }

@@ -1,4 +1,7 @@
 import type { ClusterPlan, HostSetupPlan } from "../types";
+import { heldIn } from "./losses/holdings";
+import { heldBy } from "./losses/nodes";
+import type { Loss } from "./losses/types";
 import type { Change, Consequence } from "./types";
 import { list } from "./wording";
 
@@ -38,16 +41,25 @@ export function hostChanges(before: ClusterPlan, after: ClusterPlan): Change[] {
   const rebooted = hostsWhere((was, is) => !was.needs.cgroupV1 && is.needs.cgroupV1 && is.prepare);
   if (rebooted.length > 0) {
     const what = `cgroup v1 on ${list(rebooted.map(({ host }) => host))}`;
-    const text = "a host that has cgroup v2 reboots, which ends its tasks";
-    found.push({ what, key: "agents", effect: { about: "tasks", text } });
+    found.push({ what, key: "agents", effect: { about: "endpoints", text: reboot } });
   }
 
   if (found.length === 0) return [];
   const reasons = found.map(({ what, key }) => ({ what, key }));
-  return [
-    { subject: "hosts", reasons, touched: [], consequences: found.map(({ effect }) => effect), dangers: [] },
-  ];
+  const losses = before.containers
+    .filter(({ role, host }) => role === "agent" && rebooted.some((setup) => setup.host === host))
+    .flatMap((agent) =>
+      [...heldIn("agent", "container"), ...heldIn("agent", "process")].map((what): Loss => ({
+        ...heldBy(what, agent, before),
+        certainty: "possible",
+        why: reboot,
+      })),
+    );
+  const consequences = found.map(({ effect }) => effect);
+  return [{ subject: "hosts", reasons, touched: [], consequences, dangers: [], losses, kept: [] }];
 }
+
+const reboot = "a host that has cgroup v2 reboots";
 
 export function vacatedHosts(before: ClusterPlan, after: ClusterPlan): string[] {
   const hosts = new Set(before.containers.map(({ host }) => host));

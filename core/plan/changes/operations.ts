@@ -128,7 +128,7 @@ function retirements(
 
 /**
  * Predicts the Pulumi operations for the resources that remove agents' tasks. An agent's tasks are removed if it gets a
- * new volume, because it then registers as a different agent.
+ * new volume or forgets its id, because it then registers as a different agent.
  */
 function taskRemovals(
   before: ClusterPlan,
@@ -142,7 +142,8 @@ function taskRemovals(
       return removal === undefined ? [] : [{ ...removal, key }];
     });
   return keyed(plans(before), plans(after), (old, now) => {
-    if (old.volume !== now.volume || renewed.has(now.host.key)) return "replace";
+    if (old.volume !== now.volume || old.idReset !== now.idReset || renewed.has(now.host.key))
+      return "replace";
     return same(old, now) ? undefined : "update";
   }).map(([key, operation]) => ({ kind: "tasks", key, operation }));
 }

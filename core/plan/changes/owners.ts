@@ -4,6 +4,7 @@ import { logicalName } from "../logical-names";
 import type { ClusterPlan, ContainerPlan, Role } from "../types";
 import { volumeName } from "./operations";
 import type { Operation, ResourceOperation } from "./types";
+import { membersProgram } from "../containers/zookeeper-members";
 import { sectionOf } from "../containers/user-containers";
 
 /** Describes how the containers of one config section, such as `masters`, differ between the old and new plans. */
@@ -118,6 +119,26 @@ export function ownerName({ key, role }: Pick<ContainerPlan, "key" | "role">): s
   if (role !== "agent") return places[role];
   const group = /^agent-(\d+)-\d+/.exec(key)?.[1];
   return `agents[${group === undefined ? 0 : Number(group) - 1}]`;
+}
+
+/** Whether the masters or a group of agents get another version of Mesos. */
+export function changesMesos(before: ClusterPlan, after: ClusterPlan): boolean {
+  const versions = ({ readiness }: ClusterPlan): Map<string, string | undefined> =>
+    new Map(
+      readiness.nodes
+        .filter(({ role }) => role === "master" || role === "agent")
+        .map((node) => [ownerName(node), node.version]),
+    );
+  const is = versions(after);
+  return [...versions(before)].some(([name, was]) => was !== (is.get(name) ?? was));
+}
+
+/** Whether ZooKeeper servers can join and leave while the others keep running. */
+export function changesMembers({ before, after, replaced }: Owner): boolean {
+  return (
+    replaced.length === 0 &&
+    [...before, ...after].every(({ entrypoint }) => entrypoint.includes(membersProgram))
+  );
 }
 
 function versionOf(plan: ClusterPlan, [container]: readonly ContainerPlan[]): string | undefined {

@@ -1,3 +1,4 @@
+import { isIdReset } from "../agent-identity";
 import { SecretFilter } from "../hidden/filter";
 import { hideInFlag } from "../hidden/in-cluster";
 import { LABEL } from "../labels";
@@ -122,7 +123,7 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
         ? []
         : [{ what: `${name} ${howChanged(from, to)}`, key: `${owner.name}.env.${name}` }];
     case "file":
-      return [fileReason(difference, owner)];
+      return isIdReset({ path: name }) ? [] : [fileReason(difference, owner)];
     case "address":
       return [{ what: `address ${change(from, to)}`, key: "the cluster's network" }];
     case "label":

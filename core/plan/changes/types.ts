@@ -1,4 +1,5 @@
 import type { DangerId } from "../../mesos/dangers";
+import type { Impact } from "./losses/types";
 
 /** The difference between two cluster plans, described in Mesos terms. It is plain data and is deterministic. */
 export interface PlanChanges {
@@ -13,7 +14,7 @@ export interface PlanChanges {
 }
 
 /** All changes to one part of the cluster. */
-export interface Change {
+export interface Change extends Impact {
   /**
    * The part of the cluster that changes, such as `masters`, `agents[0]` or `network`. If the config file has a key for
    * that part, the same name is used here.
@@ -23,11 +24,14 @@ export interface Change {
   readonly reasons: readonly Reason[];
   /** The affected resources and their operations. */
   readonly touched: readonly ResourceOperation[];
-  /** The effects on the running cluster. Empty if the change does not disturb anything that is running. */
+  /** The effects on the running cluster other than losses, such as downtime. */
   readonly consequences: readonly Consequence[];
   /** The risks of this change, whether or not they are confirmed. */
   readonly dangers: readonly DangerId[];
 }
+
+/** A change whose losses have not been derived yet. */
+export type Described = Omit<Change, keyof Impact>;
 
 /** One changed setting: a description of the change, and the config key that caused it. */
 export interface Reason {
@@ -42,7 +46,7 @@ export interface Consequence {
   readonly text: string;
 }
 
-/** What a change does to a running cluster. */
+/** What a change does to a running cluster, apart from its losses. */
 export interface Effect {
   readonly consequences: readonly Consequence[];
   readonly dangers: readonly DangerId[];

@@ -8,6 +8,7 @@ import { hasFixedEnsemble } from "../../../core/plan/living-containers";
 import type { PlanInputs } from "../../../core/plan/inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { userAddressesIn } from "../../../core/plan/user-container-addresses";
+import { workDirsOf } from "../../../core/plan/work-dirs";
 
 /**
  * Plans an update of a running cluster. Defaults from an earlier mesos-matrix release are kept if changing them would
@@ -16,7 +17,8 @@ import { userAddressesIn } from "../../../core/plan/user-container-addresses";
 export function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
   const fixedEnsemble = hasFixedEnsemble(deployed);
   const earlierDefaults = deployed.mesosDefaults !== true;
-  const asDeployed = { fixedEnsemble, earlierDefaults, userAddresses: userAddressesIn(deployed) };
+  const workDirs = inputs.workDirs ?? workDirsOf(deployed);
+  const asDeployed = { fixedEnsemble, earlierDefaults, userAddresses: userAddressesIn(deployed), workDirs };
   const planWith = (earlier: readonly string[]): ClusterPlan => {
     const planned = (keepVarRun: readonly string[]): ClusterPlan =>
       keepingEarlierLogs(

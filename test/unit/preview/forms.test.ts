@@ -28,6 +28,8 @@ const change = (subject: string, what: string): Change => ({
   touched: [{ kind: "container", key: "agent-1", operation: "replace" }],
   consequences: [{ about: "tasks", text: "agent-1 registers under a new id, and the tasks there are lost" }],
   dangers: ["tasks-lost"],
+  losses: [],
+  kept: [],
 });
 
 function report(changes: readonly Change[], part: Partial<ClusterPreview> = {}): PreviewReport {
@@ -114,6 +116,8 @@ describe("Markdown preview", () => {
       touched: [],
       consequences: [],
       dangers: [],
+      losses: [],
+      kept: [],
     };
     const both = report([change("agents[0]", "rack:a -> rack:b"), harmless]);
     for (const text of [markdownPreview(both), textPreview(both)]) {

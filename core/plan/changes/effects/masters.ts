@@ -1,21 +1,22 @@
 import { majorityOf } from "../../../mesos/majority";
 import type { DangerId } from "../../../mesos/dangers";
 import { endpointsLost } from "../../../mesos/api/endpoints";
-import { downgradesBetween, fromOneMaster, type UpgradeRule, upgradesBetween } from "../../../mesos/upgrades";
+import { downgradesBetween, type UpgradeRule, upgradesBetween } from "../../../mesos/upgrades";
 import { isVersion } from "../../../mesos/versions";
+import { flagOf } from "../../agent-identity";
 import { whyPathIsFixed, zookeeperPathIn } from "../../zookeeper-path";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { count, list } from "../wording";
 import { effectOfSuccession } from "./moves";
 
-/** Describes how changes to the masters affect leadership, the registry and clients. */
+/** Describes how changes to the masters affect leadership and clients. */
 export function effectOnMasters(owner: Owner): Effect {
   const moving = effectOfSuccession(owner);
   if (owner.before.length === 0) return moving ?? { consequences: [], dangers: [] };
   if (zookeeperPathIn({ containers: owner.before }) !== zookeeperPathIn({ containers: owner.after }))
     return otherPath;
-  const effects = [...(moving ? [moving] : [leadership(owner), registry(owner)]), version(owner)];
+  const effects = [...(moving ? [moving] : [leadership(owner), handOver(owner)]), version(owner)];
   return {
     consequences: effects.flatMap(({ consequences }) => consequences),
     dangers: effects.flatMap(({ dangers }) => dangers),
@@ -26,7 +27,7 @@ export function effectOnMasters(owner: Owner): Effect {
 const otherPath: Effect = {
   consequences: [
     { about: "quorum", text: `an existing cluster refuses another ZooKeeper path: ${whyPathIsFixed}` },
-    { about: "data", text: "it must be removed and created again, which ends its tasks and erases its data" },
+    { about: "order", text: "it must be removed and created again" },
   ],
   dangers: ["registry-loss", "tasks-lost", "zookeeper-data-loss"],
 };
@@ -55,10 +56,6 @@ function leadership({ after, replaced, deleted, created, keptRunning }: Owner): 
     });
     if (!enough) dangers.push("quorum-loss");
     consequences.push(
-      {
-        about: "tasks",
-        text: "running tasks continue; agents register with the new leading master automatically",
-      },
       { about: "frameworks", text: "schedulers are disconnected and must follow the new leading master" },
       { about: "endpoints", text: `new ports at 127.0.0.1 for ${list(replaced)}; addresses stay` },
     );
@@ -72,45 +69,24 @@ function leadership({ after, replaced, deleted, created, keptRunning }: Owner): 
   return { consequences, dangers };
 }
 
-function registry({ before, after, emptied, deleted, replaced, keptRunning }: Owner): Effect {
-  const kept = before.length - deleted.length - emptied.length;
-  const is = majorityOf(after.length);
-  if (keptRunning.length > 0 && after.length > before.length) {
+/** Describes how the registry reaches the masters that a cluster has after a change of their number. */
+function handOver({ before, after, deleted, keptRunning }: Owner): Effect {
+  if (keptRunning.length === 0) return { consequences: [], dangers: [] };
+  if (after.length > before.length) {
     const text =
-      before.length < is
+      before.length < majorityOf(after.length)
         ? "new masters begin with a copy of the registry"
         : "new masters join when the others know the new quorum, and get the registry from them";
-    return { consequences: [{ about: "data", text }], dangers: [] };
+    return { consequences: [{ about: "order", text }], dangers: [] };
   }
-  const safe = kept + majorityOf(before.length) > before.length;
-  if (keptRunning.length > 0 && deleted.length > 0 && !safe) {
-    const text =
-      "a remaining master becomes leader first, because only the leader is sure to have the whole registry";
-    return { consequences: [{ about: "data", text }], dangers: [] };
-  }
-  if (kept > 0 && before.length === 1 && after.length > 1) {
-    return danger(`${fromOneMaster.fact} (${fromOneMaster.source})`);
-  }
-  // The registry is safe only if the remaining masters form a quorum by themselves. In addition, every possible
-  // majority of the old masters must include at least one remaining master.
-  if (!safe || kept < is) {
-    return danger(`only ${count(kept, "master")} of ${before.length} keep their replica of the registry`);
-  }
-  if (replaced.length === 0) return { consequences: [], dangers: [] };
-  return {
-    consequences: [{ about: "data", text: "the registry stays: the masters keep their work_dir" }],
-    dangers: [],
-  };
+  const text =
+    "a remaining master becomes leader first, because only the leader is sure to have the whole registry";
+  const needsLeader = deleted.length >= majorityOf(before.length);
+  return { consequences: needsLeader ? [{ about: "order", text }] : [], dangers: [] };
 }
 
-function danger(text: string): Effect {
-  return {
-    consequences: [{ about: "data", text: `${text}: agents and quotas may be forgotten` }],
-    dangers: ["registry-loss"],
-  };
-}
-
-function version({ versions, keptRunning }: Owner): Effect {
+function version(owner: Owner): Effect {
+  const { versions, keptRunning } = owner;
   const { before, after } = versions;
   if (
     before === undefined ||
@@ -126,7 +102,7 @@ function version({ versions, keptRunning }: Owner): Effect {
     consequences: [
       ...lost("master", before, after),
       ...upgradesBetween(before, after)
-        .filter(({ concerns }) => concerns !== "agents")
+        .filter((rule) => rule.concerns !== "agents" && appliesTo(rule, owner))
         .map(({ to, concerns, fact, source }): Consequence => ({
           about: topicByConcern[concerns],
           text: `from ${to} on, ${fact} (${source})`,
@@ -153,6 +129,13 @@ const topicByConcern: Readonly<Record<UpgradeRule["concerns"], Consequence["abou
   clients: "endpoints",
   order: "order",
 };
+
+/** Whether a rule concerns these nodes. One about certain flags does so only if they have one of them. */
+export function appliesTo({ flags }: UpgradeRule, { before, after }: Owner): boolean {
+  return (
+    flags?.some((flag) => [...before, ...after].some((node) => flagOf(node, flag) !== undefined)) ?? true
+  );
+}
 
 /** Lists, in one sentence, the endpoints that a version change removes. */
 export function lost(role: "master" | "agent", before: string, after: string): Consequence[] {

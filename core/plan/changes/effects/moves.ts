@@ -14,23 +14,18 @@ export function moveReasons({ moves }: Owner): Reason[] {
 /** Describes how ZooKeeper servers or masters get successors, unless none does. */
 export function effectOfSuccession({ role, succession, replaced }: Owner): Effect | undefined {
   if (succession.kind === "none") return undefined;
-  const [data, loss] =
-    role === "master"
-      ? (["the registry, with its agents and quotas,", "registry-loss"] as const)
-      : (["ZooKeeper's data, such as Marathon's apps,", "zookeeper-data-loss"] as const);
-  const dangers = ["quorum-loss", loss] as const;
   if (succession.kind === "refused") {
     const text = `an existing cluster refuses this: ${succession.why}; ${succession.remedy}`;
-    return { consequences: [{ about: "quorum", text }], dangers };
+    return { consequences: [{ about: "quorum", text }], dangers: ["quorum-loss"] };
   }
   if (succession.kind === "anew") {
-    const why = succession.isLost
-      ? "was lost with its hosts or disks"
-      : "is lost, because no node that has it stays";
-    return {
-      consequences: [{ about: "data", text: `${data} ${why}` }],
-      dangers: succession.isLost ? [] : dangers,
-    };
+    const data = role === "master" ? "the registry" : "ZooKeeper's data";
+    return succession.isLost
+      ? { consequences: [{ about: "data", text: `${data} was lost with its hosts or disks` }], dangers: [] }
+      : {
+          consequences: [{ about: "quorum", text: "no quorum until the successors are up" }],
+          dangers: ["quorum-loss"],
+        };
   }
   const { leaving, of } = succession;
   const quorum = majorityOf(of);
@@ -40,10 +35,7 @@ export function effectOfSuccession({ role, succession, replaced }: Owner): Effec
       ? `${list(recreated)} recreated at the same time: no quorum until ${quorum} are back`
       : `${of - leaving.length} of quorum ${quorum} stay while ${list(leaving)} ${leaving.length === 1 ? "is" : "are"} replaced: at most a new election`;
   return {
-    consequences: [
-      { about: "quorum", text: order },
-      { about: "data", text: `${data} stays: each successor gets it from the others` },
-    ],
+    consequences: [{ about: "quorum", text: order }],
     dangers: recreated.length > 0 ? ["quorum-loss"] : [],
   };
 }

@@ -30,7 +30,7 @@ export interface Held {
   readonly what: Holding;
   /** The key of the container, such as `agent-1` or `db`, or the id of the app. */
   readonly node?: string;
-  /** The host's name in the spec, or `local`. */
+  /** The host's name or address in the spec, or `local`. */
   readonly host?: string;
   /** The user's name for a volume, or the id of a persistent volume if the cluster was inspected. */
   readonly volume?: string;
@@ -39,7 +39,8 @@ export interface Held {
 /** Something that an update loses, or may lose. A holding that no loss names is not harmed. */
 export interface Loss extends Held {
   /**
-   * `certain` if the update destroys it. `if-any` is the same for persistent volumes that were not looked for.
+   * `certain` if the update destroys it. `if-any` is the same for what an agent may not have, and was not
+   * looked for: persistent volumes, and tasks without checkpoints if it only restarts.
    * `possible` if no rule says whether it survives.
    */
   readonly certainty: "certain" | "if-any" | "possible";
@@ -47,4 +48,12 @@ export interface Loss extends Held {
   readonly why: string;
   /** The danger that must be confirmed for it, if any. */
   readonly danger?: DangerId;
+}
+
+/** What an update does to the holdings of the nodes that it touches. */
+export interface Impact {
+  /** What the update loses, or may lose. */
+  readonly losses: readonly Loss[];
+  /** What a rule promises to keep, although its node is touched. */
+  readonly kept: readonly Held[];
 }

@@ -1,0 +1,48 @@
+// Tracks the clusters that a program declares, to notice two of one name, and one that the stack has but the program lacks.
+import * as pulumi from "@pulumi/pulumi";
+import { PreconditionError } from "../../core/engine/precondition";
+import { readComponents } from "../../core/inventory/deployed";
+import type { ClusterPlan } from "../../core/plan/types";
+
+interface Declared {
+  /** The resource names of the components that have been constructed. */
+  readonly components: Set<string>;
+  /** The names of the clusters whose planning has begun. */
+  readonly clusters: Set<string>;
+}
+
+/** Separate for each connection to Pulumi's engine, because one process may run the programs of several stacks. */
+const byMonitor = new WeakMap<object, Declared>();
+
+export function noteComponent(name: string): void {
+  declared().components.add(name);
+}
+
+/** @throws PreconditionError if another cluster of the stack has that name */
+export function reserveName(name: string): void {
+  const { clusters } = declared();
+  if (clusters.has(name))
+    throw new PreconditionError(
+      `two clusters of this stack are named ${name}\nGive each its own name, or leave name out.`,
+    );
+  clusters.add(name);
+}
+
+/**
+ * Returns the plans of the stack's clusters that a new one takes the place of: its component's earlier cluster, and
+ * those whose components the program no longer constructs.
+ * @param component the resource name of the new cluster's component
+ */
+export async function displacedClusters(component: string): Promise<ClusterPlan[]> {
+  const { components, clusters } = declared();
+  return (await readComponents())
+    .filter(({ name, plan }) => !clusters.has(plan.cluster) && (name === component || !components.has(name)))
+    .map(({ plan }) => plan);
+}
+
+function declared(): Declared {
+  const monitor = (pulumi.runtime.getMonitor() as object | undefined) ?? {};
+  const found = byMonitor.get(monitor) ?? { components: new Set(), clusters: new Set() };
+  byMonitor.set(monitor, found);
+  return found;
+}

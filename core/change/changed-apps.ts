@@ -1,0 +1,51 @@
+import { appDrift } from "../apps/apply";
+import { marathonOf } from "../apps/client";
+import { tryRequest } from "../apps/requests";
+import { withHosts } from "../engine/hosts";
+import { livingPlan } from "../inventory/deployed";
+import { withImpact } from "../plan/changes/losses/impacts";
+import type { Loss } from "../plan/changes/losses/types";
+import { same } from "../plan/changes/same";
+import type { Change } from "../plan/changes/types";
+import type { ClusterChange } from "../plan/cluster-change";
+import { withSecrets } from "../plan/containers/app-secrets";
+import type { AppPlan } from "../plan/types";
+import { secretsOfApps } from "./apps";
+
+/**
+ * Describes the apps that `mesos-matrix up` restores although the file leaves them alone, because they were changed in
+ * Marathon. Empty if Marathon does not answer, since the update may be what repairs it.
+ */
+export async function changedApps({ before, after }: ClusterChange): Promise<Change[]> {
+  const running = before && livingPlan(before);
+  const staying = after.plan.apps.filter((app) => running?.apps.some((old) => same(old, app)));
+  if (running === undefined || staying.length === 0) return [];
+  return withHosts(running.readiness.hosts, async (links) => {
+    const client = marathonOf(running.readiness, links);
+    const answer = await tryRequest(client, "GET", "/v2/leader");
+    if (answer instanceof Error || answer.status !== 200) return [];
+    const secrets = await secretsOfApps({ ...after, plan: { ...running, apps: staying } });
+    const changes: Change[] = [];
+    for (const app of staying) {
+      const drift = await appDrift(client, withSecrets(app, secrets));
+      if (drift !== undefined) changes.push(restoring(app, drift.text, drift.changed));
+    }
+    return changes;
+  });
+}
+
+function restoring({ id }: AppPlan, what: string, changed: readonly string[]): Change {
+  const loss = { node: id, why: "mesos-matrix up restores the app as the file has it" };
+  const isReplaced = changed.some((setting) => setting !== "instances");
+  const losses: Loss[] = [
+    ...(changed.includes("instances") ? [{ ...loss, what: "app-scale", certainty: "certain" } as const] : []),
+    ...(changed.length === 0
+      ? []
+      : [{ ...loss, what: "app-tasks", certainty: isReplaced ? "certain" : "possible" } as const]),
+  ];
+  const reasons = [{ what, key: "nothing: done in Marathon" }];
+  return withImpact(
+    { subject: `app ${id}`, reasons, touched: [], consequences: [], dangers: [] },
+    { losses, kept: [] },
+  );
+}

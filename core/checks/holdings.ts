@@ -1,0 +1,201 @@
+// Inspects a running cluster for the things that an update would lose. It asks only about those, so most updates cost nothing.
+import { shareCgroupRoot } from "../../legacy/data/plans/agent-rights";
+import { firstEntry, hasWrittenFiles } from "../engine/container-files";
+import { errorMessage } from "../engine/error-message";
+import { expectedFailure } from "../engine/failure";
+import { linkOf, withHosts } from "../engine/hosts";
+import { HostError } from "../engine/ssh/link";
+import { livingPlan } from "../inventory/deployed";
+import { offeredBy } from "../plan/agent-identity";
+import { diskRoots, fitsIn, type Resource } from "../plan/agent-resources";
+import { type Findings, withFindings } from "../plan/changes/losses/findings";
+import { shownVolume } from "../plan/changes/losses/nodes";
+import type { Holding, Loss } from "../plan/changes/losses/types";
+import { changesMesos } from "../plan/changes/owners";
+import type { Change } from "../plan/changes/types";
+import { count } from "../plan/changes/wording";
+import type { Deployed } from "../plan/cluster-change";
+import { changingPrograms } from "../plan/living-containers";
+import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import { shrinkingAgents } from "../plan/work-dirs";
+import { queryLeader } from "../readiness/ask";
+
+/** An agent in a master's `/slaves`. */
+interface ListedAgent {
+  readonly id: string;
+  readonly pid?: string;
+  readonly reserved_resources_full?: Readonly<Record<string, readonly Resource[]>>;
+}
+
+/** A framework in a master's `/frameworks`. */
+interface ListedFramework {
+  readonly name: string;
+  readonly checkpoint?: boolean;
+  readonly tasks?: readonly { readonly slave_id?: string }[];
+}
+
+/** The changes of an update, with what the running cluster showed. */
+export interface Inspected {
+  readonly changes: readonly Change[];
+  /** One warning for each framework that will lose its tasks when agents restart in their containers. */
+  readonly tasksAtRisk: readonly string[];
+}
+
+/** Drops the losses of what the cluster does not have, and names the persistent volumes that it has. */
+export async function inspectLosses(
+  deployed: Pick<Deployed, "plan" | "applied" | "hosts">,
+  after: ClusterPlan,
+  changes: readonly Change[],
+): Promise<Inspected> {
+  const plan = livingPlan(deployed);
+  if (plan === undefined) return { changes, tasksAtRisk: [] };
+  const losses = changes.flatMap((change) => change.losses);
+  const loses = (what: Holding): boolean => losses.some((loss) => loss.what === what);
+  // After an unfinished update, an agent may be running either the old plan or the new one.
+  const restarts = [plan, deployed.applied ?? plan].some((one) => restartsAgents(one, after));
+  const [agents, frameworks] = await Promise.all([
+    restarts || loses("persistent-volumes") ? agentsOf(plan) : new Map<string, ListedAgent>(),
+    restarts ? frameworksOf(plan) : undefined,
+  ]);
+  const reserved = reservedOn(agents);
+  const needsLook = ({ what, node = "", danger }: Loss): boolean => {
+    if (what === "persistent-volumes") return !reserved.has(node);
+    // An upgrade asks before it recreates any of the user's containers, as it always has.
+    return what === "volume" || (danger === "container-data-loss" && !changesMesos(plan, after));
+  };
+  const empty = await Promise.all(
+    losses.filter(needsLook).map(async (loss) => ((await isEmpty(loss, plan)) ? [loss] : [])),
+  );
+  const found: Findings = {
+    reserved,
+    unprotected: unprotectedOn(agents, frameworks),
+    empty: new Set(empty.flat()),
+  };
+  return { changes: withFindings(changes, plan, found), tasksAtRisk: tasksAtRisk(frameworks, after) };
+}
+
+/** Does the same for a change that deletes a whole cluster. */
+export async function inspectRemoval(plan: ClusterPlan, change: Change): Promise<Change> {
+  const { changes } = await inspectLosses({ plan, applied: plan }, plan, [change]);
+  return changes[0] ?? change;
+}
+
+/** Lists the agents whose reservations and persistent volumes would not fit in the resources that `after` gives them. */
+export async function outgrownAgents(deployed: Deployed, after: ClusterPlan): Promise<string[]> {
+  const plan = livingPlan(deployed);
+  const shrinking = [plan, deployed.applied].flatMap((one) => (one ? shrinkingAgents(one, after) : []));
+  if (plan === undefined || shrinking.length === 0) return [];
+  const reserved = reservedOn(await agentsOf(plan));
+  return shrinking.flatMap((agent) =>
+    fitsIn(reserved.get(agent.key) ?? [], offeredBy(agent)) ? [] : agent.key,
+  );
+}
+
+/** Returns the agents that the leading master lists, by key. */
+async function agentsOf({ readiness }: ClusterPlan): Promise<Map<string, ListedAgent>> {
+  // The caller treats an agent that is not listed as unknown, whatever the reason.
+  const answer = await queryLeader(readiness, "/slaves").catch(() => undefined);
+  const { slaves = [] } = (answer ?? {}) as { readonly slaves?: readonly ListedAgent[] };
+  return new Map(
+    readiness.nodes.flatMap(({ key, role, address, port }) => {
+      const listed = role === "agent" && slaves.findLast(({ pid }) => pid?.endsWith(`@${address}:${port}`));
+      return listed ? [[key, listed]] : [];
+    }),
+  );
+}
+
+function reservedOn(agents: ReadonlyMap<string, ListedAgent>): Findings["reserved"] {
+  return new Map(
+    [...agents].flatMap(([key, { reserved_resources_full: byRole }]) =>
+      byRole === undefined ? [] : [[key, Object.values(byRole).flat()]],
+    ),
+  );
+}
+
+/** The frameworks that have tasks, or why the leader did not list them. Undefined if there is no leader to ask. */
+type Frameworks = readonly ListedFramework[] | { readonly failure: string } | undefined;
+
+async function frameworksOf({ readiness }: ClusterPlan): Promise<Frameworks> {
+  try {
+    const answer = (await queryLeader(readiness, "/frameworks")) as
+      | { readonly frameworks?: readonly ListedFramework[] }
+      | undefined;
+    return answer?.frameworks?.filter(({ tasks = [] }) => tasks.length > 0);
+  } catch (error) {
+    // Ignore an unreachable host here, because the update reports it later and suggests a fix.
+    return error instanceof HostError ? undefined : { failure: errorMessage(error) };
+  }
+}
+
+function unprotectedOn(
+  agents: ReadonlyMap<string, ListedAgent>,
+  frameworks: Frameworks,
+): Findings["unprotected"] {
+  if (frameworks === undefined || "failure" in frameworks) return new Map();
+  const tasks = frameworks.flatMap(({ checkpoint, tasks: own = [] }) => (checkpoint === true ? [] : own));
+  return new Map(
+    [...agents].map(([key, { id }]) => [key, tasks.some(({ slave_id: agent }) => agent === id)]),
+  );
+}
+
+/**
+ * Even if an agent's container is kept, the agent recovers only the tasks of frameworks that use checkpointing
+ * (apache/mesos docs/agent-recovery.md).
+ */
+function tasksAtRisk(frameworks: Frameworks, after: ClusterPlan): string[] {
+  // A cluster without a leader is not protected, because the update may be what repairs it.
+  if (frameworks === undefined) return [];
+  if ("failure" in frameworks)
+    return [
+      `the leading master did not list its frameworks (${frameworks.failure}), so tasks without checkpointing may be lost`,
+    ];
+  const unprotected = frameworks.flatMap(({ name, checkpoint, tasks = [] }) =>
+    checkpoint === true
+      ? []
+      : `the framework ${name} did not enable checkpointing (checkpoint: true), so it loses ${count(tasks.length, "task")}`,
+  );
+  return frameworks.length > 0 && shareCgroupRoot(after)
+    ? [
+        ...unprotected,
+        "agents of an earlier release share a cgroup root: each kills the others' tasks when it starts",
+      ]
+    : unprotected;
+}
+
+function restartsAgents(before: ClusterPlan, after: ClusterPlan): boolean {
+  const changing = changingPrograms(before, after);
+  return before.containers.some(({ key, role }) => role === "agent" && changing.has(key));
+}
+
+/** Looks into a container, which need not run. False if that fails, because it may then hold anything. */
+async function isEmpty(loss: Loss, plan: ClusterPlan): Promise<boolean> {
+  const container = plan.containers.find(({ key }) => key === loss.node);
+  if (container === undefined) return false;
+  const hosts = plan.hosts.filter(({ key }) => key === container.host);
+  return withHosts(hosts, (links) => isEmptyIn(container, loss, linkOf(links, container.host).engine)).catch(
+    (error: unknown) => {
+      if (expectedFailure(error) === undefined) throw error;
+      return false;
+    },
+  );
+}
+
+async function isEmptyIn(container: ContainerPlan, loss: Loss, engine: string | undefined): Promise<boolean> {
+  const { name, mounts, hostMounts, uploads } = container;
+  if (loss.what === "files") {
+    const ours = [...mounts, ...hostMounts, ...uploads].map(({ path }) => path);
+    return !(await hasWrittenFiles(name, ours, engine));
+  }
+  // A persistent volume is the folder volumes/roles/ROLE/ID of its disk, or a whole MOUNT disk.
+  const folders: [path: string, depth: number][] =
+    loss.what === "volume"
+      ? mounts
+          .filter(({ volume }) => shownVolume(volume, container) === loss.volume)
+          .map(({ path }) => [path, 1])
+      : [
+          [`${mounts[0]?.path ?? ""}/volumes/roles`, 2],
+          ...diskRoots(offeredBy(container)).map((root): [string, number] => [root, 1]),
+        ];
+  const entries = await Promise.all(folders.map(([path, depth]) => firstEntry(name, path, depth, engine)));
+  return folders.length > 0 && entries.every((entry) => entry === undefined);
+}

@@ -1,0 +1,52 @@
+// What an agent recovers from its work_dir when it starts with other settings.
+import type { Fact } from "./fact";
+
+/** A flag that an agent stores with its id, and compares when it starts again. */
+export interface IdentityFlag extends Fact {
+  readonly flag: "hostname" | "port" | "attributes" | "resources" | "default_role" | "domain";
+}
+
+const compatibility = "apache/mesos src/slave/compatibility.cpp";
+
+export const identityFlags: readonly IdentityFlag[] = [
+  { flag: "hostname", fact: "no policy lets the hostname change", source: compatibility },
+  { flag: "port", fact: "no policy lets the port change", source: compatibility },
+  {
+    flag: "attributes",
+    fact: "the additive policy accepts new attributes, and ranges that grow",
+    source: compatibility,
+  },
+  {
+    flag: "resources",
+    fact: "the additive policy accepts new resources, and amounts that grow",
+    source: compatibility,
+  },
+  {
+    flag: "default_role",
+    fact: "resources without a role of their own are reserved for this one",
+    source: "apache/mesos src/slave/containerizer/containerizer.cpp",
+  },
+  { flag: "domain", fact: "the additive policy accepts a first domain", source: compatibility },
+];
+
+/** The link in a work_dir that names the agent's id. */
+export const latestAgent: Fact & { readonly path: string } = {
+  path: "meta/slaves/latest",
+  fact: "an agent that finds no agent's folder there registers under a new id, and keeps the reservations and persistent volumes in meta/resources",
+  source: "apache/mesos src/slave/state.cpp, src/slave/paths.cpp",
+};
+
+/** The resources whose amounts an agent measures if its flag leaves them out. */
+export const detectedResources: Fact & { readonly names: readonly string[] } = {
+  names: ["cpus", "mem", "disk", "ports"],
+  fact: "an agent offers what it finds on its machine of each of these that --resources does not name",
+  source: "apache/mesos src/slave/containerizer/containerizer.cpp",
+};
+
+/** The flags that decide whether and how a restarted agent finds its tasks again. */
+export const recoveryFlags: Fact & { readonly pattern: RegExp } = {
+  pattern:
+    /^(?:recover|containerizers|launcher$|isolation|image_providers|cgroups_|runtime_dir|docker$|docker_(?:socket|mesos_image|kill_orphans)|network_cni_|systemd_|modules|http_command_executor|authenticate_http_executors|jwt_secret_key|executor_(?:secret_key|reregistration_)|domain_socket_|http_executor_domain_sockets)/,
+  fact: "an agent recovers its executors through the same containerizer, launcher and isolators, and kills those that do not reconnect in time",
+  source: "apache/mesos docs/agent-recovery.md, src/slave/containerizer/mesos/containerizer.cpp",
+};

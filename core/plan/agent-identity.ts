@@ -1,0 +1,93 @@
+// Mesos refuses to start an agent whose settings contradict those that it stored with its id. Such an agent keeps its
+// work_dir, and its new container is created with a file in place of the link to the old id. That happens in one step of
+// Pulumi, so no interruption can leave the new settings with the old id.
+import { shortDigest } from "../config/short-digest";
+import { type IdentityFlag, identityFlags, latestAgent } from "../mesos/agent-recovery";
+import { hasAllOf, includesRanges, type Offered } from "./agent-resources";
+import { plannedFlags } from "./containers/agent-rights";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
+
+type Identity = Readonly<Record<IdentityFlag["flag"], string | undefined>>;
+
+/** Whether Mesos would refuse to start an agent with its new settings under its old id. */
+export function refusesId(old: ContainerPlan, now: ContainerPlan): boolean {
+  if (now.role !== "agent") return false;
+  const [was, is] = [identityOf(old), identityOf(now)];
+  if (identityFlags.every(({ flag }) => was[flag] === is[flag])) return false;
+  const isAdditive = flagOf(now, "reconfiguration_policy") === "additive";
+  return !includes(is, was) || (!isAdditive && !includes(was, is));
+}
+
+/** Whether `reconfiguration_policy=additive` would let an agent keep its id. */
+export function onlyGrows(old: ContainerPlan, now: ContainerPlan): boolean {
+  return includes(identityOf(now), identityOf(old));
+}
+
+export function offeredBy(agent: ContainerPlan): Offered {
+  return offered(identityOf(agent));
+}
+
+/** Reads a flag of a master or agent from its arguments or its environment. */
+export function flagOf(node: ContainerPlan, flag: string): string | undefined {
+  return plannedFlags(node, "master").value(flag);
+}
+
+/** Returns the file that makes a container's agent forget its id. Its content differs from one reset to the next. */
+export function idResetOf({ role, uploads }: Pick<ContainerPlan, "role" | "uploads">): string | undefined {
+  const file = role === "agent" ? uploads.find(isIdReset) : undefined;
+  return file !== undefined && "content" in file ? file.content : undefined;
+}
+
+export function isIdReset({ path }: Pick<UploadPlan, "path">): boolean {
+  return path.endsWith(`/${latestAgent.path}`);
+}
+
+/** Returns an agent's container with that file, or without it if `reset` is undefined. */
+export function withIdReset(agent: ContainerPlan, reset: string | undefined): ContainerPlan {
+  const others = agent.uploads.filter((upload) => !isIdReset(upload));
+  const path = `${agent.mounts[0]?.path ?? ""}/${latestAgent.path}`;
+  return { ...agent, uploads: reset === undefined ? others : [...others, { path, content: reset }] };
+}
+
+/** Returns the content of that file for an agent that cannot keep the id it had in `old`. */
+export function newIdReset(old: ContainerPlan, now: ContainerPlan): string {
+  return shortDigest(JSON.stringify([idResetOf(old), identityOf(now)]));
+}
+
+/** Returns a plan as `planCluster` would give it, so that the two can be compared. */
+export function withoutIdResets(plan: ClusterPlan): ClusterPlan {
+  const containers = plan.containers.map((one) =>
+    idResetOf(one) === undefined ? one : withIdReset(one, undefined),
+  );
+  return { ...plan, containers };
+}
+
+function identityOf(agent: ContainerPlan): Identity {
+  return Object.fromEntries(identityFlags.map(({ flag }) => [flag, flagOf(agent, flag)])) as Identity;
+}
+
+function offered({ resources, default_role: defaultRole }: Identity): Offered {
+  return { resources, defaultRole };
+}
+
+function includes(now: Identity, old: Identity): boolean {
+  return (
+    now.hostname === old.hostname &&
+    now.port === old.port &&
+    (old.domain === undefined || now.domain === old.domain) &&
+    hasAttributes(now.attributes, old.attributes) &&
+    hasAllOf(offered(now), offered(old))
+  );
+}
+
+function hasAttributes(now = "", old = ""): boolean {
+  const values = new Map(attributesIn(now));
+  return attributesIn(old).every(([name, was]) => {
+    const is = values.get(name);
+    return is === was || (is?.startsWith("[") === true && was.startsWith("[") && includesRanges(is, was));
+  });
+}
+
+function attributesIn(text: string): [name: string, value: string][] {
+  return [...text.matchAll(/([^:;]+):([^;]*)/g)].map(([, name = "", value = ""]) => [name, value]);
+}

@@ -1,0 +1,50 @@
+// Plans say what an update would destroy, but not whether it exists. This settles that with what the cluster showed.
+import { diskRoot, isDynamic, type Resource } from "../../agent-resources";
+import type { ClusterPlan } from "../../types";
+import type { Change } from "../types";
+import { revised } from "./impacts";
+import { placeOfFolder } from "./nodes";
+import type { Loss } from "./types";
+
+/** What a running cluster holds. A node that is missing from a map could not be inspected. */
+export interface Findings {
+  /** Each agent's reserved resources, with its persistent volumes among them. */
+  readonly reserved: ReadonlyMap<string, readonly Resource[]>;
+  /** Whether each agent runs tasks of frameworks that do not checkpoint. */
+  readonly unprotected: ReadonlyMap<string, boolean>;
+  /** The losses whose volume or container was seen to be empty. */
+  readonly empty: ReadonlySet<Loss>;
+}
+
+/** Drops the losses of what does not exist, and names each persistent volume that does. */
+export function withFindings(changes: readonly Change[], plan: ClusterPlan, found: Findings): Change[] {
+  return changes.map((change) => revised(change, (loss) => settled(loss, change, plan, found)));
+}
+
+function settled(loss: Loss, change: Change, plan: ClusterPlan, found: Findings): Loss[] {
+  const { what, node = "", certainty } = loss;
+  if (found.empty.has(loss)) return [];
+  const [reserved, isUnprotected] = [found.reserved.get(node), found.unprotected.get(node)];
+  if (what === "tasks-without-checkpoints" && certainty === "if-any" && isUnprotected !== undefined)
+    return isUnprotected ? [{ ...loss, certainty: "certain" }] : [];
+  if (what === "reservations" && reserved?.some(isDynamic) === false) return [];
+  if (what !== "persistent-volumes") return [loss];
+  // An agent that could not be inspected may have some.
+  if (reserved === undefined) return [{ ...loss, danger: "data-deleted" }];
+  const agent = plan.containers.find(({ key }) => key === node);
+  const losesWorkDir = change.losses.some((other) => other.what === "sandboxes" && other.node === node);
+  return reserved.flatMap((resource): Loss[] => {
+    const [volume, root] = [resource.disk?.persistence?.id, diskRoot(resource)];
+    const place = root === undefined || agent === undefined ? "volume" : placeOfFolder(root, agent);
+    if (volume === undefined || !(losesWorkDir || place === "container")) return [];
+    const named = { ...loss, volume, certainty: "certain" } as const;
+    return place === undefined
+      ? [
+          {
+            ...named,
+            why: `${loss.why}, so Mesos forgets it, but its files stay in the folder that you mounted`,
+          },
+        ]
+      : [{ ...named, danger: "data-deleted" }];
+  });
+}

@@ -1,0 +1,37 @@
+// Says once what each kind of container holds, and where. Everything that a preview says about losses follows from this
+// table and from the steps of the update.
+import type { Role } from "../../types";
+import type { Holding } from "./types";
+
+/** Where a holding lives, which decides the steps that end it. Ending one place ends those before it too. */
+export const places = ["process", "container", "volume"] as const;
+
+export type Place = (typeof places)[number];
+
+/**
+ * The registry and ZooKeeper's data are missing here, because a node holds only a replica (replicas.ts). Marathon keeps
+ * its state in ZooKeeper.
+ */
+const table: Readonly<Record<Role, Readonly<Partial<Record<Place, readonly Holding[]>>>>> = {
+  agent: {
+    // Source: apache/mesos docs/agent-recovery.md.
+    process: ["tasks-without-checkpoints"],
+    container: ["tasks"],
+    // Source: apache/mesos src/slave/paths.hpp.
+    volume: ["agent-id", "sandboxes", "reservations", "persistent-volumes"],
+  },
+  user: { container: ["files"], volume: ["volume"] },
+  zookeeper: {},
+  master: {},
+  marathon: {},
+  // An agent is recreated whenever its proxy is, so the agent's row covers the Docker tasks.
+  "docker-proxy": {},
+  "leader-proxy": {},
+  "mesos-dns": {},
+  resolver: {},
+  "load-balancer": {},
+};
+
+export function heldIn(role: Role, place: Place): readonly Holding[] {
+  return table[role][place] ?? [];
+}

@@ -1,0 +1,69 @@
+// Collects what an update loses and keeps, and attaches it to the changes that cause it.
+import { groupBy } from "../../group-by";
+import type { ClusterPlan } from "../../types";
+import { operationsBetween } from "../operations";
+import { type Owner, ownersOf } from "../owners";
+import type { Change, Described, ResourceOperation } from "../types";
+import { impactsOnApps } from "./apps";
+import { impactsOnNodes, type Transition } from "./nodes";
+import { impactOnReplicas } from "./replicas";
+import type { Impact, Loss } from "./types";
+
+/** Returns the impact of an update, by the part of the cluster that changes. */
+export function impactsOf(transition: Transition, owners: readonly Owner[]): Map<string, Impact> {
+  const replicated = owners.map((owner) => ({ subject: owner.name, ...impactOnReplicas(owner, owners) }));
+  const mayLoseState = replicated.some(({ losses }) => losses.some(({ what }) => what === "zookeeper-data"));
+  const all = [
+    ...impactsOnNodes(transition),
+    ...replicated,
+    ...impactsOnApps(transition, owners, mayLoseState),
+  ];
+  const bySubject = groupBy(all, ({ subject }) => subject);
+  return new Map([...bySubject].map(([subject, impacts]) => [subject, together(impacts)]));
+}
+
+/** Returns the impact of operations that no setting explains, such as recreating a container for a changed secret. */
+export function impactOfOperations(plan: ClusterPlan, operations: readonly ResourceOperation[]): Impact {
+  const transition = { before: plan, after: plan, operations, lost: [] };
+  return together([...impactsOf(transition, ownersOf(plan, plan, operations)).values()]);
+}
+
+/**
+ * Returns the losses of removing a whole cluster. Its ZooKeeper's data counts as deleted data, so that the
+ * consent to a risky change of the servers does not cover it.
+ */
+export function lossesOfRemoval(plan: ClusterPlan, why: string): Loss[] {
+  const after = { ...plan, volumes: [], containers: [], apps: [] };
+  const operations = operationsBetween(plan, after);
+  const impacts = impactsOf({ before: plan, after, operations, lost: [] }, ownersOf(plan, after, operations));
+  return together([...impacts.values()]).losses.map((loss) => ({
+    ...loss,
+    why,
+    certainty: loss.certainty === "possible" ? "certain" : loss.certainty,
+    ...(loss.what === "zookeeper-data" && { danger: "data-deleted" }),
+  }));
+}
+
+/** Completes a change with its impact, and with the dangers that follow from it. */
+export function withImpact(change: Described, { losses, kept }: Impact = { losses: [], kept: [] }): Change {
+  const dangers = new Set([...change.dangers, ...losses.flatMap(({ danger }) => danger ?? [])]);
+  return { ...change, losses, kept, dangers: [...dangers] };
+}
+
+/** Replaces each loss of a change with what is now known about it. */
+export function revised(change: Change, revise: (loss: Loss) => readonly Loss[]): Change {
+  const dangers = change.dangers.filter((id) => change.losses.every(({ danger }) => danger !== id));
+  return withImpact({ ...change, dangers }, { losses: change.losses.flatMap(revise), kept: change.kept });
+}
+
+/** Adds losses to a change, and withdraws the promises that they contradict. */
+export function withLosses(change: Change, losses: readonly Loss[]): Change {
+  const kept = change.kept.filter(({ what, node }) =>
+    losses.every((loss) => loss.what !== what || loss.node !== node),
+  );
+  return withImpact(change, { losses: [...change.losses, ...losses], kept });
+}
+
+function together(impacts: readonly Impact[]): Impact {
+  return { losses: impacts.flatMap(({ losses }) => losses), kept: impacts.flatMap(({ kept }) => kept) };
+}

@@ -1,0 +1,222 @@
+// Derives what each container and volume loses and keeps from the operations on it.
+import type { DangerId } from "../../../mesos/dangers";
+import { recoveryFlags } from "../../../mesos/agent-recovery";
+import { atLeast, isVersion } from "../../../mesos/versions";
+import { idResetOf, offeredBy, onlyGrows } from "../../agent-identity";
+import { diskRoots } from "../../agent-resources";
+import { getsOtherAddresses } from "../../earlier-addresses";
+import { hostName, movesBetween } from "../../hosts/moves";
+import { changingPrograms } from "../../living-containers";
+import { logicalName } from "../../logical-names";
+import type { ClusterPlan, ContainerPlan, VolumePlan } from "../../types";
+import { differences } from "../differences";
+import { renewedHosts } from "../operations";
+import { changesMesos, ownerName } from "../owners";
+import type { Operation, ResourceKind, ResourceOperation } from "../types";
+import { list } from "../wording";
+import { heldIn, type Place } from "./holdings";
+import type { Held, Holding, Impact, Loss } from "./types";
+
+/** Two plans, and the operations that lead from one to the other. */
+export interface Transition {
+  readonly before: ClusterPlan;
+  readonly after: ClusterPlan;
+  readonly operations: readonly ResourceOperation[];
+  /** The keys of the nodes whose data is gone already. */
+  readonly lost: readonly string[];
+}
+
+/** What happens to a container that does not simply stay. */
+interface Fate {
+  readonly old: ContainerPlan;
+  readonly now: ContainerPlan | undefined;
+  readonly step: "restart" | "recreate" | "move" | "remove";
+}
+
+const whyOf: Readonly<Record<Fate["step"], string>> = {
+  restart: "Mesos restarts in its container",
+  recreate: "the container is recreated",
+  move: "the node moves to another host",
+  remove: "the node is removed",
+};
+
+const dangerOf: Readonly<Partial<Record<Holding, DangerId>>> = {
+  tasks: "tasks-lost",
+  volume: "data-deleted",
+};
+
+/** Returns the impact on each container and volume, with the config section that it belongs to. */
+export function impactsOnNodes(transition: Transition): (Impact & { readonly subject: string })[] {
+  const { before, after, operations, lost } = transition;
+  const operationOn = indexOf(before, operations);
+  const restarted = changingPrograms(before, after);
+  const successors = new Map(after.containers.map((container) => [container.key, container]));
+  const fates = before.containers.flatMap((old): Fate[] => {
+    const [now, operation] = [successors.get(old.key), operationOn("container", old)];
+    if (operation === "delete") return [{ old, now, step: now === undefined ? "remove" : "move" }];
+    if (operation === "replace") return [{ old, now, step: "recreate" }];
+    return restarted.has(old.key) ? [{ old, now, step: "restart" }] : [];
+  });
+  const deleted = before.volumes.filter((volume) => {
+    const operation = operationOn("volume", volume);
+    return operation === "delete" || operation === "replace";
+  });
+  const isSideEffect = sideEffects(transition);
+  return [
+    ...fates.map((fate) => ({
+      subject: ownerName(fate.old),
+      ...impactOf(fate, lost.includes(fate.old.key) ? before.volumes : deleted, transition, isSideEffect),
+    })),
+    ...deleted.flatMap((volume) => {
+      const holder = holderOf(volume, transition);
+      if (lost.includes(holder.key)) return [];
+      const why = whyDeleted(volume, transition);
+      const losses = heldInVolume(volume, holder, before).map((held) => lossOf(held, why));
+      return [{ subject: ownerName(holder), losses, kept: [] }];
+    }),
+  ];
+}
+
+function impactOf(
+  fate: Fate,
+  deleted: readonly VolumePlan[],
+  transition: Transition,
+  isSideEffect: (fate: Fate) => boolean,
+): Impact {
+  const { old, now, step } = fate;
+  const { before } = transition;
+  const at = (place: Place): Held[] => heldIn(old.role, place).map((what) => heldBy(what, old, before));
+  const inVolumes = before.volumes
+    .filter((volume) => !deleted.includes(volume) && old.mounts.some((one) => one.volume === volume.key))
+    .flatMap((volume) => heldInVolume(volume, old, before));
+  if (step === "restart") {
+    const doubt = now && recoveryDoubt(old, now, transition);
+    const ended = at("process").map((held): Loss => ({ ...held, certainty: "if-any", why: whyOf.restart }));
+    if (doubt === undefined) return { losses: ended, kept: [...at("container"), ...inVolumes] };
+    const unknown = at("container").map((held): Loss => ({ ...held, certainty: "possible", why: doubt }));
+    return { losses: [...ended, ...unknown], kept: inVolumes };
+  }
+  const ended = [...at("container"), ...at("process")].map((held): Loss => {
+    const loss = lossOf(held, whyOf[step]);
+    if (held.what === "files" && isSideEffect(fate)) return { ...loss, danger: "container-data-loss" };
+    const mayOutlive = held.what === "tasks" && tasksMayOutlive(fate, deleted);
+    return mayOutlive ? { ...loss, certainty: "possible" } : loss;
+  });
+  const further = [...idLoss(fate, inVolumes, before), ...lossOnOwnDisks(fate, inVolumes, before)];
+  return {
+    losses: [...ended, ...further],
+    kept: inVolumes.filter(({ what }) => further.every((loss) => loss.what !== what)),
+  };
+}
+
+/** Nobody knows whether an agent has persistent volumes until the cluster is inspected, which then adds the danger. */
+function lossOf(held: Held, why: string): Loss {
+  const danger = dangerOf[held.what];
+  const certainty = held.what === "persistent-volumes" ? "if-any" : "certain";
+  return { ...held, certainty, why, ...(danger && { danger }) };
+}
+
+/** Tasks in Docker containers or in cgroups of their own do not end with the agent's container, and it may recover them. */
+function tasksMayOutlive({ old, now }: Fate, deleted: readonly VolumePlan[]): boolean {
+  const keepsWorkDir = deleted.every(({ key }) => key !== old.mounts[0]?.volume);
+  return old.hostProcesses && keepsWorkDir && now !== undefined && idResetOf(now) === undefined;
+}
+
+/** Says why an agent that restarts may not find its tasks again. Undefined if agent recovery promises that it does. */
+function recoveryDoubt(
+  old: ContainerPlan,
+  now: ContainerPlan,
+  { before, after }: Transition,
+): string | undefined {
+  const flags = differences(old, now)
+    .filter(({ aspect, name }) => aspect === "flag" && recoveryFlags.pattern.test(name))
+    .map(({ name }) => `--${name}`);
+  if (flags.length > 0) return `it is not known whether Mesos recovers them when ${list(flags)} changes`;
+  const [was = "", is = ""] = [before, after].map(
+    ({ readiness }) => readiness.nodes.find(({ key }) => key === old.key)?.version,
+  );
+  const isBackToZero = isVersion(was) && isVersion(is) && !atLeast(is, was) && !atLeast(is, "1.0.0-rc1");
+  return isBackToZero ? `it is not known whether Mesos ${is} reads the checkpoints of ${was}` : undefined;
+}
+
+function idLoss({ old, now }: Fate, inVolumes: readonly Held[], before: ClusterPlan): Loss[] {
+  if (now === undefined || idResetOf(now) === undefined || inVolumes.length === 0) return [];
+  const version = before.readiness.nodes.find(({ key }) => key === old.key)?.version ?? "";
+  const hasPolicy = !isVersion(version) || atLeast(version, "1.5.0-rc1");
+  const why =
+    idResetOf(now) === idResetOf(old)
+      ? whyOf.recreate
+      : hasPolicy && onlyGrows(old, now)
+        ? "Mesos accepts more resources or attributes under the old id only with the flag reconfiguration_policy: additive"
+        : "Mesos refuses the new settings under the old id";
+  return [lossOf(heldBy("agent-id", old, before), why)];
+}
+
+/** A PATH or MOUNT disk that no mount provides is a folder of the container, and ends with it. */
+function lossOnOwnDisks({ old, step }: Fate, inVolumes: readonly Held[], before: ClusterPlan): Loss[] {
+  if (old.role !== "agent" || inVolumes.length === 0) return [];
+  const roots = diskRoots(offeredBy(old)).filter((root) => placeOfFolder(root, old) === "container");
+  const why = `${whyOf[step]}, and no mount provides the disk ${list(roots)}`;
+  return roots.length === 0 ? [] : [lossOf(heldBy("persistent-volumes", old, before), why)];
+}
+
+/** Says where a folder in a container is stored. Undefined if it is a folder of the host, which no update deletes. */
+export function placeOfFolder(folder: string, { mounts, hostMounts }: ContainerPlan): Place | undefined {
+  const contains = ({ path }: { readonly path: string }): boolean =>
+    `${folder}/`.startsWith(`${path.replace(/\/$/, "")}/`);
+  if (hostMounts.some(contains)) return undefined;
+  return mounts.some(contains) ? "volume" : "container";
+}
+
+/** A user who changes the version of Mesos or a host does not expect a container of theirs to start over. */
+function sideEffects({ before, after }: Transition): (fate: Fate) => boolean {
+  const isUpgrade = changesMesos(before, after);
+  const movesNodes = movesBetween(before, after).length > 0;
+  return ({ old, now, step }) =>
+    isUpgrade || step === "move" || (movesNodes && now !== undefined && getsOtherAddresses(old, now));
+}
+
+type Holder = Pick<ContainerPlan, "key" | "role" | "host" | "privateNames">;
+
+/** A volume outlives a container that was removed by hand, so it may be mounted in neither plan. */
+function holderOf(volume: VolumePlan, { before, after }: Transition): Holder {
+  const holder = [...before.containers, ...after.containers].find(({ mounts }) =>
+    mounts.some((mount) => mount.volume === volume.key),
+  );
+  const { key = volume.key.replace(/-(?:work|data)$/, ""), privateNames = [] } = holder ?? {};
+  return { key, privateNames, role: volume.role, host: volume.host };
+}
+
+function whyDeleted(volume: VolumePlan, { before, after }: Transition): string {
+  const now = after.volumes.find(({ key }) => key === volume.key);
+  if (now === undefined) return volume.role === "user" ? "no container mounts it any more" : whyOf.remove;
+  if (logicalName(after, now) !== logicalName(before, volume)) return whyOf.move;
+  if (renewedHosts(before, after).has(now.host)) return "the machine is replaced";
+  if (now.name === volume.name) return "the cluster's labels change, so its volumes are recreated";
+  return "the reservations no longer fit in the new resources, so Mesos needs an empty work_dir; release them first to keep it";
+}
+
+function heldInVolume(volume: VolumePlan, holder: Holder, plan: ClusterPlan): Held[] {
+  return heldIn(volume.role, "volume").map((what) => ({
+    ...heldBy(what, holder, plan),
+    ...(what === "volume" && { volume: shownVolume(volume.key, holder) }),
+  }));
+}
+
+/** Returns the name of one of the user's volumes as the config has it, unless it contains a secret. */
+export function shownVolume(key: string, { privateNames = [] }: Pick<Holder, "privateNames">): string {
+  return privateNames.includes(key) ? "[secret]" : key.replace(/^volume-/, "");
+}
+
+export function heldBy(what: Holding, { key, host }: Pick<Holder, "key" | "host">, plan: ClusterPlan): Held {
+  const found = plan.hosts.find((one) => one.key === host);
+  return { what, node: key, host: found?.kind === "ssh" ? hostName(found) : host };
+}
+
+function indexOf(
+  plan: ClusterPlan,
+  operations: readonly ResourceOperation[],
+): (kind: ResourceKind, resource: ContainerPlan | VolumePlan) => Operation | undefined {
+  const index = new Map(operations.map(({ kind, key, operation }) => [`${kind} ${key}`, operation]));
+  return (kind, resource) => index.get(`${kind} ${logicalName(plan, resource)}`);
+}
