@@ -23,7 +23,7 @@ import { followsConfig } from "../../core/inventory/planned-expiry";
 import { located } from "../../core/inventory/host-addresses";
 import { catchRefusal } from "../../core/pulumi/program-refusal";
 import { configuredOwnership, findStack, projectStack } from "../../core/pulumi/stack";
-import { impactOfOperations, withImpact } from "../../core/plan/changes/losses/impacts";
+import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
 import { type Agreement, compare } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
 
@@ -103,7 +103,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   return {
     ...compared,
     doubts: deployed?.doubts ?? [],
-    changes: [...changes, ...more, ...(own ? await changedApps(change) : [])],
+    changes: reconciled([...changes, ...more, ...(own ? await changedApps(change) : [])]),
     remarks: [...change.tasksAtRisk, ...unusedTtlNotes(change.after)],
     tasksAtRisk: change.tasksAtRisk,
     pulumi,

@@ -11,11 +11,10 @@ import { hostsOf } from "../../core/plan/host-choice";
 import type { PlanInputs } from "../../core/plan/inputs";
 import type { ClusterPlan, UploadPlan } from "../../core/plan/types";
 import { planCluster } from "../../core/plan/cluster";
-import { withLivingContainers } from "../../core/plan/living-containers";
+import { editedPlan } from "../../core/plan/edited-plan";
 import { unresolvedInputs } from "../../core/plan/sample-inputs";
 import { overlaps } from "../../core/plan/subnet-choice";
 import { ttlNote } from "../../core/plan/notes";
-import { withIdResets, workDirsOf } from "../../core/plan/work-dirs";
 import type { ClusterComparison } from "./against-deployed";
 import type { FileChange } from "./file-changes";
 import { usesOfCluster } from "./named-files";
@@ -53,7 +52,7 @@ export function againstSpec(
         ...network,
       },
     );
-  const plan = planCluster(after, { ...inputs, workDirs: deployed && workDirsOf(deployed) });
+  const plan = planCluster(after, inputs);
   const old = deployed === undefined ? emptyPlan(plan) : withEarlierUploads(deployed, files);
   const subnetRemarks =
     before === undefined || is === undefined || is === was
@@ -61,7 +60,7 @@ export function againstSpec(
       : [
           `\`up\` refuses a running cluster whose addresses are outside target.subnet ${is}: run \`down\` first`,
         ];
-  const next = withIdResets(withLivingContainers(plan, old), old);
+  const next = editedPlan(old, after, inputs);
   const isRenamed = before !== undefined && before.name !== after.name;
   // A cluster with a new name is a new cluster, whatever else changes.
   const { changes, steps } = isRenamed ? changesBetween(emptyPlan(plan), plan) : changesBetween(old, next);

@@ -1,6 +1,6 @@
 import { dangers } from "../../core/mesos/dangers";
 import { dangersOf, namingLosses } from "../../core/plan/changes/dangers";
-import { impactOfOperations, withImpact } from "../../core/plan/changes/losses/impacts";
+import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
 import type { Impact } from "../../core/plan/changes/losses/types";
 import type { Change, ResourceOperation } from "../../core/plan/changes/types";
 import { count } from "../../core/plan/changes/wording";
@@ -39,7 +39,7 @@ export function combine(
   );
   const parts = clusters.map((one) => ({
     ...one,
-    changes: changesOf(one, stepsOf(one.plan.cluster, steps)),
+    changes: reconciled(changesOf(one, stepsOf(one.plan.cluster, steps))),
   }));
   // One cluster's `confirm` does not accept the same danger for another.
   const risks = [

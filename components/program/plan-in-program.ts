@@ -5,6 +5,7 @@ import { PreconditionError } from "../../core/engine/precondition";
 import { recoveryRefusal } from "../../legacy/data/plans/lost-plan";
 import { earlierCredentials } from "../../legacy/data/credentials";
 import { contentChanges } from "../../core/plan/changes/contents";
+import { reconciled } from "../../core/plan/changes/losses/impacts";
 import { dangersOf } from "../../core/plan/changes/dangers";
 import type { ClusterChange } from "../../core/plan/cluster-change";
 import { contentsOf } from "../../core/plan/contents";
@@ -143,7 +144,10 @@ async function withContents(change: ClusterChange): Promise<ClusterChange> {
   if (remains === undefined) return change;
   const { secrets, files } = readContents(contentsOf(after.spec));
   const contents = { ...files, ...secrets, ...(await earlierCredentials(after, secrets)) };
-  const changes = [...diff.changes, ...contentChanges(after.plan, diff.operations, remains, contents)];
+  const changes = reconciled([
+    ...diff.changes,
+    ...contentChanges(after.plan, diff.operations, remains, contents),
+  ]);
   const dangers = dangersOf(changes, review).filter(({ id }) => !after.spec.confirm.includes(id));
   return { ...change, diff: { ...diff, changes }, dangers };
 }

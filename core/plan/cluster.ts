@@ -277,8 +277,8 @@ function services(
 }
 
 /**
- * Computes the end of the name of a new agent's work_dir. Earlier releases computed it in every update, so a cluster
- * whose plan is lost finds its volumes by it.
+ * Computes the end of the name of a new agent's work_dir. An agent that exists keeps its volume, whatever its settings
+ * become (work-dirs.ts).
  */
 function identity(group: AgentGroupSpec, flags: UserFlags["values"], place: Place): string {
   const { address, ports, tasks } = place;

@@ -76,7 +76,7 @@ export interface PlanInputs {
   /** The addresses that the user's containers already have, by key. Defaults to none. */
   readonly userAddresses?: Readonly<Record<string, string>>;
   /** The names of the volumes that hold the agents' work_dirs already, by resource name. Defaults to none. */
-  readonly workDirs?: Readonly<Record<string, string>> | undefined;
+  readonly workDirs?: Readonly<Record<string, string>>;
   /** The library for each config section whose nodes are to log their TLS session keys. Defaults to none. */
   readonly keyLogs?: Readonly<Record<string, PreloadInputs>> | undefined;
   /** The folder with libmesos that the user's containers get, if any. */

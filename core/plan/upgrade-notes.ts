@@ -5,7 +5,7 @@ import { replacedNodes } from "./changes/stages";
 import { list } from "./changes/wording";
 import { planCluster } from "./cluster";
 import { needsCgroupView } from "./containers/cgroup-view";
-import { withLivingContainers } from "./living-containers";
+import { editedPlan } from "./edited-plan";
 import { unresolvedInputs } from "./sample-inputs";
 
 /** Warns if a cell's `test.upgrade` to a build ends tasks, which an upgrade of Mesos on a real machine does not. */
@@ -14,7 +14,7 @@ export function upgradeWarnings(cell: CellSpec): string[] {
   const upgraded = upgradedCell(cell);
   if (upgraded === undefined || upgradeBuild === undefined) return [];
   const before = planCluster(cluster, unresolvedInputs(cluster));
-  const after = withLivingContainers(planCluster(upgraded, unresolvedInputs(upgraded, cluster)), before);
+  const after = editedPlan(before, upgraded, unresolvedInputs(upgraded, cluster));
   const agents = replacedNodes(before, after).flatMap(({ key, role }) => (role === "agent" ? key : []));
   const start = `warning: test.upgrade to ${upgradeTo}`;
   if (agents.length > 0) {

@@ -91,7 +91,12 @@ export function changedFields(old: AppPlan, now: AppPlan): string[] {
 
 function consequencesOf(old: AppPlan | undefined, now: AppPlan | undefined): Consequence[] {
   if (old === undefined || now === undefined || !same(changedFields(old, now), ["instances"])) return [];
-  return [{ about: "tasks", text: `Marathon starts or ends tasks of ${now.id} until their number is right` }];
+  return [
+    {
+      about: "tasks",
+      text: `Marathon starts or ends tasks of ${now.id} until their number is right; the others keep running`,
+    },
+  ];
 }
 
 /** Formats a value from an app definition as one short line. */

@@ -3,7 +3,6 @@ import { type Danger, dangers } from "../../mesos/dangers";
 import { placedPhrase } from "./losses/text";
 import type { Loss } from "./losses/types";
 import type { Change } from "./types";
-import { list } from "./wording";
 
 /** The compatibility rule that applies if the masters are older than the minimum version that Marathon requires. */
 const marathonRule = "marathon-master-too-old";
@@ -32,7 +31,7 @@ export function namingLosses(danger: Danger, changes: readonly Change[]): Danger
       : danger.id === "data-deleted"
         ? own.flatMap(({ losses }) => losses.filter((loss) => loss.danger === danger.id).map(dataName))
         : [];
-  return names.length === 0 ? danger : { ...danger, title: `${danger.title} (${list(names, 10)})` };
+  return names.length === 0 ? danger : { ...danger, title: `${danger.title} (${names.join(", ")})` };
 }
 
 function dataName(loss: Loss): string {

@@ -6,6 +6,7 @@ import { dangersOf } from "../../../core/plan/changes/dangers";
 import type { Deployed } from "../../../core/plan/cluster-change";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { planCluster } from "../../../core/plan/cluster";
+import { editedPlan } from "../../../core/plan/edited-plan";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
@@ -21,10 +22,21 @@ const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedI
 function changeTo(
   spec: ClusterSpec,
   tasksAtRisk: readonly string[] = [],
+  from = of("a"),
 ): Parameters<typeof dangerWarning>[0] {
-  const after = { spec, ownership: unresolvedInputs(spec).ownership, plan: planOf(spec) };
-  const diff = changesBetween(planOf(of("a")), after.plan);
-  return { after, diff, dangers: dangersOf(diff.changes, reviewCluster(spec)), tasksAtRisk };
+  const before = planOf(from);
+  const after = {
+    spec,
+    ownership: unresolvedInputs(spec).ownership,
+    plan: editedPlan(before, spec, unresolvedInputs(spec)),
+  };
+  const diff = changesBetween(before, after.plan);
+  return {
+    after,
+    diff,
+    dangers: dangersOf(diff.changes, reviewCluster(spec)).filter(({ id }) => !spec.confirm.includes(id)),
+    tasksAtRisk,
+  };
 }
 
 describe("the warning about a dangerous change", () => {
@@ -35,8 +47,19 @@ describe("the warning about a dangerous change", () => {
       /^this change to \S+ is dangerous:\n {2}! running tasks are lost \(.* explain tasks-lost\)\n/,
     );
     assert.match(text, /^ {2}agents\[0\]: .*rack:a -> rack:b/m);
-    assert.match(text, /^ {4}agent-1 registers under a new id/m);
+    assert.match(text, /^ {4}loses the id of agent-1/m);
     assert.match(text, /confirm: \[tasks-lost\]/);
+  });
+
+  it("refuses to delete a volume for any consent but its own, and names it", () => {
+    const db = (volumes: string, more = ""): ClusterSpec =>
+      of("a", `\ncontainers: { db: { image: "postgres:16", volumes: [${volumes}] } }${more}`);
+    const refusal = (confirm: string): string | undefined =>
+      dangerRefusal(changeTo(db("", `\nconfirm: [${confirm}]`), [], db('"rows:/data"')));
+    const text = refusal("tasks-lost, container-data-loss") ?? "";
+    assert.match(text, /^ {2}! data is deleted \(the volume rows of db on this machine\)/m);
+    assert.match(text, /^ {4}loses the volume rows of db on this machine: no container mounts it any more$/m);
+    assert.equal(refusal("data-deleted"), undefined);
   });
 
   it("mentions tasks that would be lost, unless the config file accepts their loss", () => {

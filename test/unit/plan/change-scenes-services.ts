@@ -26,7 +26,10 @@ export const servicesScenes: readonly ChangeScene[] = [
   scene(
     "replaces the Marathon container when Marathon is upgraded",
     (c) => ({ ...c, marathon: { ...of(c, "marathon"), version: "1.8.222" } }),
-    [/1\.7\.216 -> 1\.8\.222/, /applications keep running; the new Marathon takes its state from ZooKeeper/],
+    [
+      /1\.7\.216 -> 1\.8\.222/,
+      /^may lose the tasks and scaling of \/web: it is not known whether the new Marathon reads/,
+    ],
     [],
     { replace: ["marathon-1"] },
   ),
@@ -67,11 +70,17 @@ export const servicesScenes: readonly ChangeScene[] = [
         { id: "/more", cmd: "exec sleep 60" },
       ],
     }),
-    [/Marathon replaces the tasks of \/web/, /the app \/more \(apps\[1\]\)/],
+    [/^loses the tasks of \/web: Marathon replaces them/, /the app \/more \(apps\[1\]\)/],
     [],
     {},
   ),
-  scene("removes the last app", (c) => ({ ...c, apps: [] }), [/Marathon ends the tasks of \/web/], [], {}),
+  scene(
+    "removes the last app",
+    (c) => ({ ...c, apps: [] }),
+    [/^loses the tasks and scaling of \/web: the app is removed/],
+    [],
+    {},
+  ),
   scene(
     "patches Mesos-DNS when a Mesos upgrade removes the endpoint that it reads",
     (c) => ({ ...c, mesos: { version: "1.8.0", image: "simulator" } }),
@@ -86,7 +95,7 @@ export const servicesScenes: readonly ChangeScene[] = [
   scene(
     "removes Marathon together with its apps",
     (c) => ({ ...c, marathon: undefined, loadBalancer: undefined, apps: undefined }),
-    [/marathon-1 is removed permanently/, /Marathon ends the tasks of \/web/],
+    [/marathon-1 is removed permanently/, /^may lose the tasks and scaling of \/web: Marathon is removed/],
     [],
     { delete: ["marathon-1", "load-balancer"], replace: ["resolver.local"] },
   ),

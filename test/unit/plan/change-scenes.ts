@@ -52,17 +52,17 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "adds an agent without touching the others",
     (c) => group(c, 0, { count: 3 }),
-    [
-      /count 2 -> 3 \(agents\[0\]\.count\)/,
-      /agent-3 registers and offers resources; no running task is touched/,
-    ],
+    [/count 2 -> 3 \(agents\[0\]\.count\)/, /new offers from agent-3/],
     [],
     { create: ["agent-3"] },
   ),
   scene(
     "warns that tasks will be lost when an agent is removed",
     (c) => group(c, 0, { count: 1 }),
-    [/count 2 -> 1 \(agents\[0\]\.count\)/, /agent-2 leaves, and the tasks there are lost/],
+    [
+      /count 2 -> 1 \(agents\[0\]\.count\)/,
+      /^loses the reservations, tasks, id and sandboxes of agent-2: the node is removed/,
+    ],
     ["tasks-lost"],
     { delete: ["agent-2"] },
   ),
@@ -71,8 +71,9 @@ export const smallScenes: readonly ChangeScene[] = [
     (c) => group(c, 0, { attributes: { rack: "b" } }),
     [
       /--attributes rack:a -> rack:b \(agents\[0\]\.attributes\)/,
-      /agent-1 and agent-2 register under a new id, and the tasks there are lost/,
-      /agent-1 and agent-2 start on a fresh work_dir/,
+      /^loses the id of agent-1 and agent-2: Mesos refuses/,
+      /^loses the tasks of agent-1 and agent-2/,
+      /^keeps the persistent volumes, reservations and sandboxes of agent-1 and agent-2/,
     ],
     ["tasks-lost"],
     { replace: ["agent-1", "agent-2"] },
@@ -80,7 +81,10 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "replaces agents when an attribute is added",
     (c) => group(c, 1, { attributes: { disk: "ssd" } }),
-    [/--attributes set to disk:ssd \(agents\[1\]\.attributes\)/, /agent-2-1 registers under a new id/],
+    [
+      /--attributes set to disk:ssd \(agents\[1\]\.attributes\)/,
+      /^loses the id of agent-2-1: .* reconfiguration_policy: additive/,
+    ],
     ["tasks-lost"],
     { replace: ["agent-2-1"] },
   ),
@@ -94,7 +98,10 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "replaces agents when their resources change",
     (c) => group(c, 0, { resources: "cpus:2;mem:256" }),
-    [/--resources cpus:1;mem:256 -> cpus:2;mem:256 \(agents\[0\]\.resources\)/, /under a new id/],
+    [
+      /--resources cpus:1;mem:256 -> cpus:2;mem:256 \(agents\[0\]\.resources\)/,
+      /^loses the id of agent-1 and agent-2/,
+    ],
     ["tasks-lost"],
     { replace: ["agent-1", "agent-2"] },
   ),
@@ -115,14 +122,17 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "removes an agent group and its work_dir",
     (c) => ({ ...c, agents: c.agents.slice(0, 1) }),
-    [/count 1 -> 0 \(agents\[1\]\.count\)/, /agent-2-1 leaves/, /the work_dir of agent-2-1 is removed/],
+    [
+      /count 1 -> 0 \(agents\[1\]\.count\)/,
+      /^loses the persistent volumes of agent-2-1 on this machine, if it has any: the node is removed/,
+    ],
     ["tasks-lost"],
     { delete: ["agent-2-1"] },
   ),
   scene(
     "adds an agent group",
     (c) => ({ ...c, agents: [...c.agents, { count: 2, resources: "cpus:1;mem:64" }] }),
-    [/count 0 -> 2 \(agents\[2\]\.count\)/, /agent-3-1 and agent-3-2 register/],
+    [/count 0 -> 2 \(agents\[2\]\.count\)/, /new offers from agent-3-1 and agent-3-2/],
     [],
     { create: ["agent-3-1", "agent-3-2"] },
   ),
@@ -138,7 +148,7 @@ export const smallScenes: readonly ChangeScene[] = [
     (c) => group(c, 0, { flags: { executor_registration_timeout: "5mins" } }),
     [
       /--executor_registration_timeout set to 5mins \(agents\[0\]\.flags\.executor_registration_timeout\)/,
-      /come back under the same id/,
+      /^keeps the persistent volumes, reservations, id and sandboxes of agent-1 and agent-2/,
     ],
     ["tasks-lost"],
     { replace: ["agent-1", "agent-2"] },
@@ -167,7 +177,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "replaces only the agent group that is downgraded",
     (c) => group(c, 1, { version: "1.6.2" }),
-    [/Mesos 1\.7\.1 -> 1\.6\.2 \(agents\[1\]\.version\)/, /agent-2-1 comes back under the same id/],
+    [/Mesos 1\.7\.1 -> 1\.6\.2 \(agents\[1\]\.version\)/, /^keeps .* id and sandboxes of agent-2-1/],
     ["tasks-lost"],
     { replace: ["agent-2-1"] },
   ),
@@ -177,8 +187,7 @@ export const smallScenes: readonly ChangeScene[] = [
     [
       /Mesos 1\.7\.1 -> 1\.8\.0-rc3 \(mesos\.version\)/,
       /\/state\.json, .* are gone from masters/,
-      /from 1\.8\.0 on, agent_features/,
-      /the masters keep their work_dir/,
+      /^keeps the masters' registry/,
     ],
     ["quorum-loss", "tasks-lost"],
     { replace: everyNode },
@@ -301,7 +310,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "adds and replaces agents when count and attributes change together",
     (c) => group(c, 0, { count: 3, attributes: { rack: "b" } }),
-    [/count 2 -> 3/, /agent-1 and agent-2 register under a new id/, /agent-3 registers/],
+    [/count 2 -> 3/, /^loses the id of agent-1 and agent-2/, /new offers from agent-3/],
     ["tasks-lost"],
     { replace: ["agent-1", "agent-2"], create: ["agent-3"] },
   ),
@@ -318,7 +327,7 @@ export const largeScenes: readonly ChangeScene[] = [
   scene(
     "keeps the registry when going from three masters to five",
     (c) => masters(c, { count: 5 }),
-    [/count 3 -> 5 \(masters\.count\)/, /quorum 2 -> 3/, /the registry stays/],
+    [/count 3 -> 5 \(masters\.count\)/, /quorum 2 -> 3/, /^keeps the masters' registry/],
     ["quorum-loss"],
     { replace: three, create: ["master-4", "master-5"] },
   ),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../../core/config/spec";
 import { changesBetween, emptyPlan } from "../../../core/plan/changes/changes";
+import { lossLines } from "../../../core/plan/changes/losses/text";
 import type { PlanChanges } from "../../../core/plan/changes/types";
 import { planCluster } from "../../../core/plan/cluster";
 import type { ClusterPlan } from "../../../core/plan/types";
@@ -17,11 +18,14 @@ const planOf = (...apps: readonly JsonObject[]): ClusterPlan =>
 const summaryOf = ({ changes }: PlanChanges): unknown[] =>
   changes
     .filter(({ subject }) => subject.startsWith("app "))
-    .map(({ subject, reasons, touched, consequences }) => [
+    .map(({ subject, reasons, touched, consequences, losses }) => [
       subject,
       reasons.map(({ what, key }) => `${key}: ${what}`),
       touched.map(({ operation, key }) => `${operation} ${key}`),
-      consequences.map(({ text }) => text),
+      [
+        ...consequences.map(({ text }) => text),
+        ...lossLines(losses.filter(({ certainty }) => certainty === "certain")),
+      ],
     ]);
 
 describe("app change detection", () => {
@@ -49,7 +53,7 @@ describe("app change detection", () => {
         "app /web",
         ['apps[0].cmd: cmd "serve" -> "serve --fast"', "apps[0].cpus: cpus none -> 0.5"],
         ["update app-web-applied"],
-        ["Marathon replaces the tasks of /web, within its upgradeStrategy"],
+        ["loses the tasks of /web: Marathon replaces them, within the app's upgradeStrategy"],
       ],
     ]);
   });
@@ -62,7 +66,7 @@ describe("app change detection", () => {
         "app /web",
         ["apps: the app /web is gone"],
         ["delete app-web-applied"],
-        ["Marathon ends the tasks of /web"],
+        ["loses the tasks and scaling of /web: the app is removed"],
       ],
     ]);
     assert.deepEqual(changesBetween(planOf(web, other), planOf(other, web)).operations, []);

@@ -4,11 +4,12 @@ import { parseCluster } from "../../../core/config/cluster-file";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { allVersions } from "../../../core/mesos/versions";
 import { changesBetween, emptyPlan } from "../../../core/plan/changes/changes";
+import { keptLines, lossLines } from "../../../core/plan/changes/losses/text";
+import { editedPlan } from "../../../core/plan/edited-plan";
 import { same } from "../../../core/plan/changes/same";
 import type { PlanChanges } from "../../../core/plan/changes/types";
 import { planCluster } from "../../../core/plan/cluster";
 import { imageOf } from "../../../core/plan/inputs";
-import { withLivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { type ChangeScene, type Config, large, largeScenes, small, smallScenes } from "./change-scenes";
@@ -23,17 +24,20 @@ function specOf(cluster: Config): ClusterSpec {
 
 const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
 
-/** Lists the reasons and consequences of all changes as lines of text. */
+/** Lists the reasons, losses and consequences of all changes as lines of text. */
 function explanationLines({ changes }: PlanChanges): string[] {
-  return changes.flatMap(({ reasons, consequences }) => [
+  return changes.flatMap(({ reasons, consequences, losses, kept }) => [
     ...reasons.map(({ what, key }) => `${what} (${key})`),
+    ...lossLines(losses),
+    ...keptLines(kept),
     ...consequences.map(({ text }) => text),
   ]);
 }
 
 function check(base: Config, { change, says, dangers, containers }: ChangeScene): void {
   const before = planOf(specOf(base));
-  const found = changesBetween(before, withLivingContainers(planOf(specOf(change(base))), before));
+  const edited = specOf(change(base));
+  const found = changesBetween(before, editedPlan(before, edited, unresolvedInputs(edited)));
   const lines = explanationLines(found);
   for (const pattern of says) {
     assert.ok(

@@ -75,10 +75,9 @@ describe("in-place upgrade planning", () => {
       ),
       steps.join("\n"),
     );
-    const texts = changes.flatMap(({ consequences }) => consequences.map(({ text }) => text));
-    assert.ok(
-      texts.some((text) => text.startsWith("the tasks of agent-1 and agent-2 keep running")),
-      texts.join("\n"),
+    assert.deepEqual(
+      changes.flatMap(({ kept }) => kept.flatMap(({ what, node }) => (what === "tasks" ? [node] : []))),
+      ["agent-1", "agent-2"],
     );
     assert.deepEqual(
       changes.flatMap(({ dangers }) => dangers),

@@ -59,7 +59,7 @@ describe("ZooKeeper's path", () => {
       ({ subject }) => subject === "masters",
     );
     assert.deepEqual(masters?.reasons, [{ what: "ZooKeeper path /mesos -> /a", key: "zookeeper.path" }]);
-    assert.deepEqual(masters.dangers, ["registry-loss", "tasks-lost", "zookeeper-data-loss"]);
+    assert.deepEqual(masters.dangers, ["registry-loss", "tasks-lost", "zookeeper-data-loss", "data-deleted"]);
   });
 
   for (const [path, cure] of [

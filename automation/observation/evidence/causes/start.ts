@@ -106,6 +106,19 @@ export const startCauses: readonly Cause[] = [
     },
   },
   {
+    id: "reservations-outgrown",
+    title: "an agent whose reservations do not fit in its resources",
+    source: "apache/mesos src/slave/slave.cpp, src/common/resources_utils.cpp",
+    find: ({ nodes }) => {
+      const found = firstLine(
+        nodes,
+        /Checkpointed resources .* are incompatible with (?:agent|slave) resources/,
+      );
+      if (found === undefined) return undefined;
+      return `${found.node.plan.key} refuses its work_dir, whose reservations do not fit in its new resources\n  restore its earlier resources, and change them again while it runs`;
+    },
+  },
+  {
     id: "disk-full",
     title: "no space left on a disk",
     source: "errno ENOSPC",

@@ -54,9 +54,10 @@ function whenSent(old: AppPlan, now: AppPlan | undefined, hasNewSecret: boolean)
     const removed = { certainty: "certain", why: "the app is removed" } as const;
     return { "app-tasks": removed, "app-scale": removed };
   }
-  const scale = { certainty: "possible", why: "the app is sent to Marathon again" } as const;
-  const why = "Marathon replaces them, within the app's upgradeStrategy";
-  return !hasNewSecret && changedFields(old, now).every((name) => name === "instances")
-    ? { "app-scale": scale }
-    : { "app-scale": scale, "app-tasks": { certainty: "certain", why } };
+  const scale = { certainty: "possible", why: "Marathon gets the file's number of instances again" } as const;
+  const isReplaced = hasNewSecret || changedFields(old, now).some((name) => name !== "instances");
+  const tasks = isReplaced
+    ? ({ certainty: "certain", why: "Marathon replaces them, within the app's upgradeStrategy" } as const)
+    : scale;
+  return { "app-scale": scale, "app-tasks": tasks };
 }

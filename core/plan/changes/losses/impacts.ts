@@ -7,7 +7,7 @@ import type { Change, Described, ResourceOperation } from "../types";
 import { impactsOnApps } from "./apps";
 import { impactsOnNodes, type Transition } from "./nodes";
 import { impactOnReplicas } from "./replicas";
-import type { Impact, Loss } from "./types";
+import type { Held, Impact, Loss } from "./types";
 
 /** Returns the impact of an update, by the part of the cluster that changes. */
 export function impactsOf(transition: Transition, owners: readonly Owner[]): Map<string, Impact> {
@@ -56,12 +56,18 @@ export function revised(change: Change, revise: (loss: Loss) => readonly Loss[])
   return withImpact({ ...change, dangers }, { losses: change.losses.flatMap(revise), kept: change.kept });
 }
 
-/** Adds losses to a change, and withdraws the promises that they contradict. */
-export function withLosses(change: Change, losses: readonly Loss[]): Change {
-  const kept = change.kept.filter(({ what, node }) =>
-    losses.every((loss) => loss.what !== what || loss.node !== node),
-  );
-  return withImpact(change, { losses: [...change.losses, ...losses], kept });
+/** Withdraws each promise that a loss contradicts, for changes that were not derived together. */
+export function reconciled(changes: readonly Change[]): Change[] {
+  const lost = new Set(changes.flatMap(({ losses }) => losses.map(holdingKey)));
+  return changes.map((change) => ({
+    ...change,
+    kept: change.kept.filter((held) => !lost.has(holdingKey(held))),
+  }));
+}
+
+/** Identifies a holding. An agent's persistent volumes count as one, because only some losses name them. */
+export function holdingKey({ what, node, volume }: Held): string {
+  return JSON.stringify([what, node, what === "volume" ? volume : undefined]);
 }
 
 function together(impacts: readonly Impact[]): Impact {

@@ -193,7 +193,7 @@ function whyDeleted(volume: VolumePlan, { before, after }: Transition): string {
   if (logicalName(after, now) !== logicalName(before, volume)) return whyOf.move;
   if (renewedHosts(before, after).has(now.host)) return "the machine is replaced";
   if (now.name === volume.name) return "the cluster's labels change, so its volumes are recreated";
-  return "the reservations no longer fit in the new resources, so Mesos needs an empty work_dir; release them first to keep it";
+  return "the work_dir is emptied, because its reservations do not fit in the new resources";
 }
 
 function heldInVolume(volume: VolumePlan, holder: Holder, plan: ClusterPlan): Held[] {

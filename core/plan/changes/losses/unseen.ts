@@ -1,17 +1,22 @@
-// A comparison of two files cannot see the cluster, on which two decisions of the planner depend.
-import { logicalName } from "../../logical-names";
+// A comparison of two files cannot see the cluster, on which some decisions of an update depend.
 import { movesBetween } from "../../hosts/moves";
-import type { ClusterPlan } from "../../types";
+import type { ClusterPlan, ContainerPlan } from "../../types";
 import { shrinkingAgents } from "../../work-dirs";
 import { ownerName } from "../owners";
 import type { Change } from "../types";
-import { heldIn } from "./holdings";
-import { withImpact, withLosses } from "./impacts";
+import { heldIn, type Place } from "./holdings";
+import { holdingKey, reconciled } from "./impacts";
 import { heldBy } from "./nodes";
-import type { Holding, Loss } from "./types";
+import type { Loss } from "./types";
+
+const outgrown =
+  "an agent needs an empty work_dir if it has any reservations that no longer fit in its resources";
+const outdated = "the container is recreated if none of the masters or servers in its variables stays";
+const restored = "mesos-matrix up undoes the changes that were made to the app in Marathon";
 
 /**
- * Adds the losses that only a preview of the deployed cluster can rule out.
+ * Adds the losses that only a preview of the deployed cluster can rule out. One whose part of the cluster does not
+ * change is listed under the first change.
  * @param restoresApps whether the update undoes changes that were made to apps in Marathon, as `mesos-matrix up` does
  */
 export function withUnseenLosses(
@@ -20,51 +25,34 @@ export function withUnseenLosses(
   after: ClusterPlan,
   restoresApps: boolean,
 ): Change[] {
-  const unseen = new Map<string, Loss[]>();
-  const add = (subject: string, losses: readonly Loss[]): void =>
-    void unseen.set(subject, [...(unseen.get(subject) ?? []), ...losses]);
-  const possible = (
-    node: ClusterPlan["containers"][number],
-    holdings: readonly Holding[],
-    why: string,
-  ): void =>
-    add(
+  const possible = (node: ContainerPlan, place: Place, why: string): [string, Loss][] =>
+    heldIn(node.role, place).map((what) => [
       ownerName(node),
-      holdings.map((what) => ({ ...heldBy(what, node, after), certainty: "possible", why })),
-    );
-  for (const agent of shrinkingAgents(before, after)) possible(agent, heldIn("agent", "volume"), outgrown);
+      { ...heldBy(what, node, before), certainty: "possible", why },
+    ]);
   const movesVoters = movesBetween(before, after).some(
     ({ role }) => role === "master" || role === "zookeeper",
   );
-  const existing = new Set(before.containers.map((container) => logicalName(before, container)));
-  for (const container of movesVoters ? after.containers : [])
-    if (container.role === "user" && existing.has(logicalName(after, container)))
-      possible(container, heldIn("user", "container"), outdated);
-  for (const { id } of restoresApps && changes.length > 0 ? before.apps : [])
-    add(
-      `app ${id}`,
-      (["app-scale", "app-tasks"] as const).map((what) => ({
-        what,
-        node: id,
-        certainty: "possible",
-        why: restored,
-      })),
+  const unseen = [
+    ...shrinkingAgents(before, after).flatMap((agent) => possible(agent, "volume", outgrown)),
+    ...before.containers.flatMap((one) =>
+      movesVoters && one.role === "user" ? possible(one, "container", outdated) : [],
+    ),
+    ...(restoresApps ? before.apps : []).flatMap(({ id }) =>
+      (["app-scale", "app-tasks"] as const).map((what): [string, Loss] => [
+        `app ${id}`,
+        { what, node: id, certainty: "possible", why: restored },
+      ]),
+    ),
+  ];
+  const announced = new Set(changes.flatMap(({ losses }) => losses.map(holdingKey)));
+  const changeFor = (subject: string): Change | undefined =>
+    changes.find((change) => change.subject === subject) ?? changes[0];
+  const unseenIn = (change: Change): Loss[] =>
+    unseen.flatMap(([subject, loss]) =>
+      changeFor(subject) === change && !announced.has(holdingKey(loss)) ? loss : [],
     );
-
-  const announced = changes.flatMap(({ losses }) => losses);
-  const isNew = ({ what, node }: Loss): boolean =>
-    announced.every((one) => one.what !== what || one.node !== node);
-  const unchanged = [...unseen]
-    .filter(
-      ([subject, losses]) => losses.some(isNew) && changes.every((change) => change.subject !== subject),
-    )
-    .map(([subject]) => withImpact({ subject, reasons: [], touched: [], consequences: [], dangers: [] }));
-  return [...changes, ...unchanged].map((change) =>
-    withLosses(change, (unseen.get(change.subject) ?? []).filter(isNew)),
+  return reconciled(
+    changes.map((change) => ({ ...change, losses: [...change.losses, ...unseenIn(change)] })),
   );
 }
-
-const outgrown =
-  "an agent needs an empty work_dir if it has any reservations that no longer fit in its resources";
-const outdated = "the container is recreated if none of the masters or servers in its variables stays";
-const restored = "mesos-matrix up undoes the changes that were made to the app in Marathon";

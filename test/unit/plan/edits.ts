@@ -1,0 +1,40 @@
+import { parseCluster } from "../../../core/config/cluster-file";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster } from "../../../core/plan/cluster";
+import { editedPlan } from "../../../core/plan/edited-plan";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
+
+/** A cluster of real Mesos 1.11.0, unless the settings say otherwise. */
+export function specOf(settings: object): ClusterSpec {
+  const cluster = { mesos: { version: "1.11.0", image: "apache" }, ...settings };
+  const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name: "test", cluster });
+  return parseCluster(text, "test.yaml", { defaultName: "test" });
+}
+
+export function planOf(settings: object): ClusterPlan {
+  const spec = specOf(settings);
+  return planCluster(spec, unresolvedInputs(spec));
+}
+
+export function planAfter(before: ClusterPlan, settings: object): ClusterPlan {
+  const spec = specOf(settings);
+  return editedPlan(before, spec, unresolvedInputs(spec, undefined, before));
+}
+
+/** Plans an edit, and gathers the losses, promises and dangers of all its changes. */
+export function edit(from: object, to: object) {
+  const before = planOf(from);
+  const after = planAfter(before, to);
+  const { changes, operations } = changesBetween(before, after);
+  return {
+    before,
+    after,
+    changes,
+    operations,
+    losses: changes.flatMap(({ losses }) => losses),
+    kept: changes.flatMap(({ kept }) => kept),
+    dangers: changes.flatMap(({ dangers }) => dangers),
+  };
+}
