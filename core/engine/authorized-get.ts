@@ -3,6 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { parseCredentials } from "../mesos/flags/credentials";
 import type { ReadinessNode } from "../plan/types";
+import { flagOfVariable } from "../mesos/flags/variables";
 import { flagFilePath } from "../plan/containers/user-flags";
 import { docker } from "./docker";
 import type { HostLink } from "./hosts";
@@ -72,9 +73,18 @@ export function postAsUser(to: Asked, path: string, call: object, signal?: Abort
  * container was not given a credentials file, or the file is unreadable.
  */
 export async function loginOf({ node, engine }: Asked): Promise<Login | undefined> {
-  const file = flagFilePath(node.role === "master" ? "credentials" : "http_credentials");
+  const flag = node.role === "master" ? "credentials" : "http_credentials";
+  const read = (file: string): Promise<string> => docker(["exec", node.container, "cat", file], { engine });
+  const fromVariable = async (): Promise<string> => {
+    const format = "--format={{json .Config.Env}}";
+    const env = JSON.parse(
+      await docker(["container", "inspect", format, node.container], { engine }),
+    ) as string[];
+    const setting = env.find((one) => flagOfVariable(one.split("=")[0] ?? "") === flag);
+    return setting === undefined ? "" : read(setting.replace(/^\w+=(?:file:\/\/)?/, ""));
+  };
   try {
-    const [first] = parseCredentials(await docker(["exec", node.container, "cat", file], { engine }));
+    const [first] = parseCredentials(await read(flagFilePath(flag)).catch(fromVariable));
     if (first === undefined) return undefined;
     const { principal, secret } = first;
     return { principal, authorization: `Basic ${Buffer.from(`${principal}:${secret}`).toString("base64")}` };

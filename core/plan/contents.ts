@@ -20,8 +20,6 @@ export type Content =
 /** All secrets and files of a cluster. */
 export function contentsOf(spec: ClusterSpec): Content[] {
   return [
-    ...secretVariables(spec.masters.env, "masters"),
-    ...spec.agents.flatMap((group, g) => secretVariables(group.env, `agents[${g}]`)),
     ...(spec.containers ?? []).flatMap(ofContainer),
     ...spec.apps
       .flatMap(appSecretSources)
@@ -33,7 +31,7 @@ export function contentsOf(spec: ClusterSpec): Content[] {
 
 /**
  * Lists the secrets among a set of environment variables.
- * @param owner the config section that sets the variables, such as `masters` or `test`
+ * @param owner the config section that sets the variables, such as `test`
  */
 export function secretVariables(env: Readonly<Record<string, EnvValue>>, owner: string): Content[] {
   return secretsIn(env, (name) => secretName(owner, name));

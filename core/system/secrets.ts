@@ -2,7 +2,12 @@ import { readFileSync } from "node:fs";
 import { errorMessage } from "../engine/error-message";
 import { aclFinding } from "../config/flags/closed-acls";
 import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../config/spec";
-import { credentialsFor, CredentialsError } from "../mesos/flags/credentials";
+import {
+  credentialsFor,
+  CredentialsError,
+  hasSecretsInBase64,
+  readsCredentials,
+} from "../mesos/flags/credentials";
 import { credentialsIn } from "../mesos/flags/flag-files";
 import type { FlagFile } from "../plan/containers/user-flags";
 import { contentsOf, secretVariables, type Content } from "../plan/contents";
@@ -75,18 +80,22 @@ function textOf(content: Content): string {
  * Converts a credentials file to the format that this Mesos version reads. Other files are returned
  * unchanged.
  */
-function mesosText({ name, flag, version, source }: FlagFile): string {
-  const text = sourceText(source, name);
+function mesosText({ name, flag, isVariable, role, version, source }: FlagFile): string {
+  const text = isVariable && "secret" in source ? secretValue(source, name) : sourceText(source, name);
   if (flag === "acls") {
-    const finding = aclFinding(name.startsWith("masters") ? "master" : "agent", version, text);
+    const finding = aclFinding(role, version, text);
     if (finding !== undefined) throw new PreconditionError(`${name}: ${finding.message}\n  ${finding.cure}`);
   }
   const count = credentialsIn(flag);
   if (count === undefined) return text;
+  // A variable may hold Mesos' own JSON, whose secrets can be missing, or already in base64.
+  const isUsable = isVariable && readsCredentials(version, count, text);
+  if (isUsable && hasSecretsInBase64(version) && text.trimStart().startsWith("{")) return text;
   try {
     return credentialsFor(version, count, text);
   } catch (error) {
     if (!(error instanceof CredentialsError)) throw error;
+    if (isUsable) return text;
     const remedy =
       'write {"credentials": [{"principal": ..., "secret": ...}]}, or lines of a principal and a secret';
     throw new PreconditionError(`${name}: ${error.message}\n  ${remedy}`, { cause: error });

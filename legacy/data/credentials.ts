@@ -1,32 +1,47 @@
-import { readsTextCredentials, parseCredentials } from "../../core/mesos/flags/credentials";
+import { CredentialsError, parseCredentials, readsCredentials } from "../../core/mesos/flags/credentials";
 import { credentialsIn } from "../../core/mesos/flags/flag-files";
 import { same } from "../../core/plan/changes/same";
-import { flagFilePath, flagFiles } from "../../core/plan/containers/user-flags";
+import { flagFiles } from "../../core/plan/containers/user-flags";
 import { logicalName } from "../../core/plan/logical-names";
 import type { PreparedCluster } from "../../core/plan/prepared-cluster";
 import { readRemains } from "../../core/inventory/deployed";
+import type { Remains } from "../../core/plan/recovered-plan";
 
 type Texts = Readonly<Record<string, string>>;
 
 /**
- * Returns the user's credentials files that the running program's containers have in plain text, as earlier
- * mesos-matrix releases wrote them. Writing the same credentials as JSON would replace those containers.
+ * Returns the user's credentials files that the running program's containers have in another form than we write now.
+ * Earlier mesos-matrix releases wrote a flag's file in plain text, and a variable's as the user gave it. Rewriting the
+ * same credentials would replace those containers, so a file stays for as long as its version of Mesos reads it.
+ * @param read finds the containers in the stack's state
  */
-export async function earlierCredentials({ spec, plan }: PreparedCluster, secrets: Texts): Promise<Texts> {
-  const files = flagFiles(spec).filter(
-    ({ flag, version }) => credentialsIn(flag) !== undefined && readsTextCredentials(version),
-  );
-  const remains = files.length === 0 ? undefined : await readRemains(plan.cluster);
+export async function earlierCredentials(
+  { spec, plan }: Pick<PreparedCluster, "spec" | "plan">,
+  secrets: Texts,
+  read: (cluster: string) => Promise<Pick<Remains, "containers"> | undefined> = readRemains,
+): Promise<Texts> {
+  const files = flagFiles(spec).flatMap((file) => {
+    const count = credentialsIn(file.flag);
+    return count === undefined ? [] : [{ ...file, count }];
+  });
+  const remains = files.length === 0 ? undefined : await read(plan.cluster);
   return Object.fromEntries(
-    files.flatMap(({ name, flag }) => {
-      const wanted = parseCredentials(secrets[name] ?? "");
+    files.flatMap(({ name, path, version, count }) => {
       const stored = plan.containers
         .filter(({ uploads }) => uploads.some((upload) => "secret" in upload && upload.secret === name))
-        .flatMap(
-          (one) => remains?.containers.get(logicalName(plan, one))?.uploads.get(flagFilePath(flag)) ?? [],
-        )
-        .find((text) => same(parseCredentials(text), wanted));
+        .flatMap((one) => remains?.containers.get(logicalName(plan, one))?.uploads.get(path) ?? [])
+        .find((text) => readsCredentials(version, count, text) && haveSameLogins(text, secrets[name] ?? ""));
       return stored === undefined ? [] : [[name, stored]];
     }),
   );
+}
+
+function haveSameLogins(stored: string, wanted: string): boolean {
+  try {
+    return same(parseCredentials(stored), parseCredentials(wanted));
+  } catch (error) {
+    // Credentials without a secret are never rewritten.
+    if (error instanceof CredentialsError) return false;
+    throw error;
+  }
 }

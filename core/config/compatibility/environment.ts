@@ -1,19 +1,24 @@
 import { readsAdvertised } from "../../mesos/flags/env-rules";
-import { flagValueFault } from "../../mesos/flags/flag-values";
+import { flagFileForm, variableMayNameFile } from "../../mesos/flags/flag-files";
+import { flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, flagType } from "../../mesos/flags/flags";
-import { atLeast, isUnlisted } from "../../mesos/versions";
+import { flagOfVariable, flagReadFrom } from "../../mesos/flags/variables";
+import { isUnlisted } from "../../mesos/versions";
 import type { ClusterSpec } from "../spec";
 import { show } from "../problems/wording";
+import { buildFinding } from "../flags/flag-check";
+import { textFinding } from "../flags/flag-values";
 import { suggestFlag } from "../flags/known-flags";
-import type { ClusterRule } from "./rule";
+import { checksRoleNames } from "../flags/role-names";
+import type { ClusterRule, Hit } from "./rule";
 import { nodesOf, variablesOf } from "./settings";
-import type { Variable } from "./settings";
+import type { Node, Variable } from "./settings";
 
 /** MESOS_ variables that libmesos and executors read, but that are not master or agent flags. */
 export const NO_FLAGS: readonly string[] = ["native_java_library", "native_library", "sandbox", "directory"];
 
-/** The flag types whose values Mesos validates at parse time. Values of other types are checked later, if at all. */
-const PARSED = ["bool", "int", "double", "duration", "bytes"];
+/** The flag that has a rule of its own, whose id users may have under `allow`. */
+const STRICT = "registry_strict";
 
 /** Rules for the environment of masters and agents. */
 export const environmentRules: readonly ClusterRule[] = [
@@ -25,33 +30,18 @@ export const environmentRules: readonly ClusterRule[] = [
     source: "apache/mesos 3rdparty/stout/include/stout/flags/flags.hpp",
     check: (spec) =>
       flags(spec).flatMap((given) => {
-        const { node, flag } = given;
-        if (acceptsFlag(node.role, node.version, flag) || isNegated(given) || NO_FLAGS.includes(flag))
-          return [];
-        const why = `${show(given.variable)} is not a flag of Mesos ${node.version} ${node.role}s, and is ignored`;
-        return [{ path: given.path, at: "key", why, cure: suggestFlag(node.role, node.version, flag) }];
+        const ignored = whyIgnored(given);
+        return ignored === undefined ? [] : [{ path: given.path, at: "key", ...ignored }];
       }),
   },
   {
     id: "env-bad-value",
-    title: "a MESOS_ variable with an invalid value makes the process exit",
+    title: "a MESOS_ variable with an invalid value keeps the cluster from starting",
     verdict: "refuse",
     fact: "masters and agents print their usage and exit if they cannot parse a value, even one set by Docker links or Kubernetes (MESOS_PORT=tcp://...)",
     source:
       "apache/mesos 3rdparty/stout/include/stout/flags/parse.hpp, src/master/main.cpp, src/slave/main.cpp",
-    check: (spec) =>
-      flags(spec).flatMap((given) => {
-        const fault = valueFault(given);
-        if (fault === undefined) return [];
-        const { variable, value, path } = given;
-        return [
-          {
-            path,
-            why: `${show(value)} for ${variable} is ${fault.why}`,
-            cure: fault.meant === undefined ? `write it like ${fault.example}` : `write ${fault.meant}`,
-          },
-        ];
-      }),
+    check: (spec) => badValues(spec, (flag) => flag !== STRICT),
   },
   {
     id: "env-registry-strict",
@@ -59,13 +49,7 @@ export const environmentRules: readonly ClusterRule[] = [
     verdict: "refuse",
     fact: "masters from 1.0 on exit when registry_strict is true: the strict registry was never finished",
     source: "apache/mesos src/master/flags.cpp, docs/upgrades.md",
-    check: (spec) =>
-      flags(spec).flatMap(({ node, flag, value, path, variable }) => {
-        const strict =
-          node.role === "master" && flag === "registry_strict" && /^(?:true|1|)$/.test(value ?? "false");
-        if (!strict || !atLeast(node.version, "1.0.0-rc1")) return [];
-        return [{ path, why: `${variable} makes masters of Mesos ${node.version} exit`, cure: "remove it" }];
-      }),
+    check: (spec) => badValues(spec, (flag) => flag === STRICT),
   },
   {
     id: "env-advertised-address",
@@ -110,18 +94,53 @@ function flags(spec: ClusterSpec): Variable[] {
     .flatMap((node) => variablesOf(node, "MESOS"));
 }
 
+/** Explains why a master or agent ignores a variable. Returns undefined if it reads it, or if that is intended. */
+function whyIgnored({ node, variable, flag }: Variable): Pick<Hit, "why" | "cure"> | undefined {
+  const { role, version, image, env } = node;
+  if (acceptsFlag(role, version, flag)) {
+    const unbuilt = buildFinding(flag, [{ role, version, image: image.kind }]);
+    return unbuilt && { why: `${show(variable)} may be ignored: ${unbuilt.message}`, cure: unbuilt.cure };
+  }
+  const status = flagStatus(role, version, flag);
+  const hasBothNames = status.kind === "renamed" && Object.keys(env).map(flagOfVariable).includes(status.to);
+  if (hasBothNames || isNegated(node, flag) || NO_FLAGS.includes(flag)) return undefined;
+  const why = `${show(variable)} is not a flag of Mesos ${version} ${role}s, and is ignored`;
+  return { why, cure: suggestFlag(role, version, flag) };
+}
+
 /** Whether a variable has the form `MESOS_NO-FOO`, which turns a boolean flag off. Few shells allow such a name. */
-function isNegated({ node, flag }: Variable): boolean {
-  return flag.startsWith("no-") && acceptsFlag(node.role, node.version, flag.slice("no-".length));
+function isNegated({ role, version }: Node, flag: string): boolean {
+  return flag.startsWith("no-") && acceptsFlag(role, version, flag.slice("no-".length));
+}
+
+/** Gives the variables of the selected flags the same check as the values under `flags`. */
+function badValues(spec: ClusterSpec, selects: (flag: string) => boolean): Hit[] {
+  return nodesOf(spec)
+    .flatMap((node) => variablesOf(node, "MESOS"))
+    .flatMap(({ node, variable, value, path }): Hit[] => {
+      const { role, version } = node;
+      const flag = flagReadFrom(role, version, variable);
+      if (flag === undefined || !selects(flag)) return [];
+      const text = value === undefined ? undefined : checkedText(node, flag, value);
+      const taker = { role, version, unlisted: isUnlisted(node) };
+      const finding = text === undefined ? undefined : textFinding(flag, text, taker, variable);
+      return finding === undefined ? [] : [{ path, why: finding.message, cure: finding.cure }];
+    });
 }
 
 /**
- * Validates a MESOS_ variable's value against the flag's type. Secrets and `file://` values are skipped because their
- * content is not known yet. An empty boolean is accepted, because Mesos reads it as true.
+ * Mesos reads more forms than we allow under `flags`. Returns the text that a variable's value stands for, or undefined
+ * if only the container can tell whether it is valid. Source: stout flags/flags.hpp, flags/fetch.hpp.
  */
-function valueFault({ node, flag, value }: Variable): ReturnType<typeof flagValueFault> {
-  const type = flagType(node.role, node.version, flag);
-  if (value === undefined || type === undefined || !PARSED.includes(type)) return undefined;
-  if (value.startsWith("file://") || (type === "bool" && value === "")) return undefined;
-  return flagValueFault(type, value);
+function checkedText({ role, version, hasOwnFiles }: Node, flag: string, value: string): string | undefined {
+  const type = flagType(role, version, flag);
+  if (value.startsWith("file://") && variableMayNameFile(role, version, flag)) return undefined;
+  if (flagFileForm(role, version, flag) === "path") {
+    const isRelative = /^[\w./@-]+$/.test(value);
+    return (isRelative && hasOwnFiles) || (flag === "whitelist" && value === "") ? undefined : value;
+  }
+  if (type === "bool") return value === "" ? "true" : value;
+  if (type !== "string") return value;
+  // Only the names of roles are checked in a string. Mesos skips the empty entries of a list.
+  return checksRoleNames(version) ? value.split(",").filter(Boolean).join(",") || undefined : undefined;
 }

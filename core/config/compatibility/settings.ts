@@ -3,6 +3,7 @@ import { cgroupFolder } from "../../mesos/host-needs";
 import type { AgentFlags } from "../../mesos/agent-features";
 import { acceptsFlag, canonicalFlag } from "../../mesos/flags/flags";
 import type { MesosRole } from "../../mesos/flags/flags";
+import { isKnownImage } from "../../mesos/images/availability";
 import type { Path } from "../problems/fault";
 import type {
   AgentGroupSpec,
@@ -11,6 +12,7 @@ import type {
   Flags,
   FlagValue,
   ImageSource,
+  MastersSpec,
   MountSpec,
 } from "../spec";
 
@@ -20,6 +22,9 @@ export interface Node {
   readonly version: string;
   readonly commit: string | undefined;
   readonly env: Readonly<Record<string, EnvValue>>;
+  readonly image: ImageSource;
+  /** Whether the container may have files that we know nothing about. */
+  readonly hasOwnFiles: boolean;
   /** The location of these settings in the cluster spec. */
   readonly path: Path;
   /** The node's name in messages. */
@@ -44,8 +49,7 @@ export function nodesOf(spec: ClusterSpec): Node[] {
 
 /** Returns the masters and agent groups that use the given image source. */
 export function nodesOn(spec: ClusterSpec, source: ImageSource["kind"]): Node[] {
-  const images = [spec.masters.image, ...spec.agents.map(({ image }) => image)];
-  return nodesOf(spec).filter((_, i) => images[i]?.kind === source);
+  return nodesOf(spec).filter(({ image }) => image.kind === source);
 }
 
 /**
@@ -137,10 +141,16 @@ export function givenFlags(spec: ClusterSpec, node: Node): GivenFlag[] {
   );
 }
 
-function masterNode({ masters: { version, commit, env } }: ClusterSpec): Node {
-  return { role: "master", version, commit, env, path: ["masters"], label: "the masters" };
+function masterNode({ masters }: ClusterSpec): Node {
+  return { ...programOf(masters), role: "master", path: ["masters"], label: "the masters" };
 }
 
-function agentNode({ version, commit, env }: AgentGroupSpec, i: number): Node {
-  return { role: "agent", version, commit, env, path: ["agents", i], label: `agents[${i}]` };
+function agentNode(group: AgentGroupSpec, i: number): Node {
+  return { ...programOf(group), role: "agent", path: ["agents", i], label: `agents[${i}]` };
+}
+
+function programOf(part: MastersSpec | AgentGroupSpec): Omit<Node, "role" | "path" | "label"> {
+  const { version, commit, env, image, mounts = [] } = part;
+  const hasOwnFiles = mounts.length > 0 || "install" in part || !isKnownImage(image.kind);
+  return { version, commit, env, image, hasOwnFiles };
 }

@@ -3,8 +3,9 @@ import { variableMayNameFile } from "../../mesos/flags/flag-files";
 import { flagBuildOption, flagsAt, flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { sourcesWithTokens, tlsMode } from "../../mesos/flags/ssl";
+import { flagOfVariable, flagReadFrom, successorOf } from "../../mesos/flags/variables";
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
-import { publishedSources, defaultSource } from "../../mesos/images/availability";
+import { defaultSource, isKnownImage, publishedSources } from "../../mesos/images/availability";
 import { formatPath, type Fault, type Finding, type Path } from "../problems/fault";
 import { flagNameFault, RESERVED, recipientName, type FlagRecipient } from "./flag-names";
 import { flagText, flagValueFinding } from "./flag-values";
@@ -92,9 +93,7 @@ function levelFaults({ path, flags, holders }: Level, view: View, options: FlagC
     const place = [...path, name];
     if (takers.length > 0 && hasPartner(name, flags, takers)) {
       const partner = partnerOf(name, flags, takers);
-      if (partner === undefined) return [];
-      const message = `${show(name)} and ${show(partner)} are two names of one flag, with two values`;
-      return [{ path: place, at: "value", message, cure: "give both the same value, or keep one of them" }];
+      return partner === undefined ? [] : [{ path: place, at: "value", ...twoValues(name, partner) }];
     }
     const finding = flagNameFault(name, takers, roles, besideUnlisted);
     if (finding !== undefined) return [{ path: place, at: "key", ...finding }];
@@ -103,6 +102,11 @@ function levelFaults({ path, flags, holders }: Level, view: View, options: FlagC
     const build = buildFinding(name, holders);
     return build === undefined ? [] : [{ path: place, at: "key", ...build }];
   });
+}
+
+function twoValues(name: string, partner: string): Finding {
+  const message = `${show(name)} and ${show(partner)} are two names of one flag, with two values`;
+  return { message, cure: "give both the same value, or keep one of them" };
 }
 
 function flagRecipientsOf(holders: readonly Holder[]): FlagRecipient[] {
@@ -139,7 +143,11 @@ function partnerOf(
   return others.find((other) => JSON.stringify(flags[other]) !== JSON.stringify(flags[name]));
 }
 
-function buildFinding(name: string, holders: readonly Holder[]): Finding | undefined {
+/** Reports a flag that the image of a master or agent may have been built without. */
+export function buildFinding(
+  name: string,
+  holders: readonly Pick<Holder, "role" | "version" | "image">[],
+): Finding | undefined {
   for (const { role, version, image: source } of holders) {
     const image = sourceName(source);
     if (version === undefined || image === undefined || !publishedSources.includes(image)) continue;
@@ -158,7 +166,10 @@ function buildFinding(name: string, holders: readonly Holder[]): Finding | undef
 interface Given {
   /** Every flag's value, including those from the environment. A value is undefined if it is only known at run time. */
   readonly values: ReadonlyMap<string, string | undefined>;
+  /** The places of the flags that go on the command line. */
   readonly places: ReadonlyMap<string, Path>;
+  /** The places of the flags that are set through variables. */
+  readonly variables: ReadonlyMap<string, Path>;
 }
 
 /** Collects all settings of one process: the cluster-wide flags, its own flags, and its environment. */
@@ -166,10 +177,13 @@ function givenTo(holder: Holder, levels: readonly Level[], cluster: unknown): Gi
   const { role, version, path } = holder;
   const values = new Map<string, string | undefined>(Object.entries(setByAuthentication(holder, cluster)));
   const places = new Map<string, Path>();
-  if (version === undefined) return { values, places };
+  const variables = new Map<string, Path>();
+  if (version === undefined) return { values, places, variables };
   for (const [variable, value] of variablesOf(path, cluster)) {
-    const flag = flagOf(variable);
-    if (flag !== undefined && acceptsFlag(role, version, flag)) values.set(flag, flagText(value));
+    const flag = flagReadFrom(role, version, variable);
+    if (flag === undefined) continue;
+    values.set(flag, flagText(value));
+    variables.set(flag, [...path, "env", variable]);
   }
   const placed = levels.map(({ path: home, flags }) =>
     Object.fromEntries(
@@ -180,7 +194,15 @@ function givenTo(holder: Holder, levels: readonly Level[], cluster: unknown): Gi
     values.set(name, flagText(value));
     places.set(name, place);
   }
-  return { values, places };
+  return { values, places, variables };
+}
+
+/**
+ * Returns the place of a flag that needs another flag from `provider`. A variable counts only if we know the provider's
+ * image, because a user who configures Mesos through variables may have set the other one in their own image.
+ */
+function placeOfNeed({ places, variables }: Given, flag: string, provider: Holder): Path | undefined {
+  return places.get(flag) ?? (isKnownImage(sourceName(provider.image)) ? variables.get(flag) : undefined);
 }
 
 /** The flags that `authentication: true` sets (core/plan/containers/security.ts), as far as other flags need them. */
@@ -205,18 +227,21 @@ function setByAuthentication(
 function combinationFaults(holder: Holder, levels: readonly Level[], view: View): Fault[] {
   const { role, version } = holder;
   if (version === undefined) return [];
-  const { values, places } = givenTo(holder, levels, view.value);
+  const given = givenTo(holder, levels, view.value);
+  const { values, places, variables } = given;
   const faults = flagConflicts(role, values).flatMap(({ name, other, kind, why }): Fault[] => {
-    const path = places.get(name);
+    const path =
+      kind === "needs" ? placeOfNeed(given, name, holder) : (places.get(name) ?? variables.get(name));
     if (path === undefined) return [];
     const names = other.filter((one) => acceptsFlag(role, version, one)).slice(0, 1);
     if (names.length === 0) return [];
+    const add = places.has(name) ? `${names.join()}:` : `${names.join()}: to the flags`;
     return [
       {
         path,
         at: "key",
         message: `--${name} ${kind === "needs" ? "needs" : "cannot be used with"} --${names.join()}: ${why}`,
-        cure: kind === "needs" ? `add ${names.join()}:, or remove ${name}` : "keep one of the two",
+        cure: kind === "needs" ? `add ${add}, or remove ${String(path.at(-1))}` : "keep one of the two",
       },
     ];
   });
@@ -234,7 +259,7 @@ function combinationFaults(holder: Holder, levels: readonly Level[], view: View)
 function secretFaults({ role, path, unlisted }: Holder, version: string, cluster: unknown): Fault[] {
   return variablesOf(path, cluster).flatMap(([variable, value]): Fault[] => {
     const isSecret = valueAt(value, ["secret"]) !== undefined;
-    const flag = flagOf(variable);
+    const flag = flagOfVariable(variable);
     const mayBeNew = unlisted && flag !== undefined && !acceptsFlag(role, version, flag);
     if (!isSecret || mayBeNew || variableMayNameFile(role, version, flag ?? "")) return [];
     return [
@@ -250,7 +275,7 @@ function secretFaults({ role, path, unlisted }: Holder, version: string, cluster
 
 /**
  * Reports flags that are set both in the environment and on the command line. Mesos up to 1.0.1 exits in that case, and
- * later versions ignore the variable.
+ * later versions ignore the variable. Also reports a renamed flag whose two variables disagree.
  */
 function variableFaults(
   { role, path }: Holder,
@@ -259,9 +284,10 @@ function variableFaults(
   cluster: unknown,
 ): Fault[] {
   const flags = new Map([...places].map(([name, place]) => [canonicalFlag(role, version, name), place]));
-  return variablesOf(path, cluster).flatMap(([variable]): Fault[] => {
-    const flag = flagOf(variable);
-    if (flag === undefined || !acceptsFlag(role, version, flag)) return [];
+  const env = new Map(variablesOf(path, cluster));
+  return [...env].flatMap(([variable, value]): Fault[] => {
+    const flag = flagReadFrom(role, version, variable);
+    if (flag === undefined) return [];
     const place = { path: [...path, "env", variable], at: "key" } as const;
     const reserved = Object.hasOwn(RESERVED[role], flag) ? RESERVED[role][flag] : undefined;
     if (reserved !== undefined) {
@@ -273,6 +299,9 @@ function variableFaults(
         },
       ];
     }
+    const successor = successorOf(role, version, variable, [...env.keys()]);
+    if (successor !== undefined && JSON.stringify(env.get(successor)) !== JSON.stringify(value))
+      return [{ ...place, at: "value", ...twoValues(variable, successor) }];
     const other = flags.get(canonicalFlag(role, version, flag));
     if (other === undefined) return [];
     const key = other.at(-2) === "flags" ? "flags" : String(other.at(-1));
@@ -294,14 +323,17 @@ function credentialFaults(
   const given = holders.map((holder, i) => givenTo(holder, [common, ...own.slice(i, i + 1)], view.value));
   const masters = given[0];
   const demand = masters === undefined ? undefined : agentsMustAuthenticate(masters.values);
-  const path = demand === undefined ? undefined : masters?.places.get(demand);
-  if (demand === undefined || path === undefined) return [];
-  const without = holders.flatMap(({ role, version, path: [, i] }, at) =>
-    role === "agent" && version !== undefined && given[at]?.values.has("credential") === false
-      ? [`agents[${i ?? 0}]`]
-      : [],
+  if (masters === undefined || demand === undefined) return [];
+  const lacking = holders.filter(
+    (holder, at) =>
+      holder.role === "agent" &&
+      holder.version !== undefined &&
+      given[at]?.values.has("credential") === false &&
+      placeOfNeed(masters, demand, holder) !== undefined,
   );
-  if (without.length === 0) return [];
+  const path = lacking[0] && placeOfNeed(masters, demand, lacking[0]);
+  if (path === undefined) return [];
+  const without = lacking.map(({ path: [, i] }) => `agents[${i ?? 0}]`);
   const message = `--${demand} requires agents to have --credential, but ${oneOf(without.slice(0, 4))} has none`;
   return [{ path, at: "key", message, cure: "add credential: to the flags of the agents" }];
 }
@@ -309,9 +341,4 @@ function credentialFaults(
 function variablesOf(path: Path, cluster: unknown): [string, unknown][] {
   const env = valueAt(cluster, [...path, "env"]);
   return isMapping(env) ? Object.entries(env) : [];
-}
-
-/** Returns the flag that a MESOS_<NAME> variable sets. Mesos ignores the case of the name (stout flags.hpp). */
-function flagOf(variable: string): string | undefined {
-  return /^MESOS_(?:NO-)?(.+)$/.exec(variable)?.[1]?.toLowerCase();
 }

@@ -46,13 +46,23 @@ export function flagValueFinding(
   return undefined;
 }
 
-function textFinding(name: string, text: string, taker: FlagRecipient): Finding | undefined {
+/**
+ * Checks the text of a flag for one role and version.
+ * @param variable the variable that sets the flag, if the user did not write it under `flags`
+ */
+export function textFinding(
+  name: string,
+  text: string,
+  taker: FlagRecipient,
+  variable?: string,
+): Finding | undefined {
   const { role, version } = taker;
+  const key = variable ?? name;
   const form = flagFileForm(role, version, name);
   // An unlisted build decides for itself which values it accepts. We still keep a password off its command line, and
   // refuse ACLs that lock out the readiness check.
   if (taker.unlisted === true && !flagFileIsSecret(name)) return inlineAclFinding(name, text, taker);
-  const badRole = roleFinding(name, text, version);
+  const badRole = roleFinding(name, text, version, key);
   if (badRole !== undefined) return badRole;
   const type = form === "path" ? "path" : (flagType(role, version, name) ?? "string");
   if (name === "whitelist" && text === "*" && flagType(role, version, name) === "string") return undefined;
@@ -61,18 +71,21 @@ function textFinding(name: string, text: string, taker: FlagRecipient): Finding 
   // user to change `yes` to `true`, and then reject `true` as well.
   const validText = fault === undefined ? text : (fault.meant ?? fault.example);
   if (name === "registry_strict" && /^(?:true|1|)$/.test(validText) && atLeast(version, "1.0.0-rc1")) {
-    return { message: `registry_strict: true makes ${recipientName(taker)} exit`, cure: "remove it" };
+    return { message: `${key}: true makes ${recipientName(taker)} exit`, cure: "remove it" };
   }
   if (fault === undefined) return inlineAclFinding(name, text, taker);
   // Keep the value out of the logs, because the user may have written a password instead of a file name.
   const shown = flagFileIsSecret(name) ? "the value" : show(text);
-  const message = `${shown} is ${fault.why}, which --${name} requires`;
+  const message = `${shown} is ${fault.why}, which ${variable ?? `--${name}`} requires`;
   const isName = !flagFileIsSecret(name) && /^[\w./@-]+$/.test(text);
   if (form === "path" || (form === "url" && isName)) {
-    const cure = `write ${name}: { file: ${isName ? text.slice(0, 60) : "PATH"} } for a file on this machine`;
-    return { message, cure };
+    const file = `{ file: ${isName ? text.slice(0, 60) : "PATH"} }`;
+    // A variable can have a file only as a secret.
+    const value = variable === undefined ? file : `{ secret: ${file} }`;
+    return { message, cure: `write ${key}: ${value} for a file on this machine` };
   }
-  return { message, cure: `write ${name}: ${validText}` };
+  if (variable === undefined) return { message, cure: `write ${name}: ${validText}` };
+  return { message, cure: `write ${fault.meant === undefined ? "it like " : ""}${validText}` };
 }
 
 function inlineAclFinding(name: string, text: string, { role, version }: FlagRecipient): Finding | undefined {

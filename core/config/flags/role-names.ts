@@ -13,8 +13,9 @@ const FLAGS: Readonly<Record<string, (text: string) => string[]>> = {
 /**
  * Reports an invalid role name in a flag, because the master or agent would exit. Role names may contain slashes if the
  * Mesos version has hierarchical roles. Source: apache/mesos docs/roles.md, src/common/roles.cpp.
+ * @param key the flag or variable, as the user wrote it
  */
-export function roleFinding(flag: string, text: string, version: string): Finding | undefined {
+export function roleFinding(flag: string, text: string, version: string, key = flag): Finding | undefined {
   const names = Object.hasOwn(FLAGS, flag) ? FLAGS[flag]?.(text) : undefined;
   const message = refusalOf(names ?? [], version);
   if (message === undefined) return undefined;
@@ -23,17 +24,17 @@ export function roleFinding(flag: string, text: string, version: string): Findin
   return {
     message,
     cure: works
-      ? `write ${flag}: ${show(trimmed)}`
-      : `write it like ${flag}: ${flag === "weights" ? "web=2" : "web"}`,
+      ? `write ${key}: ${show(trimmed)}`
+      : `write it like ${key}: ${flag === "weights" ? "web=2" : "web"}`,
   };
 }
 
 /**
- * Reports an invalid role name in an agent's resources (text or JSON), because the agent would exit. Releases before
- * 0.27 do not validate roles. Source: apache/mesos src/common/resources.cpp.
+ * Reports an invalid role name in an agent's resources (text or JSON), because the agent would exit.
+ * Source: apache/mesos src/common/resources.cpp.
  */
 export function resourceRoleFinding(resources: unknown, version: string): Finding | undefined {
-  if (!atLeast(version, "0.27.0-rc1")) return undefined;
+  if (!checksRoleNames(version)) return undefined;
   const list = listOf(resources);
   const stacks = list.map(({ reservations }) => (Array.isArray(reservations) ? rolesIn(reservations) : []));
   const message = refusalOf([...rolesIn(list), ...stacks.flat()], version);
@@ -51,6 +52,11 @@ export function resourceRoleFinding(resources: unknown, version: string): Findin
     message: `the reservation for ${show(unrelated.role)} does not refine the one before it, for ${show(unrelated.parent)}`,
     cure: `name a role below that one, such as ${show(`${unrelated.parent}/web`)}`,
   };
+}
+
+/** Whether this version validates the names of roles. Source: apache/mesos src/common/resources.cpp. */
+export function checksRoleNames(version: string): boolean {
+  return atLeast(version, "0.27.0-rc1");
 }
 
 /**

@@ -66,6 +66,30 @@ export function credentialsFor(version: string, count: "list" | "one", text: str
 }
 
 /**
+ * Whether `version` reads `text` without a conversion. The secret is an optional field (include/mesos/mesos.proto), which
+ * an authentication module may not need.
+ */
+export function readsCredentials(version: string, count: "list" | "one", text: string): boolean {
+  try {
+    const value = parsed(text);
+    if (value === undefined) {
+      const { length } = parseCredentials(text);
+      return readsTextCredentials(version) && (count === "one" ? length === 1 : length > 0);
+    }
+    const listed = count === "one" ? [value] : isRecord(value) && value.credentials;
+    const isSecret = (secret: unknown): boolean =>
+      typeof secret === "string" && (!hasSecretsInBase64(version) || isEncodedText(secret));
+    return (
+      Array.isArray(listed) &&
+      listed.every((item: unknown) => isRecord(item) && isWord(item.principal) && isSecret(item.secret ?? ""))
+    );
+  } catch (error) {
+    if (error instanceof CredentialsError) return false;
+    throw error;
+  }
+}
+
+/**
  * Parses credentials in any of three formats: lines of `principal secret`, `{"credentials": [...]}`, or a single
  * `{"principal": ..., "secret": ...}`.
  */
@@ -105,6 +129,12 @@ function parsed(text: string): unknown {
     // Do not pass on the parser's message, which would quote the credentials.
     throw new CredentialsError("it starts like JSON but is not valid JSON");
   }
+}
+
+/** Many plain passwords are valid base64 too, but hardly any decodes to printable text. */
+function isEncodedText(secret: string): boolean {
+  const bytes = Buffer.from(secret, "base64");
+  return bytes.toString("base64") === secret && /^[ -~]*$/.test(bytes.toString("latin1"));
 }
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -29,6 +29,11 @@ export function sourceHas(source: string | undefined, version: string): boolean 
 /** Sources of third-party images, or of images built from third-party packages. */
 export const publishedSources: readonly string[] = [...vendors, "apache", "clusterd"];
 
+/** Whether we know what the images of a source contain. The user's own image may bring further files and variables. */
+export function isKnownImage(source: string | undefined): boolean {
+  return source === "simulator" || publishedSources.includes(source ?? "");
+}
+
 /** Lists the image sources that are known to provide a real (not simulated) Mesos of this version. */
 export function realSources(version: string): string[] {
   return publishedSources.filter((source) => sourceHas(source, version) === true);

@@ -1,4 +1,6 @@
-import type { EnvValue } from "../../config/spec";
+import type { EnvValue, MastersSpec } from "../../config/spec";
+import type { MesosRole } from "../../mesos/flags/flags";
+import { successorOf } from "../../mesos/flags/variables";
 import type { UploadPlan } from "../types";
 
 /** A container's environment, and the files that hold its secret values. */
@@ -23,11 +25,27 @@ export function containerEnvironment(
       env[name] = value;
       continue;
     }
-    const path = `/etc/mesos-matrix/${name}`;
+    const path = variableFilePath(name);
     env[name] = `file://${path}`;
     uploads.push({ path, secret: secretName(owner, name) });
   }
   return { env, uploads };
+}
+
+/** Returns the variables that masters or agents get. Of a renamed flag's two names, only the current one is kept. */
+export function nodeVariables(
+  role: MesosRole,
+  { version, env }: Pick<MastersSpec, "version" | "env">,
+): Record<string, EnvValue> {
+  const names = Object.keys(env);
+  return Object.fromEntries(
+    Object.entries(env).filter(([name]) => successorOf(role, version, name, names) === undefined),
+  );
+}
+
+/** The container path of the file that holds a secret variable's value. */
+export function variableFilePath(name: string): string {
+  return `/etc/mesos-matrix/${name}`;
 }
 
 /** Returns the name by which the plan refers to the secret at `<owner>.env.<name>` in the spec. */

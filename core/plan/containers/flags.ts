@@ -4,6 +4,7 @@ import { fastPings } from "../../mesos/agent-timeout";
 import { firstKnown } from "../../mesos/flags/flag-history";
 import { majorityOf } from "../../mesos/majority";
 import { canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
+import { flagOfVariable } from "../../mesos/flags/variables";
 import { atLeast } from "../../mesos/versions";
 import { defaultPorts, type Place } from "../addresses-and-ports";
 import type { DockerTasks } from "./docker-tasks";
@@ -145,9 +146,7 @@ function argv(
   user: UserSettings,
   flags: readonly Flag[],
 ): string[] {
-  const variables = Object.keys(user.env).flatMap((name) =>
-    name.startsWith("MESOS_") ? [name.slice("MESOS_".length).toLowerCase()] : [],
-  );
+  const variables = Object.keys(user.env).flatMap((name) => flagOfVariable(name) ?? []);
   const theirs = new Set(
     [...Object.keys(user.flags), ...variables].map((name) => canonicalFlag(role, version, name)),
   );

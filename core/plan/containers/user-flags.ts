@@ -1,12 +1,14 @@
-import type { ClusterSpec, FileValue, FlagValue, SecretValue } from "../../config/spec";
+import type { ClusterSpec, EnvValue, FileValue, FlagValue, SecretValue } from "../../config/spec";
 import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { absenceOf } from "../../config/flags/flag-names";
 import { flagsAt, flagStatus } from "../../mesos/flags/flag-history";
 import { flagNames, flagRow, type MesosRole } from "../../mesos/flags/flags";
+import { flagReadFrom } from "../../mesos/flags/variables";
 import { isUnlisted } from "../../mesos/versions";
 import { nearest } from "../../config/problems/nearest";
 import type { PlanInputs, ResolvedImage } from "../inputs";
 import type { UploadPlan } from "../types";
+import { nodeVariables, secretName, variableFilePath } from "./environment";
 
 /** The masters or one agent group, together with the flags that the user set for them. */
 export interface FlagOwner {
@@ -17,13 +19,20 @@ export interface FlagOwner {
   /** Whether they run a build that the tables do not describe. */
   readonly unlisted: boolean;
   readonly flags: Readonly<Record<string, FlagValue>>;
+  readonly env: Readonly<Record<string, EnvValue>>;
 }
 
-/** A file that a flag refers to. Its content is read when the cluster is created. */
+/** A file that a flag or its variable refers to. Its content is read when the cluster is created. */
 export interface FlagFile {
   /** The name under which the plan refers to the file's content. */
   readonly name: string;
+  /** Empty for a variable that this version does not read. */
   readonly flag: string;
+  /** Whether the user set the flag through its `MESOS_*` variable. */
+  readonly isVariable: boolean;
+  /** The file's path in the container. */
+  readonly path: string;
+  readonly role: MesosRole;
   readonly version: string;
   readonly source: FileValue | SecretValue;
   /** Whether the content must never be shown. */
@@ -49,8 +58,9 @@ export function flagOwners(spec: ClusterSpec, images: PlanInputs["images"] = {})
     nodes.some(({ role, version }) => flagStatus(role, version, flag).kind === "known");
   return nodes.map((node) => {
     const { name, role, version } = node;
+    const env = nodeVariables(role, node);
     const listed = flagsAt(role, version, spec.flags, node.flags);
-    if (!isUnlisted(node)) return { name, role, version, unlisted: false, flags: listed };
+    if (!isUnlisted(node)) return { name, role, version, unlisted: false, flags: listed, env };
     // A cluster-wide flag is not meant for this node if the tables assign it to another node, or to the other role.
     const otherRole = role === "master" ? "agent" : "master";
     const common = Object.entries(spec.flags).filter(
@@ -61,7 +71,7 @@ export function flagOwners(spec: ClusterSpec, images: PlanInputs["images"] = {})
       ["unknown", "absent"].includes(flagStatus(role, version, flag).kind),
     );
     const flags = [...Object.entries(listed), ...others].filter(([flag]) => hasFlag(images[name], flag));
-    return { name, role, version, unlisted: true, flags: Object.fromEntries(flags) };
+    return { name, role, version, unlisted: true, flags: Object.fromEntries(flags), env };
   });
 }
 
@@ -80,8 +90,7 @@ export function userFlags(owner: FlagOwner): UserFlags {
   const uploads: UploadPlan[] = [];
   const values = Object.entries(owner.flags).map(([flag, value]): [string, string] => {
     if (typeof value === "string") return [flag, value];
-    const { name, secret } = flagFile(owner, flag, value);
-    const path = flagFilePath(flag);
+    const { name, path, secret } = flagFile(owner, flag, value);
     uploads.push(secret ? { path, secret: name } : { path, file: name });
     // Pass a bare path to flags that expect a path, because they would not strip `file://`. Pass a URL to other flags,
     // because a bare path is deprecated for flags that take JSON.
@@ -90,13 +99,16 @@ export function userFlags(owner: FlagOwner): UserFlags {
   return { values: Object.fromEntries(values), uploads };
 }
 
-/** Lists the files that the cluster's flags refer to. */
+/** Lists the files that the cluster's flags refer to, whether they are set under `flags` or through variables. */
 export function flagFiles(spec: ClusterSpec): FlagFile[] {
-  return flagOwners(spec).flatMap((owner) =>
-    Object.entries(owner.flags).flatMap(([flag, value]) =>
+  return flagOwners(spec).flatMap((owner) => [
+    ...Object.entries(owner.env).flatMap(([variable, value]) =>
+      typeof value === "string" ? [] : [variableFile(owner, variable, value)],
+    ),
+    ...Object.entries(owner.flags).flatMap(([flag, value]) =>
       typeof value === "string" ? [] : [flagFile(owner, flag, value)],
     ),
-  );
+  ]);
 }
 
 /**
@@ -128,9 +140,23 @@ function flagFile(owner: FlagOwner, flag: string, source: FileValue | SecretValu
   return {
     name: `${owner.name}.flags.${flag}`,
     flag,
+    isVariable: false,
+    path: flagFilePath(flag),
+    role: owner.role,
     version: owner.version,
     source,
     secret: "secret" in source || flagFileIsSecret(flag),
+  };
+}
+
+function variableFile(owner: FlagOwner, variable: string, source: SecretValue): FlagFile {
+  // Mesos ignores a variable that is not a flag in its version, so there is nothing to check or convert.
+  const flag = flagReadFrom(owner.role, owner.version, variable) ?? "";
+  return {
+    ...flagFile(owner, flag, source),
+    name: secretName(owner.name, variable),
+    isVariable: true,
+    path: variableFilePath(variable),
   };
 }
 
