@@ -10,7 +10,7 @@ import { appPlans, appTokens } from "./containers/apps";
 import { withCgroupView } from "./containers/cgroup-view";
 import { planDockerProxy } from "./containers/docker-proxy";
 import { dockerTasks } from "./containers/docker-tasks";
-import { containerEnvironment } from "./containers/environment";
+import { containerEnvironment, nodeVariables } from "./containers/environment";
 import { agentArgv, agentProgram, masterArgv, masterProgram, workDir } from "./containers/flags";
 import { withOwnHostname } from "./containers/hostnames";
 import { keeperProgram, programIn } from "./containers/keeper";
@@ -148,7 +148,7 @@ function zookeepers(spec: ClusterSpec, places: Places, inputs: PlanInputs, label
 
 function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: Labels): Planned[] {
   const image = imageOf(inputs.images, "masters");
-  const { env, uploads } = containerEnvironment(spec.masters.env, "masters");
+  const { env, uploads } = containerEnvironment(nodeVariables("master", spec.masters), "masters");
   const flags = flagsOf(spec, inputs, "masters");
   // TLS passes through the proxy, so its clients see a master's certificate.
   const ofProxy = hasLeaderAddress(spec) ? [nodeKey.leaderProxy, places.leaderProxy().address] : [];
@@ -181,7 +181,7 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
   return spec.agents.flatMap((group, g) => {
     const owner = `agents[${g}]`;
     const image = imageOf(inputs.images, owner);
-    const own = containerEnvironment(group.env, owner);
+    const own = containerEnvironment(nodeVariables("agent", group), owner);
     const flags = flagsOf(spec, inputs, owner);
     return numbers(group.count).flatMap((n): Planned[] => {
       const key = nodeKey.agent(g + 1, n);
