@@ -1,11 +1,11 @@
 // Reads the cluster of a cluster file or of a stack's config, for a script that uses it outside that stack.
 import { type ClusterOverrides, parseCluster } from "../../core/config/cluster-file";
 import {
+  clusterOfStackFile,
   diskFiles,
   loadClusterFile,
   parseWithoutFiles,
   readConfigText,
-  stackKey,
   stackOf,
   withFiles,
 } from "../../core/config/load";
@@ -39,8 +39,11 @@ export function settingsIn(file: string): Mapping {
         "pass a cluster file, or a Pulumi.<stack>.yaml",
       ),
     ]);
-  const place = stackOf(file) === undefined ? ["cluster"] : ["config", stackKey];
-  const written = valueAt(readSource(text, file).value, place);
+  const { source, path: place } =
+    stackOf(file) === undefined
+      ? { source: readSource(text, file), path: ["cluster"] }
+      : clusterOfStackFile(file);
+  const written = valueAt(source.value, place);
   // `pulumi config set` writes the cluster as JSON text.
   const cluster: unknown = typeof written === "string" ? JSON.parse(written) : written;
   const problems = encryptedPaths(cluster).map((path) =>

@@ -32,7 +32,8 @@ import { ConfigError } from "./problems/problem";
 import { parseSettings, type Settings } from "./settings";
 import type { ClusterSpec, MatrixSpec } from "./spec";
 import { readSource } from "./yaml/source";
-import { parseStackConfig } from "./stack/stack";
+import { projectCandidates, projectNames, type ProjectFile, type WrittenValue } from "./stack/project-config";
+import { inheritedCluster, parseStackConfig } from "./stack/stack";
 import type { StackOptions } from "./stack/stack";
 import { valueAt } from "./problems/document-part";
 import { kindOf } from "./problems/wrong-kind";
@@ -51,7 +52,7 @@ const WHY: Readonly<Record<string, string>> = {
 };
 
 /** The location of a stack's config file, together with the values that Pulumi supplies at run time. */
-export interface StackFile extends Omit<StackOptions, "key"> {
+export interface StackFile extends Omit<StackOptions, "key" | "project"> {
   /** The path of `Pulumi.<stack>.yaml`. */
   readonly file: string;
   /** The config key that holds the cluster: `mesos-matrix:cluster`. */
@@ -80,11 +81,18 @@ export type AnyFile =
   | { readonly kind: "Matrix"; readonly matrix: MatrixSpec };
 
 /**
- * Reads and validates a Cluster file, a Matrix file or a `Pulumi.<stack>.yaml`. Stack secrets are not decrypted. Throws
- * a ConfigError that lists every problem. If a matrix has a `test.build`, a missing file only gets a note.
+ * Reads and validates a Cluster file, a Matrix file, a `Pulumi.<stack>.yaml` or the cluster in a `Pulumi.yaml`. Stack
+ * secrets are not decrypted. Throws a ConfigError that lists every problem. If a matrix has a `test.build`, a missing file only gets a note.
  */
 export function loadAnyFile(path: string): AnyFile {
-  return parseAny(readText(path), path);
+  const text = readText(path);
+  if (!projectNames.includes(basename(path))) return parseAny(text, path);
+  // With some secrets providers, a stack that has no config of its own has no file either.
+  const options = { key: stackKey, name: "project", project: () => ({ file: path, text }) };
+  return {
+    kind: "Cluster",
+    cluster: withFiles(parseStackConfig("{}", path, options), diskFiles(path), path),
+  };
 }
 
 function withExistingFiles(written: MatrixSpec, path: string): MatrixSpec {
@@ -122,6 +130,7 @@ export function parseAny(text: string, path: string, shown = path): AnyFile {
 /**
  * Parses a config without opening the files that it names, except for a Compose file.
  * @param decrypted the values of a stack's secrets, as in `StackOptions`
+ * @param project reads a stack's Pulumi.yaml
  */
 export function parseWithoutFiles(
   text: string,
@@ -129,10 +138,17 @@ export function parseWithoutFiles(
   shown = path,
   decrypted?: unknown,
   compose = composeOnDisk(path),
+  project = (): ProjectFile | undefined => projectOnDisk(path),
 ): AnyFile {
   const stack = stackOf(path);
   if (stack !== undefined) {
-    const cluster = parseStackConfig(text, shown, { key: stackKey, name: stack, decrypted, compose });
+    const cluster = parseStackConfig(text, shown, {
+      key: stackKey,
+      name: stack,
+      decrypted,
+      compose,
+      project,
+    });
     return { kind: "Cluster", cluster };
   }
   const { value } = readSource(text, shown, (other) =>
@@ -182,6 +198,18 @@ export function stackOf(path: string): string | undefined {
   return /^Pulumi\.(.+)\.ya?ml$/.exec(basename(path))?.[1];
 }
 
+/** Finds the cluster of a stack's config: its own, or else its project's. @throws ConfigError */
+export function clusterOfStackFile(file: string): WrittenValue {
+  const source = readSource(readText(file), file);
+  const inherited = inheritedCluster(source, file, { key: stackKey, project: () => projectOnDisk(file) });
+  return inherited ?? { file, source, path: ["config", stackKey] };
+}
+
+function projectOnDisk(stackFile: string): ProjectFile | undefined {
+  const file = projectCandidates(stackFile).find((one) => existsSync(one));
+  return file === undefined ? undefined : { file, text: readText(file) };
+}
+
 /** Reads a user's file. Throws ConfigError if it is unreadable or not UTF-8. */
 export function readConfigText(path: string): string {
   return readText(path);
@@ -213,7 +241,11 @@ export function defaultCluster(
 
 /** Reads and validates the cluster in a stack's config. Throws a ConfigError that lists every problem. */
 export function loadStackConfig({ file, projectKey, ...options }: StackFile): ClusterSpec {
-  const spec = parseStackConfig(readText(file), file, { ...options, key: projectKey });
+  const spec = parseStackConfig(readText(file), file, {
+    ...options,
+    key: projectKey,
+    project: () => projectOnDisk(file),
+  });
   return withFiles(spec, diskFiles(file), file);
 }
 

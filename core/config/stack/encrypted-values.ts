@@ -59,6 +59,16 @@ export function encryptedValueFaults(path: Path, key: string, decrypted: unknown
   ];
 }
 
+/** Reports an encrypted value at `path` in a project's Pulumi.yaml. */
+export function encryptedInProject(path: Path, key: string): Fault {
+  return {
+    path,
+    at: "value",
+    message: "this value is encrypted, but Pulumi decrypts only the values in a stack's own config",
+    cure: `write { secret: { env: NAME } } instead, or move ${key} to the stack's config`,
+  };
+}
+
 function refusal(path: Path, key: string): Pick<Fault, "message" | "cure"> {
   if (path.length === 0) {
     return {

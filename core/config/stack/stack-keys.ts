@@ -1,4 +1,4 @@
-import type { Fault } from "../problems/fault";
+import type { Fault, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { isMapping, valueAt } from "../problems/document-part";
 import { printable, show } from "../problems/wording";
@@ -17,20 +17,39 @@ export interface StackKeys {
 export function stackKeys(document: unknown, key: string): StackKeys {
   const config = valueAt(document, ["config"]);
   if (!isMapping(config)) return { cluster: key, faults: [] };
-  const [namespace = "", short = ""] = key.split(":");
+  const [, short = ""] = key.split(":");
   const keys = Object.keys(config);
   const present = keys.includes(key);
   const misspelt = present ? undefined : (keys.find((name) => name === short) ?? nearest(key, keys));
-  const namespaced = keys.filter((name) => name.startsWith(`${namespace}:`) && name !== key);
-  const stray = namespaced.filter(
-    (name) => name !== misspelt && !INTERNAL_KEYS.includes(name.slice(namespace.length + 1)),
-  );
-  const strayFaults = stray.map((name) =>
-    unread(name, nearest(name.slice(namespace.length + 1), [short, ...INTERNAL_KEYS]), key),
-  );
+  const strays = strayKeys(document, key).filter(({ path }) => path.at(-1) !== misspelt);
   return {
     cluster: misspelt ?? key,
-    faults: misspelt === undefined ? strayFaults : [unread(misspelt, short, key), ...strayFaults],
+    faults: misspelt === undefined ? strays : [unread(misspelt, short, key), ...strays],
+  };
+}
+
+/** Reports the unknown keys in the namespace of `key`. */
+export function strayKeys(document: unknown, key: string): Fault[] {
+  const config = valueAt(document, ["config"]);
+  const [namespace = "", short = ""] = key.split(":");
+  const known = [short, ...INTERNAL_KEYS];
+  return Object.keys(isMapping(config) ? config : {}).flatMap((name) => {
+    const own = name.slice(namespace.length + 1);
+    const isStray = name.startsWith(`${namespace}:`) && !known.includes(own);
+    return isStray ? [unread(name, nearest(own, known), key)] : [];
+  });
+}
+
+/** Explains why the entry at `path` in a project's Pulumi.yaml is not a cluster. */
+export function noProjectCluster(path: Path, written: unknown): Fault {
+  return {
+    path,
+    at: "value",
+    message:
+      written === undefined
+        ? "it is missing, and the stack has no cluster of its own"
+        : `${show(written)} was given, but the cluster must be a mapping`,
+    cure: `in a project's config, the cluster goes below value:, as in value: { mesos: "1.11.0" }`,
   };
 }
 

@@ -11,14 +11,16 @@ import { refusals } from "../compatibility/review";
 import { ConfigError } from "../problems/problem";
 import {
   mayBeEncrypted,
+  encryptedInProject,
   encryptedValueFaults,
   encryptedPaths,
   STILL_ENCRYPTED,
   withoutEncrypted,
 } from "./encrypted-values";
-import { readSource } from "../yaml/source";
+import { hasOwnValue, inheritedValue, type ProjectFile, type WrittenValue } from "./project-config";
+import { readSource, type Source } from "../yaml/source";
 import type { ClusterSpec } from "../spec";
-import { noCluster, stackKeys } from "./stack-keys";
+import { noCluster, noProjectCluster, stackKeys, strayKeys } from "./stack-keys";
 import { isMapping, valueAt, viewAt, type View } from "../problems/document-part";
 import { refusalsDespiteFaults } from "../partial-review";
 
@@ -33,6 +35,8 @@ export interface StackOptions extends WithCompose {
   readonly decrypted?: unknown;
   /** The default cluster name, derived from the stack name. */
   readonly name: string;
+  /** Reads the stack's Pulumi.yaml. It is called only if the stack has no cluster of its own. */
+  readonly project?: (() => ProjectFile | undefined) | undefined;
 }
 
 /**
@@ -40,16 +44,50 @@ export interface StackOptions extends WithCompose {
  * file.
  */
 export function parseStackConfig(text: string, file: string, options: StackOptions): ClusterSpec {
-  const { key, decrypted, name, compose = composeOnDisk(file) } = options;
+  const { key } = options;
   const own = readSource(text, file, (other) => parseStackConfig(other, file, options));
-  const keys = stackKeys(own.value, key);
-  const cluster = withJsonParsed(viewAt(own, ["config", keys.cluster]), file);
-  const faults = [...keys.faults, ...cluster.faults];
-  const written = cluster.value;
-  if (!isMapping(written)) {
-    const absent = keys.cluster === key ? [noCluster(own.value, key, written)] : [];
-    throw new ConfigError(own.problems([...own.faults, ...faults, ...absent], 1));
+  const inherited = inheritedCluster(own, file, options);
+  if (inherited === undefined) {
+    const keys = stackKeys(own.value, key);
+    return parseClusterAt(
+      { file, source: own, path: ["config", keys.cluster] },
+      keys.faults,
+      options,
+      (written) => (keys.cluster === key ? [noCluster(own.value, key, written)] : []),
+    );
   }
+  const strays = [...own.faults, ...strayKeys(own.value, key)];
+  if (strays.length > 0) throw new ConfigError(own.problems(strays, 1));
+  const { source, path } = inherited;
+  const encrypted = encryptedPaths(valueAt(source.value, path), path).map((at) =>
+    encryptedInProject(at, key),
+  );
+  if (encrypted.length > 0) throw new ConfigError(source.problems(encrypted, 1));
+  return parseClusterAt(inherited, [], options, (written) => [noProjectCluster(path, written)]);
+}
+
+/** Finds the cluster that a stack gets from its project. Returns undefined if it has its own, or the project has none. */
+export function inheritedCluster(
+  { value }: Source,
+  file: string,
+  { key, project }: Pick<StackOptions, "key" | "project">,
+): WrittenValue | undefined {
+  const found = hasOwnValue(value, key) ? undefined : project?.();
+  return found && inheritedValue({ file, value }, key, found);
+}
+
+/** @param absent explains why the value is not a cluster */
+function parseClusterAt(
+  { file, source: own, path: place }: WrittenValue,
+  keyFaults: readonly Fault[],
+  { key, decrypted, name, compose = composeOnDisk(file) }: StackOptions,
+  absent: (written: unknown) => Fault[],
+): ClusterSpec {
+  const cluster = withJsonParsed(viewAt(own, place), file);
+  const faults = [...keyFaults, ...cluster.faults];
+  const written = cluster.value;
+  if (!isMapping(written))
+    throw new ConfigError(own.problems([...own.faults, ...faults, ...absent(written)], 1));
   const sealed = encryptedPaths(written);
   faults.push(...sealed.flatMap((path) => encryptedValueFaults(path, key, decrypted)));
   const open = viewAt(cluster, [], withoutEncrypted(written, sealed));
