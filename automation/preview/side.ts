@@ -102,7 +102,7 @@ export async function parsedAmong(
   mayLack: (file: string) => Promise<boolean>,
 ): Promise<AnyFile> {
   const parse = (compose: RunCompose): AnyFile =>
-    parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose);
+    parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose, () => undefined);
   // Parsing cannot wait for git, so a first attempt only finds out which files Compose needs.
   const needed: string[] = [];
   try {
