@@ -23,6 +23,7 @@ import {
 import { ZookeeperEnsemble } from "./nodes/zookeeper-ensemble";
 import { Readiness } from "./readiness";
 import { beginUpdate } from "./update-start";
+import { withPlanHidden } from "./stored-plan";
 
 /**
  * An Apache Mesos cluster in Docker containers. A resource that depends on it is created once the cluster is ready.
@@ -92,7 +93,7 @@ export class Cluster extends pulumi.ComponentResource {
   constructor(name: string, args: object, opts?: pulumi.ComponentResourceOptions) {
     const source =
       args instanceof AlreadyPlanned ? args : fromSettings({ kind: "Cluster", name }, args, opts);
-    super(clusterType, name, source.inputs, source.options);
+    super(clusterType, name, source.inputs, withPlanHidden(source.options));
 
     const { output, declared, registered } = deploy(this, name, source, declareCluster);
     this.#declared = declared;

@@ -24,6 +24,11 @@ interface Declaration {
 
 const nothingStored: StoredForComponent = { applied: undefined, inherited: undefined, hasDigest: false };
 
+/** Adds to a cluster's options, so that a diff leaves out the copy of the plan in its outputs: hundreds of lines. */
+export function withPlanHidden(opts: pulumi.ComponentResourceOptions = {}): pulumi.ComponentResourceOptions {
+  return { ...opts, hideDiffs: [...(opts.hideDiffs ?? []), "plan"] };
+}
+
 /**
  * Stores a cluster's plan if this update applies all of it, and otherwise keeps the earlier plan.
  * @param declaration resolves to undefined if the cluster's settings are unknown, as they can be with `--target`

@@ -9,7 +9,7 @@ import type { MesosClusterArgs } from "../../components/program/prepare-cluster"
 import type { ClientAccess, ClientCertificate, Login } from "../../components/client-access";
 import { declareCluster } from "../../components/cluster";
 import { deploy } from "../../components/deployment";
-import { storePlan } from "../../components/stored-plan";
+import { storePlan, withPlanHidden } from "../../components/stored-plan";
 import { isMapping } from "../../core/config/problems/document-part";
 import { clusterType } from "../../core/plan/logical-names";
 import type { MesosClusterSettings } from "./settings-types";
@@ -73,7 +73,7 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
       clusterType,
       name,
       "plan" in source ? plannedInputs(name, source, () => this) : source.inputs,
-      "plan" in source ? plannedOptions(source, opts) : source.options,
+      withPlanHidden("plan" in source ? plannedOptions(source, opts) : source.options),
     );
     if ("plan" in source) {
       this.registerOutputs(withPlainValues(this, name, source));

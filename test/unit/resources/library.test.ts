@@ -43,6 +43,28 @@ const containers = (graph: Registered[]): unknown[] =>
   values(graph, "docker:index/container:Container", "name");
 const repeated = (all: string[]): string[] => all.filter((one, i) => all.indexOf(one) !== i);
 
+describe("the diff of a cluster", () => {
+  it("hides the plan in the component's outputs and in the input of the command that stores it", async () => {
+    const graph = await graphOf(() => {
+      new Cluster("a", { mesos: "1.11.0" }, { hideDiffs: ["settings"] });
+      new MesosCluster("b", planned("b"));
+    });
+    const hidden = (is: (one: Registered) => boolean): string[] =>
+      graph
+        .filter(is)
+        .map(({ options }) => String(options.hideDiffs))
+        .sort();
+    assert.deepEqual(
+      hidden(({ type }) => type === "mesos:cluster:MesosCluster"),
+      ["plan", "settings,plan"],
+    );
+    assert.deepEqual(
+      hidden(({ name }) => name === "applied-plan"),
+      ["stdin", "stdin"],
+    );
+  });
+});
+
 describe("resource naming in a stack with several components", () => {
   it("gives the resources of two clusters different URNs", async () => {
     const settings = { marathon: "1.8.222", apps: [{ id: "/web", cmd: "sleep 9" }] };
