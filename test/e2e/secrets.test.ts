@@ -193,9 +193,16 @@ describe("a secret in the config", function () {
   it("is encrypted in the Pulumi state but reaches Mesos in plain text", async () => {
     using scratch = new Scratch();
     const name = uniqueName("sec");
-    const file = clusterFile(scratch, name, { env: { MESOS_ACLS: { secret: { env: "PLANTED" } } } });
+    // This master starts only if its line is converted to JSON, and is ready only if our check logs in with it.
+    const login = {
+      MESOS_CREDENTIALS: { secret: { env: "LOGIN" } },
+      MESOS_AUTHENTICATE_HTTP_READONLY: "true",
+    };
+    const file = clusterFile(scratch, name, {
+      env: { MESOS_ACLS: { secret: { env: "PLANTED" } }, ...login },
+    });
     try {
-      const { code, stderr } = await cli(["up", file], { env: { PLANTED: acls } });
+      const { code, stderr } = await cli(["up", file], { env: { PLANTED: acls, LOGIN: `ops ${secret}` } });
       assert.equal(code, 0, stderr);
       const contents = await docker(["exec", `${name}-master-1`, "cat", "/etc/mesos-matrix/MESOS_ACLS"]);
       assert.equal(contents, acls);
