@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { projectNames } from "../../core/config/stack/project-config";
 import type { AnyFile } from "../../core/config/load";
 import { ConfigError, formatProblem } from "../../core/config/problems/problem";
 import type { MatrixSpec } from "../../core/config/spec";
@@ -49,7 +50,11 @@ export async function readVersions(
 /** Adds each path that the config makes a side look up to `named`, relative to the checkout. */
 function recording(side: Side, named: Set<string>): Side {
   const { tree, top } = side;
-  const find: FileTree["find"] = (file) => (named.add(path.relative(top, file)), tree.find(file));
+  const find: FileTree["find"] = (file) => {
+    // Pulumi.yaml is part of the program, even if it also has the cluster.
+    if (!projectNames.includes(path.basename(file))) named.add(path.relative(top, file));
+    return tree.find(file);
+  };
   return { ...side, tree: { find, read: (found) => tree.read(found), list: (found) => tree.list(found) } };
 }
 

@@ -38,7 +38,7 @@ export class FileComparison {
   async changes(before: readonly FileUse[], after: readonly FileUse[]): Promise<FileChange[]> {
     const olds = new Map(before.map((use) => [use.id, use]));
     const changes: FileChange[] = [];
-    for (const { source, format, ...use } of after) {
+    for (const { source, format, readsText, ...use } of after) {
       const old = olds.get(use.id);
       if (old === undefined) continue;
       if (use.isPrivate ?? old.isPrivate) {
@@ -48,6 +48,10 @@ export class FileComparison {
       const converted =
         old.format === format ? undefined : "this Mesos needs the credentials in another format";
       const what = (await this.#difference(old.source, source, use.kind)) ?? converted;
+      if (what === undefined && old.readsText === true && readsText === false)
+        this.doubts.add(
+          `${use.key}: if mesos-matrix 0.8 or earlier uploaded it as lines of text, its containers are recreated with JSON, and agents lose their tasks`,
+        );
       const isInPlace = "path" in source && this.#lasting.has(source.path);
       if (what !== undefined) changes.push({ ...use, what, isInPlace });
     }

@@ -1,7 +1,11 @@
 import * as path from "node:path";
 import { hasPrivateValue } from "../../core/config/compose/private-values";
 import type { ClusterSpec, MountSpec, TestSpec } from "../../core/config/spec";
-import { getsTextCredentials, hasSecretsInBase64 } from "../../core/mesos/flags/credentials";
+import {
+  getsTextCredentials,
+  hasSecretsInBase64,
+  readsTextCredentials,
+} from "../../core/mesos/flags/credentials";
 import { credentialsIn } from "../../core/mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../core/plan/contents";
 import type { Source } from "../../core/images/sources/user-image";
@@ -21,6 +25,8 @@ export interface FileUse {
   readonly isPrivate?: true;
   /** Set if the contents are converted to a format that depends on the version of Mesos. */
   readonly format?: string;
+  /** For credentials in a variable, whether this Mesos reads lines of text, which mesos-matrix 0.8 did not convert. */
+  readonly readsText?: boolean;
   /** The path, or the description of a secret that is not in a file. The description must never be printed. */
   readonly source: { readonly path: string } | { readonly secret: string };
 }
@@ -70,7 +76,10 @@ function uploadUse(content: Content): FileUse {
     key: name,
     kind: "upload",
     ...(content.kind === "mesos-flag" && credentialsIn(content.flag) !== undefined
-      ? { format: credentialsFormat(content.version) }
+      ? {
+          format: credentialsFormat(content.version),
+          ...(content.isVariable && { readsText: readsTextCredentials(content.version) }),
+        }
       : {}),
     source: "file" in from ? { path: from.file } : { secret: JSON.stringify(from) },
   };

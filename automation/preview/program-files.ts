@@ -5,13 +5,14 @@ import { isDeepStrictEqual } from "node:util";
 import { stackKey, stackOf } from "../../core/config/load";
 import { isMapping, valueAt } from "../../core/config/problems/document-part";
 import { ConfigError } from "../../core/config/problems/problem";
+import { projectNames } from "../../core/config/stack/project-config";
 import { readSource } from "../../core/config/yaml/source";
 import type { Base } from "./base";
 import { type FileTree, type Listing, UnreadableError } from "./files/file-tree";
 import { Git } from "./files/git";
 import { workTree } from "./files/work-tree";
 import { shownPath, type Side } from "./side";
-import { foldersAbove, ownProject, projectNames } from "./stack-source";
+import { foldersAbove, ownProject } from "./stack-source";
 
 /**
  * Lists the files of a stack's program that differ between the two sides. Returns none if the config has no project.

@@ -11,6 +11,7 @@ import {
   diskFiles,
   type Files,
   parseWithoutFiles,
+  projectAmong,
   stackKey,
   stackOf,
   withNamedFiles,
@@ -101,8 +102,12 @@ export async function parsedAmong(
   shown: string,
   mayLack: (file: string) => Promise<boolean>,
 ): Promise<AnyFile> {
+  const project = await projectAmong(text, side.file, async (file) => {
+    const found = await side.tree.find(file);
+    return found && side.tree.read(found);
+  });
   const parse = (compose: RunCompose): AnyFile =>
-    parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose, () => undefined);
+    parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose, () => project);
   // Parsing cannot wait for git, so a first attempt only finds out which files Compose needs.
   const needed: string[] = [];
   try {

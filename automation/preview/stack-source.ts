@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { readConfigText, stackKey } from "../../core/config/load";
+import { clusterOfStackFile, readConfigText, stackKey } from "../../core/config/load";
+import { projectNames } from "../../core/config/stack/project-config";
 import { valueAt } from "../../core/config/problems/document-part";
 import { readSource } from "../../core/config/yaml/source";
 
@@ -31,14 +32,13 @@ export function ownProject(stackConfig: string, isNamed: boolean): string | unde
   return isNamed || usual === folder ? file : undefined;
 }
 
-/** Whether a stack's config has `mesos-matrix:cluster`. @throws ConfigError if it is unreadable */
+/** Whether a stack has `mesos-matrix:cluster`, in its config or in its project's. @throws ConfigError */
 export function describesCluster(stackConfig: string): boolean {
-  // Do not parse the file, because Pulumi accepts an empty one.
-  return existsSync(stackConfig) && new RegExp(`^[^#\\n]*${stackKey}`, "m").test(readConfigText(stackConfig));
+  if (!existsSync(stackConfig)) return false;
+  // Search the text first, so that a config with a syntax error gets its problems reported with the others.
+  if (new RegExp(`^[^#\\n]*${stackKey}`, "m").test(readConfigText(stackConfig))) return true;
+  return clusterOfStackFile(stackConfig).file !== stackConfig;
 }
-
-/** The names that Pulumi accepts for a project's file. */
-export const projectNames = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 
 /** Returns a folder and its parents, innermost first. For a relative path, the last one is `.`. */
 export function foldersAbove(folder: string): string[] {

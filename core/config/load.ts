@@ -32,7 +32,13 @@ import { ConfigError } from "./problems/problem";
 import { parseSettings, type Settings } from "./settings";
 import type { ClusterSpec, MatrixSpec } from "./spec";
 import { readSource } from "./yaml/source";
-import { projectCandidates, projectNames, type ProjectFile, type WrittenValue } from "./stack/project-config";
+import {
+  hasOwnValue,
+  projectCandidates,
+  projectNames,
+  type ProjectFile,
+  type WrittenValue,
+} from "./stack/project-config";
 import { inheritedCluster, parseStackConfig } from "./stack/stack";
 import type { StackOptions } from "./stack/stack";
 import { valueAt } from "./problems/document-part";
@@ -203,6 +209,24 @@ export function clusterOfStackFile(file: string): WrittenValue {
   const source = readSource(readText(file), file);
   const inherited = inheritedCluster(source, file, { key: stackKey, project: () => projectOnDisk(file) });
   return inherited ?? { file, source, path: ["config", stackKey] };
+}
+
+/**
+ * Finds the project whose cluster a stack's config may get, among files that can be in a git revision.
+ * @param read returns undefined if the file is missing
+ */
+export async function projectAmong(
+  text: string,
+  stackFile: string,
+  read: (file: string) => Promise<string | undefined>,
+): Promise<ProjectFile | undefined> {
+  if (stackOf(stackFile) === undefined || hasOwnValue(readSource(text, stackFile).value, stackKey))
+    return undefined;
+  for (const file of projectCandidates(stackFile)) {
+    const found = await read(file);
+    if (found !== undefined) return { file, text: found };
+  }
+  return undefined;
 }
 
 function projectOnDisk(stackFile: string): ProjectFile | undefined {

@@ -57,6 +57,35 @@ describe("a comparison of a stack's configs", () => {
     assert.equal(previewExitCode(both, true), 11);
   });
 
+  it("compares the cluster that a stack gets from Pulumi.yaml", async () => {
+    const project = (count: number): string =>
+      `name: shop\nruntime: nodejs\nconfig:\n  mesos-matrix:cluster:\n    value: { mesos: "1.11.0", agents: [{ count: ${count} }] }\n`;
+    using repository = new Repository({
+      "Pulumi.yaml": project(2),
+      "Pulumi.dev.yaml": "encryptionsalt: a\n",
+    }).commit();
+    assert.match(textPreview(await repository.preview("Pulumi.dev.yaml")), /no change/);
+    repository.write("Pulumi.yaml", project(1));
+    const report = await repository.preview("Pulumi.dev.yaml");
+    assert.match(textPreview(report), /agent-2/);
+    assert.match(JSON.stringify(report), /"changedProgram":\["Pulumi\.yaml"\]/);
+  });
+
+  it("says that an upgrade to 1.11 may recreate an agent whose credential is in a variable", async () => {
+    const text = (version: string): string =>
+      configText("stack", {
+        mesos: { version, image: "apache" },
+        marathon: undefined,
+        agents: [{ env: { MESOS_CREDENTIAL: { secret: { env: "LOGIN" } } } }],
+      });
+    using repository = new Repository({ "Pulumi.dev.yaml": text("1.10.0") }).commit();
+    repository.write("Pulumi.dev.yaml", text("1.11.0"));
+    assert.match(
+      textPreview(await repository.preview("Pulumi.dev.yaml")),
+      /MESOS_CREDENTIAL: if mesos-matrix 0\.8/,
+    );
+  });
+
   it("finds the program's files through its folder, its main, its imports and its packages", async () => {
     using repository = monorepo();
     const edited = ["infra/any.lock", "infra/mesos/untracked.ts", "libs/racks/eu.js", "shared/deep/index.js"];
