@@ -1,4 +1,5 @@
 import type { ClusterSpec } from "../config/spec";
+import { withoutIdResets } from "./agent-identity";
 import { planCluster } from "./cluster";
 import type { PlanInputs } from "./inputs";
 import { withLivingContainers } from "./living-containers";
@@ -11,5 +12,5 @@ import { withIdResets, workDirsOf } from "./work-dirs";
  */
 export function editedPlan(before: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
   const plan = planCluster(spec, { ...inputs, workDirs: workDirsOf(before) });
-  return withIdResets(withLivingContainers(plan, before), before);
+  return withIdResets(withLivingContainers(plan, withoutIdResets(before)), before);
 }

@@ -243,6 +243,21 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     /agent-1 refuses its work_dir, which belongs to an agent with other resources or attributes/,
   ],
   [
+    "reservations-outgrown",
+    "an agent whose disk shrank below a reservation",
+    evidence({
+      nodes: {
+        "agent-1": {
+          fate: exited,
+          log: logLines(
+            "Failed to perform recovery: Checkpointed resources disk(db):64 are incompatible with agent resources disk:32",
+          ),
+        },
+      },
+    }),
+    /agent-1 refuses its work_dir, whose reservations do not fit in its new resources/,
+  ],
+  [
     "port-taken",
     "a host port that is already in use",
     evidence({
