@@ -129,6 +129,70 @@ describe("a comparison of a stack's configs", () => {
   });
 });
 
+describe("the files that count as a stack's program", () => {
+  const stack = "Pulumi.dev.yaml";
+  const start = 'const { Cluster, readStackSettings } = require("mesos-matrix");\n';
+  const others = ["README.md", "matrix.yaml", "my sizes.json", "test.js", "test.sh"];
+
+  /** Edits files, and returns those that count. */
+  async function counted(
+    code: string,
+    files: Readonly<Record<string, string>> = {},
+    edited = others,
+  ): Promise<unknown> {
+    using repository = new Repository({
+      "Pulumi.yaml": "name: shop\nruntime: { name: nodejs }\n",
+      "package.json": '{ "main": "index.js", "scripts": { "test": "./test.sh" } }',
+      "package-lock.json": "{}",
+      "tsconfig.json": '{ "include": ["."] }',
+      "index.js": start + code,
+      [stack]: configText("stack", {}),
+      ...Object.fromEntries(others.map((name) => [name, ""])),
+      ...files,
+    }).commit();
+    for (const name of edited) repository.write(name, "{ }");
+    return (await repository.preview(stack)).changedProgram ?? [];
+  }
+
+  it("are only those that it names, if it spells out every path", async () => {
+    assert.deepEqual(await counted('new Cluster("mesos", readStackSettings()); // not a README'), []);
+    for (const code of [
+      'new Cluster("mesos", { apps: [{ file: "my sizes.json" }] });',
+      'const fs = require("node:fs");\nfs.readFileSync(path.join(__dirname, "my sizes.json"), "utf8");',
+      'require("./my sizes");',
+    ])
+      assert.deepEqual(await counted(code), ["my sizes.json"], code);
+  });
+
+  it("include its manifest, lockfile and compiler settings", async () => {
+    const packaging = [".npmrc", "package-lock.json", "package.json", "tsconfig.json"];
+    assert.deepEqual(await counted("", {}, packaging), packaging);
+  });
+
+  it("include a file that the stack's config names for it", async () => {
+    const config = configText("stack", {}).replace('"config": {', '$& "shop:app": "my sizes.json",');
+    assert.deepEqual(await counted('config.require("app");', { [stack]: config }), ["my sizes.json"]);
+  });
+
+  const open: Record<string, readonly [string, Record<string, string>?]> = {
+    "computes a path": ["new Cluster('m', { apps: [{ file: `${name}.json` }] });"],
+    "concatenates a path": ['new Cluster("m", { apps: [{ file: name + ".json" }] });'],
+    "loads a computed module": ["require(name);"],
+    "reads a file by a variable": ['const fs = require("fs");\nfs.readFileSync(name);'],
+    "renames a function of fs": ['import { readdirSync as all } from "node:fs";\nall(here);'],
+    "passes on its own folder": ["build({ context: __dirname });"],
+    "imports a package that may read files": ['require("config");'],
+    "does so in a file that it imports": ['require("./lib");', { "lib.js": 'require("glob");' }],
+    "imports a file that git lacks": ['require("./generated");'],
+    "is built first": ["", { "package.json": '{ "main": "dist/index.js" }' }],
+    "is not written for Node": ["", { "Pulumi.yaml": "name: shop\nruntime: python\n" }],
+  };
+  for (const [title, [code, files]] of Object.entries(open))
+    it(`are all in its folder if it ${title}`, async () => {
+      assert.deepEqual(await counted(code, files), others);
+    });
+});
+
 describe("a preview of a program whose cluster has unknown inputs", () => {
   const urnOf = (types: string, name: string): string => `urn:pulumi:dev::shop::${types}::${name}`;
   const step = (op: string, urn: string, parent = ""): object => {
