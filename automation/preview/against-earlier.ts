@@ -26,6 +26,8 @@ export interface Versions {
   readonly matrixFiles?: MatrixFileChanges;
   /** The files of a stack's Pulumi program that differ. */
   readonly changedProgram: readonly string[];
+  readonly behind?: Base["behind"];
+  readonly stacksGone?: readonly string[];
   readonly doubts: readonly string[];
   readonly notCompared: readonly string[];
 }
@@ -44,7 +46,12 @@ export async function readVersions(
   const named = new Set<string>();
   const [before, after] = [base.before && recording(base.before, named), recording(base.after, named)];
   const versions = await compareConfigs({ ...base, before, after }, file, config);
-  return { ...versions, changedProgram: await changedProgram(base, named, signal) };
+  return {
+    ...versions,
+    changedProgram: await changedProgram(base, named, signal),
+    behind: base.behind,
+    stacksGone: (base.stacksGone ?? []).map((one) => shownPath(base.after, one)),
+  };
 }
 
 /** Adds each path that the config makes a side look up to `named`, relative to the checkout. */

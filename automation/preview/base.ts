@@ -1,13 +1,14 @@
 import { statSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, readConfigText } from "../../core/config/load";
+import { type AnyFile, readConfigText, stackOf } from "../../core/config/load";
 import { ConfigError } from "../../core/config/problems/problem";
 import { PreconditionError } from "../../core/engine/precondition";
 import { CommitTree } from "./files/commit-tree";
 import { diskTree, type FileTree, isInside } from "./files/file-tree";
 import { checkoutOf, Git, GitError } from "./files/git";
-import { movedFrom } from "./files/moved-config";
+import { movedFrom, stacksGone } from "./files/moved-config";
 import { isIgnored, workTree } from "./files/work-tree";
+import type { PreviewReport } from "./report";
 import type { Side } from "./side";
 
 /** The two sides that `--against` selects. */
@@ -20,6 +21,9 @@ export interface Base {
   /** The revision's files, even if it does not have the config. */
   readonly revision?: FileTree;
   readonly kind: "revision" | "checkout" | "file";
+  readonly behind?: PreviewReport["behind"];
+  /** The configs of the project's other stacks that only the revision has. */
+  readonly stacksGone?: readonly string[];
 }
 
 /**
@@ -34,14 +38,14 @@ export async function openBase(
 ): Promise<Base> {
   const isFile = existsAsFile(against);
   if (isFile && looksLikeConfig(against)) return otherFile(against, file, signal);
-  let revision: { git: Git; commit: string };
+  let revision: Revision;
   try {
     revision = await openRevision(against, path.dirname(path.resolve(file)), signal);
   } catch (error) {
     if (isFile && error instanceof PreconditionError) return otherFile(against, file, signal);
     throw error;
   }
-  const { git, commit } = revision;
+  const { git, commit, name, behind } = revision;
   const after = {
     tree: workTree(git),
     file: path.resolve(file),
@@ -56,7 +60,8 @@ export async function openBase(
       ? after.file
       : await movedFrom(git, commit, tree, file, config);
   const before = old === undefined ? undefined : { ...after, tree, file: old };
-  return { name: `${against} (${commit.slice(0, 7)})`, before, after, revision: tree, kind: "revision" };
+  const gone = stackOf(file) === undefined ? [] : await stacksGone(git, commit, old ?? after.file);
+  return { name, before, after, revision: tree, kind: "revision", behind, stacksGone: gone };
 }
 
 function existsAsFile(file: string): boolean {
@@ -89,11 +94,16 @@ function otherFile(against: string, file: string, signal: AbortSignal): Base {
   return { name: against, before: { ...before, cwd: otherCwd, top: otherTop }, after, kind: "checkout" };
 }
 
-async function openRevision(
-  revision: string,
-  folder: string,
-  signal: AbortSignal,
-): Promise<{ git: Git; commit: string }> {
+interface Revision extends Pick<Base, "name" | "behind"> {
+  readonly git: Git;
+  readonly commit: string;
+}
+
+/**
+ * Finds a revision's commit. As in `git diff`, `main...` is the commit at which HEAD left `main`.
+ * @throws PreconditionError if there is none, or git refuses the repository
+ */
+export async function openRevision(revision: string, folder: string, signal: AbortSignal): Promise<Revision> {
   const top = await new Git(folder, signal).text(["rev-parse", "--show-toplevel"]).catch((error: unknown) => {
     if (!(error instanceof GitError)) throw error;
     throw new PreconditionError(
@@ -102,13 +112,27 @@ async function openRevision(
     );
   });
   const git = new Git(top, signal);
-  const commit = await git.commitOf(revision);
-  if (commit !== undefined) return { git, commit };
-  const isShallow = (await git.text(["rev-parse", "--is-shallow-repository"])) === "true";
-  throw new PreconditionError(
-    `--against ${revision}: there is no such file, and no such git revision in ${top}\n` +
-      (isShallow
-        ? "this clone is shallow: fetch the revision, or run git fetch --unshallow"
-        : "write deployed, a file, or a revision such as HEAD or origin/main (in CI, fetch it first)"),
-  );
+  const branch = revision.replace(/(?<=.)\.\.\.(?:HEAD)?$/, "");
+  const tip = await git.commitOf(branch);
+  const shared = tip === undefined ? undefined : await git.mergeBase(tip);
+  const commit = branch === revision ? tip : shared;
+  if (tip === undefined || commit === undefined) {
+    const isShallow = (await git.text(["rev-parse", "--is-shallow-repository"])) === "true";
+    const [problem, remedy] =
+      tip === undefined
+        ? [
+            `there is no such file, and no such git revision in ${top}`,
+            "write deployed, a file, or a revision such as HEAD or origin/main (in CI, fetch it first)",
+          ]
+        : [`HEAD shares no commit with ${branch}`, `to compare with ${branch} itself, leave out the dots`];
+    throw new PreconditionError(
+      `--against ${revision}: ${problem}\n` +
+        (isShallow ? "this clone is shallow: fetch the revision, or run git fetch --unshallow" : remedy),
+    );
+  }
+  const short = commit.slice(0, 7);
+  const name = revision === commit ? short : `${revision} (${short})`;
+  if (shared === undefined || shared === tip) return { git, commit, name };
+  const commits = Number(await git.text(["rev-list", "--count", `HEAD..${tip}`]));
+  return { git, commit, name, behind: { branch, commits, showsOwnChanges: commit === shared } };
 }

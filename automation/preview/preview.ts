@@ -22,6 +22,7 @@ import { readVersions, type Versions } from "./against-earlier";
 import { againstSpec } from "./against-spec";
 import { diskTree } from "./files/file-tree";
 import { compareMatrices } from "./matrix";
+import { type MissingConfig, missingConfig } from "./missing-config";
 import { annotate, annotateProblems, type Remark, withFileAnnotations } from "./annotate";
 import { withoutHiddenValues } from "./problems";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
@@ -57,6 +58,24 @@ const deployed = "deployed";
  * @throws Error if Pulumi's own preview contradicts the report
  */
 export async function preview(request: PreviewRequest): Promise<PreviewReport> {
+  const { file, against = deployed, signal } = request;
+  const missing = against === deployed ? undefined : await missingConfig(file, against, signal);
+  if (missing !== undefined && "movedTo" in missing)
+    return preview({ ...request, file: missing.movedTo, stack: undefined });
+  const report = missing === undefined ? await previewExisting(request) : previewDeleted(file, missing);
+  return (request.stack ?? stackOf(file)) === undefined ? report : { ...report, isStack: true };
+}
+
+function previewDeleted(
+  file: string,
+  { against, was }: Extract<MissingConfig, { against: string }>,
+): PreviewReport {
+  const matrix =
+    was?.kind === "Matrix" ? compareMatrices(was.matrix, { ...was.matrix, cells: [] }) : undefined;
+  return withFileAnnotations({ ...emptyReport(file, against), deleted: true, matrix }, file);
+}
+
+async function previewExisting(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;
   const stack = request.stack ?? stackOf(file);
   let subject = file;
@@ -184,7 +203,7 @@ async function previewEarlier(
 ): Promise<PreviewReport> {
   const { file, yes, signal } = request;
   const versions = await readVersions(file, config, base, signal);
-  const { before, after, doubts, movedFrom, notCompared, changedProgram } = versions;
+  const { before, after, doubts, movedFrom, notCompared, changedProgram, behind, stacksGone = [] } = versions;
   const notRun =
     `the program's files changed (${list(changedProgram, 4)}), and only the configs were compared; ` +
     "to run the program, use `preview --stack` without `--against`, or the GitHub Action's input `stack`";
@@ -194,6 +213,8 @@ async function previewEarlier(
     doubts: changedProgram.length === 0 ? doubts : [notRun, ...doubts],
     ...(before === "unreadable" ? { unreadable: { confirmed: yes } } : {}),
     ...(movedFrom === undefined ? {} : { movedFrom }),
+    ...(behind === undefined ? {} : { behind }),
+    ...(stacksGone.length === 0 ? {} : { stacksGone }),
     ...(notCompared.length === 0 ? {} : { notCompared }),
   };
   if (after.kind === "Cluster")
@@ -211,7 +232,7 @@ type Compared = Omit<ClusterComparison, "against" | "doubts">;
 function compareClusters(spec: ClusterSpec, { against, before, kind, clusterFiles }: Versions): Compared {
   const old = typeof before === "object" && before.kind === "Cluster" ? before.cluster : undefined;
   // A copy such as old.yaml gets its default name from its file name, but still describes the same cluster.
-  const isCopy = kind === "file" && old?.name === stemOf(against);
+  const isCopy = kind === "file" && old?.name === (stackOf(against) ?? stemOf(against));
   const compared = againstSpec(isCopy ? { ...old, name: spec.name } : old, spec, clusterFiles);
   if (before === "unreadable") return { ...compared, changes: [], steps: [] };
   if (old === undefined) {

@@ -21,6 +21,14 @@ export interface PreviewReport {
   readonly unreadable?: { readonly confirmed: boolean };
   /** The config's path in the base, if it has moved since. */
   readonly movedFrom?: string;
+  /** Set if only the base has the config. Deleting it removes no cluster, but the next step usually does. */
+  readonly deleted?: true;
+  /** The configs of the project's other stacks that only the base has. Their own previews may have gone with them. */
+  readonly stacksGone?: readonly string[];
+  /** Set if the revision has commits that HEAD lacks. Unless `showsOwnChanges`, their changes appear as undone. */
+  readonly behind?: { readonly branch: string; readonly commits: number; readonly showsOwnChanges: boolean };
+  /** Set if `pulumi up` applies the config, which does not refuse a danger. */
+  readonly isStack?: true;
   /** The paths that the config names, but that have no earlier version to compare with. Each has its reason. */
   readonly notCompared?: readonly string[];
   /** The formatted config problems. If there are any, the report lists no changes. */
@@ -78,9 +86,9 @@ export interface Annotation {
 }
 
 /** Whether the preview found no changes, no config problems, and no uncertainty about what is deployed. */
-export function isEmpty({ cluster, matrix, doubts, problems }: PreviewReport): boolean {
+export function isEmpty({ cluster, matrix, doubts, problems, deleted }: PreviewReport): boolean {
   const changes = (cluster?.changes.length ?? 0) + (matrix?.cells.length ?? 0);
-  return changes === 0 && doubts.length === 0 && problems.length === 0;
+  return changes === 0 && doubts.length === 0 && problems.length === 0 && deleted === undefined;
 }
 
 /**

@@ -82,6 +82,14 @@ export class Git {
     }
   }
 
+  /** Returns the last commit that HEAD shares with another, or undefined if this clone has none. */
+  async mergeBase(commit: string): Promise<string | undefined> {
+    return this.text(["merge-base", "HEAD", commit]).catch((error: unknown) => {
+      if (error instanceof GitError) return undefined;
+      throw error;
+    });
+  }
+
   #environment(): Record<string, string | undefined> {
     // In a hook, git sets these variables, and they are right only for the folder in which the hook started.
     const inherited = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined };

@@ -1,12 +1,14 @@
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, parseWithoutFiles } from "../../../core/config/load";
+import { type AnyFile, parseWithoutFiles, stackOf } from "../../../core/config/load";
 import { ConfigError } from "../../../core/config/problems/problem";
-import type { FileTree } from "./file-tree";
+import { diskTree, type FileTree } from "./file-tree";
 import type { Git } from "./git";
 
 /** Each candidate costs a git command, and a pull request in a monorepo can delete thousands of files. */
 const maxCandidates = 100;
+
+const diff = ["diff-index", "-z", "--ignore-submodules"];
 
 /**
  * Finds where a config was in an earlier commit. A deleted file that describes a cluster or matrix of the same name
@@ -20,13 +22,8 @@ export async function movedFrom(
   file: string,
   config: AnyFile,
 ): Promise<string | undefined> {
-  const diff = ["diff-index", "-z", "--ignore-submodules"];
-  const isNamesake = (name: string): boolean => path.basename(name) === path.basename(file);
   // T is a file that was replaced by a link, which may point to its new place.
-  const gone = (await git.records([...diff, "--name-only", "--diff-filter=DT", commit, "--"]))
-    .filter((name) => /\.ya?ml$/.test(name) || path.extname(name) === path.extname(file))
-    .sort((a, b) => Number(isNamesake(b)) - Number(isNamesake(a)))
-    .slice(0, maxCandidates);
+  const gone = likeliest(await git.records([...diff, "--name-only", "--diff-filter=DT", commit, "--"]), file);
   const sameKind: string[] = [];
   const sameName: string[] = [];
   for (const name of gone) {
@@ -44,7 +41,43 @@ export async function movedFrom(
   return found === undefined ? undefined : path.join(git.folder, found);
 }
 
-async function configAt(tree: FileTree, file: string): Promise<AnyFile | undefined> {
+/** Finds where a config of an earlier commit is now. It is the inverse of `movedFrom`, so that both agree. */
+export async function movedTo(
+  git: Git,
+  commit: string,
+  tree: FileTree,
+  file: string,
+): Promise<string | undefined> {
+  const added = [
+    ...(await git.records([...diff, "--name-only", "--diff-filter=A", commit, "--"])),
+    ...(await git.records(["ls-files", "-z", "--others", "--exclude-standard"])),
+  ];
+  for (const name of likeliest(added, file)) {
+    const now = path.join(git.folder, name);
+    const config = await configAt(diskTree(git.signal), now);
+    if (config !== undefined && (await movedFrom(git, commit, tree, now, config)) === file) return now;
+  }
+  return undefined;
+}
+
+/** Lists the stacks' configs that were next to a file in an earlier commit, and are gone. The paths are absolute. */
+export async function stacksGone(git: Git, commit: string, file: string): Promise<string[]> {
+  const gone = await git.records([...diff, "--name-only", "--diff-filter=D", commit, "--"]);
+  return gone
+    .map((name) => path.join(git.folder, name))
+    .filter((one) => one !== file && stackOf(one) !== undefined && path.dirname(one) === path.dirname(file));
+}
+
+function likeliest(names: readonly string[], file: string): string[] {
+  const isNamesake = (name: string): boolean => path.basename(name) === path.basename(file);
+  return names
+    .filter((name) => /\.ya?ml$/.test(name) || path.extname(name) === path.extname(file))
+    .sort((a, b) => Number(isNamesake(b)) - Number(isNamesake(a)))
+    .slice(0, maxCandidates);
+}
+
+/** Returns undefined if the file is missing, or is not a valid config. */
+export async function configAt(tree: FileTree, file: string): Promise<AnyFile | undefined> {
   const found = await tree.find(file);
   if (found === undefined || found.isFolder) return undefined;
   try {

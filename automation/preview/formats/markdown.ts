@@ -6,7 +6,7 @@ import { code, codeBlock } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";
 import type { PulumiOperation } from "../pulumi";
 import type { ClusterPreview, MatrixPreview, PreviewReport } from "../report";
-import { baseNotes, headline, signs } from "./summary";
+import { baseNotes, dangerAdvice, headline, signs } from "./summary";
 
 /** How many changes are shown expanded. Any further changes are collapsed. */
 const openChanges = 20;
@@ -46,11 +46,16 @@ export function markdownPreview(report: PreviewReport, limit = commentLimit): st
   return `${body}${rest.join("")}${cut === 0 ? "" : `\n_${cut} more sections are left out here._\n`}`;
 }
 
-function partsOf({ cluster, matrix, problems }: PreviewReport): { changes: string[]; tail: string[] } {
+function partsOf(report: PreviewReport): { changes: string[]; tail: string[] } {
+  const { cluster, matrix, problems } = report;
   if (problems.length > 0) return { changes: problems.map((problem) => `- ${prose(problem)}\n`), tail: [] };
   if (matrix !== undefined) return { changes: matrixItems(matrix), tail: [] };
   if (cluster === undefined) return { changes: [], tail: [] };
-  return { changes: cluster.changes.map((change) => item(change, cluster)), tail: tailOf(cluster) };
+  const advice = dangerAdvice(report).map((line) => `\n> ⚠️ ${line}\n`);
+  return {
+    changes: cluster.changes.map((change) => item(change, cluster)),
+    tail: [...advice, ...tailOf(cluster)],
+  };
 }
 
 function item(change: Change, { dangers }: ClusterPreview): string {
@@ -67,12 +72,8 @@ function item(change: Change, { dangers }: ClusterPreview): string {
   ].join("\n");
 }
 
-function tailOf({ steps, notes, remarks, dangers, pulumi, changes }: ClusterPreview): string[] {
-  const open = dangers.filter(({ confirmed }) => !confirmed).map(({ id }) => id);
+function tailOf({ steps, notes, remarks, pulumi, changes }: ClusterPreview): string[] {
   return [
-    ...(open.length === 0
-      ? []
-      : [`\n> ⚠️ To apply it, confirm: \`confirm: [${open.join(", ")}]\` in the config, or \`--yes\`.\n`]),
     ...(steps.length === 0
       ? []
       : [`\n**In this order**\n\n${steps.map((step, i) => `${i + 1}. ${prose(step)}`).join("\n")}\n`]),

@@ -1,3 +1,4 @@
+import { stackOf } from "../../../core/config/load";
 import type { Operation } from "../../../core/plan/changes/types";
 import { count } from "../../../core/plan/changes/wording";
 import { isEmpty, type PreviewReport } from "../report";
@@ -14,7 +15,10 @@ export const signs: Readonly<Record<Operation, string>> = {
 export function headline(report: PreviewReport): string {
   const { subject, against, cluster, problems } = report;
   if (problems.length > 0) return `${subject}: ${count(problems.length, "problem")}`;
-  const about = `${subject} against ${against}`;
+  const isBehind = report.behind?.showsOwnChanges === false;
+  const about = `${subject} against ${against}${isBehind ? ", which is ahead of this branch" : ""}`;
+  if (report.deleted !== undefined && report.matrix === undefined)
+    return `${about}: the file is deleted; removing its cluster loses all tasks and data`;
   const found = findings(report);
   if (report.changedProgram !== undefined)
     return `${about}: the program changed, and was not run${found === undefined ? "" : `; the config alone: ${found}`}`;
@@ -41,11 +45,40 @@ function findings({ cluster, matrix, unreadable }: PreviewReport): string | unde
 }
 
 /** Returns notes about the base, one line each. The lines may contain user input. */
-export function baseNotes({ movedFrom, notCompared = [] }: PreviewReport): string[] {
+export function baseNotes(report: PreviewReport): string[] {
+  const { subject, movedFrom, behind, deleted, matrix, stacksGone = [], notCompared = [] } = report;
+  const [was, is] = [movedFrom ?? subject, subject].map(stackOf);
+  const removal = is === undefined ? "mesos-matrix down" : "pulumi destroy";
   return [
+    ...(behind === undefined ? [] : [behindNote(behind)]),
     ...(movedFrom === undefined ? [] : [`moved from ${movedFrom}`]),
+    ...(was === undefined || is === undefined || was === is
+      ? []
+      : [
+          `this assumes \`pulumi stack rename\`; if ${is} is a new stack instead, the cluster of ${was} keeps running`,
+        ]),
+    ...(deleted === undefined || matrix !== undefined
+      ? []
+      : [`deleting the file removes nothing: a cluster that runs stays until \`${removal}\``]),
+    ...stacksGone.map((file) => `another stack's file is deleted or renamed: ${file}`),
     ...notCompared.map((path) => `not compared: ${path}`),
   ];
+}
+
+function behindNote({ branch, commits, showsOwnChanges }: NonNullable<PreviewReport["behind"]>): string {
+  const fact = `this branch is ${count(commits, "commit")} behind ${branch}`;
+  return showsOwnChanges
+    ? `${fact}, and only its own changes are shown`
+    : `${fact}, whose newer changes appear as undone; to see only this branch's changes, use \`--against ${branch}...\``;
+}
+
+/** Says how unconfirmed dangers affect the update. Returns no line if there are none. */
+export function dangerAdvice({ cluster, isStack }: PreviewReport): string[] {
+  const open = (cluster?.dangers ?? []).filter(({ confirmed }) => !confirmed).map(({ id }) => id);
+  if (open.length === 0) return [];
+  return isStack === true
+    ? ["`pulumi up` warns of these dangers, but does not refuse them."]
+    : [`To apply it, confirm with \`--yes\` or in the config: \`confirm: [${open.join(", ")}]\``];
 }
 
 function matrixSummary(changes: readonly string[]): string {

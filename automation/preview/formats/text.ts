@@ -4,7 +4,7 @@ import type { Change } from "../../../core/plan/changes/types";
 import { count } from "../../../core/plan/changes/wording";
 import type { PulumiOperation } from "../pulumi";
 import { type ClusterPreview, isEmpty, type MatrixPreview, type PreviewReport } from "../report";
-import { baseNotes, headline, signs } from "./summary";
+import { baseNotes, dangerAdvice, headline, signs } from "./summary";
 
 /** Formats a preview for a terminal, with control characters escaped. */
 export function textPreview(report: PreviewReport): string {
@@ -14,14 +14,14 @@ export function textPreview(report: PreviewReport): string {
     ...baseNotes(report),
     ...report.problems,
     ...(report.cluster === undefined ? [] : clusterLines(report.cluster, isEmpty(report))),
+    ...dangerAdvice(report).flatMap((line) => ["", line.replaceAll("`", "")]),
     ...(report.matrix === undefined ? [] : matrixLines(report.matrix)),
   ];
   return `${printableLines(lines.join("\n"))}\n`;
 }
 
 function clusterLines(cluster: ClusterPreview, empty: boolean): string[] {
-  const { changes, steps, notes, remarks, dangers, pulumi } = cluster;
-  const open = dangers.filter(({ confirmed }) => !confirmed);
+  const { changes, steps, notes, remarks, pulumi } = cluster;
   return [
     ...changes.flatMap((change) => ["", ...changeLines(change, cluster)]),
     ...(steps.length === 0 ? [] : ["", "In this order:", ...steps.map((step, i) => `  ${i + 1}. ${step}`)]),
@@ -29,12 +29,6 @@ function clusterLines(cluster: ClusterPreview, empty: boolean): string[] {
     ...notes.map((note) => indented(`${note.allowed ? "" : `${note.verdict}: `}${noteLine(note)}`)),
     ...remarks.map((remark) => `  ${remark}`),
     ...(pulumi === undefined || empty ? [] : ["", ...pulumiLines(pulumi)]),
-    ...(open.length === 0
-      ? []
-      : [
-          "",
-          `To apply it, confirm with --yes or in the config: confirm: [${open.map(({ id }) => id).join(", ")}]`,
-        ]),
   ];
 }
 

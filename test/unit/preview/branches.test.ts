@@ -1,0 +1,117 @@
+import assert from "node:assert/strict";
+import { markdownPreview } from "../../../automation/preview/formats/markdown";
+import { textPreview } from "../../../automation/preview/formats/text";
+import { previewExitCode } from "../../../automation/preview/report";
+import { configText, Repository } from "./repository";
+
+const agents = (count: number): string => configText("cluster", { agents: [{ count }] });
+const firstLine = (text: string): string => text.split("\n")[0] ?? "";
+
+describe("a preview of a branch that is behind", () => {
+  function behind(): Repository {
+    const repository = new Repository({ "cluster.yaml": agents(1) }).commit();
+    repository.git("branch", "topic");
+    repository.write("cluster.yaml", agents(3));
+    repository.commit().git("switch", "--quiet", "topic");
+    return repository.commit();
+  }
+
+  it("says so in its first line, and names the way to see only its own changes", async () => {
+    using repository = behind();
+    const text = textPreview(await repository.preview("cluster.yaml", "main"));
+    assert.match(firstLine(text), /against main \(\w+\), which is ahead of this branch: .*dangerous/);
+    assert.match(text, /1 commit behind main.*--against main\.\.\./);
+    repository.git("merge", "--quiet", "main");
+    assert.doesNotMatch(textPreview(await repository.preview("cluster.yaml", "main")), /behind|ahead/);
+  });
+
+  it("shows only its own changes against main...", async () => {
+    using repository = behind();
+    for (const against of ["main...", "main...HEAD"]) {
+      const report = await repository.preview("cluster.yaml", against);
+      assert.match(textPreview(report), /: no change\nthis branch is 1 commit behind main, and only its own/);
+      assert.equal(previewExitCode(report, true), 0);
+    }
+  });
+
+  it("refuses main... if the histories are unrelated", async () => {
+    using repository = behind();
+    repository.git("checkout", "--quiet", "--orphan", "new");
+    await assert.rejects(
+      repository.commit().preview("cluster.yaml", "main..."),
+      /shares no commit with main/,
+    );
+  });
+});
+
+describe("a preview of a file that only the base has", () => {
+  const [prod, staging] = ["infra/Pulumi.prod.yaml", "infra/Pulumi.staging.yaml"];
+  const stacks = (keys: object = {}): Repository =>
+    new Repository({
+      "infra/Pulumi.yaml": "name: shop\nruntime: nodejs\n",
+      [prod]: configText("stack", keys),
+      [staging]: configText("stack", { agents: [{ count: 2 }] }),
+    }).commit();
+
+  it("says that the file is deleted, even with its folder, and what removing its cluster loses", async () => {
+    using repository = stacks();
+    for (const gone of [prod, "infra"]) {
+      repository.remove(gone);
+      const report = await repository.preview(prod);
+      for (const text of [textPreview(report), markdownPreview(report)]) {
+        assert.match(firstLine(text), /the file is deleted; removing its cluster loses all tasks and data$/);
+        assert.match(text, /stays until `pulumi destroy`/);
+      }
+      assert.deepEqual([previewExitCode(report, false), previewExitCode(report, true)], [0, 10]);
+    }
+  });
+
+  it("mentions it in the preview of another stack, in case its own job was deleted too", async () => {
+    using repository = stacks();
+    repository.remove(prod);
+    assert.match(
+      textPreview(await repository.preview(staging)),
+      /deleted or renamed: infra\/Pulumi\.prod\.yaml/,
+    );
+  });
+
+  it("shows a deleted matrix's cells as removed", async () => {
+    using repository = new Repository({ "matrix.yaml": configText("matrix", {}) }).commit();
+    repository.remove("matrix.yaml");
+    assert.match(firstLine(textPreview(await repository.preview("matrix.yaml"))), /1 cell removed/);
+  });
+
+  it("follows a renamed file, whichever of its names the workflow has", async () => {
+    using repository = stacks();
+    const live = "infra/Pulumi.live.yaml";
+    repository.git("mv", prod, live);
+    const report = await repository.preview(prod);
+    assert.deepEqual(report, await repository.preview(live));
+    assert.match(
+      textPreview(report),
+      /moved from infra\/Pulumi\.prod\.yaml\nthis assumes `pulumi stack rename`/,
+    );
+  });
+
+  it("still reports a file that neither side has as a problem", async () => {
+    using repository = stacks();
+    assert.match((await repository.preview("clutser.yaml")).problems.join(), /there is no such file/);
+  });
+});
+
+describe("the advice on a dangerous change", () => {
+  it("asks for a confirmation only if `up` would refuse the change", async () => {
+    for (const [kind, file, advice] of [
+      ["cluster", "cluster.yaml", /--yes/],
+      ["stack", "Pulumi.dev.yaml", /pulumi up`? warns of these dangers/],
+    ] as const) {
+      using repository = new Repository({ [file]: configText(kind, { agents: [{ count: 2 }] }) }).commit();
+      repository.write(file, configText(kind, { agents: [{ count: 1 }] }));
+      const report = await repository.preview(file);
+      for (const text of [textPreview(report), markdownPreview(report)]) {
+        assert.match(text, advice);
+        assert.equal(/--yes|To apply it/.test(text), kind === "cluster");
+      }
+    }
+  });
+});
