@@ -36,7 +36,10 @@ runs:
       env:
         ACTION_INPUTS: ${{ toJSON(inputs) }}
         ACTION_MATRIX: ${{ toJSON(matrix) }}
+        ACTION_JOB_INDEX: ${{ strategy.job-index }}
+        ACTION_JOB_TOTAL: ${{ strategy.job-total }}
         ACTION_BASE: ${{ github.event.pull_request.base.sha }}
+        ACTION_HEAD: ${{ github.event.pull_request.head.sha }}
 
     - id: restore
       uses: actions/cache/restore@v6
@@ -59,7 +62,7 @@ runs:
         name: ${{ steps.plan.outputs.artifact }}
         path: ${{ steps.report.outputs.upload }}
         include-hidden-files: true
-        overwrite: true # a shard that is run again replaces its reports
+        overwrite: ${{ steps.plan.outputs.overwrite == 'true' }}
 
     - id: pack
       if: ${{ !cancelled() && steps.plan.outcome == 'success' }}

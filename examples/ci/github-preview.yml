@@ -13,6 +13,8 @@ concurrency:
 jobs:
   preview:
     runs-on: ubuntu-latest
+    # For several stacks, repeat the last step with `if: ${{ !cancelled() }}`, or use a job matrix with
+    # `fail-fast: false`. The comment shows them all.
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }
@@ -20,4 +22,3 @@ jobs:
         with:
           command: preview
           file: cluster.yaml # or matrix.yaml
-          artifact: mesos-matrix-preview

@@ -1,5 +1,5 @@
 # Previews how a merge request would change a cluster, and posts the result as a single note that is kept up to date.
-# Include this file in .gitlab-ci.yml.
+# Include this file in .gitlab-ci.yml. For several stacks, add `parallel: { matrix: [{ CONFIG: [a.yaml, b.yaml] }] }`.
 # PREVIEW_TOKEN is a masked variable with a project access token (scope api). GitLab withholds it from forks'
 # pipelines, so their preview is only in the job's log and artifact. Running a fork's pipeline in the parent
 # project exposes the token to the fork's code.
@@ -7,14 +7,38 @@ mesos-matrix-preview:
   image: node:24
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  # One job at a time edits the note.
+  resource_group: mesos-matrix-preview-$CI_MERGE_REQUEST_IID
   variables:
     CONFIG: cluster.yaml # or matrix.yaml
     GIT_DEPTH: 0
   script:
     - npm ci
-    - npx --no -- mesos-matrix preview "$CONFIG" --against "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --format markdown | tee preview.md
+    # A merged results pipeline checks out a merge with the target branch, and only then has that branch's commit.
+    - npx --no -- mesos-matrix preview "$CONFIG" --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --format markdown | tee preview.md
   after_script:
-    - if [ -n "${PREVIEW_TOKEN:-}" ]; then node node_modules/mesos-matrix/examples/ci/gitlab-note.js preview.md; fi
+    - |
+      test -n "${PREVIEW_TOKEN:-}" || exit 0
+      script=node_modules/mesos-matrix/examples/ci/gitlab-note.js
+      if [ -f "$script" ]; then exec node "$script" preview.md; fi
+      # The installation failed, so the script is missing. The answer for an earlier commit must not stay.
+      node --input-type=module <<'END'
+      const { env } = process;
+      const notes = `${env.CI_API_V4_URL}/projects/${env.CI_PROJECT_ID}/merge_requests/${env.CI_MERGE_REQUEST_IID}/notes`;
+      const headers = { "PRIVATE-TOKEN": env.PREVIEW_TOKEN, "Content-Type": "application/json" };
+      const mark = "<!-- mesos-matrix preview -->";
+      const commit = env.CI_MERGE_REQUEST_SOURCE_BRANCH_SHA || env.CI_COMMIT_SHA;
+      const body = `${mark}\n## mesos-matrix: the job failed before its preview, so losses cannot be ruled out\n\nFor commit ${commit}.\n\n<!-- pipeline ${env.CI_PIPELINE_ID} -->`;
+      for (let page = "1"; page; ) {
+        const response = await fetch(`${notes}?per_page=100&sort=asc&page=${page}`, { headers });
+        for (const note of await response.json()) {
+          const isNewer = Number(/<!-- pipeline (\d+).*$/.exec(note.body)?.[1]) > Number(env.CI_PIPELINE_ID);
+          if (note.body.startsWith(mark) && !isNewer)
+            await fetch(`${notes}/${note.id}`, { method: "PUT", headers, body: JSON.stringify({ body }) });
+        }
+        page = response.headers.get("x-next-page");
+      }
+      END
   artifacts:
     when: always
     paths: [preview.md]

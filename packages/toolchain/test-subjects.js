@@ -202,7 +202,7 @@ const subjects = {
   "packages/simulator/": ["simulator", "simulator-all"],
   "packages/simulator/src/": [services],
   "packages/toolchain/": [...quick, named("plain-mocha test-runner setup-proxy cached-images")],
-  "packages/toolchain/action/": ["install"],
+  "packages/toolchain/action/": [named("ci-preview"), "install"],
   "packages/toolchain/api/": ["api"],
   "packages/toolchain/resource-command/": ["command-plugin"],
   "packages/toolchain/setup.js": ["current"],

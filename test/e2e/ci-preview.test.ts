@@ -110,7 +110,7 @@ describe("the example CI configuration for previews", function () {
   it("posts the preview as a comment on a fork's pull request without running the fork's code", () => {
     using place = new UserRepository("cluster.yaml", config(1), config(3));
     const event = recorded("github-workflow-run.json", place);
-    place.write("../artifact.md", "## the preview");
+    place.write("../artifact.md", "## mesos-matrix: the preview");
     place.write("../pulls.json", JSON.stringify(recorded("github-pulls.json", place)));
     const bot = { login: "github-actions[bot]" };
     const mark = "<!-- mesos-matrix preview -->";
@@ -126,7 +126,7 @@ describe("the example CI configuration for previews", function () {
       [
         `printf '%s\\n' "$*" >> ../gh.log`,
         `case "$1 $2" in`,
-        `"run download") mkdir -p preview && cp ../artifact.md preview/preview.md ;;`,
+        `"run download") mkdir -p previews/a && cp ../artifact.md previews/a/preview.md ;;`,
         `"api --method")`,
         `  case "$3 $*" in GET*/pulls*) answer=../pulls.json ;; GET*) answer=../comments.json ;; *) exit 0 ;; esac`,
         `  while [ "$1" != --jq ]; do shift; done; jq -r "$2" $answer ;;`,
@@ -144,10 +144,13 @@ describe("the example CI configuration for previews", function () {
       return place.read("../gh.log").trim().split("\n");
     };
     const calls = post();
-    assert.equal(calls[0], "run download 4711 --name mesos-matrix-preview --dir preview");
+    assert.equal(calls[0], "run download 4711 --dir previews");
     const comments = "repos/someone/framework/issues";
     assert.equal(calls.at(-1), `api --method POST ${comments}/7/comments --field body=@comment.md`);
-    assert.equal(place.read("comment.md"), `${mark}\n## the preview`);
+    assert.equal(
+      place.read("comment.md").replaceAll(/\n+/g, "\n"),
+      `${mark}\n## mesos-matrix: the preview\nFor commit ${place.head}.\n<!-- run 4711.1.1 -->\n`,
+    );
     // A second run must update the existing preview comment and leave other comments alone.
     const own = { id: 2, user: bot, body: `${mark}\n## an old preview` };
     place.write("../comments.json", JSON.stringify([...others, own]));

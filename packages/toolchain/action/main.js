@@ -7,8 +7,10 @@ const { root } = require("../../../core/launch/layout");
 const { run } = require("../../../core/launch/run");
 const { savedContents } = require("../cache-archives");
 const { currentKey } = require("../cache-key");
+const { baseCommit } = require("./base");
+const { combinePreviews, missingPreview } = require("./comment");
 const { addSummary, rebaseAnnotations, setOutputs, variable, withoutCommands } = require("./github");
-const { digest, planAction } = require("./plan");
+const { digest, planAction, planRefusedPreview, sharesArtifact } = require("./plan");
 const { copyForUpload, describeFailure, describeRun } = require("./reports");
 
 /**
@@ -18,6 +20,9 @@ const { copyForUpload, describeFailure, describeRun } = require("./reports");
  * @property {string} cachePrefix
  * @property {string[]} earlierRuns the runs that existed before this use
  * @property {string} out the folder for a preview or a merged report
+ * @property {string} subject the previewed file or stack
+ * @property {{artifact: string, text: string}[]} previews this job's previews so far
+ * @property {{commit?: string, gap?: string}} comment what the uploaded preview must say about itself
  * @property {string} [annotations] of a preview
  * @property {string} [failure] the last lines of the program that failed
  */
@@ -33,22 +38,22 @@ const cancellation = new AbortController();
 const programOptions = { tee: true, timeout: 5 * 24 * 3600, signal: cancellation.signal };
 
 function planStep() {
-  const use = fs.existsSync(stateFile) ? readState().use + 1 : 1;
-  const plan = planAction(JSON.parse(variable("ACTION_INPUTS")), {
+  const { use: lastUse = 0, previews = [] } = fs.existsSync(stateFile) ? readState() : {};
+  const use = lastUse + 1;
+  /** @type {import("./plan").Inputs} */
+  const inputs = JSON.parse(variable("ACTION_INPUTS"));
+  const { ACTION_BASE: base = "", GITHUB_BASE_REF: branch = "", ACTION_HEAD: head = "" } = process.env;
+  const file = path.resolve(inputs["working-directory"] ?? "", inputs.file || "file");
+  const job = {
     id: variable("GITHUB_JOB"),
     matrix: JSON.parse(process.env.ACTION_MATRIX || "null"),
+    index: Number(process.env.ACTION_JOB_INDEX || 0),
+    total: Number(process.env.ACTION_JOB_TOTAL || 1),
     use,
-    base: process.env.ACTION_BASE ?? "",
+    base: inputs.command === "preview" ? baseCommit(file, { base, branch, head }) : base,
     workspace: process.cwd(),
-  });
-  if (!fs.existsSync(plan.folder))
-    throw new Error(`there is no folder ${plan.folder}\ncorrect working-directory, or add actions/checkout`);
-  if (
-    plan.command !== "merge" &&
-    plan.file !== "" &&
-    !fs.statSync(plan.file, { throwIfNoEntry: false })?.isFile()
-  )
-    throw new Error(`there is no file ${plan.file}\ncorrect the input file, or add actions/checkout`);
+  };
+  const plan = checkedPlan(inputs, job);
 
   // A later use in a job caches only the images that the earlier ones have not built.
   const images =
@@ -61,13 +66,45 @@ function planStep() {
   const out = path.join(temp, `${plan.command}-${use}`);
   for (const folder of [cache, upload]) fs.rmSync(folder, { recursive: true, force: true });
   fs.mkdirSync(out, { recursive: true });
-  writeState({ plan, use, cachePrefix, earlierRuns: runFolders(plan), out });
-  setOutputs({ cache, "cache-prefix": cachePrefix, artifact: plan.artifact });
+  const isShared = sharesArtifact(inputs, job);
+  // The comment workflow of 0.8.0 posts one named artifact as it is.
+  const comment = {
+    ...(inputs.artifact && { commit: head }),
+    ...(isShared && {
+      gap: `only 1 of ${job.total} jobs is shown (they share the input \`artifact\`; copy the current example workflows)`,
+    }),
+  };
+  const subject = inputs.stack ? `stack ${inputs.stack}` : plan.file;
+  writeState({ plan, use, cachePrefix, earlierRuns: runFolders(plan), out, subject, previews, comment });
+  // A job that is run again replaces its reports. A preview must rather fail than silently replace another job's.
+  const isRerun = Number(process.env.GITHUB_RUN_ATTEMPT) > 1;
+  const isOwn = previews.some(({ artifact }) => artifact === plan.artifact);
+  const overwrite = plan.command !== "preview" || isRerun || isShared || isOwn;
+  setOutputs({ cache, "cache-prefix": cachePrefix, artifact: plan.artifact, overwrite: String(overwrite) });
+}
+
+/** @param {import("./plan").Inputs} inputs @param {import("./plan").Job} job */
+function checkedPlan(inputs, job) {
+  try {
+    const plan = planAction(inputs, job);
+    if (!fs.existsSync(plan.folder))
+      throw new Error(
+        `there is no folder ${plan.folder}\ncorrect working-directory, or add actions/checkout`,
+      );
+    // A preview's file may be missing, because a pull request can delete or rename it.
+    if (plan.command === "run" && !fs.statSync(plan.file, { throwIfNoEntry: false })?.isFile())
+      throw new Error(`there is no file ${plan.file}\ncorrect the input file, or add actions/checkout`);
+    return plan;
+  } catch (error) {
+    if (inputs.command !== "preview" || !(error instanceof Error)) throw error;
+    return planRefusedPreview(inputs, job, error.message);
+  }
 }
 
 async function runStep() {
   const state = readState();
   const { code, stdout, stderr } = await withoutCommands(async () => {
+    if (state.plan.refusal !== undefined) return { code: 1, stdout: "", stderr: state.plan.refusal };
     await toolchain("cache.js", "restore", cache);
     const setup = await toolchain("setup.js", ...state.plan.setupArgs);
     return setup.code === 0 ? runCommand(state) : setup;
@@ -108,7 +145,9 @@ async function runCommand(state) {
 
 /** This is a step of its own, so that it also runs after the runner has killed a cancelled run. */
 function reportStep() {
-  const { plan, earlierRuns, out, annotations = "", failure } = readState();
+  const state = readState();
+  const { plan, earlierRuns, out, annotations = "", failure } = state;
+  if (plan.command === "preview") uploadPreview(state);
   const isRun = plan.command === "run";
   const reports = isRun ? runFolders(plan).find((folder) => !earlierRuns.includes(folder)) : out;
   if (reports === undefined || fs.readdirSync(reports).length === 0) {
@@ -120,9 +159,28 @@ function reportStep() {
       ? { summary: fs.readFileSync(path.join(reports, "preview.md"), "utf8"), annotations }
       : describeRun(reports, isRun ? plan.file : undefined),
   );
-  setOutputs({ reports, upload });
+  setOutputs({ reports });
+  if (plan.command === "preview") return;
+  setOutputs({ upload });
   // A run keeps its folder's name, so that the artifacts of all shards can be unpacked side by side.
   copyForUpload(reports, isRun ? path.join(upload, path.basename(reports)) : upload);
+}
+
+/**
+ * Uploads an answer even if the preview failed. Steps that name the same artifact add to it.
+ * @param {State} state
+ */
+function uploadPreview(state) {
+  const { plan, out, subject, previews, comment } = state;
+  const file = path.join(out, "preview.md");
+  const own = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : missingPreview(subject);
+  previews.push({ artifact: plan.artifact, text: own });
+  writeState(state);
+  const all = previews.filter(({ artifact }) => artifact === plan.artifact).map(({ text }) => text);
+  fs.mkdirSync(upload, { recursive: true });
+  const isComplete = all.length === 1 && !comment.commit && !comment.gap;
+  fs.writeFileSync(path.join(upload, "preview.md"), isComplete ? own : combinePreviews(all, comment));
+  setOutputs({ upload });
 }
 
 /** GitHub never replaces a cache. With the contents in its key, a later job can add what a failed job did not build. */

@@ -10,6 +10,8 @@ const path = require("node:path");
  * @typedef {object} Job
  * @property {string} id
  * @property {Record<string, unknown> | null} matrix its values in GitHub's job matrix
+ * @property {number} [index] its position in the job matrix, from 0
+ * @property {number} [total] the number of jobs in the job matrix
  * @property {number} use counts the uses of the action in this job, from 1
  * @property {string} base the base commit of the pull request, or empty
  * @property {string} workspace
@@ -23,6 +25,7 @@ const path = require("node:path");
  * @property {string} folder the working directory, relative to the workspace
  * @property {string} file relative to the workspace; empty for a stack
  * @property {string} artifact
+ * @property {string} [refusal] why a preview cannot run
  */
 
 /** @param {Inputs} inputs @param {Job} job @returns {Plan} @throws if the inputs are wrong */
@@ -41,7 +44,7 @@ function planAction(inputs, job) {
       !stack &&
       command === "preview" &&
       "there is no pull request to preview\nset against to a git revision",
-    /[^\w.-]/.test(artifact ?? "") &&
+    !isValidName(artifact) &&
       `the artifact cannot be named ${JSON.stringify(artifact)}\nuse letters, digits, dots, dashes and underscores`,
   ].filter(Boolean);
   if (problems.length > 0) throw new Error(problems.join("\n"));
@@ -61,9 +64,42 @@ function planAction(inputs, job) {
     setupArgs: command === "run" || stack ? ["--pinned-pulumi"] : ["--only", "packages"],
     folder,
     file: stack ? "" : path.relative(job.workspace, path.resolve(cwd, file)),
-    artifact: artifact || artifactName(job, [folder, ...args]),
+    // The base can move before a job is run again.
+    artifact:
+      artifact || artifactName(job, [folder, ...args.filter((one) => one !== `--against=${job.base}`)]),
   };
 }
+
+/**
+ * Plans a preview that only reports its failure. Without an artifact, the pull request would keep an earlier answer.
+ * @param {Inputs} inputs @param {Job} job @param {string} refusal @returns {Plan}
+ */
+function planRefusedPreview({ file = "", stack, artifact }, job, refusal) {
+  return {
+    command: "preview",
+    args: [],
+    setupArgs: [],
+    folder: ".",
+    file: stack ? "" : file,
+    artifact: artifact && isValidName(artifact) ? artifact : artifactName(job, [file, stack ?? ""]),
+    refusal,
+  };
+}
+
+/**
+ * Whether the jobs of a job matrix seem to upload under one name, as in workflows that were copied from 0.8.0.
+ * @param {Inputs} inputs @param {Job} job
+ */
+function sharesArtifact({ artifact }, { matrix, index = 0, total = 1 }) {
+  /** @type {(value: unknown) => string[]} */
+  const leaves = (value) =>
+    typeof value === "object" ? Object.values(value ?? {}).flatMap(leaves) : [String(value)];
+  const isInName = (/** @type {string} */ value) =>
+    value !== "" && (artifact ?? "").replace("mesos-matrix-preview", "").includes(value);
+  return Boolean(artifact) && total > 1 && !leaves([matrix, index]).some(isInName);
+}
+
+const isValidName = (artifact = "") => !/[^\w.-]/.test(artifact);
 
 /**
  * Returns a name that is unique in the workflow's run, but the same when a job is run again.
@@ -80,4 +116,4 @@ function digest(value) {
   return crypto.createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 12);
 }
 
-module.exports = { planAction, digest };
+module.exports = { planAction, planRefusedPreview, sharesArtifact, digest };

@@ -88,7 +88,7 @@ describe("the GitHub Action under act", function () {
     assert.equal(code, 1, log);
     assert.match(summaries[0] ?? "", /count 1 -> 3/, log);
     assert.match(summaries[1] ?? "", /1 problem/, log);
-    assert.equal(path.basename(artifacts[0] ?? ""), "mesos-matrix-preview");
+    assert.match(path.basename(artifacts[0] ?? ""), /^mesos-matrix-preview-\w+$/);
     assert.deepEqual(
       artifacts.map((folder) => readFileSync(path.join(folder, "preview.md"), "utf8")),
       summaries,
