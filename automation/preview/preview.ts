@@ -220,7 +220,11 @@ async function previewEarlier(
   if (after.kind === "Cluster")
     return {
       ...report,
-      cluster: clusterPreview(after.cluster, compareClusters(after.cluster, versions), yes),
+      cluster: clusterPreview(
+        after.cluster,
+        compareClusters(after.cluster, versions, stackOf(file) !== undefined),
+        yes,
+      ),
     };
   const old = typeof before === "object" && before.kind === "Matrix" ? before.matrix : undefined;
   const matrix = compareMatrices(old, after.matrix, versions.matrixFiles);
@@ -229,11 +233,15 @@ async function previewEarlier(
 
 type Compared = Omit<ClusterComparison, "against" | "doubts">;
 
-function compareClusters(spec: ClusterSpec, { against, before, kind, clusterFiles }: Versions): Compared {
+function compareClusters(
+  spec: ClusterSpec,
+  { against, before, kind, clusterFiles }: Versions,
+  isStack: boolean,
+): Compared {
   const old = typeof before === "object" && before.kind === "Cluster" ? before.cluster : undefined;
   // A copy such as old.yaml gets its default name from its file name, but still describes the same cluster.
   const isCopy = kind === "file" && old?.name === (stackOf(against) ?? stemOf(against));
-  const compared = againstSpec(isCopy ? { ...old, name: spec.name } : old, spec, clusterFiles);
+  const compared = againstSpec(isCopy ? { ...old, name: spec.name } : old, spec, clusterFiles, { isStack });
   if (before === "unreadable") return { ...compared, changes: [], steps: [] };
   if (old === undefined) {
     // The cluster may run already, from a file that we did not find.

@@ -92,12 +92,12 @@ describe("the comment on a GitHub pull request", () => {
     for (let i = 0; i < 8; i++)
       pull.upload(
         `a${i}`,
-        `## mesos-matrix: s${i}: loses tasks\n${"- `é`\n".repeat(500)}\n<details>\n${"x\n".repeat(30_000)}</details>`,
+        `## mesos-matrix: s${i}: 1 dangerous; nothing is lost\n${"- `é`\n".repeat(500)}\n<details>\n${"x\n".repeat(30_000)}</details>`,
       );
     const comment = pull.comment();
     assert.ok(comment.length < 65_000);
-    assert.match(firstLine(comment), /s4: loses tasks · 3 more with possible losses$/);
-    assert.equal(comment.match(/^## mesos-matrix: s\d: loses tasks$/gm)?.length, 8);
+    assert.match(firstLine(comment), /s4: 1 dangerous; nothing is lost · 3 more to check$/);
+    assert.equal(comment.match(/^## mesos-matrix: s\d: .*$/gm)?.length, 8);
     assert.doesNotMatch(comment, /<details>/);
   });
 

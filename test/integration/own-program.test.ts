@@ -108,7 +108,10 @@ describe("a user's own program", function () {
         `new mesos.Cluster("ci", { ...${settings({ name })}, timings: ${timings} });`,
         10,
       );
-      assert.match(stdout, /^stack .*: 1 cluster unknown until the update; otherwise 1 change$/m);
+      assert.match(
+        stdout,
+        /^stack .*: 1 cluster unknown until the update; otherwise 1 change; .*cannot be ruled out$/m,
+      );
       assert.doesNotMatch(stdout, /delete|^ +[-!] /m);
     });
   });

@@ -6,11 +6,12 @@ import { code, codeBlock } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";
 import type { PulumiOperation } from "../pulumi";
 import type { ClusterPreview, MatrixPreview, PreviewReport } from "../report";
-import { baseNotes, dangerAdvice, headline, signs } from "./summary";
+import { baseNotes, dangerAdvice, effectLines, headline, signs } from "./summary";
 
 /** How many changes are shown expanded. Any further changes are collapsed. */
 const openChanges = 20;
 const longestLine = 400;
+const longestHeadline = 1000;
 /** Characters reserved for headings and truncation notices. */
 const reserve = 600;
 
@@ -21,7 +22,7 @@ const reserve = 600;
  */
 export function markdownPreview(report: PreviewReport, limit = commentLimit): string {
   const head = [
-    `## mesos-matrix: ${prose(headline(report))}`,
+    `## mesos-matrix: ${prose(headline(report), longestHeadline)}`,
     "",
     ...report.doubts.flatMap((doubt) => [`> ❓ incomplete information: ${prose(doubt)}`, ""]),
     ...fit(
@@ -65,9 +66,10 @@ function item(change: Change, { dangers }: ClusterPreview): string {
     `\n### ${marks.length > 0 ? "⚠️ " : ""}${word(change.subject)}\n`,
     ...change.reasons.map(({ what, key }) => `- ${word(what)} — ${word(key)}`),
     ...(touched.length === 0 ? [] : [`- ${word(touched.join(", "))}`]),
-    ...marks.map(({ id, title, confirmed }) => `- **${title}** (\`${id}\`${confirmed ? ", confirmed" : ""})`),
-    ...change.consequences.map(({ about, text }) => `- ${about}: ${prose(text)}`),
-    ...(change.consequences.length === 0 ? ["- no effect on anything that runs"] : []),
+    ...marks.map(
+      ({ id, title, confirmed }) => `- **${prose(title)}** (\`${id}\`${confirmed ? ", confirmed" : ""})`,
+    ),
+    ...effectLines(change).map((line) => `- ${prose(line)}`),
     "",
   ].join("\n");
 }
@@ -120,8 +122,8 @@ const plainWord = /^(?:[a-z\d]+(?:['-][a-z]+)*'?|\d+(?:\.\d+){1,2}|->)$/i;
  * Formats a sentence that may contain user input. Plain words stay text, and everything else, such as a path, a flag or
  * a mention, goes in a code span. Escaping would not do, because GitHub finds mentions and links after rendering.
  */
-function prose(text: string): string {
-  const tokens = oneLine(joinRemedy(text), longestLine).match(/\(?`[^`]+`\)?[,.:;]?(?!\S)|\S+/g) ?? [];
+function prose(text: string, longest = longestLine): string {
+  const tokens = oneLine(joinRemedy(text), longest).match(/\(?`[^`]+`\)?[,.:;]?(?!\S)|\S+/g) ?? [];
   const parts: { before: string; core: string; after: string; isCode: boolean }[] = [];
   for (const token of tokens) {
     // The sentence's punctuation stays outside, but the brackets of `cpus(role)` belong to the name.

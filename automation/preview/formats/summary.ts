@@ -1,5 +1,6 @@
 import { stackOf } from "../../../core/config/load";
-import type { Operation } from "../../../core/plan/changes/types";
+import { keptLines, lossLines, lossSummary } from "../../../core/plan/changes/losses/text";
+import type { Change, Operation } from "../../../core/plan/changes/types";
 import { count } from "../../../core/plan/changes/wording";
 import { isEmpty, type PreviewReport } from "../report";
 
@@ -11,7 +12,10 @@ export const signs: Readonly<Record<Operation, string>> = {
   delete: "-",
 };
 
-/** Summarises a preview in one sentence. The result may contain user input. */
+/**
+ * Summarises a preview in one sentence, which may contain user input. The CI examples recognise a harmless preview by
+ * its ending, `: no change` or `; nothing is lost`, so no other headline may end that way.
+ */
 export function headline(report: PreviewReport): string {
   const { subject, against, cluster, problems } = report;
   if (problems.length > 0) return `${subject}: ${count(problems.length, "problem")}`;
@@ -20,16 +24,51 @@ export function headline(report: PreviewReport): string {
   if (report.deleted !== undefined && report.matrix === undefined)
     return `${about}: the file is deleted; removing its cluster loses all tasks and data`;
   const found = findings(report);
+  const lost = lossClause(report);
   if (report.changedProgram !== undefined)
-    return `${about}: the program changed, and was not run${found === undefined ? "" : `; the config alone: ${found}`}`;
+    return `${about}: the program changed, and was not run${found === undefined ? "" : `; the config alone: ${found}`}${lost}`;
   if (cluster?.unknown !== undefined)
-    return `${about}: ${count(cluster.unknown.length, "cluster")} unknown until the update${found === undefined ? "" : `; otherwise ${found}`}`;
-  if (found !== undefined) return `${about}: ${found}`;
+    return `${about}: ${count(cluster.unknown.length, "cluster")} unknown until the update${found === undefined ? "" : `; otherwise ${found}`}${lost}`;
+  if (found !== undefined) return `${about}: ${found}${lost}`;
   if (!isEmpty(report)) return `${about}: changes cannot be ruled out`;
   const skipped = report.notCompared?.length ?? 0;
   return skipped === 0
     ? `${about}: no change`
     : `${about}: the same, except for ${count(skipped, "path")} not compared`;
+}
+
+/** Says that nothing is lost only if everything was compared. */
+function lossClause({
+  cluster,
+  doubts,
+  notCompared = [],
+  changedProgram,
+  unreadable,
+}: PreviewReport): string {
+  if (unreadable !== undefined) return "";
+  const losses = cluster?.changes.flatMap((change) => change.losses) ?? [];
+  const isComplete =
+    doubts.length + notCompared.length === 0 &&
+    changedProgram === undefined &&
+    cluster?.unknown === undefined;
+  if (isComplete) return `; ${lossSummary(losses)}`;
+  if (cluster === undefined) return "";
+  return losses.length === 0
+    ? "; losses cannot be ruled out"
+    : `; ${lossSummary(losses)}; more cannot be ruled out`;
+}
+
+/**
+ * Lists what a change loses, what else it does, and what it keeps. The lines may contain user input.
+ * @param labelWidth the width to which a label such as `quorum:` is padded
+ */
+export function effectLines({ losses, consequences, kept }: Change, labelWidth = 0): string[] {
+  const lines = [
+    ...lossLines(losses),
+    ...consequences.map(({ about, text }) => `${`${about}:`.padEnd(labelWidth)} ${text}`),
+    ...keptLines(kept),
+  ];
+  return lines.length === 0 ? ["no effect on anything that runs"] : lines;
 }
 
 /** Returns undefined if the comparison found no difference. */
@@ -38,7 +77,10 @@ function findings({ cluster, matrix, unreadable }: PreviewReport): string | unde
     return `cannot be compared${cluster === undefined ? "" : ", so tasks or data may be lost"}`;
   if ((cluster?.changes.length ?? 0) + (matrix?.cells.length ?? 0) === 0) return undefined;
   if (matrix !== undefined) return matrixSummary(matrix.cells.map(({ change }) => change));
-  const changes = cluster?.changes ?? [];
+  // An entry that only warns of a possible loss is no change of its own.
+  const changes = (cluster?.changes ?? []).filter(
+    ({ reasons, touched, dangers }) => reasons.length + touched.length + dangers.length > 0,
+  );
   const dangerous = changes.filter(({ dangers }) => dangers.length > 0).length;
   const marked = dangerous === 0 ? "" : `, ${dangerous === changes.length ? "all" : dangerous} dangerous`;
   return `${count(changes.length, "change")}${marked}`;

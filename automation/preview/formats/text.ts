@@ -4,7 +4,7 @@ import type { Change } from "../../../core/plan/changes/types";
 import { count } from "../../../core/plan/changes/wording";
 import type { PulumiOperation } from "../pulumi";
 import { type ClusterPreview, isEmpty, type MatrixPreview, type PreviewReport } from "../report";
-import { baseNotes, dangerAdvice, headline, signs } from "./summary";
+import { baseNotes, dangerAdvice, effectLines, headline, signs } from "./summary";
 
 /** Formats a preview for a terminal, with control characters escaped. */
 export function textPreview(report: PreviewReport): string {
@@ -33,7 +33,7 @@ function clusterLines(cluster: ClusterPreview, empty: boolean): string[] {
 }
 
 function changeLines(change: Change, { dangers }: ClusterPreview): string[] {
-  const { subject, reasons, touched, consequences } = change;
+  const { subject, reasons, touched } = change;
   return [
     subject,
     ...reasons.map(({ what, key }) => `  ${what}   (${key})`),
@@ -41,8 +41,7 @@ function changeLines(change: Change, { dangers }: ClusterPreview): string[] {
     ...dangers
       .filter(({ id }) => change.dangers.includes(id))
       .map(({ id, title, confirmed }) => `  ! ${title} (${id}${confirmed ? ", confirmed" : ""})`),
-    ...consequences.map(({ about, text }) => `  ${`${about}:`.padEnd(11)}  ${text}`),
-    ...(consequences.length === 0 ? ["  no effect on anything that runs"] : []),
+    ...effectLines(change, "frameworks: ".length).map((line) => `  ${line}`),
   ];
 }
 

@@ -5,8 +5,8 @@
 
 const prefix = "## mesos-matrix: ";
 
-/** Only these endings of `headline` in automation/preview/formats/summary.ts rule out a loss. */
-const harmless = /(?:: no change|; nothing is lost)$/;
+/** Only these endings of `headline` in automation/preview/formats/summary.ts rule out a loss and a danger. */
+const harmless = /(?:: no change|(?<!dangerous); nothing is lost)$/;
 
 const maxHeadlines = 5;
 
@@ -36,7 +36,7 @@ function summary(headlines, gap) {
   return [
     ...(gap === undefined ? [] : [`${gap}, so losses cannot be ruled out`]),
     ...harmful.slice(0, maxHeadlines),
-    ...(more > 0 ? [`${more} more with possible losses`] : []),
+    ...(more > 0 ? [`${more} more to check`] : []),
     ...(others > 0 ? [`${others} without losses`] : []),
   ].join(" · ");
 }

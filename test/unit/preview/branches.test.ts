@@ -93,6 +93,26 @@ describe("a preview of a file that only the base has", () => {
     );
   });
 
+  it("loses the cluster of a renamed stack, unless its config names it", async () => {
+    for (const [keys, ending] of [
+      [{}, /all dangerous; loses .*persistent volumes/],
+      [{ name: "shop" }, /: no change$/],
+    ] as const) {
+      using repository = stacks(keys);
+      repository.git("mv", prod, "infra/Pulumi.live.yaml");
+      assert.match(firstLine(textPreview(await repository.preview(prod))), ending);
+    }
+  });
+
+  it("takes a copy under another stack's name for the same cluster", async () => {
+    using repository = stacks();
+    repository.write("infra/Pulumi.old.yaml", configText("stack", {}));
+    assert.match(
+      firstLine(textPreview(await repository.preview(prod, "infra/Pulumi.old.yaml"))),
+      /: no change$/,
+    );
+  });
+
   it("still reports a file that neither side has as a problem", async () => {
     using repository = stacks();
     assert.match((await repository.preview("clutser.yaml")).problems.join(), /there is no such file/);

@@ -134,6 +134,42 @@ describe("Markdown preview", () => {
   });
 });
 
+describe("the losses in a preview", () => {
+  const quiet: Change = { ...change("db", "a -> b"), consequences: [], dangers: [] };
+  const volume = { what: "volume", node: "db", host: "h", volume: "rows" } as const;
+  const losing: Change = { ...quiet, losses: [{ ...volume, certainty: "certain", why: "it moves" }] };
+  const formats = (one: PreviewReport): string[] => [textPreview(one), markdownPreview(one)];
+
+  it("end the first line, and are listed under their change", () => {
+    for (const text of formats(report([losing], { dangers: [] }))) {
+      assert.match(text, /^.*: 1 change; loses the volume rows of db\n[^]*rows of db on h: it moves/);
+      assert.doesNotMatch(text, /no effect/);
+    }
+    for (const text of formats(report([{ ...quiet, kept: [volume] }], { dangers: [] }))) {
+      assert.match(text, /^.*: 1 change; nothing is lost\n[^]*keeps the volume rows of db/);
+      assert.doesNotMatch(text, /no effect/);
+    }
+  });
+
+  it("are never ruled out by an incomplete comparison", () => {
+    const plain = report([quiet]);
+    for (const incomplete of [
+      { ...plain, doubts: ["x"] },
+      { ...plain, notCompared: ["x"] },
+      { ...plain, changedProgram: ["x"] },
+      { ...plain, unreadable: { confirmed: true } },
+      report([quiet], { unknown: ["x"] }),
+    ])
+      for (const text of formats(incomplete)) assert.match(text, /^.*(?:cannot be ruled out|may be lost)\n/);
+  });
+
+  it("stay text in a danger's title", () => {
+    const marks = (report([]).cluster?.dangers ?? []).map((danger) => ({ ...danger, title: hostile }));
+    const rest = outsideCode(markdownPreview(report([change("db", "a -> b")], { dangers: marks })));
+    assert.doesNotMatch(rest, /@everyone|<img|\]\(http/);
+  });
+});
+
 describe("terminal preview", () => {
   it("contains no control characters", () => {
     const text = textPreview(report([change(hostile, hostile)]));

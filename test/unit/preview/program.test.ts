@@ -100,7 +100,7 @@ describe("a comparison of a stack's configs", () => {
     for (const name of [...names, "infra/mesos/Pulumi.prod.yaml"]) repository.write(name, "2");
     assert.match(textPreview(await repository.preview(config)), /: no change$/m);
     repository.write("infra/mesos/web.json", appText(64));
-    assert.match(textPreview(await repository.preview(config)), /\): 1 change$/m);
+    assert.match(textPreview(await repository.preview(config)), /\): 1 change; loses the tasks of \/web;/);
   });
 
   it("counts the config's other keys, which only the program reads", async () => {

@@ -83,7 +83,7 @@ describe("preview against a revision", function () {
         );
       fs.chmodSync(repository.at("shared/run.sh"), 0o755);
       fs.chmodSync(repository.at("conf/acls.json"), 0o755);
-      assert.match(await shown(repository), /1 change\n[^]*run\.sh changed its mode/);
+      assert.match(await shown(repository), /: 1 change;.*\n[^]*run\.sh changed its mode/);
       assert.deepEqual(await touched(), []);
       repository.write("conf/acls.json", "{}");
       assert.deepEqual(await touched(), ["master-1", "agent-1", "agent-2-1"]);
@@ -160,7 +160,7 @@ describe("preview against a revision", function () {
       repository.git("mv", "old.yaml", "new.yaml");
       assert.match(
         await shown(repository, "new.yaml"),
-        /1 change\nmoved from old\.yaml\n\nname\n {2}old -> new/,
+        /1 change; nothing is lost\nmoved from old\.yaml\n\nname\n {2}old -> new/,
       );
     });
 
