@@ -172,7 +172,10 @@ function loadedPart(file: string, text: string, usesAliases: boolean): string {
   const name = path.basename(file);
   if (projectNames.includes(name)) return text.replace(/^description:.*/m, "");
   if (isManifest(file))
-    return text.replace(/"(?:scripts|files|workspaces)"\s*:\s*[[{](?:"(?:[^"\\]|\\.)*"|[^"\]}])*/g, "");
+    return text.replace(
+      /"(?:scripts|files|directories|workspaces)"\s*:\s*[[{](?:"(?:[^"\\]|\\.)*"|[^"\]}])*/g,
+      "",
+    );
   if (/^[jt]sconfig/.test(name)) {
     const parts = [/"extends"\s*:\s*(?:"[^"]*"|\[[^\]]*)/, ...(usesAliases ? [/"paths"\s*:[^}]*/] : [])];
     return parts.map((part) => part.exec(text)?.[0] ?? "").join("\n");
