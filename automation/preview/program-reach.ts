@@ -150,7 +150,7 @@ function spellsOutPaths(code: string, isKnown: (module: string) => boolean): boo
     .replace(/^\s*(?:\/\/.*|\/\*[^]*?\*\/)/gm, "")
     .replace(literalRead, "")
     .replace(
-      /(?<![.\w])(?:from|import|import\s*\(|require\s*\()\s*["']([^"'\n]+)["'](?=\s*(?:[;)\n]|with\b|$))/g,
+      /(?<![.\w])(?:from|import|(?:import|require)\s*\((?=\s*["'][^"'\n]+["']\s*\)))\s*["']([^"'\n]+)["']/g,
       (_, name: string) => {
         modules.push(name);
         return "";

@@ -181,7 +181,7 @@ describe("the files that count as a stack's program", () => {
     "reads a file by a variable": ['const fs = require("fs");\nfs.readFileSync(name);'],
     "renames a function of fs": ['import { readdirSync as all } from "node:fs";\nall(here);'],
     "passes on its own folder": ["build({ context: __dirname });"],
-    "imports a package that may read files": ['require("config");'],
+    "imports a package that may read files": ['import "dotenv/config" // without a semicolon'],
     "does so in a file that it imports": ['require("./lib");', { "lib.js": 'require("glob");' }],
     "imports a file that git lacks": ['require("./generated");'],
     "is built first": ["", { "package.json": '{ "main": "dist/index.js" }' }],
