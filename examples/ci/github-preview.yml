@@ -14,7 +14,7 @@ jobs:
   preview:
     runs-on: ubuntu-latest
     # For several stacks, repeat the last step with `if: ${{ !cancelled() }}`, or use a job matrix with
-    # `fail-fast: false`. The comment shows them all.
+    # `fail-fast: false`. The comment's workflow downloads every artifact of this one, and shows all previews.
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }

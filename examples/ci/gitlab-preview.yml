@@ -1,5 +1,6 @@
 # Previews how a merge request would change a cluster, and posts the result as a single note that is kept up to date.
 # Include this file in .gitlab-ci.yml. For several stacks, add `parallel: { matrix: [{ CONFIG: [a.yaml, b.yaml] }] }`.
+# If a job never reaches its after_script, as when the image cannot be pulled, the note keeps naming the earlier commit.
 # PREVIEW_TOKEN is a masked variable with a project access token (scope api). GitLab withholds it from forks'
 # pipelines, so their preview is only in the job's log and artifact. Running a fork's pipeline in the parent
 # project exposes the token to the fork's code.

@@ -97,7 +97,7 @@ describe("the comment on a GitHub pull request", () => {
     const comment = pull.comment();
     assert.ok(comment.length < 65_000);
     assert.match(firstLine(comment), /s4: 1 dangerous; nothing is lost · 3 more to check$/);
-    assert.equal(comment.match(/^## mesos-matrix: s\d: .*$/gm)?.length, 8);
+    assert.equal(comment.match(/^## mesos-matrix: s\d: 1 dangerous; nothing is lost$/gm)?.length, 8);
     assert.doesNotMatch(comment, /<details>/);
   });
 

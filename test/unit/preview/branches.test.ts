@@ -37,6 +37,7 @@ describe("a preview of a branch that is behind", () => {
   it("refuses main... if the histories are unrelated", async () => {
     using repository = behind();
     repository.git("checkout", "--quiet", "--orphan", "new");
+    repository.write("README.md", "another history");
     await assert.rejects(
       repository.commit().preview("cluster.yaml", "main..."),
       /shares no commit with main/,
