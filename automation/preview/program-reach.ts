@@ -4,8 +4,9 @@ import * as path from "node:path";
 import { stackOf } from "../../core/config/load";
 import { valueAt } from "../../core/config/problems/document-part";
 import { ConfigError } from "../../core/config/problems/problem";
+import { projectNames } from "../../core/config/stack/project-config";
 import { readSource } from "../../core/config/yaml/source";
-import { foldersAbove, projectNames } from "./stack-source";
+import { foldersAbove } from "./stack-source";
 
 /** Every path but `top` is relative to the checkout. */
 export interface Program {
