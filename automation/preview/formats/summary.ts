@@ -77,10 +77,7 @@ function findings({ cluster, matrix, unreadable }: PreviewReport): string | unde
     return `cannot be compared${cluster === undefined ? "" : ", so tasks or data may be lost"}`;
   if ((cluster?.changes.length ?? 0) + (matrix?.cells.length ?? 0) === 0) return undefined;
   if (matrix !== undefined) return matrixSummary(matrix.cells.map(({ change }) => change));
-  // An entry that only warns of a possible loss is no change of its own.
-  const changes = (cluster?.changes ?? []).filter(
-    ({ reasons, touched, dangers }) => reasons.length + touched.length + dangers.length > 0,
-  );
+  const changes = cluster?.changes ?? [];
   const dangerous = changes.filter(({ dangers }) => dangers.length > 0).length;
   const marked = dangerous === 0 ? "" : `, ${dangerous === changes.length ? "all" : dangerous} dangerous`;
   return `${count(changes.length, "change")}${marked}`;

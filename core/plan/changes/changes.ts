@@ -3,7 +3,7 @@ import { SecretFilter } from "../hidden/filter";
 import { learnPlan, learnVariables } from "../hidden/in-cluster";
 import type { ClusterPlan, Role } from "../types";
 import { zookeeperPathIn } from "../zookeeper-path";
-import { impactsOf, lossesOfRemoval, withImpact } from "./losses/impacts";
+import { impactsOf, lossesOfRemoval, reconciled, withImpact } from "./losses/impacts";
 import type { Impact } from "./losses/types";
 import { effectOnAgents } from "./effects/agents";
 import { appChanges } from "./apps";
@@ -58,7 +58,9 @@ export function changesBetween(
     ),
   ];
   return {
-    changes: needsNewCluster(before, after) ? changes.map((one) => asNewCluster(one, before)) : changes,
+    changes: needsNewCluster(before, after)
+      ? changes.map((one) => asNewCluster(one, before))
+      : reconciled(changes),
     steps: stepsOf(
       after,
       operations,

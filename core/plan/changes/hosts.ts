@@ -1,6 +1,5 @@
 import type { ClusterPlan, HostSetupPlan } from "../types";
-import { heldIn } from "./losses/holdings";
-import { heldBy } from "./losses/nodes";
+import { tasksOn } from "./losses/nodes";
 import type { Loss } from "./losses/types";
 import type { Change, Consequence } from "./types";
 import { list } from "./wording";
@@ -48,13 +47,8 @@ export function hostChanges(before: ClusterPlan, after: ClusterPlan): Change[] {
   const reasons = found.map(({ what, key }) => ({ what, key }));
   const losses = before.containers
     .filter(({ role, host }) => role === "agent" && rebooted.some((setup) => setup.host === host))
-    .flatMap((agent) =>
-      [...heldIn("agent", "container"), ...heldIn("agent", "process")].map((what): Loss => ({
-        ...heldBy(what, agent, before),
-        certainty: "possible",
-        why: reboot,
-      })),
-    );
+    .flatMap((agent) => tasksOn(agent, before))
+    .map((held): Loss => ({ ...held, certainty: "possible", why: reboot }));
   const consequences = found.map(({ effect }) => effect);
   return [{ subject: "hosts", reasons, touched: [], consequences, dangers: [], losses, kept: [] }];
 }

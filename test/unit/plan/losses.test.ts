@@ -53,7 +53,10 @@ describe("the losses of an edit", () => {
   it("include a registry that is only in memory", () => {
     const masters = (flags: object) => ({ masters: { flags: { registry: "in_memory", ...flags } } });
     const { losses, kept } = edit(masters({}), masters({ offer_timeout: "1mins" }));
-    assert.equal(lossSummary(losses), "loses the masters' registry with its quotas");
+    assert.equal(
+      lossSummary(losses),
+      "loses the masters' registry with its quotas; may lose the tasks of agent-1",
+    );
     assert.deepEqual(kept, []);
   });
 

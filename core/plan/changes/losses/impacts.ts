@@ -5,7 +5,7 @@ import { operationsBetween } from "../operations";
 import { type Owner, ownersOf } from "../owners";
 import type { Change, Described, ResourceOperation } from "../types";
 import { impactsOnApps } from "./apps";
-import { impactsOnNodes, type Transition } from "./nodes";
+import { impactsOnNodes, tasksOn, type Transition } from "./nodes";
 import { impactOnReplicas } from "./replicas";
 import type { Held, Impact, Loss } from "./types";
 
@@ -13,13 +13,30 @@ import type { Held, Impact, Loss } from "./types";
 export function impactsOf(transition: Transition, owners: readonly Owner[]): Map<string, Impact> {
   const replicated = owners.map((owner) => ({ subject: owner.name, ...impactOnReplicas(owner, owners) }));
   const mayLoseState = replicated.some(({ losses }) => losses.some(({ what }) => what === "zookeeper-data"));
+  const onNodes = impactsOnNodes(transition);
   const all = [
-    ...impactsOnNodes(transition),
+    ...onNodes,
+    ...afterRegistryLoss(transition, together([...onNodes, ...replicated])),
     ...replicated,
     ...impactsOnApps(transition, owners, mayLoseState),
   ];
   const bySubject = groupBy(all, ({ subject }) => subject);
   return new Map([...bySubject].map(([subject, impacts]) => [subject, together(impacts)]));
+}
+
+/** A master with an empty registry calls a task unknown until its agent is back, and a framework may then kill it. */
+function afterRegistryLoss({ before }: Transition, { losses }: Impact): (Impact & { subject: string })[] {
+  if (losses.every(({ what }) => what !== "registry")) return [];
+  const why =
+    "a master without its registry reports them as lost until their agent is back, and their framework may kill them";
+  const announced = new Set(losses.filter(({ certainty }) => certainty !== "if-any").map(holdingKey));
+  const tasks = before.containers
+    .filter(({ role }) => role === "agent")
+    .flatMap((agent) => tasksOn(agent, before))
+    .filter((held) => !announced.has(holdingKey(held)));
+  return [
+    { subject: "masters", losses: tasks.map((held) => ({ ...held, certainty: "possible", why })), kept: [] },
+  ];
 }
 
 /** Returns the impact of operations that no setting explains, such as recreating a container for a changed secret. */
@@ -56,7 +73,7 @@ export function revised(change: Change, revise: (loss: Loss) => readonly Loss[])
   return withImpact({ ...change, dangers }, { losses: change.losses.flatMap(revise), kept: change.kept });
 }
 
-/** Withdraws each promise that a loss contradicts, for changes that were not derived together. */
+/** Withdraws each promise that a loss contradicts, whichever change has it. */
 export function reconciled(changes: readonly Change[]): Change[] {
   const lost = new Set(changes.flatMap(({ losses }) => losses.map(holdingKey)));
   return changes.map((change) => ({

@@ -208,6 +208,13 @@ export function shownVolume(key: string, { privateNames = [] }: Pick<Holder, "pr
   return privateNames.includes(key) ? "[secret]" : key.replace(/^volume-/, "");
 }
 
+/** The tasks of an agent, with and without checkpoints. */
+export function tasksOn(agent: ContainerPlan, plan: ClusterPlan): Held[] {
+  return [...heldIn("agent", "container"), ...heldIn("agent", "process")].map((what) =>
+    heldBy(what, agent, plan),
+  );
+}
+
 export function heldBy(what: Holding, { key, host }: Pick<Holder, "key" | "host">, plan: ClusterPlan): Held {
   const found = plan.hosts.find((one) => one.key === host);
   return { what, node: key, host: found?.kind === "ssh" ? hostName(found) : host };
