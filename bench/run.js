@@ -2,6 +2,7 @@
 // `npm run bench [-- --help]`: see main.ts. `npm run bench -- NAME [ARGUMENTS]` runs one of the programs below.
 "use strict";
 const programs = new Map([
+  ["apps", "bench/apps.js"],
   ["difference", "bench/difference.js"],
   ["failover", "bench/failover.js"],
   ["growth", "bench/growth.js"],

@@ -195,8 +195,10 @@ export function declareCluster(
   );
 
   const access = clientAccess(plan, infrastructure);
-  const marathon = marathons[0]?.node.container;
-  const apps = marathon && declareApps({ plan, hosts, infrastructure, marathon, ready, access }, parent);
+  const apps =
+    marathons.length === 0
+      ? undefined
+      : declareApps({ plan, hosts, infrastructure, containers, ready, access }, parent);
 
   return {
     ...access,

@@ -31,7 +31,7 @@ export interface DeclaredCluster extends ClientAccess {
   readonly containers: Readonly<Record<string, docker.Container>>;
   readonly network: docker.Network | undefined;
   readonly ready: Readiness;
-  /** Completes once all apps are deployed, and is never replaced. Undefined without apps. */
+  /** Completes once all apps are deployed, and is never replaced. Undefined without Marathon. */
   readonly apps: pulumi.Resource | undefined;
 }
 

@@ -1,9 +1,9 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../core/engine/helper-command";
-import type { AppPlan, ClusterPlan, ReadinessPlan } from "../core/plan/types";
+import type { AppPlan, ClusterPlan } from "../core/plan/types";
 import { type AppSecrets, needsPassword, secretNamesOf } from "../core/plan/containers/app-secrets";
-import { appInput, secretsVariable } from "../core/apps/input";
+import { type AppInput, appsInput, secretsVariable } from "../core/apps/input";
 import { aliasesFromParent } from "./child-names";
 import type { ClientAccess } from "./client-access";
 import type { ClusterInfrastructure } from "./infrastructure";
@@ -14,43 +14,32 @@ import { COMMAND } from "../core/plan/logical-names";
 
 export interface MarathonAppArgs {
   readonly plan: AppPlan;
-  /** The cluster's readiness plan, which lists the Marathon containers that the app can be sent to. */
-  readonly readiness: ReadinessPlan;
-  readonly hosts: ReadinessArgs["hosts"];
-  /** The Marathon resource that the app depends on. If Marathon is deleted too, Pulumi skips deleting the app. */
-  readonly marathon: pulumi.Resource;
-  readonly ready: pulumi.Resource;
-  /** The uploads of images that the app's tasks may need. */
-  readonly images?: readonly pulumi.Resource[];
-  /** The values for the placeholders in the plan, if it has any. A new value redeploys the app. */
+  /** The command that deploys all apps. */
+  readonly deployed: pulumi.Resource;
+  /** The values for the placeholders in the plan, if it has any. */
   readonly secrets?: pulumi.Input<AppSecrets> | undefined;
 }
 
-/** Manages a Marathon app or group. Deployments wait until the app is healthy, and updates are applied in place. */
+/**
+ * Records a Marathon app or group once it is deployed, so that a diff shows which apps change. Its command runs nothing:
+ * one that waited for its app would occupy one of Pulumi's few slots, and could keep another app from being sent.
+ */
 export class MarathonApp extends pulumi.ComponentResource {
   constructor(name: string, args: MarathonAppArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:cluster:MarathonApp", name, {}, opts);
     new command.local.Command(
       COMMAND.app(name),
       {
-        interpreter: helperCommand("components/apps/main"),
-        create: "apply",
-        update: "apply",
-        delete: "delete",
-        // Pass the whole definition, so that a preview shows what changes.
-        stdin: pulumi.output(withLogins(appInput(args.plan, args.readiness), args.hosts)).apply(prettyJson),
-        ...(args.secrets && {
-          environment: { [secretsVariable]: pulumi.secret(pulumi.jsonStringify(args.secrets)) },
-        }),
+        // Pretty-print the definition, so that diffs are per line.
+        stdin: JSON.stringify({ app: args.plan } satisfies AppInput, null, 2),
+        ...(args.secrets && { environment: secretEnvironment(args.secrets) }),
         // Changing the id or the kind (app or group) replaces the resource.
         triggers: [args.plan.id, args.plan.kind],
       },
       {
         parent: this,
         aliases: aliasesFromParent(opts, COMMAND.app),
-        dependsOn: [args.ready, ...(args.images ?? [])],
-        deletedWith: args.marathon,
-        deleteBeforeReplace: true,
+        dependsOn: [args.deployed],
         ...(args.secrets && { additionalSecretOutputs: ["environment"] }),
       },
     );
@@ -58,39 +47,54 @@ export class MarathonApp extends pulumi.ComponentResource {
   }
 }
 
-interface AppsArgs extends Pick<MarathonAppArgs, "hosts" | "marathon" | "ready"> {
+interface AppsArgs {
   readonly plan: ClusterPlan;
+  readonly hosts: ReadinessArgs["hosts"];
+  readonly containers: Readonly<Record<string, pulumi.CustomResource>>;
+  readonly ready: pulumi.Resource;
   readonly infrastructure: ClusterInfrastructure;
   readonly access: ClientAccess;
 }
 
-/** Declares a cluster's apps. Returns a command that runs nothing and completes once they are all deployed. */
-export function declareApps(args: AppsArgs, parent: pulumi.Resource): pulumi.Resource | undefined {
-  const { plan, infrastructure, hosts, marathon, ready } = args;
+/**
+ * Declares a cluster's apps. Returns the command that sends them all, and then waits for them all. It exists whenever
+ * Marathon does, because it must also remove the last app.
+ */
+export function declareApps(args: AppsArgs, parent: pulumi.Resource): pulumi.Resource {
+  const { plan, infrastructure, hosts, containers, ready } = args;
   const { names } = infrastructure;
-  const images = deliverTaskImage(plan, infrastructure);
-  const apps = plan.apps.map(
-    (app) =>
-      new MarathonApp(
-        names.name(app.key),
-        {
-          plan: app,
-          readiness: plan.readiness,
-          hosts,
-          marathon,
-          ready,
-          images,
-          secrets: secretsOf(app, args),
-        },
-        names.options(app.key, { parent }),
-      ),
+  const secrets = secretsOf(plan.apps, args);
+  // After one of these is recreated, Marathon may lack the apps.
+  const holders = plan.containers.flatMap(({ key, role }) =>
+    role === "marathon" || role === "zookeeper" ? (containers[key]?.id ?? []) : [],
   );
-  if (apps.length === 0) return undefined;
-  return new command.local.Command(
+  const deployed = new command.local.Command(
     names.name(COMMAND.allApps),
-    {},
-    { parent, dependsOn: apps, ...disposable },
+    {
+      interpreter: helperCommand("components/apps/main"),
+      ...(plan.apps.length > 0 && { create: "deploy" }),
+      update: "deploy",
+      stdin: withLogins(appsInput(plan.apps, plan.readiness), hosts),
+      environment: {
+        MESOS_MATRIX_TRIGGERS: pulumi.all(holders).apply((ids) => ids.join(" ")),
+        ...(secrets && secretEnvironment(secrets)),
+      },
+    },
+    {
+      parent,
+      dependsOn: [ready, ...deliverTaskImage(plan, infrastructure)],
+      hideDiffs: ["stdin"],
+      ...(secrets && { additionalSecretOutputs: ["environment"] }),
+      ...disposable,
+    },
   );
+  for (const app of plan.apps)
+    new MarathonApp(
+      names.name(app.key),
+      { plan: app, deployed, secrets: secretsOf([app], args) },
+      names.options(app.key, { parent }),
+    );
+  return deployed;
 }
 
 /** Sends the image of `${MESOS_MATRIX_TASK_IMAGE}`, if an app uses it, to every host that has an agent. */
@@ -103,17 +107,18 @@ function deliverTaskImage(plan: ClusterPlan, infrastructure: ClusterInfrastructu
 }
 
 function secretsOf(
-  app: AppPlan,
+  apps: readonly AppPlan[],
   { infrastructure, access }: AppsArgs,
 ): pulumi.Output<AppSecrets> | undefined {
-  if (app.secretEnv === undefined) return undefined;
+  if (apps.every(({ secretEnv }) => secretEnv === undefined)) return undefined;
   return pulumi.output({
-    secrets: Object.fromEntries(secretNamesOf(app).map((name) => [name, infrastructure.secret(name)])),
-    password: (needsPassword(app) ? access.login?.secret : undefined) ?? "",
+    secrets: Object.fromEntries(
+      apps.flatMap(secretNamesOf).map((name) => [name, infrastructure.secret(name)]),
+    ),
+    password: (apps.some(needsPassword) ? access.login?.secret : undefined) ?? "",
   });
 }
 
-/** Pretty-prints JSON, so that diffs are per line. */
-function prettyJson(json: string): string {
-  return JSON.stringify(JSON.parse(json), null, 2);
+function secretEnvironment(secrets: pulumi.Input<AppSecrets>): Record<string, pulumi.Input<string>> {
+  return { [secretsVariable]: pulumi.secret(pulumi.jsonStringify(secrets)) };
 }

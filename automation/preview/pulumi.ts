@@ -24,7 +24,7 @@ const operations: Readonly<Record<string, Operation>> = {
   "delete-replaced": "replace",
 };
 
-/** The commands that run nothing when they are created or updated. */
+/** The commands that run nothing when they are created or updated, or only what the apps' own resources show. */
 const bookkeeping: readonly string[] = [
   COMMAND.update,
   COMMAND.appliedPlan,

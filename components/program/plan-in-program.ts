@@ -11,7 +11,7 @@ import type { ClusterChange } from "../../core/plan/cluster-change";
 import { contentsOf } from "../../core/plan/contents";
 import { billingNotes, buildNotes, unusedTtlNotes } from "../../core/plan/notes";
 import type { PreparedCluster } from "../../core/plan/prepared-cluster";
-import { readDeployed, readIdentity, readRemains } from "../../core/inventory/deployed";
+import { readApps, readDeployed, readIdentity, readRemains } from "../../core/inventory/deployed";
 import { recordProgramPlace, recordProgramPlan } from "../../core/inventory/program-record";
 import { pointerTo } from "../../core/pulumi/backend-choice";
 import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
@@ -159,7 +159,8 @@ async function withRecoveredPlan(
 ): Promise<ClusterChange> {
   const { spec, plan } = asNew.after;
   const remains = await readRemains(spec.name);
-  const deployed = remains === undefined ? undefined : recovered(plan, remains);
+  const deployed =
+    remains === undefined ? undefined : recovered({ ...plan, apps: await readApps(spec.name) }, remains);
   if (remains === undefined || deployed === undefined) return asNew;
   const change = await planChange(spec, { ...options, deployed, images: plan.images });
   if (recoveryRefusal(change, remains, new Set()) !== undefined) {

@@ -1,7 +1,11 @@
+// Brings Marathon's apps in line with a plan. All apps are sent before any is waited for, because one may become healthy
+// only when another runs.
 import type { JsonObject } from "../config/spec";
+import { valueAt } from "../config/problems/document-part";
 import { stringsOf } from "../config/problems/scalars";
 import { variablesOf } from "../config/services/app-env";
 import { redact } from "../engine/redact";
+import { list } from "../plan/changes/wording";
 import type { AppPlan } from "../plan/types";
 import { waitFor } from "../readiness/wait";
 import { appDefinitions, appIds, requestBody } from "./definition";
@@ -11,32 +15,54 @@ import { explanations, statesOf } from "./observe";
 import { removeStrays } from "./remove";
 import { AppError, pauseMilliseconds, refusal, request, type AppClient } from "./requests";
 
-/** Sends an app or a group to Marathon, and waits until all of its instances are healthy. */
-export async function applyApp(client: AppClient, app: AppPlan, say: (line: string) => void): Promise<void> {
-  await removeStrays(client, app, say);
-  await send(client, app);
-  await waitUntilHealthy(client, app, say);
+type Say = (line: string) => void;
+
+/** How an entry's apps in Marathon differ from its definition. */
+export interface Drift {
+  readonly text: string;
+  /** The settings that differ in the first such app. Empty if it is missing. */
+  readonly changed: readonly string[];
 }
 
-/** Checks an app that is already deployed, and resends it only if it was changed or removed in Marathon. */
-export async function keepApp(client: AppClient, app: AppPlan, say: (line: string) => void): Promise<void> {
-  await removeStrays(client, app, say);
-  const drift = await appDrift(client, app);
-  if (drift !== undefined) {
-    say(`${drift.text}; restoring it`);
-    await send(client, app, app.kind === "app" ? resetsFor(drift.changed) : {});
-  }
-  await waitUntilHealthy(client, app, say);
+/** A request for an entry, with the defaults of the settings that it must reset. */
+interface Sending {
+  readonly resets: JsonObject;
 }
 
-/** Finds the first app of an entry that was changed or removed in Marathon, and the settings that differ. */
-export async function appDrift(
+/** The most apps that a progress line describes. */
+const shownApps = 3;
+
+/**
+ * Sends the entries that have changed or that Marathon lacks, and waits until all are healthy. Other changes that were
+ * made in Marathon, such as scaling, stay.
+ */
+export function applyApps(
   client: AppClient,
-  app: AppPlan,
-): Promise<{ readonly text: string; readonly changed: readonly string[] } | undefined> {
-  for (const [id, definition] of appDefinitions(app.definition)) {
-    const { status, body } = await request(client, "GET", `/v2/apps${id}`);
-    const shown = status === 200 ? (body as { app?: JsonObject }).app : undefined;
+  apps: readonly AppPlan[],
+  hasChanged: (app: AppPlan) => boolean,
+  say: Say,
+): Promise<void> {
+  return sendAndWait(client, apps, say, async (app) => {
+    if (!hasChanged(app) && (await isAsSent(client, app))) return undefined;
+    await removeStrays(client, app, say);
+    return { resets: {} };
+  });
+}
+
+/** Restores the entries that were changed or removed in Marathon, and waits until all are healthy. */
+export function keepApps(client: AppClient, apps: readonly AppPlan[], say: Say): Promise<void> {
+  return sendAndWait(client, apps, say, async (app) => {
+    await removeStrays(client, app, say);
+    const drift = await appDrift(client, app);
+    if (drift === undefined) return undefined;
+    say(`${drift.text}; restoring it`);
+    return { resets: app.kind === "app" ? resetsFor(drift.changed) : {} };
+  });
+}
+
+/** Finds the first app of an entry that was changed or removed in Marathon. */
+export async function appDrift(client: AppClient, app: AppPlan): Promise<Drift | undefined> {
+  for (const { id, definition, shown } of await inMarathon(client, app)) {
     if (shown === undefined) return { text: `${id} is gone from Marathon`, changed: [] };
     const changed = changedSettings(shown, definition);
     if (changed.length > 0) return { text: `${id} was changed in Marathon (${changed.join(", ")})`, changed };
@@ -44,42 +70,102 @@ export async function appDrift(
   return undefined;
 }
 
+/** Whether Marathon has each app of an entry, with its secrets. No plan shows a new secret, but Marathon's API does. */
+async function isAsSent(client: AppClient, app: AppPlan): Promise<boolean> {
+  return (await inMarathon(client, app)).every(
+    ({ definition, shown }) =>
+      shown !== undefined &&
+      (app.secretEnv ?? []).every((name) => {
+        const given = valueAt(definition, ["env", name]);
+        return typeof given !== "string" || valueAt(shown, ["env", name]) === given;
+      }),
+  );
+}
+
+function inMarathon(
+  client: AppClient,
+  app: AppPlan,
+): Promise<{ id: string; definition: JsonObject; shown: JsonObject | undefined }[]> {
+  return Promise.all(
+    appDefinitions(app.definition).map(async ([id, definition]) => {
+      const { status, body } = await request(client, "GET", `/v2/apps${id}`);
+      return { id, definition, shown: status === 200 ? (body as { app?: JsonObject }).app : undefined };
+    }),
+  );
+}
+
+async function sendAndWait(
+  client: AppClient,
+  apps: readonly AppPlan[],
+  say: Say,
+  decide: (app: AppPlan) => Promise<Sending | undefined>,
+): Promise<void> {
+  const sorted = apps.toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  const refusals: string[] = [];
+  // Groups go first and one by one, because sending a group can affect the entries below it.
+  const rounds = [
+    ...sorted.filter(({ kind }) => kind === "group").map((group) => [group]),
+    sorted.filter(({ kind }) => kind === "app"),
+  ];
+  for (const round of rounds) {
+    const decided = await Promise.all(round.map(async (app) => ({ app, sending: await decide(app) })));
+    for (const { app, sending } of decided)
+      if (sending !== undefined) refusals.push(...(await send(client, app, sending)));
+  }
+  if (refusals.length > 0) throw new AppError(refusals.join("\n"));
+  await waitUntilHealthy(client, sorted, say);
+}
+
+/** Returns Marathon's refusal, if any. */
 async function send(
   client: AppClient,
   { id, kind, definition, secretEnv = [] }: AppPlan,
-  resets: JsonObject = {},
-): Promise<void> {
+  { resets }: Sending,
+): Promise<string[]> {
   // Since Marathon 1.4, a PUT merges into the existing app unless partialUpdate=false. Older releases always merge.
   const path =
     kind === "group" ? `/v2/groups${id}?force=true` : `/v2/apps${id}?force=true&partialUpdate=false`;
   const answer = await request(client, "PUT", path, { ...resets, ...requestBody(definition) });
-  if (answer.status < 300) return;
+  if (answer.status < 300) return [];
   const secrets = variablesOf(definition).flatMap(({ name, value }) =>
     secretEnv.includes(name) ? stringsOf(value) : [],
   );
-  throw new AppError(`Marathon refuses ${id}: ${redact(refusal(answer), secrets)}`);
+  return [`Marathon refuses ${id}: ${redact(refusal(answer), secrets)}`];
 }
 
-async function waitUntilHealthy(client: AppClient, app: AppPlan, say: (line: string) => void): Promise<void> {
+async function waitUntilHealthy(client: AppClient, apps: readonly AppPlan[], say: Say): Promise<void> {
+  if (apps.length === 0) return;
   let progress = "";
-  const ids = appIds(app.definition);
+  const ids = apps.flatMap(({ definition }) => appIds(definition));
+  const timeoutSeconds = Math.max(...apps.map((app) => app.timeoutSeconds));
   const steadiness = new Steadiness();
-  const summary = (states: readonly AppState[]): string => states.map(({ text }) => text).join("; ");
   const outcome = await waitFor(
     async () => {
       const states = await statesOf(client, ids);
       const now = performance.now();
       const lagging = states.filter((state) => !steadiness.isSteady(state.id, state, now));
-      const line = summary(lagging);
-      if (line !== progress && lagging.some(({ healthy }) => !healthy)) say((progress = line));
+      const line = progressLine(lagging.filter(({ healthy }) => !healthy));
+      if (line !== progress && line !== "") say((progress = line));
       return { state: lagging.length === 0 ? "ready" : "waiting", value: lagging };
     },
-    { timeoutSeconds: app.timeoutSeconds, pauseMilliseconds },
+    { timeoutSeconds, pauseMilliseconds },
   );
-  if (outcome.ended === "ready") {
-    say(`${app.id} is healthy`);
-    return;
-  }
-  const failure = `${app.id} is not healthy after ${outcome.seconds.toFixed(1)} s (deadline ${app.timeoutSeconds} s: appsTimeout): ${summary(outcome.value)}`;
-  throw new AppError([failure, ...(await explanations(client, outcome.value, app.secretEnv))].join("\n"));
+  if (outcome.ended === "ready") return say(`${withVerb(apps.map(({ id }) => id))} healthy`);
+  const { value: lagging, seconds } = outcome;
+  const headline = `${withVerb(lagging.map(({ id }) => id))} not healthy after ${seconds.toFixed(1)} s (deadline ${timeoutSeconds} s: appsTimeout):`;
+  const secretEnv = apps.flatMap((app) => app.secretEnv ?? []);
+  const states = [headline, ...lagging.map(({ text }) => text)].join(lagging.length === 1 ? " " : "\n  - ");
+  throw new AppError([states, ...(await explanations(client, lagging, secretEnv))].join("\n"));
+}
+
+function progressLine(unhealthy: readonly AppState[]): string {
+  const more = unhealthy.length - shownApps;
+  return [
+    ...unhealthy.slice(0, shownApps).map(({ text }) => text),
+    ...(more > 0 ? [`${more} more`] : []),
+  ].join("; ");
+}
+
+function withVerb(ids: readonly string[]): string {
+  return `${list(ids)} ${ids.length === 1 ? "is" : "are"}`;
 }

@@ -16,6 +16,9 @@ const timeoutMilliseconds = 15_000;
 
 /** Sends requests to the first Marathon instance that responds. A standby instance proxies them to the leader. */
 export class MarathonClient {
+  /** Looking a route up asks the engine, which takes longer than the request. */
+  readonly #routes = new Map<ReadinessNode, Promise<Route | undefined>>();
+
   constructor(
     private readonly nodes: readonly ReadinessNode[],
     private readonly links: HostLinks,
@@ -25,13 +28,17 @@ export class MarathonClient {
   async ask(method: string, path: string, body?: unknown): Promise<Answer> {
     const refusals: string[] = [];
     for (const node of this.nodes) {
+      const known = this.#routes.get(node) ?? this.routeTo(node);
+      this.#routes.set(node, known);
       try {
-        const route = await this.routeTo(node);
+        const route = await known;
         if (route !== undefined) return await send(route, method, path, body);
         refusals.push(`${node.key} does not run`);
       } catch (error) {
         refusals.push(`${node.key}: ${errorMessage(error)}`);
       }
+      // A restarted container gets a new port.
+      if (this.#routes.get(node) === known) this.#routes.delete(node);
     }
     throw new Error(`no Marathon answers (${refusals.join("; ")})`);
   }
@@ -42,7 +49,6 @@ export class MarathonClient {
     return marathon && readStderr(task, marathon, this.links);
   }
 
-  /** Looks up how to reach a Marathon container. This is not cached, because a restarted container gets a new port. */
   private async routeTo(node: ReadinessNode): Promise<Route | undefined> {
     const link = linkOf(this.links, node.host);
     const state = (await containerStates([node.container], { engine: link.engine })).get(node.container);

@@ -2,26 +2,31 @@ import { writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { withHosts } from "../engine/hosts";
 import { reportVariable } from "../readiness/variables";
-import { applyApp } from "./apply";
+import { deployApps } from "./deploy";
 import { type AppSecrets, withSecrets } from "../plan/containers/app-secrets";
-import { type AppInput, secretsVariable } from "./input";
+import { type AppInput, type AppsInput, secretsVariable, type SentApps } from "./input";
 import { MarathonClient } from "./client";
 import { deleteApp } from "./remove";
 import { AppError } from "./requests";
 
+/** Pulumi's command provider passes a command's last output in this variable. */
+const previousOutput = "PULUMI_COMMAND_STDOUT";
+
 /**
- * Entry point of the command behind a MarathonApp resource. Takes `apply` or `delete`, reads an AppInput from stdin,
- * and exits with 4 on timeout.
+ * Entry point of the command that deploys a cluster's apps. Reads an AppsInput from stdin, and exits with 4 on timeout.
+ * The verb is `deploy`, or `delete` for an app's own command in a stack of an earlier release.
  */
 async function main(verb: string): Promise<number> {
-  const { app, hosts, marathons } = JSON.parse(await text(process.stdin)) as AppInput;
-  const given = process.env[secretsVariable];
-  const filled = given === undefined ? app : withSecrets(app, JSON.parse(given) as AppSecrets);
+  const { apps, app, hosts, marathons } = JSON.parse(await text(process.stdin)) as AppsInput & AppInput;
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
   try {
     await withHosts(hosts, async (links) => {
       const client = new MarathonClient(marathons, links);
-      await (verb === "delete" ? deleteApp(client, app, say) : applyApp(client, filled, say));
+      if (verb === "delete") return deleteApp(client, app, say);
+      const secrets = JSON.parse(process.env[secretsVariable] ?? "{}") as AppSecrets;
+      const previous = JSON.parse(process.env[previousOutput] || '{ "sent": [] }') as SentApps;
+      const filled = apps.map((one) => withSecrets(one, secrets));
+      process.stdout.write(`${JSON.stringify(await deployApps(client, filled, previous, say))}\n`);
     });
     return 0;
   } catch (error) {

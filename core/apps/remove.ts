@@ -13,8 +13,33 @@ interface ShownGroup {
   readonly pods?: readonly unknown[];
 }
 
+/** How long a removal may take if no entry of the file says so. It is the default of `appsTimeout`. */
+const defaultSeconds = 300;
+
+/** Removes the earlier entries that the file no longer has. Whatever it still has below such a group stays. */
+export async function deleteLeftApps(
+  client: AppClient,
+  earlier: readonly Target[],
+  entries: readonly AppPlan[],
+  say: (line: string) => void,
+): Promise<void> {
+  const wanted = {
+    app: entries.flatMap(({ definition }) => appIds(definition)),
+    group: entries.flatMap(({ definition }) => groupIds(definition)),
+  };
+  const timeoutSeconds = entries[0]?.timeoutSeconds ?? defaultSeconds;
+  for (const { id, kind } of earlier.filter((one) => !wanted[one.kind].includes(one.id))) {
+    const nested = [...wanted.app, ...wanted.group].filter((one) => one.startsWith(`${id}/`));
+    await deleteApp(client, { id, kind, nested, timeoutSeconds }, say);
+  }
+}
+
 /** Removes an app or a group and waits until its tasks have ended. Succeeds if it is already gone. */
-export async function deleteApp(client: AppClient, app: AppPlan, say: (line: string) => void): Promise<void> {
+export async function deleteApp(
+  client: AppClient,
+  app: Pick<AppPlan, "id" | "kind" | "nested" | "timeoutSeconds">,
+  say: (line: string) => void,
+): Promise<void> {
   const targets =
     app.kind === "group" && (app.nested ?? []).length > 0 ? await straysIn(client, app, []) : [app];
   for (const target of targets) await remove(client, target, app.timeoutSeconds, say);
@@ -42,7 +67,7 @@ export async function removeStrays(
  */
 async function straysIn(
   client: AppClient,
-  { id, nested = [] }: AppPlan,
+  { id, nested = [] }: Pick<AppPlan, "id" | "nested">,
   wanted: readonly string[],
 ): Promise<Target[]> {
   const isNeeded = (path: string): boolean =>

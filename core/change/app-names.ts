@@ -1,5 +1,6 @@
 import { appDefinitions } from "../apps/definition";
 import { withHosts } from "../engine/hosts";
+import { marathonFlag } from "../plan/containers/marathon";
 import type { ClusterPlan } from "../plan/types";
 import { observe } from "../readiness/observe";
 import { waitFor } from "../readiness/wait";
@@ -17,8 +18,8 @@ const longest = 63;
 export function appNames(plan: ClusterPlan): string[] {
   const dns = dnsSettings(plan);
   if (dns === undefined) return [];
-  const argv = plan.containers.find(({ role }) => role === "marathon")?.argv ?? [];
-  const framework = argv.find((_, i) => argv[i - 1] === "--framework_name") ?? "marathon";
+  const marathon = plan.containers.find(({ role }) => role === "marathon");
+  const framework = (marathon && marathonFlag(marathon, "framework_name")) ?? "marathon";
   return plan.apps
     .flatMap(({ definition }) => appDefinitions(definition))
     .filter(([, { instances }]) => instances !== 0)

@@ -1,7 +1,6 @@
-import { applyApp, keepApp } from "../apps/apply";
+import { applyApps, keepApps as restoreApps } from "../apps/apply";
 import { marathonOf } from "../apps/client";
-import { appIds, groupIds } from "../apps/definition";
-import { deleteApp } from "../apps/remove";
+import { deleteLeftApps } from "../apps/remove";
 import { AppError, tryRequest, type AppClient } from "../apps/requests";
 import type { ClusterChange } from "../plan/cluster-change";
 import { type AppSecrets, needsPassword, secretNamesOf, withSecrets } from "../plan/containers/app-secrets";
@@ -24,7 +23,7 @@ type Say = (line: string) => void;
  * @returns a description of the problem, or undefined if all apps match the config and are healthy
  */
 export function keepApps(cluster: PreparedCluster, say: Say): Promise<string | undefined> {
-  return forEachApp(cluster, (client, app) => keepApp(client, app, say));
+  return withApps(cluster, (client, apps) => restoreApps(client, apps, say));
 }
 
 /**
@@ -32,27 +31,19 @@ export function keepApps(cluster: PreparedCluster, say: Say): Promise<string | u
  * @returns a description of the problem, or undefined if all apps are healthy
  */
 export function deployApps(cluster: PreparedCluster, say: Say): Promise<string | undefined> {
-  // All at once, as in a new cluster: an app may become healthy only when a later one runs.
-  return forEachApp(cluster, (client, app) => applyApp(client, app, say), "together");
+  return withApps(cluster, (client, apps) => applyApps(client, apps, () => true, say));
 }
 
-async function forEachApp(
+async function withApps(
   cluster: PreparedCluster,
-  work: (client: AppClient, app: AppPlan) => Promise<void>,
-  order: "together" | "in turn" = "in turn",
+  work: (client: AppClient, apps: readonly AppPlan[]) => Promise<void>,
 ): Promise<string | undefined> {
   const { apps: planned, readiness } = located(cluster.plan);
   if (planned.length === 0) return undefined;
   const secrets = await secretsOfApps(cluster);
   const apps = planned.map((app) => withSecrets(app, secrets));
   try {
-    await withHosts(readiness.hosts, async (links) => {
-      const client = marathonOf(readiness, links);
-      if (order === "in turn") for (const app of apps) await work(client, app);
-      else
-        for (const end of await Promise.allSettled(apps.map((app) => work(client, app))))
-          if (end.status === "rejected") throw end.reason;
-    });
+    await withHosts(readiness.hosts, (links) => work(marathonOf(readiness, links), apps));
     return undefined;
   } catch (error) {
     if (error instanceof AppError) return error.message;
@@ -77,10 +68,8 @@ export async function secretsOfApps({ spec, plan }: PreparedCluster): Promise<Ap
  * @throws PreconditionError if Marathon fails to remove an app
  */
 export async function removeAbandonedApps({ before, after }: ClusterChange, say: Say): Promise<void> {
-  const apps = after.plan.apps.flatMap(({ definition }) => appIds(definition));
-  const groups = after.plan.apps.flatMap(({ definition }) => groupIds(definition));
-  const abandoned = (before?.untrackedApps ?? []).filter(
-    ({ id, kind }) => !(kind === "app" ? apps : groups).includes(id),
+  const abandoned = (before?.untrackedApps ?? []).filter(({ id, kind }) =>
+    after.plan.apps.every((app) => app.id !== id || app.kind !== kind),
   );
   const running = before && livingPlan(before);
   if (running === undefined || abandoned.length === 0) return;
@@ -90,10 +79,7 @@ export async function removeAbandonedApps({ before, after }: ClusterChange, say:
     const answer = await tryRequest(client, "GET", "/v2/leader");
     if (answer instanceof Error || answer.status !== 200) return;
     try {
-      for (const app of abandoned) {
-        const nested = [...apps, ...groups].filter((id) => id.startsWith(`${app.id}/`));
-        await deleteApp(client, { ...app, nested }, say);
-      }
+      await deleteLeftApps(client, abandoned, after.plan.apps, say);
     } catch (error) {
       throw error instanceof AppError ? new PreconditionError(error.message) : error;
     }

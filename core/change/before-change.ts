@@ -11,11 +11,13 @@ import { livingPlan } from "../inventory/deployed";
 import { keepHosts } from "../inventory/host-record";
 import { vacateHosts } from "./vacate";
 import { removeAbandonedApps } from "./apps";
+import { endMarathon } from "./end-marathon";
+import { marathonEnd } from "../plan/marathon-end";
 import { killForgottenProcesses } from "./forgotten-processes";
 
 /**
  * Prepares a running cluster for a change. Kills processes that the engine has lost, checks that all ZooKeeper servers
- * are up, removes apps that Pulumi cannot delete, moves leadership to a master that will remain, and takes out the nodes
+ * are up, removes apps that Pulumi cannot delete, ends a Marathon that has no successor for its state, moves leadership to a master that will remain, and takes out the nodes
  * that change hosts.
  * @throws PreconditionError if the change cannot begin
  */
@@ -36,7 +38,9 @@ export async function readyToChange(
   const [old, now] = [members(deployed.plan?.readiness ?? readiness), members(after.readiness)];
   if (old.length > 0 && now.length > 0 && old.length !== now.length)
     await requireZookeeperServers(after.cluster, readiness);
-  await removeAbandonedApps(change, options.onProgress);
+  const newest = deployed.plan ?? before;
+  if (marathonEnd(newest, after) === undefined) await removeAbandonedApps(change, options.onProgress);
+  else await endMarathon(newest, before, options);
   const going = leavingMasters(before, after);
   if (going.size > 0 && !(await handOver(readiness, going, options)))
     throw new PreconditionError(

@@ -35,6 +35,7 @@ import { withClusterPasswords } from "../security/passwords";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 import { findImages, placeAndPlan } from "./prepare";
 import { inspectLosses } from "../checks/holdings";
+import { withAppRevisions } from "../plan/app-revisions";
 import { withIdResets } from "../plan/work-dirs";
 import { localHost } from "../plan/host-choice";
 import { proofWith, withIdentity } from "../plan/identity";
@@ -130,7 +131,10 @@ async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<Cl
     ]);
   const staged =
     options.heldBack === undefined ? prepared.plan : holdingBack(prepared.plan, options.heldBack);
-  const plan = before?.plan === undefined ? staged : withIdResets(staged, before.plan, before.applied);
+  const plan =
+    before?.plan === undefined
+      ? staged
+      : withAppRevisions(withIdResets(staged, before.plan, before.applied), before.plan);
   const after = await withClusterPasswords({ ...prepared, plan }, running !== undefined);
 
   const planned = changesBetween(

@@ -3,7 +3,7 @@ import { placeOf, type Route } from "./http-get";
 import { ownUserAgent } from "../plan/own-requests";
 
 /**
- * Sends a POST request with a JSON body. Resolves as soon as the response headers arrive, because the response may
+ * Sends a POST request with a JSON body, or a form. Resolves as soon as the response headers arrive, because the response may
  * be an endless stream.
  */
 export function httpPost(
@@ -15,13 +15,15 @@ export function httpPost(
 ): Promise<IncomingMessage> {
   // `false` bypasses proxies and closes the connection after the response.
   const agent = route.tls?.single ?? false;
-  const json = { "Content-Type": "application/json", Accept: "application/json", "User-Agent": ownUserAgent };
+  const isForm = body instanceof URLSearchParams;
+  const type = isForm ? "application/x-www-form-urlencoded" : "application/json";
+  const usual = { "Content-Type": type, Accept: "application/json", "User-Agent": ownUserAgent };
   return new Promise((resolve, reject) => {
     request(
-      { ...placeOf(route), path, method: "POST", headers: { ...json, ...headers }, signal, agent },
+      { ...placeOf(route), path, method: "POST", headers: { ...usual, ...headers }, signal, agent },
       resolve,
     )
       .on("error", reject)
-      .end(JSON.stringify(body));
+      .end(isForm ? body.toString() : JSON.stringify(body));
   });
 }

@@ -27,6 +27,20 @@ export async function inZookeeper<T>(
   }
 }
 
+/** ZooKeeper's error code for a znode that does not exist. */
+const noNode = -101;
+
+/** Deletes a znode with all below it. Some may vanish meanwhile, because the sessions that own them expire. */
+export async function removeTree(client: Client, znode: string): Promise<void> {
+  const children = await new Promise<readonly string[]>((resolve) => {
+    client.getChildren(znode, (_, found) => resolve(found ?? []));
+  });
+  await Promise.all(children.map((child) => removeTree(client, `${znode}/${child}`)));
+  await new Promise<void>((resolve, reject) => {
+    client.remove(znode, -1, (error) => (error && error.code !== noNode ? reject(error) : resolve()));
+  });
+}
+
 /**
  * Closes the client and also stops its timer and socket. Otherwise, a client that never connected would keep
  * retrying.

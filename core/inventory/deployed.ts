@@ -133,6 +133,12 @@ export async function readRemains(name: string): Promise<Remains | undefined> {
   return remainsIn(await ownState(), name);
 }
 
+/** Reads a cluster's apps as the running program's stack has deployed them. */
+export async function readApps(name: string): Promise<ClusterPlan["apps"]> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return deployedApps(await ownState(), name);
+}
+
 /** Reads the keys, certificates and passwords that the running program's stack has generated for a cluster. */
 export async function readGenerated(name: string): Promise<Readonly<Record<string, string>>> {
   const { ownState } = await import("../pulumi/program-state.js");

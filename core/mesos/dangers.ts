@@ -12,7 +12,8 @@ export type DangerId =
   | "zookeeper-data-loss"
   | "marathon-below-minimum"
   | "container-data-loss"
-  | "data-deleted";
+  | "data-deleted"
+  | "marathon-state-loss";
 
 /** A risky change to a running cluster, which the user must confirm. The `explain` command prints this description. */
 export interface Danger extends Fact {
@@ -64,6 +65,11 @@ const table: Readonly<Record<DangerId, Omit<Danger, "id">>> = {
     title: "data is deleted",
     fact: "an update deletes an agent's persistent volumes with its work_dir, a volume of yours that moves or is no longer mounted, and all volumes of a stack's cluster that gets a new name; no other danger accepts that",
     source: "mesos-matrix docs/previews.md",
+  },
+  "marathon-state-loss": {
+    title: "Marathon starts over, and its tasks end",
+    fact: "a Marathon refuses state that a later release wrote or that is too old, and the real and the simulated one cannot read each other's; the update ends the old one's tasks, erases its state, and sends the file's apps again",
+    source: "mesosphere/marathon src/main/scala/mesosphere/marathon/storage/migration/Migration.scala",
   },
 };
 

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from "../config/spec";
 import { withoutIdResets } from "./agent-identity";
+import { withAppRevisions } from "./app-revisions";
 import { planCluster } from "./cluster";
 import type { PlanInputs } from "./inputs";
 import { withLivingContainers } from "./living-containers";
@@ -12,5 +13,5 @@ import { withIdResets, workDirsOf } from "./work-dirs";
  */
 export function editedPlan(before: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
   const plan = planCluster(spec, { ...inputs, workDirs: workDirsOf(before) });
-  return withIdResets(withLivingContainers(plan, withoutIdResets(before)), before);
+  return withAppRevisions(withIdResets(withLivingContainers(plan, withoutIdResets(before)), before), before);
 }

@@ -43,9 +43,9 @@ export const COMMAND = {
   update: "update",
   /** Holds the plan that the last update has applied. */
   appliedPlan: "applied-plan",
-  /** Completes once all apps are deployed. */
+  /** Sends the apps to Marathon, and waits until all are healthy. */
   allApps: "all-apps",
-  /** Submits an app to Marathon. */
+  /** Records an app that has been deployed. */
   app: (app: string): string => `${app}-applied`,
   /** Removes an agent's Docker tasks. */
   tasks: (agent: string): string => `${agent}-tasks`,

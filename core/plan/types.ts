@@ -54,6 +54,8 @@ export interface AppPlan {
   readonly nested?: readonly string[];
   /** The variables whose values are secret. `definition` has placeholders for them. Absent if there are none. */
   readonly secretEnv?: readonly string[];
+  /** Changes whenever the app must be sent again. Absent if the app is as it was when the cluster was created. */
+  readonly revision?: string;
   /** How long the app may take to become healthy. */
   readonly timeoutSeconds: number;
 }

@@ -44,7 +44,7 @@ export function hostsCalled(cluster: string, keys: readonly string[]): SshHostPl
 
 /**
  * Drops a cluster's resources on some hosts from a stack's state, so that Pulumi leaves those hosts alone. Its apps go too,
- * because their commands log in to every host. The next update adopts them again.
+ * because the commands that earlier releases gave them log in to every host. The next update adopts them again.
  */
 export async function dropHosts(
   stack: KnownStack,

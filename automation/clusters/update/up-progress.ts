@@ -1,6 +1,6 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import type { ResourceKind } from "../../../core/plan/changes/types";
-import { kindOf, typeAndName } from "../../../core/plan/logical-names";
+import { COMMAND, kindOf, typeAndName } from "../../../core/plan/logical-names";
 import type { OnCreation } from "./prove-again";
 
 /** The component that uploads an image to a host. Its output is shown as progress. */
@@ -40,7 +40,10 @@ export function progressOf(total: number, onProgress: OnCreation): (event: Engin
     // Show only the progress.
     if (urn.includes(deliveryType)) {
       if (!/^(?:sha256:|sent )/.test(text)) onProgress("images", text);
-    } else if (["readiness", "app"].includes(kindAt(urn) ?? "") && !text.startsWith("{")) {
+    } else if (
+      (["readiness", "app"].includes(kindAt(urn) ?? "") || typeAndName(urn)[1] === COMMAND.allApps) &&
+      !text.startsWith("{")
+    ) {
       onProgress("ready", text);
     }
   };

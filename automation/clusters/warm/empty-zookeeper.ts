@@ -6,7 +6,7 @@ import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import type { Client, Stat } from "node-zookeeper-client";
 import { isRouted } from "../../../core/engine/routed";
-import { inZookeeper } from "../../../core/engine/zookeeper-session";
+import { inZookeeper, removeTree } from "../../../core/engine/zookeeper-session";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { zookeeperPathIn } from "../../../core/plan/zookeeper-path";
 import { replaceFile } from "../../../core/system/replace-file";
@@ -16,9 +16,6 @@ const timeoutSeconds = 5;
 
 /** A server is replaced after this many requests, because each adds up to 8 KB to its memory. */
 const maxRequests = 1500;
-
-/** ZooKeeper's error code for a znode that does not exist. */
-const noNode = -101;
 
 export interface Znode {
   readonly children: readonly string[];
@@ -83,15 +80,6 @@ export function hasOnlyMesos([root, system, quota, mesos]: readonly (Znode | und
     root.stat.pzxid.equals(mesos.stat.czxid) &&
     root.children.length === 2
   );
-}
-
-/** The old masters' sessions may expire meanwhile, which deletes their znodes too. */
-async function removeTree(client: Client, znode: string): Promise<void> {
-  const { children = [] } = (await read(client, znode)) ?? {};
-  await Promise.all(children.map((child) => removeTree(client, `${znode}/${child}`)));
-  await new Promise<void>((resolve, reject) => {
-    client.remove(znode, -1, (error) => (error && error.code !== noNode ? reject(error) : resolve()));
-  });
 }
 
 /** Resolves to undefined if the znode is missing or unreadable. */

@@ -6,18 +6,10 @@ import { same } from "./same";
 import type { Consequence, Described, Operation, Reason, ResourceOperation } from "./types";
 import { COMMAND } from "../logical-names";
 
-/**
- * Predicts the Pulumi operation for an app that is in both plans. A change to the hosts or Marathon nodes also updates
- * the app.
- */
-export function appOperation(
-  before: ClusterPlan,
-  after: ClusterPlan,
-  old: AppPlan,
-  now: AppPlan,
-): Operation | undefined {
+/** Predicts the Pulumi operation for an app that is in both plans. */
+export function appOperation(old: AppPlan, now: AppPlan): Operation | undefined {
   if (old.id !== now.id || old.kind !== now.kind) return "replace";
-  return same(old, now) && same(deploymentContext(before), deploymentContext(after)) ? undefined : "update";
+  return same(old, now) ? undefined : "update";
 }
 
 /** Describes the apps that are added to Marathon, changed or removed. */
@@ -71,7 +63,7 @@ function reasonsOf(
   );
   const nested = same(old.nested, now.nested) ? [] : [{ what: `other entries below ${now.id}`, key: "apps" }];
   const all = [...reasons, ...deadline, ...nested];
-  return all.length > 0 ? all : [{ what: "where its Marathons are", key: "marathon" }];
+  return all.length > 0 ? all : [{ what: "an update that did not finish may have changed it", key: place }];
 }
 
 /** Shows a field as a whole, unless something in it is hidden. Then it names the parts that changed. */
@@ -104,8 +96,4 @@ function shown(value: unknown): string {
   if (value === undefined) return "none";
   const text = JSON.stringify(value);
   return text.length > 60 ? `${text.slice(0, 60)}...` : text;
-}
-
-function deploymentContext({ hosts, readiness }: ClusterPlan): unknown {
-  return [hosts, readiness.nodes.filter(({ role }) => role === "marathon")];
 }

@@ -2,6 +2,7 @@ import { marathonFailover } from "../../mesos/services/marathon-exit-codes";
 import { SecretFilter } from "../hidden/filter";
 import { learnPlan, learnVariables } from "../hidden/in-cluster";
 import type { ClusterPlan, Role } from "../types";
+import { marathonEnd } from "../marathon-end";
 import { zookeeperPathIn } from "../zookeeper-path";
 import { impactsOf, lossesOfRemoval, reconciled, withImpact } from "./losses/impacts";
 import type { Impact } from "./losses/types";
@@ -61,18 +62,23 @@ export function changesBetween(
     changes: needsNewCluster(before, after)
       ? changes.map((one) => asNewCluster(one, before))
       : reconciled(changes),
-    steps: stepsOf(
-      after,
-      operations,
-      owners.flatMap(({ keptRunning }) => keptRunning),
-      owners.flatMap(({ role, succession, moves }) =>
-        role === "zookeeper" && succession.kind === "rolling" ? moves.map(({ key }) => key) : [],
+    steps: [
+      ...(marathonEnd(before, after) === undefined ? [] : [endOfMarathon]),
+      ...stepsOf(
+        after,
+        operations,
+        owners.flatMap(({ keptRunning }) => keptRunning),
+        owners.flatMap(({ role, succession, moves }) =>
+          role === "zookeeper" && succession.kind === "rolling" ? moves.map(({ key }) => key) : [],
+        ),
       ),
-    ),
+    ],
     operations,
     vacatedHosts: vacatedHosts(before, after),
   };
 }
+
+const endOfMarathon = "stop Marathon, erase its state, and end its framework with its tasks";
 
 /** Returns an empty plan, which serves as the baseline when a cluster is first created. */
 export function emptyPlan(plan: ClusterPlan): ClusterPlan {

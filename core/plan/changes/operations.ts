@@ -48,9 +48,11 @@ export function operationsBetween(before: ClusterPlan, after: ClusterPlan): Reso
     ...(readiness === undefined
       ? []
       : [{ kind: "readiness" as const, key: COMMAND.readiness, operation: readiness }]),
-    ...keyed(before.apps, after.apps, (old, now) => appOperation(before, after, old, now)).map(
-      ([key, operation]) => ({ kind: "app" as const, key: COMMAND.app(key), operation }),
-    ),
+    ...keyed(before.apps, after.apps, appOperation).map(([key, operation]) => ({
+      kind: "app" as const,
+      key: COMMAND.app(key),
+      operation,
+    })),
   ];
 }
 

@@ -45,11 +45,11 @@ export function stepsOf(
       : [
           `check readiness of ${count(after.readiness.nodes.length, "container")}, within ${after.readiness.timeoutSeconds} s`,
         ]),
+    ...all(keys("app", "delete").map(appName), "remove from Marathon"),
     ...all(
       [...keys("app", "create"), ...keys("app", "update"), ...keys("app", "replace")].map(appName),
       "send to Marathon, and wait until healthy",
     ),
-    ...all(keys("app", "delete").map(appName), "remove from Marathon"),
     ...all(deleted, "remove permanently"),
   ];
 }

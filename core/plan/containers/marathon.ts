@@ -5,12 +5,12 @@ import {
   marathonFlagArguments,
 } from "../../mesos/services/marathon-flags";
 import { containerEnvironment } from "./environment";
-import { imageOf } from "../inputs";
+import { imageOf, type ResolvedImage } from "../inputs";
 import { nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { withTls } from "./security";
 import { generatedUpload, passwordIn } from "../generated";
-import type { UploadPlan } from "../types";
+import type { ContainerPlan, UploadPlan } from "../types";
 
 /** A file that a Marathon flag refers to. */
 export interface MarathonFile {
@@ -26,6 +26,11 @@ const fast: readonly (readonly [string, string])[] = [
   ["zk_session_timeout", "2000"],
   ["min_revive_offers_interval", "500"],
 ];
+
+/** The znode below which Marathon keeps its state. */
+export const marathonPath = "/marathon";
+
+const simulatedProgram = "marathon";
 
 const passwordFile = "/etc/mesos-matrix/marathon-password";
 
@@ -43,7 +48,7 @@ export function planMarathons(
   { places, images, labels, zookeeper }: ServiceContext,
 ): Planned[] {
   const image = imageOf(images, "marathon");
-  const zk = { mesos: zookeeper, marathon: `zk://${zookeeper.split("/")[2] ?? ""}/marathon` };
+  const zk = { mesos: zookeeper, marathon: `zk://${zookeeper.split("/")[2] ?? ""}${marathonPath}` };
   const { env } = containerEnvironment(marathon.env, "marathon");
   return Array.from({ length: marathon.count }, (_, i) => {
     const place = places.marathon(i + 1);
@@ -55,7 +60,7 @@ export function planMarathons(
           ...common(spec, nodeKey.marathon(i + 1), "marathon", image, place, labels),
           // Only the simulator's entrypoint is overridden. A real Marathon image needs its own entrypoint, which starts
           // Java with JAVA_OPTS and has a different path in different releases.
-          entrypoint: marathon.image.kind === "simulator" ? ["marathon"] : [],
+          entrypoint: marathon.image.kind === "simulator" ? [simulatedProgram] : [],
           argv: marathonArgv(spec, marathon, place, zk),
           env: { ...image.env, ...marathonEnvironment(place), ...env },
           publish: published(place),
@@ -109,6 +114,19 @@ function marathonEnvironment({ address, network, ports }: Place): Record<string,
     LIBPROCESS_IP: address,
     ...(network === "host" ? { LIBPROCESS_PORT: String(ports[1] ?? 0) } : {}),
   };
+}
+
+/** A real image may have the same entrypoint, so that counts only in a plan whose images were not resolved. */
+export function isSimulatedMarathon(
+  { entrypoint, env }: ContainerPlan,
+  image: ResolvedImage | undefined,
+): boolean {
+  return image?.source === "unresolved" ? entrypoint[0] === simulatedProgram : "SIMULATED_MARATHON" in env;
+}
+
+/** Reads the value of a flag from a planned Marathon. */
+export function marathonFlag({ argv }: ContainerPlan, name: string): string | undefined {
+  return argv.find((_, i) => argv[i - 1] === `--${name}`);
 }
 
 /** Lists the files that Marathon's flags refer to. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { applyApp } from "../../../core/apps/apply";
+import { applyApp } from "./one-app";
 import { checkApps } from "../../../core/apps/check";
 import type { AppClient } from "../../../core/apps/requests";
 import { stderrQuote } from "../../../core/apps/stderr";

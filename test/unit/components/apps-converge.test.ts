@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
-import { applyApp, keepApp } from "../../../core/apps/apply";
+import { applyApp, keepApp } from "./one-app";
 import { deleteApp } from "../../../core/apps/remove";
 import type { AppClient } from "../../../core/apps/requests";
 import { parseCluster } from "../../../core/config/cluster-file";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { appNames } from "../../../core/change/app-names";
 import { withAppFiles } from "../../../core/config/services/app-files";
 import { planCluster } from "../../../core/plan/cluster";
-import { applyApp, keepApp } from "../../../core/apps/apply";
+import { applyApp, keepApp } from "./one-app";
 import { appIds } from "../../../core/apps/definition";
 import { changedSettings } from "../../../core/apps/drift";
 import { deleteApp } from "../../../core/apps/remove";

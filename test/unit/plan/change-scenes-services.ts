@@ -26,10 +26,7 @@ export const servicesScenes: readonly ChangeScene[] = [
   scene(
     "replaces the Marathon container when Marathon is upgraded",
     (c) => ({ ...c, marathon: { ...of(c, "marathon"), version: "1.8.222" } }),
-    [
-      /1\.7\.216 -> 1\.8\.222/,
-      /^may lose the tasks and scaling of \/web: it is not known whether the new Marathon reads/,
-    ],
+    [/1\.7\.216 -> 1\.8\.222/, /^keeps the scaling of \/web/],
     [],
     { replace: ["marathon-1"] },
   ),
@@ -95,7 +92,7 @@ export const servicesScenes: readonly ChangeScene[] = [
   scene(
     "removes Marathon together with its apps",
     (c) => ({ ...c, marathon: undefined, loadBalancer: undefined, apps: undefined }),
-    [/marathon-1 is removed permanently/, /^may lose the tasks and scaling of \/web: Marathon is removed/],
+    [/marathon-1 is removed permanently/, /^loses the tasks and scaling of \/web: Marathon is removed/],
     [],
     { delete: ["marathon-1", "load-balancer"], replace: ["resolver.local"] },
   ),

@@ -254,25 +254,25 @@ describe("a planned Cluster with Marathon", () => {
     assert.deepEqual(await limitsOn(524_288), [{ name: "nofile", soft: 16_384, hard: 16_384 }]);
   });
 
-  it("deploys the apps only after Marathon is ready", () => {
+  it("deploys all apps with one command, after Marathon is ready", () => {
     const commands = graph.filter(({ type }) => type === commandType);
     const apps = commands.filter(({ name }) => name.endsWith("-applied"));
     assert.deepEqual(apps.map(({ name }) => name).sort(), ["app-shop-applied", "app-web-applied"]);
     for (const { inputs, options, urn } of apps) {
-      assert.equal(inputs.create, "apply");
-      assert.equal(inputs.update, "apply");
-      assert.equal(inputs.delete, "delete");
+      assert.deepEqual([inputs.create, inputs.update, inputs.delete], [undefined, undefined, undefined]);
       assert.match(urn, /mesos:cluster:MarathonApp\$command:/);
-      const input = JSON.parse(inputs.stdin as string) as { app: unknown; marathons: { key: string }[] };
-      assert.ok(planned.apps.some((app) => JSON.stringify(app) === JSON.stringify(input.app)));
-      assert.deepEqual(
-        input.marathons.map(({ key }) => key),
-        ["marathon-1", "marathon-2"],
-      );
-      const custom = options as { deletedWith?: { __name?: string } };
-      assert.ok(custom.deletedWith !== undefined, "the app is deleted with its Marathon");
-      assert.ok(options.dependsOn !== undefined, "the app waits for readiness");
+      assert.ok(planned.apps.some((app) => JSON.stringify({ app }, null, 2) === inputs.stdin));
+      assert.ok(options.dependsOn !== undefined, "the app is recorded once it is deployed");
     }
+    const { inputs, options } = commands.find(({ name }) => name === "all-apps")!;
+    const input = JSON.parse(inputs.stdin as string) as { apps: unknown; marathons: { key: string }[] };
+    assert.deepEqual([inputs.create, inputs.update, inputs.delete], ["deploy", "deploy", undefined]);
+    assert.deepEqual(input.apps, planned.apps);
+    assert.deepEqual(
+      input.marathons.map(({ key }) => key),
+      ["marathon-1", "marathon-2"],
+    );
+    assert.ok(options.dependsOn !== undefined, "the apps wait for readiness");
     const ready = commands.find(({ name }) => name === "ready");
     assert.equal((ready!.inputs.triggers as unknown[]).length, planned.containers.length);
   });

@@ -1,15 +1,16 @@
 // Marathon holds each app's scale, and keeps it in ZooKeeper. The app's tasks run for as long as Marathon wants them.
 import { COMMAND } from "../../logical-names";
+import { marathonEnd } from "../../marathon-end";
 import type { AppPlan } from "../../types";
 import { changedFields } from "../apps";
 import type { Owner } from "../owners";
 import type { Transition } from "./nodes";
-import type { Impact, Loss } from "./types";
+import type { Held, Impact, Loss } from "./types";
 
-type Verdicts = Readonly<Partial<Record<"app-tasks" | "app-scale", Pick<Loss, "certainty" | "why">>>>;
+type Verdict = Omit<Loss, keyof Held>;
 
 /**
- * Returns the impact on each app, with the part of the cluster whose change causes it.
+ * Returns the impact on Marathon and its apps, with the part of the cluster whose change causes it.
  * @param mayLoseState whether ZooKeeper may lose its data
  */
 export function impactsOnApps(
@@ -18,46 +19,63 @@ export function impactsOnApps(
   mayLoseState: boolean,
 ): (Impact & { readonly subject: string })[] {
   const marathon = owners.find(({ role }) => role === "marathon");
-  const doubt = mayLoseState ? zookeeperDoubt : marathon && marathonDoubt(marathon);
-  return before.apps.flatMap((old) => {
-    const isSent = operations.some(({ kind, key }) => kind === "app" && key === COMMAND.app(old.key));
-    const now = after.apps.find(({ id }) => id === old.id);
-    // Only a changed secret sends an app again although the plan stays.
-    const own = isSent ? whenSent(old, now, before === after) : {};
-    const impact = (subject: string, verdicts: Verdicts): Impact & { readonly subject: string } => ({
-      subject,
-      losses: (["app-tasks", "app-scale"] as const).flatMap((what) =>
-        verdicts[what] === undefined ? [] : [{ what, node: old.id, ...verdicts[what] }],
-      ),
-      kept: [],
+  if (marathon === undefined || marathon.before.length === 0) return [];
+  const everything: Held[] = [{ what: "marathon-state" }, ...before.apps.flatMap(heldFor)];
+  const all = (subject: string, verdict: Verdict): (Impact & { subject: string })[] => [
+    { subject, losses: everything.map((held) => ({ ...held, ...verdict })), kept: [] },
+  ];
+  const end = marathonEnd(before, after);
+  if (end !== undefined)
+    return all(marathon.name, {
+      certainty: "certain",
+      why: end.why,
+      ...(end.hasSuccessor && { danger: "marathon-state-loss" }),
     });
-    if (doubt === undefined) return [impact(`app ${old.id}`, own)];
-    const unknown = { certainty: "possible", why: doubt.why } as const;
-    return [impact(doubt.subject, { "app-tasks": unknown, "app-scale": unknown })];
-  });
+  if (mayLoseState)
+    return all("zookeeper", { certainty: "possible", why: "Marathon keeps its state in ZooKeeper" });
+  const touched = new Set(operations.flatMap(({ kind, key }) => (kind === "app" ? key : [])));
+  const isRestarted = marathon.replaced.length + marathon.deleted.length > 0;
+  return [
+    // Whether the tasks stay also depends on their agents.
+    {
+      subject: marathon.name,
+      losses: [],
+      kept: isRestarted ? everything.filter(({ what }) => what !== "app-tasks") : [],
+    },
+    ...before.apps
+      .filter(({ key }) => touched.has(COMMAND.app(key)))
+      .map((old) => {
+        const now = after.apps.find(({ id }) => id === old.id);
+        // Only a changed secret updates an app although the plan stays.
+        return { subject: `app ${old.id}`, losses: lossesOf(old, now, before === after), kept: [] };
+      }),
+  ];
 }
 
-const zookeeperDoubt = { subject: "zookeeper", why: "Marathon keeps its apps in ZooKeeper" };
-
-/** A Marathon of the same image takes over the state in ZooKeeper. No rule says so for another one. */
-function marathonDoubt({ name, before: [old], after: [now] }: Owner): typeof zookeeperDoubt | undefined {
-  if (old === undefined || old.image === now?.image) return undefined;
-  const why =
-    now === undefined
-      ? "Marathon is removed"
-      : "it is not known whether the new Marathon reads the state of the old one";
-  return { subject: name, why };
+function heldFor({ id }: AppPlan): [tasks: Held, scale: Held] {
+  return [
+    { what: "app-tasks", node: id },
+    { what: "app-scale", node: id },
+  ];
 }
 
-function whenSent(old: AppPlan, now: AppPlan | undefined, hasNewSecret: boolean): Verdicts {
-  if (now?.kind !== old.kind) {
-    const removed = { certainty: "certain", why: "the app is removed" } as const;
-    return { "app-tasks": removed, "app-scale": removed };
-  }
-  const scale = { certainty: "possible", why: "Marathon gets the file's number of instances again" } as const;
-  const isReplaced = hasNewSecret || changedFields(old, now).some((name) => name !== "instances");
-  const tasks = isReplaced
-    ? ({ certainty: "certain", why: "Marathon replaces them, within the app's upgradeStrategy" } as const)
-    : scale;
-  return { "app-scale": scale, "app-tasks": tasks };
+function lossesOf(old: AppPlan, now: AppPlan | undefined, hasNewSecret: boolean): Loss[] {
+  if (now?.kind !== old.kind)
+    return heldFor(old).map((held) => ({ ...held, certainty: "certain", why: "the app is removed" }));
+  const changed = changedFields(old, now);
+  if (changed.length === 0 && old.revision === now.revision && !hasNewSecret) return [];
+  const rescaled: Verdict = {
+    certainty: "possible",
+    why: "Marathon gets the file's number of instances again",
+  };
+  const replaced: Verdict = {
+    certainty: "certain",
+    why: "Marathon replaces them, within the app's upgradeStrategy",
+  };
+  const isReplaced = hasNewSecret || changed.some((name) => name !== "instances");
+  const [tasks, scale] = heldFor(old);
+  return [
+    { ...tasks, ...(isReplaced ? replaced : rescaled) },
+    { ...scale, ...rescaled },
+  ];
 }

@@ -10,6 +10,7 @@ const nouns: Readonly<Record<Holding, string>> = {
   "persistent-volumes": "persistent volumes",
   "zookeeper-data": "data in ZooKeeper",
   registry: "masters' registry with its quotas",
+  "marathon-state": "state of Marathon with all its apps",
   files: "files outside the volumes",
   reservations: "reservations",
   tasks: "tasks with checkpoints",

@@ -14,6 +14,8 @@ export type Holding =
   | "registry"
   /** What frameworks keep in ZooKeeper, such as Marathon's apps. */
   | "zookeeper-data"
+  /** Marathon's framework, and the apps that are not in the file with their tasks. */
+  | "marathon-state"
   /** The running tasks of one of Marathon's apps. */
   | "app-tasks"
   /** The number of instances to which an app was scaled in Marathon. */

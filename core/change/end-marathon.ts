@@ -1,0 +1,103 @@
+// Ends a Marathon before Pulumi removes or replaces its containers. Mesos would otherwise keep its tasks for a week, and
+// the next Marathon would find state that it cannot use. Each step can be repeated after an interruption.
+import { postAsUser } from "../engine/authorized-get";
+import { docker } from "../engine/docker";
+import { errorMessage } from "../engine/error-message";
+import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
+import { PreconditionError } from "../engine/precondition";
+import { inZookeeper, removeTree } from "../engine/zookeeper-session";
+import { marathonFlag, marathonPath } from "../plan/containers/marathon";
+import type { ClusterPlan } from "../plan/types";
+import { askNode, findLeader, queryTarget } from "../readiness/ask";
+import type { NodeObservation } from "../readiness/observation";
+import { observeContainers } from "../readiness/observe";
+import { waitFor } from "../readiness/wait";
+
+interface Work {
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress: (line: string) => void;
+}
+
+interface ListedFramework {
+  readonly id: string;
+  readonly name: string;
+  readonly hostname?: string;
+}
+
+/** Long enough for an election. */
+const patience = { timeoutSeconds: 30, pauseMilliseconds: 500 };
+
+/**
+ * @param old the plan with the Marathons to end
+ * @param living the part of the cluster that can be reached
+ * @throws PreconditionError if the cluster has no leading master, or ZooKeeper does not answer
+ */
+export async function endMarathon(old: ClusterPlan, living: ClusterPlan, work: Work): Promise<void> {
+  const { cluster, readiness } = living;
+  const remedy = `run mesos-matrix start ${cluster}, then try again`;
+  await withHosts(
+    readiness.hosts,
+    async (links) => {
+      const { value: leader } = await waitFor(
+        async () => {
+          const value = await findLeader(readiness, links, work.signal);
+          return { state: value === undefined ? "waiting" : "ready", value };
+        },
+        { ...patience, signal: work.signal },
+      );
+      if (leader === undefined)
+        throw new PreconditionError(
+          `nothing changed: only a leading master can end Marathon's tasks\n${remedy}`,
+        );
+      work.onProgress("stopping Marathon, and ending its tasks");
+      for (const { container, host } of readiness.nodes.filter(({ role }) => role === "marathon"))
+        await docker(["stop", "--time", "1", container], {
+          engine: linkOf(links, host).engine,
+          ignoreError: /no such container/i,
+        });
+      try {
+        // Erase first, because a Marathon that still has the id of a removed framework can never start again.
+        await eraseState(living, links);
+        await removeFramework(old, leader, links);
+      } catch (error) {
+        throw new PreconditionError(
+          `Marathon is stopped, but could not be ended: ${errorMessage(error)}\n${remedy}`,
+        );
+      }
+    },
+    work.signal,
+  );
+}
+
+async function eraseState({ readiness }: ClusterPlan, links: HostLinks): Promise<void> {
+  const nodes = readiness.nodes.filter(({ role }) => role === "zookeeper");
+  const servers = (await observeContainers({ ...readiness, nodes }, links)).flatMap(({ node, container }) =>
+    container?.status === "running" ? linkOf(links, node.host).tcpAddress(node, container) : [],
+  );
+  await inZookeeper((await Promise.all(servers)).join(), 60, (client) => removeTree(client, marathonPath));
+}
+
+/** Finds the framework on the master, because the Marathon that knows its id may not run. */
+async function removeFramework(old: ClusterPlan, leader: NodeObservation, links: HostLinks): Promise<void> {
+  const isMarathon = ({ name, hostname }: ListedFramework): boolean =>
+    old.containers.some(
+      (one) =>
+        one.role === "marathon" &&
+        name === (marathonFlag(one, "framework_name") ?? "marathon") &&
+        hostname === marathonFlag(one, "hostname"),
+    );
+  const to = await queryTarget(leader, links);
+  const { value, failure } = await askNode<{ readonly frameworks: readonly ListedFramework[] }>(
+    leader,
+    "/state",
+    links,
+  );
+  if (to === undefined || value === undefined) throw new Error(failure);
+  for (const { id } of value.frameworks.filter(isMarathon)) {
+    const form = new URLSearchParams({ frameworkId: id });
+    const first = await postAsUser(to, "/master/teardown", form);
+    // The endpoint had another name before Mesos 0.23.
+    const { status, body } = first.status === 404 ? await postAsUser(to, "/master/shutdown", form) : first;
+    if (status !== 200) throw new Error(`${leader.node.key} did not remove its framework: ${status} ${body}`);
+  }
+}

@@ -1,0 +1,27 @@
+import { type MarathonKind, whyStateIsUnreadable } from "../mesos/services/marathon-state";
+import { isSimulatedMarathon } from "./containers/marathon";
+import type { ClusterPlan } from "./types";
+
+/** An update that ends Marathon's framework with its tasks, and erases its state. */
+export interface MarathonEnd {
+  readonly why: string;
+  /** Whether another Marathon starts in its place. */
+  readonly hasSuccessor: boolean;
+}
+
+/** Decides whether an update ends Marathon: because it is removed, or its successor cannot take over its state. */
+export function marathonEnd(before: ClusterPlan, after: ClusterPlan): MarathonEnd | undefined {
+  const [old, now] = [kindOf(before), kindOf(after)];
+  if (old === undefined) return undefined;
+  if (now === undefined) return { why: "Marathon is removed", hasSuccessor: false };
+  const why = whyStateIsUnreadable(old, now);
+  return why === undefined ? undefined : { why, hasSuccessor: true };
+}
+
+function kindOf({ containers, readiness, images }: ClusterPlan): MarathonKind | undefined {
+  const container = containers.find(({ role }) => role === "marathon");
+  const version = readiness.nodes.find(({ role }) => role === "marathon")?.version;
+  return container && version !== undefined
+    ? { version, isSimulated: isSimulatedMarathon(container, images.marathon) }
+    : undefined;
+}
