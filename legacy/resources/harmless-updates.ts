@@ -10,7 +10,8 @@ interface Step {
 
 /**
  * Whether an update only removes the paths that an earlier release stored with a command: those of Node, the helper and
- * the ssh keys. Such an update reruns the helper, but does not change the cluster.
+ * the ssh keys. Such an update reruns the helper, but does not change the cluster. The same holds if it drops the helper
+ * altogether, as for an app's own command.
  */
 export function onlyPathChanged({ operation, properties }: Step): boolean {
   return operation === "update" && properties.includes("interpreter");

@@ -88,7 +88,10 @@ describe("a Marathon that is replaced or removed", function () {
       ])
     ).trim();
     scratch.file("Dockerfile", `FROM ${image}\nENV SIMULATED_MARATHON=1.7.216\nENTRYPOINT ["marathon"]\n`);
-    const output = await up({ marathon: { version: "1.7.216", image: { build: scratch.path } }, apps });
+    const output = await up({
+      marathon: { version: "1.7.216", image: { build: { context: scratch.path } } },
+      apps,
+    });
     assert.match(output, /explain marathon-state-loss/);
     const now = await frameworks();
     assert.deepEqual(

@@ -113,7 +113,7 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
         ? [{ what: `image ${change(from, to)}`, key: imageKey(owner) }]
         : [];
     case "program":
-      return owner.versions.before === owner.versions.after
+      return owner.versions.before === owner.versions.after && all.every((other) => other.aspect !== "image")
         ? [{ what: `program ${change(from, to)}`, key: own }]
         : [];
     case "flag":

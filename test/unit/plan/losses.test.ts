@@ -165,7 +165,7 @@ describe("the losses between two files", () => {
     assert.ok(inStack?.[0]?.dangers.includes("data-deleted"));
     assert.match(
       lossSummary(lossesIn(inStack ?? [])),
-      /^loses the volume rows and files .* the data in ZooKeeper/,
+      /^loses the volume rows and files .* the ZooKeeper volume test-zookeeper-1-data of zookeeper-1/,
     );
     assert.deepEqual(lossesIn(inFile ?? []), []);
   });

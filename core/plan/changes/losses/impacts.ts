@@ -5,7 +5,7 @@ import { operationsBetween } from "../operations";
 import { type Owner, ownersOf } from "../owners";
 import type { Change, Described, ResourceOperation } from "../types";
 import { impactsOnApps } from "./apps";
-import { impactsOnNodes, tasksOn, type Transition } from "./nodes";
+import { heldBy, impactsOnNodes, tasksOn, type Transition } from "./nodes";
 import { impactOnReplicas } from "./replicas";
 import type { Held, Impact, Loss } from "./types";
 
@@ -53,12 +53,17 @@ export function lossesOfRemoval(plan: ClusterPlan, why: string): Loss[] {
   const after = { ...plan, volumes: [], containers: [], apps: [] };
   const operations = operationsBetween(plan, after);
   const impacts = impactsOf({ before: plan, after, operations, lost: [] }, ownersOf(plan, after, operations));
-  return together([...impacts.values()]).losses.map((loss) => ({
-    ...loss,
-    why,
-    certainty: loss.certainty === "possible" ? "certain" : loss.certainty,
-    ...(loss.what === "zookeeper-data" && { danger: "data-deleted" }),
-  }));
+  const ofServers = plan.containers
+    .filter(({ role }) => role === "zookeeper")
+    .map((server) => ({
+      ...heldBy("zookeeper-data", server, plan),
+      volume: plan.volumes.find(({ key }) => key === server.mounts[0]?.volume)?.name ?? server.key,
+      danger: "data-deleted" as const,
+    }));
+  return together([...impacts.values()]).losses.flatMap((loss): Loss[] => {
+    const certainty = loss.certainty === "if-any" ? "if-any" : "certain";
+    return (loss.what === "zookeeper-data" ? ofServers : [loss]).map((held) => ({ ...held, certainty, why }));
+  });
 }
 
 /** Completes a change with its impact, and with the dangers that follow from it. */

@@ -21,6 +21,11 @@ const nouns: Readonly<Record<Holding, string>> = {
   sandboxes: "sandboxes",
 };
 
+const volumeNouns: Readonly<Partial<Record<Holding, string>>> = {
+  "persistent-volumes": "persistent volume",
+  "zookeeper-data": "ZooKeeper volume",
+};
+
 const order = Object.keys(nouns);
 
 /** Says in one phrase what is lost, or that nothing is. */
@@ -80,15 +85,14 @@ function nounsOf(own: readonly Held[]): string {
   const isTasks = ({ what }: Held): boolean => what === "tasks" || what === "tasks-without-checkpoints";
   const hasAllTasks = new Set(own.filter(isTasks).map(({ what }) => what)).size === 2;
   const words = own.map((held) => {
-    if (held.volume !== undefined)
-      return `${held.what === "volume" ? "" : "persistent "}volume ${held.volume}`;
+    if (held.volume !== undefined) return `${volumeNouns[held.what] ?? "volume"} ${held.volume}`;
     return hasAllTasks && isTasks(held) ? "tasks" : nouns[held.what];
   });
   return list([...new Set(words)]);
 }
 
-function isData({ what }: Held): boolean {
-  return what === "volume" || what === "persistent-volumes";
+function isData({ what, volume }: Held): boolean {
+  return volume !== undefined || what === "persistent-volumes";
 }
 
 function sorted<T extends Held>(holdings: readonly T[]): T[] {

@@ -34,7 +34,7 @@ export interface Held {
   readonly node?: string;
   /** The host's name or address in the spec, or `local`. */
   readonly host?: string;
-  /** The user's name for a volume, or the id of a persistent volume if the cluster was inspected. */
+  /** The name of a volume, or the id of a persistent volume if the cluster was inspected. */
   readonly volume?: string;
 }
 
