@@ -8,6 +8,7 @@ import {
   removeOrphanedNetwork,
   removeOrphans,
 } from "../../core/engine/orphans";
+import { abandonedApps } from "../../core/plan/abandoned-apps";
 import { appliedPlan } from "../../core/plan/applied-plan";
 import type { ClusterChange } from "../../core/plan/cluster-change";
 import { localHost } from "../../core/plan/host-choice";
@@ -96,6 +97,8 @@ function needsSteps({ before, after, diff }: ClusterChange): boolean {
   return (
     (before?.plan !== undefined && changingPrograms(before.plan, after.plan).size > 0) ||
     before?.untrackedApps !== undefined ||
+    abandonedApps({ before, after }).length > 0 ||
+    diff.endsMarathon === true ||
     after.lost !== undefined ||
     diff.changes.some(({ touched }) => touched.some(({ kind }) => kind === "container"))
   );

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { withHosts } from "../engine/hosts";
 import { reportVariable } from "../readiness/variables";
-import { deployApps } from "./deploy";
+import { updateApps } from "./update";
 import { type AppSecrets, withSecrets } from "../plan/containers/app-secrets";
 import { type AppInput, type AppsInput, secretsVariable, type SentApps } from "./input";
 import { MarathonClient } from "./client";
@@ -26,7 +26,7 @@ async function main(verb: string): Promise<number> {
       const secrets = JSON.parse(process.env[secretsVariable] ?? "{}") as AppSecrets;
       const previous = JSON.parse(process.env[previousOutput] || '{ "sent": [] }') as SentApps;
       const filled = apps.map((one) => withSecrets(one, secrets));
-      process.stdout.write(`${JSON.stringify(await deployApps(client, filled, previous, say))}\n`);
+      process.stdout.write(`${JSON.stringify(await updateApps(client, filled, previous, say))}\n`);
     });
     return 0;
   } catch (error) {

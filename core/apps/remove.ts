@@ -55,9 +55,13 @@ export async function removeStrays(
   app: AppPlan,
   say: (line: string) => void,
 ): Promise<void> {
-  if (app.kind !== "group") return;
-  const strays = await straysIn(client, app, [...appIds(app.definition), ...groupIds(app.definition)]);
-  for (const stray of strays) await remove(client, stray, app.timeoutSeconds, say);
+  for (const stray of await straysOf(client, app)) await remove(client, stray, app.timeoutSeconds, say);
+}
+
+/** Lists what `removeStrays` would remove. */
+export async function straysOf(client: AppClient, app: AppPlan): Promise<Target[]> {
+  if (app.kind !== "group") return [];
+  return straysIn(client, app, [...appIds(app.definition), ...groupIds(app.definition)]);
 }
 
 /**

@@ -2,6 +2,7 @@ import { applyApps, keepApps as restoreApps } from "../apps/apply";
 import { marathonOf } from "../apps/client";
 import { deleteLeftApps } from "../apps/remove";
 import { AppError, tryRequest, type AppClient } from "../apps/requests";
+import { abandonedApps } from "../plan/abandoned-apps";
 import type { ClusterChange } from "../plan/cluster-change";
 import { type AppSecrets, needsPassword, secretNamesOf, withSecrets } from "../plan/containers/app-secrets";
 import { flagFilePath } from "../plan/containers/user-flags";
@@ -68,9 +69,7 @@ export async function secretsOfApps({ spec, plan }: PreparedCluster): Promise<Ap
  * @throws PreconditionError if Marathon fails to remove an app
  */
 export async function removeAbandonedApps({ before, after }: ClusterChange, say: Say): Promise<void> {
-  const abandoned = (before?.untrackedApps ?? []).filter(({ id, kind }) =>
-    after.plan.apps.every((app) => app.id !== id || app.kind !== kind),
-  );
+  const abandoned = abandonedApps({ before, after });
   const running = before && livingPlan(before);
   if (running === undefined || abandoned.length === 0) return;
   const { hosts, nodes } = running.readiness;

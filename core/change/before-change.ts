@@ -12,7 +12,6 @@ import { keepHosts } from "../inventory/host-record";
 import { vacateHosts } from "./vacate";
 import { removeAbandonedApps } from "./apps";
 import { endMarathon } from "./end-marathon";
-import { marathonEnd } from "../plan/marathon-end";
 import { killForgottenProcesses } from "./forgotten-processes";
 
 /**
@@ -38,9 +37,8 @@ export async function readyToChange(
   const [old, now] = [members(deployed.plan?.readiness ?? readiness), members(after.readiness)];
   if (old.length > 0 && now.length > 0 && old.length !== now.length)
     await requireZookeeperServers(after.cluster, readiness);
-  const newest = deployed.plan ?? before;
-  if (marathonEnd(newest, after) === undefined) await removeAbandonedApps(change, options.onProgress);
-  else await endMarathon(newest, before, options);
+  if (change.diff.endsMarathon === true) await endMarathon(deployed, before, options);
+  else await removeAbandonedApps(change, options.onProgress);
   const going = leavingMasters(before, after);
   if (going.size > 0 && !(await handOver(readiness, going, options)))
     throw new PreconditionError(

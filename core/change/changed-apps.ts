@@ -1,5 +1,6 @@
 import { appDrift } from "../apps/apply";
 import { marathonOf } from "../apps/client";
+import { straysOf } from "../apps/remove";
 import { tryRequest } from "../apps/requests";
 import { withHosts } from "../engine/hosts";
 import { livingPlan } from "../inventory/deployed";
@@ -18,7 +19,9 @@ import { secretsOfApps } from "./apps";
  */
 export async function changedApps({ before, after }: ClusterChange): Promise<Change[]> {
   const running = before && livingPlan(before);
-  const staying = after.plan.apps.filter((app) => running?.apps.some((old) => same(old, app)));
+  const staying = after.plan.apps.filter((app) =>
+    running?.apps.some((old) => same(old.definition, app.definition)),
+  );
   if (running === undefined || staying.length === 0) return [];
   return withHosts(running.readiness.hosts, async (links) => {
     const client = marathonOf(running.readiness, links);
@@ -27,6 +30,7 @@ export async function changedApps({ before, after }: ClusterChange): Promise<Cha
     const secrets = await secretsOfApps({ ...after, plan: { ...running, apps: staying } });
     const changes: Change[] = [];
     for (const app of staying) {
+      changes.push(...(await straysOf(client, app)).map(({ id }) => removing(id, app)));
       const drift = await appDrift(client, withSecrets(app, secrets));
       if (drift !== undefined) changes.push(restoring(app, drift.text, drift.changed));
     }
@@ -47,5 +51,16 @@ function restoring({ id }: AppPlan, what: string, changed: readonly string[]): C
   return withImpact(
     { subject: `app ${id}`, reasons, touched: [], consequences: [], dangers: [] },
     { losses, kept: [] },
+  );
+}
+
+function removing(stray: string, group: AppPlan): Change {
+  const reasons = [
+    { what: `${stray} was added to ${group.id} in Marathon`, key: "nothing: done in Marathon" },
+  ];
+  const why = "mesos-matrix up removes what the file's group does not list";
+  return withImpact(
+    { subject: `app ${stray}`, reasons, touched: [], consequences: [], dangers: [] },
+    { losses: [{ what: "app-tasks", node: stray, certainty: "certain", why }], kept: [] },
   );
 }

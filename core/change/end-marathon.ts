@@ -7,7 +7,8 @@ import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import { PreconditionError } from "../engine/precondition";
 import { inZookeeper, removeTree } from "../engine/zookeeper-session";
 import { marathonFlag, marathonPath } from "../plan/containers/marathon";
-import type { ClusterPlan } from "../plan/types";
+import type { Deployed } from "../plan/cluster-change";
+import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { askNode, findLeader, queryTarget } from "../readiness/ask";
 import type { NodeObservation } from "../readiness/observation";
 import { observeContainers } from "../readiness/observe";
@@ -28,12 +29,19 @@ interface ListedFramework {
 const patience = { timeoutSeconds: 30, pauseMilliseconds: 500 };
 
 /**
- * @param old the plan with the Marathons to end
  * @param living the part of the cluster that can be reached
  * @throws PreconditionError if the cluster has no leading master, or ZooKeeper does not answer
  */
-export async function endMarathon(old: ClusterPlan, living: ClusterPlan, work: Work): Promise<void> {
+export async function endMarathon(
+  { plan, applied }: Deployed,
+  living: ClusterPlan,
+  work: Work,
+): Promise<void> {
   const { cluster, readiness } = living;
+  // After an unfinished update, the framework may be that of either plan's Marathon.
+  const marathons = [plan, applied].flatMap(
+    (one) => one?.containers.filter(({ role }) => role === "marathon") ?? [],
+  );
   const remedy = `run mesos-matrix start ${cluster}, then try again`;
   await withHosts(
     readiness.hosts,
@@ -58,7 +66,7 @@ export async function endMarathon(old: ClusterPlan, living: ClusterPlan, work: W
       try {
         // Erase first, because a Marathon that still has the id of a removed framework can never start again.
         await eraseState(living, links);
-        await removeFramework(old, leader, links);
+        await removeFramework(marathons, leader, links);
       } catch (error) {
         throw new PreconditionError(
           `Marathon is stopped, but could not be ended: ${errorMessage(error)}\n${remedy}`,
@@ -78,11 +86,14 @@ async function eraseState({ readiness }: ClusterPlan, links: HostLinks): Promise
 }
 
 /** Finds the framework on the master, because the Marathon that knows its id may not run. */
-async function removeFramework(old: ClusterPlan, leader: NodeObservation, links: HostLinks): Promise<void> {
+async function removeFramework(
+  marathons: readonly ContainerPlan[],
+  leader: NodeObservation,
+  links: HostLinks,
+): Promise<void> {
   const isMarathon = ({ name, hostname }: ListedFramework): boolean =>
-    old.containers.some(
+    marathons.some(
       (one) =>
-        one.role === "marathon" &&
         name === (marathonFlag(one, "framework_name") ?? "marathon") &&
         hostname === marathonFlag(one, "hostname"),
     );

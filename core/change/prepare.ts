@@ -15,7 +15,7 @@ import { changingPrograms, withLivingContainers } from "../plan/living-container
 import { LABEL } from "../plan/labels";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { withoutIdResets } from "../plan/agent-identity";
-import { workDirsOf } from "../plan/work-dirs";
+import { existingWorkDirs, withEmptyWorkDirs } from "../plan/work-dirs";
 import { outgrownAgents } from "../checks/holdings";
 import { listContainers } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker-stream";
@@ -110,10 +110,12 @@ async function keepingWorkDirs(
   before: ClusterPlan | undefined,
   running: Deployed | undefined,
 ): Promise<PreparedCluster> {
-  const keeping = preparedCluster(spec, inputs, before);
-  const outgrown = running === undefined ? [] : await outgrownAgents(running, keeping.plan);
-  if (before === undefined || outgrown.length === 0) return keeping;
-  return preparedCluster(spec, { ...inputs, workDirs: workDirsOf(before, outgrown) }, before);
+  if (running === undefined) return preparedCluster(spec, inputs, before);
+  const workDirs = existingWorkDirs(running);
+  const keeping = preparedCluster(spec, { ...inputs, workDirs }, before);
+  const outgrown = await outgrownAgents(running, keeping.plan);
+  if (outgrown.length === 0) return keeping;
+  return preparedCluster(spec, { ...inputs, workDirs: withEmptyWorkDirs(workDirs, outgrown) }, before);
 }
 
 /** Lists the deployed containers that are running. They show what the engine can do, which saves starting trial containers. */

@@ -1,24 +1,21 @@
 // Inspects a running cluster for the things that an update would lose. It asks only about those, so most updates cost nothing.
 import { shareCgroupRoot } from "../../legacy/data/plans/agent-rights";
-import { firstEntry, hasWrittenFiles } from "../engine/container-files";
 import { errorMessage } from "../engine/error-message";
-import { expectedFailure } from "../engine/failure";
-import { linkOf, withHosts } from "../engine/hosts";
 import { HostError } from "../engine/ssh/link";
 import { livingPlan } from "../inventory/deployed";
-import { offeredBy } from "../plan/agent-identity";
-import { diskRoots, fitsIn, type Resource } from "../plan/agent-resources";
+import { flagOf, offeredBy } from "../plan/agent-identity";
+import { fitsIn, type Resource } from "../plan/agent-resources";
 import { type Findings, withFindings } from "../plan/changes/losses/findings";
-import { shownVolume } from "../plan/changes/losses/nodes";
 import type { Holding, Loss } from "../plan/changes/losses/types";
 import { changesMesos } from "../plan/changes/owners";
 import type { Change } from "../plan/changes/types";
 import { count } from "../plan/changes/wording";
 import type { Deployed } from "../plan/cluster-change";
 import { changingPrograms } from "../plan/living-containers";
-import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import type { ClusterPlan } from "../plan/types";
 import { shrinkingAgents } from "../plan/work-dirs";
 import { queryLeader } from "../readiness/ask";
+import { emptyAmong } from "./empty-volumes";
 
 /** An agent in a master's `/slaves`. */
 interface ListedAgent {
@@ -49,29 +46,28 @@ export async function inspectLosses(
 ): Promise<Inspected> {
   const plan = livingPlan(deployed);
   if (plan === undefined) return { changes, tasksAtRisk: [] };
+  // The losses are those of the applied plan, whose nodes an unfinished update may have dropped from the newest.
+  const old = livingPlan({ ...deployed, plan: deployed.applied }) ?? plan;
   const losses = changes.flatMap((change) => change.losses);
   const loses = (what: Holding): boolean => losses.some((loss) => loss.what === what);
   // After an unfinished update, an agent may be running either the old plan or the new one.
-  const restarts = [plan, deployed.applied ?? plan].some((one) => restartsAgents(one, after));
+  const restarts = [plan, old].some((one) => restartsAgents(one, after));
   const [agents, frameworks] = await Promise.all([
-    restarts || loses("persistent-volumes") ? agentsOf(plan) : new Map<string, ListedAgent>(),
+    restarts || loses("persistent-volumes") ? agentsOf(old, plan) : new Map<string, ListedAgent>(),
     restarts ? frameworksOf(plan) : undefined,
   ]);
-  const reserved = reservedOn(agents);
+  const reserved = reservedOn(agents, plan);
   const needsLook = ({ what, node = "", danger }: Loss): boolean => {
     if (what === "persistent-volumes") return !reserved.has(node);
     // An upgrade asks before it recreates any of the user's containers, as it always has.
-    return what === "volume" || (danger === "container-data-loss" && !changesMesos(plan, after));
+    return what === "volume" || (danger === "container-data-loss" && !changesMesos(old, after));
   };
-  const empty = await Promise.all(
-    losses.filter(needsLook).map(async (loss) => ((await isEmpty(loss, plan)) ? [loss] : [])),
-  );
   const found: Findings = {
     reserved,
     unprotected: unprotectedOn(agents, frameworks),
-    empty: new Set(empty.flat()),
+    empty: new Set(await emptyAmong(losses.filter(needsLook), old)),
   };
-  return { changes: withFindings(changes, plan, found), tasksAtRisk: tasksAtRisk(frameworks, after) };
+  return { changes: withFindings(changes, old, found), tasksAtRisk: tasksAtRisk(frameworks, after) };
 }
 
 /** Does the same for a change that deletes a whole cluster. */
@@ -85,16 +81,16 @@ export async function outgrownAgents(deployed: Deployed, after: ClusterPlan): Pr
   const plan = livingPlan(deployed);
   const shrinking = [plan, deployed.applied].flatMap((one) => (one ? shrinkingAgents(one, after) : []));
   if (plan === undefined || shrinking.length === 0) return [];
-  const reserved = reservedOn(await agentsOf(plan));
+  const agents = await agentsOf(plan, plan);
   return shrinking.flatMap((agent) =>
-    fitsIn(reserved.get(agent.key) ?? [], offeredBy(agent)) ? [] : agent.key,
+    fitsIn(reservedBy(agents.get(agent.key)) ?? [], offeredBy(agent)) ? [] : agent.key,
   );
 }
 
-/** Returns the agents that the leading master lists, by key. */
-async function agentsOf({ readiness }: ClusterPlan): Promise<Map<string, ListedAgent>> {
+/** Returns the agents of a plan that the leading master of the running cluster lists, by key. */
+async function agentsOf({ readiness }: ClusterPlan, running: ClusterPlan): Promise<Map<string, ListedAgent>> {
   // The caller treats an agent that is not listed as unknown, whatever the reason.
-  const answer = await queryLeader(readiness, "/slaves").catch(() => undefined);
+  const answer = await queryLeader(running.readiness, "/slaves").catch(() => undefined);
   const { slaves = [] } = (answer ?? {}) as { readonly slaves?: readonly ListedAgent[] };
   return new Map(
     readiness.nodes.flatMap(({ key, role, address, port }) => {
@@ -104,11 +100,22 @@ async function agentsOf({ readiness }: ClusterPlan): Promise<Map<string, ListedA
   );
 }
 
-function reservedOn(agents: ReadonlyMap<string, ListedAgent>): Findings["reserved"] {
+function reservedBy(agent: ListedAgent | undefined): readonly Resource[] | undefined {
+  return agent?.reserved_resources_full && Object.values(agent.reserved_resources_full).flat();
+}
+
+/** ACLs can hide a role's reservations from us, so with them a list without a persistent volume proves nothing. */
+function reservedOn(
+  agents: ReadonlyMap<string, ListedAgent>,
+  { containers }: ClusterPlan,
+): Findings["reserved"] {
+  const hasAcls = containers.some((one) => one.role === "master" && flagOf(one, "acls") !== undefined);
   return new Map(
-    [...agents].flatMap(([key, { reserved_resources_full: byRole }]) =>
-      byRole === undefined ? [] : [[key, Object.values(byRole).flat()]],
-    ),
+    [...agents].flatMap(([key, agent]) => {
+      const reserved = reservedBy(agent);
+      const mayHide = hasAcls && reserved?.every(({ disk }) => disk?.persistence === undefined) === true;
+      return reserved === undefined || mayHide ? [] : [[key, reserved]];
+    }),
   );
 }
 
@@ -165,37 +172,4 @@ function tasksAtRisk(frameworks: Frameworks, after: ClusterPlan): string[] {
 function restartsAgents(before: ClusterPlan, after: ClusterPlan): boolean {
   const changing = changingPrograms(before, after);
   return before.containers.some(({ key, role }) => role === "agent" && changing.has(key));
-}
-
-/** Looks into a container, which need not run. False if that fails, because it may then hold anything. */
-async function isEmpty(loss: Loss, plan: ClusterPlan): Promise<boolean> {
-  const container = plan.containers.find(({ key }) => key === loss.node);
-  if (container === undefined) return false;
-  const hosts = plan.hosts.filter(({ key }) => key === container.host);
-  return withHosts(hosts, (links) => isEmptyIn(container, loss, linkOf(links, container.host).engine)).catch(
-    (error: unknown) => {
-      if (expectedFailure(error) === undefined) throw error;
-      return false;
-    },
-  );
-}
-
-async function isEmptyIn(container: ContainerPlan, loss: Loss, engine: string | undefined): Promise<boolean> {
-  const { name, mounts, hostMounts, uploads } = container;
-  if (loss.what === "files") {
-    const ours = [...mounts, ...hostMounts, ...uploads].map(({ path }) => path);
-    return !(await hasWrittenFiles(name, ours, engine));
-  }
-  // A persistent volume is the folder volumes/roles/ROLE/ID of its disk, or a whole MOUNT disk.
-  const folders: [path: string, depth: number][] =
-    loss.what === "volume"
-      ? mounts
-          .filter(({ volume }) => shownVolume(volume, container) === loss.volume)
-          .map(({ path }) => [path, 1])
-      : [
-          [`${mounts[0]?.path ?? ""}/volumes/roles`, 2],
-          ...diskRoots(offeredBy(container)).map((root): [string, number] => [root, 1]),
-        ];
-  const entries = await Promise.all(folders.map(([path, depth]) => firstEntry(name, path, depth, engine)));
-  return folders.length > 0 && entries.every((entry) => entry === undefined);
 }

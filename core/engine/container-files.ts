@@ -67,7 +67,7 @@ export async function hasWrittenFiles(
   // A volume that only the image declares is removed with its container, and `docker diff` leaves it out.
   const anonymous = (inspected?.Mounts ?? [])
     .map(({ Destination }) => Destination)
-    .filter((path) => !isOurs(path));
+    .filter((path) => !given.includes(path));
   const entries = await Promise.all(anonymous.map((path) => firstEntry(container, path, 1, engine)));
   return entries.some((entry) => entry !== undefined);
 }

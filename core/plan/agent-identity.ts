@@ -3,24 +3,34 @@
 // Pulumi, so no interruption can leave the new settings with the old id.
 import { shortDigest } from "../config/short-digest";
 import { type IdentityFlag, identityFlags, latestAgent } from "../mesos/agent-recovery";
+import { acceptsFlag } from "../mesos/flags/flags";
 import { hasAllOf, includesRanges, type Offered } from "./agent-resources";
 import { plannedFlags } from "./containers/agent-rights";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
 
 type Identity = Readonly<Record<IdentityFlag["flag"], string | undefined>>;
 
-/** Whether Mesos would refuse to start an agent with its new settings under its old id. */
-export function refusesId(old: ContainerPlan, now: ContainerPlan): boolean {
+/**
+ * Whether Mesos would refuse to start an agent with its new settings under its old id.
+ * @param plan the plan that has `now`
+ */
+export function refusesId(old: ContainerPlan, now: ContainerPlan, plan: ClusterPlan): boolean {
   if (now.role !== "agent") return false;
   const [was, is] = [identityOf(old), identityOf(now)];
   if (identityFlags.every(({ flag }) => was[flag] === is[flag])) return false;
-  const isAdditive = flagOf(now, "reconfiguration_policy") === "additive";
+  const isAdditive = flagOf(now, "reconfiguration_policy") === "additive" && hasPolicies(now, plan);
   return !includes(is, was) || (!isAdditive && !includes(was, is));
 }
 
 /** Whether `reconfiguration_policy=additive` would let an agent keep its id. */
-export function onlyGrows(old: ContainerPlan, now: ContainerPlan): boolean {
-  return includes(identityOf(now), identityOf(old));
+export function couldKeepId(old: ContainerPlan, now: ContainerPlan, plan: ClusterPlan): boolean {
+  return hasPolicies(now, plan) && includes(identityOf(now), identityOf(old));
+}
+
+/** An agent that lacks the flag ignores its variable. */
+function hasPolicies({ key }: ContainerPlan, { readiness }: ClusterPlan): boolean {
+  const version = readiness.nodes.find((node) => node.key === key)?.version ?? "master";
+  return acceptsFlag("agent", version, "reconfiguration_policy");
 }
 
 export function offeredBy(agent: ContainerPlan): Offered {

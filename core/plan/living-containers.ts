@@ -41,7 +41,9 @@ export function withLivingContainers(
       if (old === undefined || !same(volumesOf(before, old), volumesOf(plan, container))) return container;
       if (container.role === "user") return withEarlierAddresses(container, old);
       // The tasks of an agent that gets a new id must end, which they do with its container.
-      return refusesId(old, container) ? container : reuseInPlace(container, creationSettings(old), old);
+      return refusesId(old, container, plan)
+        ? container
+        : reuseInPlace(container, creationSettings(old), old);
     }),
   };
 }

@@ -1,5 +1,5 @@
 import { type MarathonKind, whyStateIsUnreadable } from "../mesos/services/marathon-state";
-import { isSimulatedMarathon } from "./containers/marathon";
+import { hasSimulatedMarathon } from "./containers/marathon";
 import type { ClusterPlan } from "./types";
 
 /** An update that ends Marathon's framework with its tasks, and erases its state. */
@@ -18,10 +18,7 @@ export function marathonEnd(before: ClusterPlan, after: ClusterPlan): MarathonEn
   return why === undefined ? undefined : { why, hasSuccessor: true };
 }
 
-function kindOf({ containers, readiness, images }: ClusterPlan): MarathonKind | undefined {
-  const container = containers.find(({ role }) => role === "marathon");
-  const version = readiness.nodes.find(({ role }) => role === "marathon")?.version;
-  return container && version !== undefined
-    ? { version, isSimulated: isSimulatedMarathon(container, images.marathon) }
-    : undefined;
+function kindOf(plan: ClusterPlan): MarathonKind | undefined {
+  const version = plan.readiness.nodes.find(({ role }) => role === "marathon")?.version;
+  return version === undefined ? undefined : { version, isSimulated: hasSimulatedMarathon(plan) };
 }

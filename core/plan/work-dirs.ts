@@ -4,22 +4,37 @@ import { shortDigest } from "../config/short-digest";
 import { idResetOf, newIdReset, offeredBy, refusesId, withIdReset, withoutIdResets } from "./agent-identity";
 import { hasAllOf } from "./agent-resources";
 import { operationsBetween } from "./changes/operations";
+import type { Deployed } from "./cluster-change";
 import { logicalName, workDirKey } from "./logical-names";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "./types";
 
-/**
- * Returns the names of the volumes that hold the agents' work_dirs, by the volumes' resource names.
- * @param outgrown the keys of the agents that need an empty one, because their reservations no longer fit
- */
-export function workDirsOf(deployed: ClusterPlan, outgrown: readonly string[] = []): Record<string, string> {
+type WorkDirs = Readonly<Record<string, string>>;
+
+/** Returns the names of the volumes that hold the agents' work_dirs, by the volumes' resource names. */
+export function workDirsOf(deployed: ClusterPlan): WorkDirs {
+  const volumes = deployed.volumes.filter(({ role }) => role === "agent");
+  return Object.fromEntries(volumes.map((volume) => [logicalName(deployed, volume), volume.name]));
+}
+
+/** Does the same for a cluster whose last update may have ended before it replaced or deleted a volume. */
+export function existingWorkDirs({
+  plan,
+  applied,
+  unknown,
+}: Pick<Deployed, "plan" | "applied" | "unknown">): WorkDirs {
+  const untouched = Object.entries(applied === undefined ? {} : workDirsOf(applied)).filter(
+    ([resource]) => !unknown.includes(`volume ${resource}`),
+  );
+  return { ...(plan && workDirsOf(plan)), ...Object.fromEntries(untouched) };
+}
+
+/** Gives new names, and so empty volumes, to the agents whose reservations no longer fit. */
+export function withEmptyWorkDirs(workDirs: WorkDirs, outgrown: readonly string[]): WorkDirs {
   return Object.fromEntries(
-    deployed.volumes
-      .filter(({ role }) => role === "agent")
-      .map((volume) => {
-        const isOutgrown = outgrown.some((agent) => volume.key === workDirKey(agent));
-        const name = isOutgrown ? volume.name.replace(/[^-]+$/, shortDigest(volume.name)) : volume.name;
-        return [logicalName(deployed, volume), name];
-      }),
+    Object.entries(workDirs).map(([resource, name]) => {
+      const isOutgrown = outgrown.some((agent) => resource.split("@")[0] === workDirKey(agent));
+      return [resource, isOutgrown ? name.replace(/[^-]+$/, shortDigest(name)) : name];
+    }),
   );
 }
 
@@ -45,13 +60,14 @@ export function withIdResets(plan: ClusterPlan, before: ClusterPlan, applied = b
     ),
   );
   const containers = bare.containers.map((now) => {
-    const old = predecessor(now, bare, before);
+    const proven = predecessor(now, bare, applied);
+    const old = predecessor(now, bare, before) ?? proven;
     if (old === undefined) return now;
-    const [reset, proven] = [idResetOf(old), predecessor(now, bare, applied)];
+    const reset = idResetOf(old);
     // A container whose Mesos was to change in place cannot stay if it needs the file.
     const { madeWith: _, ...recreated } = now;
-    if (refusesId(old, now)) return withIdReset(recreated, newIdReset(old, now));
-    if (proven !== undefined && refusesId(proven, now))
+    if (refusesId(old, now, plan)) return withIdReset(recreated, newIdReset(old, now));
+    if (proven !== undefined && refusesId(proven, now, plan))
       return withIdReset(recreated, reset ?? newIdReset(proven, now));
     const isPending = proven === undefined || idResetOf(proven) !== reset;
     return isPending || !replaced.has(logicalName(bare, now)) ? withIdReset(now, reset) : now;

@@ -36,6 +36,7 @@ export function changesBetween(
   const filter = new SecretFilter();
   for (const plan of [before, after]) learnPlan(plan, filter);
   for (const { env } of [...before.containers, ...after.containers]) learnVariables(env, filter);
+  const endsMarathon = marathonEnd(before, after) !== undefined;
   const impacts = impactsOf({ before, after, operations, lost }, owners);
   const ofNodes = shared(
     owners,
@@ -63,7 +64,7 @@ export function changesBetween(
       ? changes.map((one) => asNewCluster(one, before))
       : reconciled(changes),
     steps: [
-      ...(marathonEnd(before, after) === undefined ? [] : [endOfMarathon]),
+      ...(endsMarathon ? [endOfMarathon] : []),
       ...stepsOf(
         after,
         operations,
@@ -75,6 +76,7 @@ export function changesBetween(
     ],
     operations,
     vacatedHosts: vacatedHosts(before, after),
+    ...(endsMarathon && { endsMarathon }),
   };
 }
 

@@ -5,12 +5,12 @@ import {
   marathonFlagArguments,
 } from "../../mesos/services/marathon-flags";
 import { containerEnvironment } from "./environment";
-import { imageOf, type ResolvedImage } from "../inputs";
+import { imageOf } from "../inputs";
 import { nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { withTls } from "./security";
 import { generatedUpload, passwordIn } from "../generated";
-import type { ContainerPlan, UploadPlan } from "../types";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "../types";
 
 /** A file that a Marathon flag refers to. */
 export interface MarathonFile {
@@ -117,11 +117,9 @@ function marathonEnvironment({ address, network, ports }: Place): Record<string,
 }
 
 /** A real image may have the same entrypoint, so that counts only in a plan whose images were not resolved. */
-export function isSimulatedMarathon(
-  { entrypoint, env }: ContainerPlan,
-  image: ResolvedImage | undefined,
-): boolean {
-  return image?.source === "unresolved" ? entrypoint[0] === simulatedProgram : "SIMULATED_MARATHON" in env;
+export function hasSimulatedMarathon({ images: { marathon: image }, containers }: ClusterPlan): boolean {
+  if (image?.source !== "unresolved") return image?.env.SIMULATED_MARATHON !== undefined;
+  return containers.some(({ role, entrypoint }) => role === "marathon" && entrypoint[0] === simulatedProgram);
 }
 
 /** Reads the value of a flag from a planned Marathon. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deployApps } from "../../../core/apps/deploy";
+import { updateApps } from "../../../core/apps/update";
 import type { SentApps } from "../../../core/apps/input";
 import type { AppClient } from "../../../core/apps/requests";
 import type { JsonObject } from "../../../core/config/spec";
@@ -31,7 +31,7 @@ class Stack {
     const plan = planCluster(clusterSpec({ marathon: marathonSpec(), apps, appsTimeout: 0 }), planInputs());
     this.plan = this.plan === undefined ? plan : withAppRevisions(plan, this.plan);
     this.marathon.changes.length = 0;
-    this.sent = await deployApps(client, this.plan.apps, this.sent, () => undefined);
+    this.sent = await updateApps(client, this.plan.apps, this.sent, () => undefined);
     return this.marathon.changes;
   }
 }
@@ -98,7 +98,7 @@ describe("deploying a cluster's apps", () => {
         secretEnv: ["PASSWORD"],
         timeoutSeconds: 0,
       } as const;
-      await deployApps(marathon, [plan], { sent: [] }, () => undefined);
+      await updateApps(marathon, [plan], { sent: [] }, () => undefined);
       return marathon.changes.length;
     };
     assert.deepEqual([await deploy("one"), await deploy("one"), await deploy("two")], [1, 1, 2]);

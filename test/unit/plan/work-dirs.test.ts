@@ -3,7 +3,7 @@ import { idResetOf } from "../../../core/plan/agent-identity";
 import { fitsIn, type Resource } from "../../../core/plan/agent-resources";
 import { operationsBetween } from "../../../core/plan/changes/operations";
 import type { ClusterPlan } from "../../../core/plan/types";
-import { withIdResets, workDirsOf } from "../../../core/plan/work-dirs";
+import { existingWorkDirs, withEmptyWorkDirs, withIdResets, workDirsOf } from "../../../core/plan/work-dirs";
 import { edit, planAfter, planOf } from "./edits";
 
 const additive = { reconfiguration_policy: "additive" };
@@ -91,6 +91,21 @@ describe("an agent whose settings change", () => {
       assert.notEqual(resetIn(withIdResets(third, second, applied)), undefined);
   });
 
+  it("finds its volume again if an update that was to remove it failed, and is undone", () => {
+    const [two, one] = [2, 1].map((count) =>
+      planAfter(planOf(agent({ count: 2 })), agent({ count, resources: more })),
+    );
+    assert.deepEqual(existingWorkDirs({ plan: one, applied: two, unknown: [] }), workDirsOf(two!));
+  });
+
+  it("gets a new id in spite of the policy's variable if its release ignores that", () => {
+    const old = (settings: object) => ({
+      mesos: { version: "1.4.3", image: "apache" },
+      ...agent({ env: { MESOS_RECONFIGURATION_POLICY: "additive" }, ...settings }),
+    });
+    assert.notEqual(resetIn(edit(old({}), old({ resources: more })).after), undefined);
+  });
+
   it("has its earlier Docker tasks removed", () => {
     const docker = { flags: { containerizers: "docker,mesos" } };
     const { operations } = edit(agent(docker), agent({ ...docker, resources: more }));
@@ -98,7 +113,9 @@ describe("an agent whose settings change", () => {
   });
 
   it("gets another volume only if its reservations no longer fit", () => {
-    const [kept, fresh] = [[], ["agent-1"]].map((outgrown) => workDirsOf(first, outgrown)["agent-1-work"]);
+    const [kept, fresh] = [[], ["agent-1"]].map(
+      (outgrown) => withEmptyWorkDirs(workDirsOf(first), outgrown)["agent-1-work"],
+    );
     assert.equal(kept, first.volumes.find(({ role }) => role === "agent")?.name);
     assert.notEqual(fresh, kept);
     assert.match(fresh ?? "", /^test-agent-1-work-[0-9a-f]{8}$/);

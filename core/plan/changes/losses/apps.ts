@@ -18,15 +18,14 @@ export function impactsOnApps(
   owners: readonly Owner[],
   mayLoseState: boolean,
 ): (Impact & { readonly subject: string })[] {
-  const marathon = owners.find(({ role }) => role === "marathon");
-  if (marathon === undefined || marathon.before.length === 0) return [];
+  if (before.readiness.nodes.every(({ role }) => role !== "marathon")) return [];
   const everything: Held[] = [{ what: "marathon-state" }, ...before.apps.flatMap(heldFor)];
   const all = (subject: string, verdict: Verdict): (Impact & { subject: string })[] => [
     { subject, losses: everything.map((held) => ({ ...held, ...verdict })), kept: [] },
   ];
   const end = marathonEnd(before, after);
   if (end !== undefined)
-    return all(marathon.name, {
+    return all("marathon", {
       certainty: "certain",
       why: end.why,
       ...(end.hasSuccessor && { danger: "marathon-state-loss" }),
@@ -34,11 +33,13 @@ export function impactsOnApps(
   if (mayLoseState)
     return all("zookeeper", { certainty: "possible", why: "Marathon keeps its state in ZooKeeper" });
   const touched = new Set(operations.flatMap(({ kind, key }) => (kind === "app" ? key : [])));
-  const isRestarted = marathon.replaced.length + marathon.deleted.length > 0;
+  const isRestarted = owners.some(
+    ({ role, replaced, deleted }) => role === "marathon" && replaced.length + deleted.length > 0,
+  );
   return [
     // Whether the tasks stay also depends on their agents.
     {
-      subject: marathon.name,
+      subject: "marathon",
       losses: [],
       kept: isRestarted ? everything.filter(({ what }) => what !== "app-tasks") : [],
     },

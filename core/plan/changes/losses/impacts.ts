@@ -50,7 +50,13 @@ export function impactOfOperations(plan: ClusterPlan, operations: readonly Resou
  * consent to a risky change of the servers does not cover it.
  */
 export function lossesOfRemoval(plan: ClusterPlan, why: string): Loss[] {
-  const after = { ...plan, volumes: [], containers: [], apps: [] };
+  const after = {
+    ...plan,
+    volumes: [],
+    containers: [],
+    apps: [],
+    readiness: { ...plan.readiness, nodes: [] },
+  };
   const operations = operationsBetween(plan, after);
   const impacts = impactsOf({ before: plan, after, operations, lost: [] }, ownersOf(plan, after, operations));
   const ofServers = plan.containers

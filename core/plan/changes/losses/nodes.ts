@@ -2,7 +2,7 @@
 import type { DangerId } from "../../../mesos/dangers";
 import { recoveryFlags } from "../../../mesos/agent-recovery";
 import { atLeast, isVersion } from "../../../mesos/versions";
-import { idResetOf, offeredBy, onlyGrows } from "../../agent-identity";
+import { couldKeepId, idResetOf, offeredBy } from "../../agent-identity";
 import { diskRoots } from "../../agent-resources";
 import { getsOtherAddresses } from "../../earlier-addresses";
 import { hostName, movesBetween } from "../../hosts/moves";
@@ -102,7 +102,7 @@ function impactOf(
     const mayOutlive = held.what === "tasks" && tasksMayOutlive(fate, deleted);
     return mayOutlive ? { ...loss, certainty: "possible" } : loss;
   });
-  const further = [...idLoss(fate, inVolumes, before), ...lossOnOwnDisks(fate, inVolumes, before)];
+  const further = [...idLoss(fate, inVolumes, transition), ...lossOnOwnDisks(fate, inVolumes, before)];
   return {
     losses: [...ended, ...further],
     kept: inVolumes.filter(({ what }) => further.every((loss) => loss.what !== what)),
@@ -139,14 +139,12 @@ function recoveryDoubt(
   return isBackToZero ? `it is not known whether Mesos ${is} reads the checkpoints of ${was}` : undefined;
 }
 
-function idLoss({ old, now }: Fate, inVolumes: readonly Held[], before: ClusterPlan): Loss[] {
+function idLoss({ old, now }: Fate, inVolumes: readonly Held[], { before, after }: Transition): Loss[] {
   if (now === undefined || idResetOf(now) === undefined || inVolumes.length === 0) return [];
-  const version = before.readiness.nodes.find(({ key }) => key === old.key)?.version ?? "";
-  const hasPolicy = !isVersion(version) || atLeast(version, "1.5.0-rc1");
   const why =
     idResetOf(now) === idResetOf(old)
       ? whyOf.recreate
-      : hasPolicy && onlyGrows(old, now)
+      : couldKeepId(old, now, after)
         ? "Mesos accepts more resources or attributes under the old id only with the flag reconfiguration_policy: additive"
         : "Mesos refuses the new settings under the old id";
   return [lossOf(heldBy("agent-id", old, before), why)];

@@ -1,7 +1,9 @@
 // A comparison of two files cannot see the cluster, on which some decisions of an update depend.
 import { movesBetween } from "../../hosts/moves";
+import { asCreated } from "../../living-containers";
 import type { ClusterPlan, ContainerPlan } from "../../types";
 import { shrinkingAgents } from "../../work-dirs";
+import { differences } from "../differences";
 import { ownerName } from "../owners";
 import type { Change } from "../types";
 import { heldIn, type Place } from "./holdings";
@@ -12,6 +14,7 @@ import type { Loss } from "./types";
 const outgrown =
   "an agent needs an empty work_dir if it has any reservations that no longer fit in its resources";
 const outdated = "the container is recreated if none of the masters or servers in its variables stays";
+const forgetful = "an agent that has got a new id before gets another if only the content of a file changes";
 const restored = "mesos-matrix up undoes the changes that were made to the app in Marathon";
 
 /**
@@ -38,6 +41,10 @@ export function withUnseenLosses(
     ...before.containers.flatMap((one) =>
       movesVoters && one.role === "user" ? possible(one, "container", outdated) : [],
     ),
+    ...agentsWithNewContents(before, after).map((agent): [string, Loss] => [
+      ownerName(agent),
+      { ...heldBy("agent-id", agent, before), certainty: "possible", why: forgetful },
+    ]),
     ...(restoresApps ? before.apps : []).flatMap(({ id }) =>
       (["app-scale", "app-tasks"] as const).map((what): [string, Loss] => [
         `app ${id}`,
@@ -55,4 +62,15 @@ export function withUnseenLosses(
   return reconciled(
     changes.map((change) => ({ ...change, losses: [...change.losses, ...unseenIn(change)] })),
   );
+}
+
+function agentsWithNewContents(before: ClusterPlan, after: ClusterPlan): ContainerPlan[] {
+  const successors = new Map(after.containers.map((container) => [container.key, asCreated(container)]));
+  return before.containers.filter((old) => {
+    const found = old.role === "agent" ? differences(old, successors.get(old.key) ?? old) : [];
+    return (
+      found.length > 0 &&
+      found.every(({ aspect, from, to }) => aspect === "file" && from !== undefined && to !== undefined)
+    );
+  });
 }

@@ -8,7 +8,7 @@ import type { AppClient } from "./requests";
  * Takes Marathon from the apps of the last successful deployment to these. Without such a record, as in a stack of an
  * earlier release, an app without a revision counts as sent if Marathon has it.
  */
-export async function deployApps(
+export async function updateApps(
   client: AppClient,
   apps: readonly AppPlan[],
   { sent }: SentApps,

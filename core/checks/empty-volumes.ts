@@ -1,0 +1,57 @@
+import { firstEntry, hasWrittenFiles } from "../engine/container-files";
+import { expectedFailure } from "../engine/failure";
+import { linkOf, withHosts } from "../engine/hosts";
+import { offeredBy } from "../plan/agent-identity";
+import { diskRoots } from "../plan/agent-resources";
+import { shownVolume } from "../plan/changes/losses/nodes";
+import type { Loss } from "../plan/changes/losses/types";
+import type { ClusterPlan, ContainerPlan } from "../plan/types";
+
+/**
+ * Returns the losses of volumes and files that have nothing to lose. Their containers need not run. One that cannot be
+ * inspected may hold anything.
+ */
+export async function emptyAmong(losses: readonly Loss[], plan: ClusterPlan): Promise<Loss[]> {
+  const empty: Loss[] = [];
+  const onHosts = plan.hosts.map(async (host) => {
+    const own = plan.containers
+      .filter((container) => container.host === host.key)
+      .flatMap((container) =>
+        losses.filter(({ node }) => node === container.key).map((loss) => ({ container, loss })),
+      );
+    if (own.length === 0) return;
+    await withHosts([host], async (links) => {
+      const { engine } = linkOf(links, host.key);
+      // One at a time, because a large cluster would exceed what an engine and sshd accept at once.
+      for (const { container, loss } of own)
+        if (await isEmptyIn(container, loss, engine).catch(unlessUnexpected)) empty.push(loss);
+    }).catch(unlessUnexpected);
+  });
+  await Promise.all(onHosts);
+  return empty;
+}
+
+function unlessUnexpected(error: unknown): false {
+  if (expectedFailure(error) === undefined) throw error;
+  return false;
+}
+
+async function isEmptyIn(container: ContainerPlan, loss: Loss, engine: string | undefined): Promise<boolean> {
+  const { name, mounts, hostMounts, uploads } = container;
+  if (loss.what === "files") {
+    const ours = [...mounts, ...hostMounts, ...uploads].map(({ path }) => path);
+    return !(await hasWrittenFiles(name, ours, engine));
+  }
+  // A persistent volume is the folder volumes/roles/ROLE/ID of its disk, or a whole MOUNT disk.
+  const folders: [path: string, depth: number][] =
+    loss.what === "volume"
+      ? mounts
+          .filter(({ volume }) => shownVolume(volume, container) === loss.volume)
+          .map(({ path }) => [path, 1])
+      : [
+          [`${mounts[0]?.path ?? ""}/volumes/roles`, 2],
+          ...diskRoots(offeredBy(container)).map((root): [string, number] => [root, 1]),
+        ];
+  const entries = await Promise.all(folders.map(([path, depth]) => firstEntry(name, path, depth, engine)));
+  return folders.length > 0 && entries.every((entry) => entry === undefined);
+}
