@@ -19,10 +19,12 @@ const stagingSeconds = 20;
 
 /**
  * Records which tasks are running before an agent restarts, so that lost tasks can be detected afterwards.
- * @returns a check to run afterwards, which returns a line for each lost task on any agent
+ * @param agents the nodes that change in place. The same update may replace or remove others, whose tasks are meant to end.
+ * @returns a check to run afterwards, which returns a line for each lost task on any of them
  */
 export async function watchTasks(
   plan: ReadinessPlan,
+  agents: readonly ReadinessNode[],
   links: HostLinks,
   { onProgress, signal }: { readonly onProgress: (line: string) => void; readonly signal?: AbortSignal },
 ): Promise<() => Promise<string[]>> {
@@ -36,7 +38,7 @@ export async function watchTasks(
   const before = await leaderState(plan, links);
   return async () => {
     if (before.failure !== undefined) return unchecked(before.failure);
-    const kept = keptTasks(before.value);
+    const kept = keptTasks(onAgents(before.value, agents));
     if (kept.size === 0) return [];
     const { value: after } = await waitFor(
       async () => {
@@ -72,15 +74,19 @@ export async function untilTasksStart(
 }
 
 /** Whether an agent is staging a task that could survive its restart. */
-export function hasStagingTask(
-  state: OperatorState,
-  { address, port }: Pick<ReadinessNode, "address" | "port">,
-): boolean {
-  const agent = state.get_agents?.agents?.find(({ pid }) => pid?.endsWith(`@${address}:${port}`));
-  const staging = keptTasks(state, "TASK_STAGING");
-  return (state.get_tasks?.tasks ?? []).some(
-    (task) => staging.has(keyOf(task)) && task.agent_id?.value === agent?.agent_info.id?.value,
-  );
+export function hasStagingTask(state: OperatorState, agent: Place): boolean {
+  return keptTasks(onAgents(state, [agent]), "TASK_STAGING").size > 0;
+}
+
+type Place = Pick<ReadinessNode, "address" | "port">;
+
+/** Leaves out the tasks of all other agents. */
+function onAgents(state: OperatorState, agents: readonly Place[]): OperatorState {
+  const ids = (state.get_agents?.agents ?? [])
+    .filter(({ pid }) => agents.some(({ address, port }) => pid?.endsWith(`@${address}:${port}`)))
+    .map(({ agent_info }) => agent_info.id?.value);
+  const tasks = (state.get_tasks?.tasks ?? []).filter((task) => ids.includes(task.agent_id?.value));
+  return { ...state, get_tasks: { tasks } };
 }
 
 /** Returns the tasks in one state of all frameworks that have checkpointing enabled. */

@@ -97,7 +97,14 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
         step.changes.forEach(({ node }) => waits.delete(node.key));
         const awake = { ...plan, nodes: plan.nodes.filter(({ key }) => !waits.has(key)) };
         const agent = step.changes.find(({ node }) => node.role === "agent")?.node;
-        const check = agent && (await watchTasks(awake, links, options));
+        const check =
+          agent &&
+          (await watchTasks(
+            awake,
+            changes.map(({ node }) => node),
+            links,
+            options,
+          ));
         const failure = await apply(step, { ...options, links, plan: awake });
         if (failure !== undefined) return failure;
         const lost = (await check?.()) ?? [];
