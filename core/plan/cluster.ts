@@ -42,6 +42,7 @@ import { membersProgram } from "./containers/zookeeper-members";
 import { avoidingVarRun } from "./var-run";
 import { planUserContainers } from "./containers/user-containers";
 import { logicalName, workDirKey } from "./logical-names";
+import { mesosDnsMasterNames } from "../mesos/services/mesos-dns";
 import { shortDigest } from "../config/short-digest";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */
@@ -152,7 +153,9 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
   const flags = flagsOf(spec, inputs, "masters");
   // TLS passes through the proxy, so its clients see a master's certificate.
   const ofProxy = hasLeaderAddress(spec) ? [nodeKey.leaderProxy, places.leaderProxy().address] : [];
-  const sharedNames = [...ofProxy, ...namesOfRole(spec, "masters")];
+  // The names are listed one by one, because clients refuse a wildcard such as `*.mesos`.
+  const ofMesosDns = spec.mesosDns === undefined ? [] : mesosDnsMasterNames(spec.mesosDns.domain);
+  const sharedNames = [...ofProxy, ...namesOfRole(spec, "masters"), ...ofMesosDns];
   return numbers(spec.masters.count).map((n) => {
     const key = nodeKey.master(n);
     const place = places.master(n);

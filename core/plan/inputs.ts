@@ -69,6 +69,8 @@ export interface PlanInputs {
   readonly earlierAgents?: readonly string[];
   /** Whether running agents get the current Docker client wrapper and cgroup namespace, even if that replaces them. */
   readonly renewAgents?: boolean;
+  /** Whether running masters get certificates with the current names of Mesos-DNS, even if that replaces them. */
+  readonly renewCertificates?: boolean;
   /** Keys of the hosts that have only cgroup v2. Defaults to none. */
   readonly cgroupV2Hosts?: readonly string[];
   /** Container privileges that this machine's engine cannot grant. Defaults to none. */

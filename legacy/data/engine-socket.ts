@@ -2,6 +2,7 @@ import { LABEL } from "../../core/plan/labels";
 import type { ClusterSpec } from "../../core/config/spec";
 import { engineSocket, proxyFolder, wantsDockerProxy } from "../../core/plan/containers/docker-tasks";
 import { inspectContainers, listContainers } from "../../core/engine/docker-queries";
+import { renewalAdvice } from "./plans/withheld-features";
 
 /**
  * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were
@@ -19,7 +20,7 @@ export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) =
   if (keeps) {
     say(
       `${spec.name} was created by an earlier release, so its Docker tasks listen on this machine's address rather than their agents'\n` +
-        "up --refresh-images fixes that; it recreates the agents, which ends their tasks",
+        renewalAdvice("it recreates the agents, which ends their tasks"),
     );
   }
   return keeps;

@@ -86,6 +86,16 @@ export const mesosDnsImages = {
 /** The Mesos-DNS release that mesos-matrix can build from source (see images/mesos-dns). */
 export const mesosDnsBuilt = "0.6.0";
 
+/**
+ * Lists the names under which Mesos-DNS serves masters. It numbers them from 0 in an order that changes with each
+ * election, and gives one more number to a leader that is missing from its list. So any master may get any of the
+ * numbers that our largest cluster, of five masters, can use. Source: mesosphere/mesos-dns records/generator.go.
+ */
+export function mesosDnsMasterNames(domain: string): string[] {
+  const numbered = Array.from({ length: 6 }, (_, n) => `master${n}`);
+  return ["leader", "master", ...numbered].map((name) => `${name}.${domain}`);
+}
+
 /** A Mesos-DNS version, and where its image comes from. Without a source, it is published or else built. */
 export interface MesosDnsChoice {
   readonly version: string;

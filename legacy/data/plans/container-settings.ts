@@ -6,7 +6,10 @@ import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/plan/
 import { changesInPlace, differences } from "../../../core/plan/changes/differences";
 import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
 import { passesVarRun } from "../../../core/plan/var-run";
-import { lacksResolver } from "./withheld-features";
+import { withPreviousCertificate } from "./certificate-names";
+import { lacksResolver, renewalAdvice } from "./withheld-features";
+
+type Renewals = Pick<PlanInputs, "renewAgents" | "renewCertificates">;
 
 // Some container settings are outside the user's control, because they come from a newer mesos-matrix release or a
 // host's /etc/hosts. Changes to these settings are applied only when a container is replaced for another reason.
@@ -15,14 +18,17 @@ import { lacksResolver } from "./withheld-features";
 export function withEarlierSettings(
   plan: ClusterPlan,
   deployed: ClusterPlan,
-  { renewAgents }: Pick<PlanInputs, "renewAgents">,
+  { renewAgents, renewCertificates }: Renewals,
 ): ClusterPlan {
   const containers = plan.containers.map((container) => {
     const old = deployed.containers.find(({ key }) => key === container.key);
     if (old === undefined) return container;
     const agent =
       renewAgents === true ? container : withPreviousCgroups(withPreviousWrapper(container, old), old);
-    return withPreviousDefaults(agent, old);
+    return withPreviousDefaults(
+      renewCertificates === true ? agent : withPreviousCertificate(agent, old),
+      old,
+    );
   });
   return { ...plan, containers };
 }
@@ -34,7 +40,7 @@ export function withEarlierSettings(
 export function keepingEarlierSettings(
   plan: ClusterPlan,
   deployed: ClusterPlan,
-  inputs: Pick<PlanInputs, "renewAgents">,
+  inputs: Renewals,
 ): ClusterPlan {
   const earlier = withEarlierSettings(plan, deployed, inputs);
   const staying = retainedContainers(earlier, deployed);
@@ -79,7 +85,7 @@ export function renewalNotes(keys: readonly string[], problem: (agents: string) 
   if (keys.length === 0) return [];
   return [
     `warning: ${problem(keys.length === 1 ? keys.join("") : `${keys.length} agents`)}\n` +
-      "up --refresh-images fixes that; it recreates the agents, which ends their tasks",
+      renewalAdvice("it recreates the agents, which ends their tasks"),
   ];
 }
 

@@ -6,6 +6,11 @@ import { leaderProxyOf } from "../../../core/plan/containers/leader-proxy";
 import { tlsMode } from "../../../core/mesos/flags/ssl";
 import type { PlanInputs } from "../../../core/plan/inputs";
 
+/** Says how to ask for such a feature, both with the CLI and with a program's stack. */
+export function renewalAdvice(effect: string): string {
+  return `up --refresh-images fixes that, as does MESOS_MATRIX_REFRESH_IMAGES=true pulumi up; ${effect}`;
+}
+
 /** A new name replaces a node, so a cluster of an earlier release gets none until the user writes the roles. */
 export function keepingWithoutNames(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
   const { nodeNames = [], ...rest } = spec;
