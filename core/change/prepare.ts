@@ -6,6 +6,7 @@ import { logsKeys } from "../plan/containers/key-log";
 import { imageOf, type PlanInputs, type Ownership } from "../plan/inputs";
 import { preparedCluster, type PreparedCluster } from "../plan/prepared-cluster";
 import { earlierAgentNotes } from "../../legacy/data/plans/agent-rights";
+import { certificateNotes } from "../../legacy/data/plans/certificate-names";
 import { taskNetworkNotes, unwrappedAgentNotes } from "../../legacy/data/plans/container-settings";
 import { hasFixedPorts, withFixedPorts } from "../plan/fixed-ports";
 import type { Deployed } from "../plan/cluster-change";
@@ -80,12 +81,13 @@ export async function placeAndPlan(
     libmesos: await libmesosForContainers(spec, work),
     unavailableRights: unavailable,
   };
-  const renewed = work.refresh ? { earlierAgents: [], renewAgents: true } : {};
+  const renewed = work.refresh ? { earlierAgents: [], renewAgents: true, renewCertificates: true } : {};
   const prepared = await keepingWorkDirs(spec, { ...inputs, ...renewed }, before, work.running);
   for (const note of [
     ...earlierAgentNotes(prepared, inputs),
     ...unwrappedAgentNotes(prepared.plan),
     ...taskNetworkNotes(prepared.plan),
+    ...certificateNotes(prepared.plan),
   ])
     work.say(note);
   const fixed = work.fixedPorts ?? (before !== undefined && hasFixedPorts(before));

@@ -2,6 +2,7 @@ import { linkOf, withHosts } from "../../../core/engine/hosts";
 import { isRouted } from "../../../core/engine/routed";
 import { count } from "../../../core/plan/changes/wording";
 import { connectCommandOf } from "../../../core/plan/connect-command";
+import { certificateNotes } from "../../../legacy/data/plans/certificate-names";
 import { taskNetworkNotes } from "../../../legacy/data/plans/container-settings";
 import { mesosKind } from "../../../core/plan/mesos-kind";
 import { clientScheme } from "../../../core/plan/scheme";
@@ -41,7 +42,7 @@ export async function statusCommand(
   const whole = await visibleDeployment(name);
   const deployment = { ...whole, plan: reachablePart(whole) };
   const { readiness, network } = deployment.plan;
-  for (const note of taskNetworkNotes(whole.plan)) say(note);
+  for (const note of [...taskNetworkNotes(whole.plan), ...certificateNotes(whole.plan)]) say(note);
   const mesos = mesosKind(whole.plan.containers);
   const { seen, exits, failures, ofApps } = await withHosts(readiness.hosts, async (links) => {
     const now = await observe(readiness, links);

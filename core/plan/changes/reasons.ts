@@ -4,6 +4,7 @@ import { hideInFlag } from "../hidden/in-cluster";
 import { LABEL } from "../labels";
 import type { ContainerPlan, Role } from "../types";
 import { dockerWrapper } from "../containers/docker-wrapper";
+import { certificateFile } from "../containers/tls-settings";
 import { pathOfUrl } from "../zookeeper-path";
 import { fastFlags } from "../containers/flags";
 import { isPatched } from "../containers/mesos-dns";
@@ -181,6 +182,8 @@ function fileReason({ name, from, to }: Difference, owner: Owner): Reason {
       : to === undefined
         ? `no more file for ${file}`
         : `another file for ${file}`;
+  if (name === certificateFile && from !== undefined && to !== undefined)
+    return { what: "other names in its certificate", key: "tls" };
   if (name === dockerWrapper) return { what, key: own };
   if (name.includes("/flags/")) return { what, key: `${owner.name}.flags.${file}` };
   if (owner.role === "zookeeper") return { what, key: zookeeperFileKey(owner) };
