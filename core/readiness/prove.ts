@@ -145,7 +145,10 @@ async function inspectCulprit(
   const { status, exitCode, restarts } = one.container;
   const { engine } = linkOf(links, one.node.host);
   const lines = await logExcerpt(one.node, culpritLogLines, engine);
-  const cause = one.node.role === "marathon" && status !== "running" ? marathonExit(exitCode) : undefined;
+  const cause =
+    one.node.role === "marathon" && status !== "running"
+      ? marathonExit(one.node.version, exitCode)
+      : undefined;
   return {
     container: one.node.container,
     status,

@@ -3,75 +3,148 @@ import { compareMarathon } from "./marathon-flags";
 /** The meaning of a Marathon exit code. */
 export interface MarathonExit {
   readonly code: number;
+  /** Limits the row to some releases. The first row that matches counts. */
+  readonly only?: (version: string) => boolean;
   /** Why Marathon exited, as a clause for an error message: "it could not connect to ZooKeeper". */
   readonly cause: string;
   readonly cure: string;
+  readonly source: string;
 }
 
-/**
- * Marathon's documented exit codes. Source: mesosphere/marathon docs/docs/exit-codes.md (1.6.549, and 1.7.149 and
- * later).
- */
+const folder = "mesosphere/marathon src/main/scala/mesosphere/marathon";
+const main = `${folder}/Main.scala`;
+const scheduler = `${folder}/MarathonScheduler.scala`;
+const election = `${folder}/core/election/ElectionService.scala`;
+const curator = `${folder}/core/storage/store/impl/zk/RichCuratorFramework.scala`;
+const documented = "mesosphere/marathon docs/docs/exit-codes.md";
+
+/** The flag `zk` is ours, so this is how a user gets a Marathon without state. */
+const startOver =
+  "remove marathon, apps and loadBalancer in one update, which ends the apps' tasks and erases Marathon's state, and add them again in the next";
+const ifRemoved = `if it keeps logging "Framework has been removed", ${startOver}`;
+const ifRefused = "correct the role, credentials or ACL that its log names";
+const ifTooOld = "for masters that are too old, see mesos-matrix explain marathon-master-too-old";
+const ifKilled = "if its machine ran out of memory, set a smaller heap in marathon.env.JAVA_OPTS";
+const checkZookeeper = "check whether the ZooKeeper servers run and answer";
+
+/** Marathon's exit codes, as its source uses them at each tag. Its documentation describes only the newest release. */
 const exits: readonly MarathonExit[] = [
   {
-    code: 100,
-    cause: "it could not connect to ZooKeeper",
-    cure: "check whether the ZooKeeper servers run and answer",
+    code: 9,
+    only: before("1.3.0"),
+    cause: "it met a fatal error, as when the master refuses or removes its framework",
+    cure: `${ifRefused}; ${ifRemoved}`,
+    source: scheduler,
   },
+  { code: 100, cause: "it could not connect to ZooKeeper", cure: checkZookeeper, source: curator },
+  { code: 101, cause: "it lost its connection to ZooKeeper", cure: checkZookeeper, source: curator },
   {
-    code: 101,
-    cause: "it lost its connection to ZooKeeper",
-    cure: "check whether the ZooKeeper servers run and answer",
+    code: 102,
+    cause: "a plugin could not be initialized",
+    cure: "check the flags plugin_dir and plugin_conf",
+    source: documented,
   },
-  { code: 102, cause: "a plugin could not be loaded", cure: "check the flags plugin_dir and plugin_conf" },
   {
     code: 103,
     cause: "it lost leadership, as it does whenever the leading master changes",
     cure: "wait until it has restarted",
+    source: election,
   },
   {
     code: 104,
-    cause: "its election failed, as it does while its previous ZooKeeper session is alive",
-    cure: "see its log for the error",
+    cause:
+      "it could not take the lead, as happens while its previous ZooKeeper session is alive, or if it cannot read another release's state",
+    cure: `wait until it has restarted; if it logs "Migration from", go back to the previous release, or ${startOver}`,
+    source: election,
   },
-  { code: 105, cause: "its leadership ended, without an error", cure: "no action is needed" },
+  {
+    code: 105,
+    cause: "its leadership ended, without an error",
+    cure: "no action is needed",
+    source: election,
+  },
   {
     code: 106,
-    cause: "its Mesos scheduler driver failed, as it does when the masters are older than it wants",
-    cure: "use a Mesos that it supports: mesos-matrix explain marathon-master-too-old",
+    only: before("1.8.207"),
+    cause: "its scheduler driver failed: the master refused or removed its framework, or is too old for it",
+    cure: `${ifRefused}; ${ifTooOld}; ${ifRemoved}`,
+    source: scheduler,
+  },
+  {
+    code: 106,
+    cause: "its scheduler driver failed: the master refused its framework, or is too old for it",
+    cure: `${ifRefused}; ${ifTooOld}`,
+    source: scheduler,
   },
   {
     code: 107,
-    cause: "it threw an exception, for example because of a bad flag value",
+    only: before("1.8.218"),
+    cause: "it threw an exception, for example because of a bad flag value, or because its port is in use",
     cure: "see its log for the error",
+    source: main,
+  },
+  {
+    code: 107,
+    cause: "it threw an exception that it does not handle",
+    cure: "see its log for the error",
+    source: main,
   },
   {
     code: 108,
     cause: "its state in ZooKeeper holds tasks but no framework id",
-    cure: "start it on an empty ZooKeeper path",
+    cure: startOver,
+    source: `${folder}/SchedulerDriverFactory.scala`,
   },
   {
     code: 109,
-    cause: "the libmesos in its image is not the one that it was built for",
-    cure: "use an image with the right libmesos",
+    cause: "the libmesos in its image is older than it requires",
+    cure: "use an image with a newer libmesos",
+    source: main,
   },
   {
     code: 110,
-    cause: "its framework was torn down at the master",
-    cure: "start it on an empty ZooKeeper path",
+    cause: "the master has removed its framework, whose id it keeps using",
+    cure: startOver,
+    source: scheduler,
   },
   {
     code: 111,
     cause: "it could not bind to its HTTP address",
-    cure: "check what else listens on that port, or change http_address and http_port",
+    cure: "stop the program that listens on its http_port",
+    source: main,
   },
-  { code: 112, cause: "it was given a flag that it does not know", cure: "see its log for the flag" },
-  { code: 137, cause: "it was killed", cure: "check whether its memory limit is too small for JAVA_OPTS" },
+  {
+    code: 112,
+    cause: "it was given an invalid flag",
+    cure: "correct the flag that its log names",
+    source: main,
+  },
+  {
+    code: 137,
+    only: (version) => !before("1.3.0")(version) && lacksExitCodes(version),
+    cause:
+      "it was killed, or it stopped itself: this release uses the same code when it loses the master or ZooKeeper, and for fatal errors",
+    cure: `${ifKilled}; ${ifRemoved}`,
+    source: `${folder}/core/base/RichRuntime.scala`,
+  },
+  {
+    code: 137,
+    cause: "it was killed",
+    cure: ifKilled,
+    source: documented,
+  },
 ];
 
-/** Looks up a Marathon exit code. Undefined if it is not documented. */
-export function marathonExit(code: number): MarathonExit | undefined {
-  return exits.find((exit) => exit.code === code);
+/** Lists the rows of the table, in the order of their codes. */
+export function marathonExits(): readonly MarathonExit[] {
+  return exits;
+}
+
+/** Looks up what an exit code means in a Marathon release. An unknown release counts as the newest. */
+export function marathonExit(version: string | undefined, code: number): MarathonExit | undefined {
+  return exits.find(
+    ({ code: own, only }) => own === code && (only === undefined || (version !== undefined && only(version))),
+  );
 }
 
 /**
@@ -83,11 +156,18 @@ export const marathonFailover =
 
 /**
  * Whether Marathon exited on purpose and expects to be restarted, as it does after losing the master, ZooKeeper or its
- * leadership. Releases without specific exit codes use 137 in these cases. Source: mesosphere/marathon
- * src/main/scala/mesosphere/marathon/core/base/CrashStrategy.scala.
+ * leadership. Releases without specific exit codes use 137 in these cases.
  */
 export function isMarathonFailover(version: string | undefined, code: number | undefined): boolean {
   if (code !== 137) return code === 101 || code === 103 || code === 104 || code === 105;
-  const isBefore = (first: string): boolean => version !== undefined && compareMarathon(version, first) < 0;
-  return isBefore("1.6.549") || (!isBefore("1.7.0") && isBefore("1.7.149"));
+  return version !== undefined && lacksExitCodes(version);
+}
+
+/** Source: mesosphere/marathon src/main/scala/mesosphere/marathon/core/base/CrashStrategy.scala. */
+function lacksExitCodes(version: string): boolean {
+  return before("1.6.549")(version) || (!before("1.7.0")(version) && before("1.7.149")(version));
+}
+
+function before(first: string): (version: string) => boolean {
+  return (version) => compareMarathon(version, first) < 0;
 }

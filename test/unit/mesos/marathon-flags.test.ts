@@ -8,12 +8,13 @@ import {
   marathonFlagType,
   marathonFlagArguments,
 } from "../../../core/mesos/services/marathon-flags";
-import { marathonExit } from "../../../core/mesos/services/marathon-exit-codes";
+import { marathonExit, marathonExits } from "../../../core/mesos/services/marathon-exit-codes";
 import flagFile from "../../../core/mesos/data/marathon-flags.json";
 import { planCluster } from "../../../core/plan/cluster";
 import { readMarathonFlags } from "../../../packages/simulator/src/marathon/flags";
 import { assertRefused, cluster, clusterFile } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
+import { assertSource } from "./sources";
 
 const { tags } = flagFile;
 
@@ -182,8 +183,32 @@ describe("Marathon flag parsing in a config file", () => {
 
 describe("marathonExit", () => {
   it("returns the cause and a suggested fix for a documented exit code", () => {
-    assert.match(marathonExit(106)?.cause ?? "", /scheduler driver failed/);
-    assert.match(marathonExit(111)?.cure ?? "", /http_port/);
-    assert.equal(marathonExit(3), undefined);
+    assert.match(marathonExit("1.8.244", 106)?.cause ?? "", /scheduler driver failed/);
+    assert.match(marathonExit("1.8.244", 111)?.cure ?? "", /http_port/);
+    assert.equal(marathonExit("1.8.244", 3), undefined);
+  });
+
+  const startOver = /remove marathon, .* in one update, .* add them again in the next/;
+  const ofRemoved: Readonly<Record<string, number>> = {
+    ...{ "1.1.7": 9, "1.5.15": 137, "1.6.544": 137, "1.6.549": 106, "1.7.50": 137 },
+    ...{ "1.7.216": 106, "1.8.180": 106, "1.8.207": 110, "1.10.26": 110 },
+  };
+  for (const [version, code] of Object.entries(ofRemoved))
+    it(`advises starting over for code ${code}, with which ${version} reports a removed framework`, () => {
+      const advised = [9, 106, 137, 110].find((one) => {
+        // A release never exits with a code that came later.
+        const isUnused = one === 106 && code === 137;
+        return !isUnused && startOver.test(marathonExit(version, one)?.cure ?? "");
+      });
+      assert.equal(advised, code);
+    });
+
+  it("blames only a kill for 137 in a release that has exit codes", () => {
+    for (const version of ["1.6.549", "1.7.149", undefined])
+      assert.equal(marathonExit(version, 137)?.cause, "it was killed");
+  });
+
+  it("cites a source for each row", () => {
+    for (const { source } of marathonExits()) assertSource(source);
   });
 });
