@@ -20,7 +20,7 @@ const builds = "mesosphere/marathon project/Dependencies.scala, project/build.sc
 const table = "mesosphere/marathon docs/docs/mesos-compatibility.md, project/Dependencies.scala";
 const check = "mesosphere/marathon src/main/scala/mesosphere/mesos/LibMesos.scala, docs/docs/exit-codes.md";
 const crash =
-  "it reads the version in MasterInfo and exits with code 106 (scheduler error), or 109 for its own libmesos";
+  "it reads the version in MasterInfo and exits with code 106, or with 137 in releases without exit codes";
 
 const lines: readonly MarathonLine[] = [
   row("0.8", [["0.8.2", "0.22.1"]], undefined, "0.22.1", builds),
