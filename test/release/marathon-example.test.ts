@@ -39,6 +39,7 @@ describe("the example in which Marathon starts the scheduler", function () {
           ["mesos=1.11.0-rc1", "passed"],
         ],
       );
+      assert.doesNotMatch(JSON.stringify(first), /no framework registered/);
       for (const { cluster } of first) await project.reaches(cluster, "ready");
 
       const file = "examples/node-framework/main.js";

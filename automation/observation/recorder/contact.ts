@@ -23,6 +23,8 @@ export interface MasterCounts {
   readonly launches: number;
   /** The frameworks that have not been removed, whether they are connected or not. */
   readonly frameworks: number;
+  /** The active frameworks other than the cluster's Marathon, such as a scheduler that runs as an app. */
+  readonly others: number;
 }
 
 /**
@@ -40,7 +42,8 @@ export async function observeContact(plan: ReadinessPlan): Promise<() => Promise
 
 /**
  * Works out whether a new framework contacted Mesos between two censuses. The answer is `none` only if every
- * master was running throughout, because a master that restarts forgets its counters and completed frameworks.
+ * master was running throughout, because a master that restarts forgets its counters and completed frameworks. It is
+ * not `none` if one of the user's frameworks was already active either, because that may be the one under test.
  * @param seconds the time from the end of the first census to the start of the second
  */
 export function contactBetween(before: FrameworkCensus, after: FrameworkCensus, seconds: number): Contact {
@@ -59,15 +62,19 @@ export function contactBetween(before: FrameworkCensus, after: FrameworkCensus, 
     return before.masters.every((master) => master?.frameworks === 0) ? "framework" : "unknown";
   const complete =
     ![...before.masters, ...after.masters].includes(undefined) && !after.masters.some(restarted);
-  return complete ? "none" : "unknown";
+  return complete && before.masters.every((master) => master?.others === 0) ? "none" : "unknown";
 }
 
 async function takeCensus(plan: ReadinessPlan): Promise<FrameworkCensus> {
   const nodes = plan.nodes.filter(({ role }) => role === "master");
+  const ours = plan.nodes.some(({ role }) => role === "marathon") ? 1 : 0;
   try {
     return await withHosts(plan.hosts, async (links) => {
       const seen = await observe({ ...plan, nodes }, links);
-      return { masters: seen.map(countsOf), ids: await frameworkIds(leaderAmong(seen), links) };
+      return {
+        masters: seen.map((one) => countsOf(one, ours)),
+        ids: await frameworkIds(leaderAmong(seen), links),
+      };
     });
   } catch {
     // The engine or a host is unreachable. The cell's own steps report that.
@@ -75,16 +82,19 @@ async function takeCensus(plan: ReadinessPlan): Promise<FrameworkCensus> {
   }
 }
 
-function countsOf({ metrics }: NodeObservation): MasterCounts | undefined {
+/** @param ours the number of frameworks that belong to the cluster itself */
+function countsOf({ metrics }: NodeObservation, ours: number): MasterCounts | undefined {
   const uptime = metrics["master/uptime_secs"];
   const subscriptions = metrics["master/messages_register_framework"];
   if (uptime === undefined || subscriptions === undefined) return undefined;
+  const active = metrics["master/frameworks_active"] ?? 0;
   return {
     uptime,
     subscriptions,
     resubscriptions: metrics["master/messages_reregister_framework"] ?? 0,
     launches: metrics["master/messages_launch_tasks"] ?? 0,
-    frameworks: (metrics["master/frameworks_active"] ?? 0) + (metrics["master/frameworks_inactive"] ?? 0),
+    frameworks: active + (metrics["master/frameworks_inactive"] ?? 0),
+    others: Math.max(0, active - ours),
   };
 }
 

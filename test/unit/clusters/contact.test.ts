@@ -9,7 +9,15 @@ import type { Contact } from "../../../automation/report/run-report";
 const testSeconds = 20;
 
 function master(change: Partial<MasterCounts> = {}): MasterCounts {
-  return { uptime: 100, subscriptions: 0, resubscriptions: 0, launches: 0, frameworks: 0, ...change };
+  return {
+    uptime: 100,
+    subscriptions: 0,
+    resubscriptions: 0,
+    launches: 0,
+    frameworks: 0,
+    others: 0,
+    ...change,
+  };
 }
 
 function census(ids: FrameworkCensus["ids"], ...masters: FrameworkCensus["masters"]): FrameworkCensus {
@@ -19,6 +27,7 @@ function census(ids: FrameworkCensus["ids"], ...masters: FrameworkCensus["master
 const fresh = census([], master());
 const marathon = { subscriptions: 1, launches: 2, frameworks: 1 };
 const withMarathon = census(["marathon"], master(marathon), master());
+const withApp = census(["marathon", "app"], master({ subscriptions: 2, frameworks: 2, others: 1 }), master());
 const usedBefore = census(["probe"], master({ subscriptions: 1, launches: 1 }));
 const restarted = master({ uptime: 5 });
 
@@ -54,6 +63,7 @@ const scenes: readonly (readonly [Contact, string, FrameworkCensus, FrameworkCen
     withMarathon,
     census(["marathon"], master({ ...marathon, launches: 3 }), master()),
   ],
+  ["unknown", "a scheduler that runs as an app subscribed before the test", withApp, withApp],
   ["unknown", "the master restarted", fresh, census([], restarted)],
   ["unknown", "a master does not respond", withMarathon, census(["marathon"], master(marathon), undefined)],
   ["unknown", "no master responded before the test", census(undefined, undefined), usedBefore],
