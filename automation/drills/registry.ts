@@ -2,13 +2,19 @@ import { isPrecondition } from "../../core/engine/precondition";
 import type { Registry } from "../../core/images/registry/login";
 import { registryOf } from "../../core/images/registry/look-up";
 import { readRecord } from "../../core/inventory/cluster-record";
+import { programRegistry } from "../../core/inventory/program-record";
 
 /**
  * Returns the registry that a running cluster was created with. The login is left out if its password is not
  * available in this shell, because most drills pull nothing, and Docker may have a login of its own.
  */
 export function recordedRegistry(cluster: string): Registry | undefined {
-  const spec = readRecord(cluster)?.registry;
+  const record = readRecord(cluster);
+  if (record === undefined) {
+    const address = programRegistry(cluster);
+    return address === undefined ? undefined : { address, login: undefined };
+  }
+  const spec = record.registry;
   try {
     return registryOf(spec);
   } catch (error) {

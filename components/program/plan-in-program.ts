@@ -12,7 +12,11 @@ import { contentsOf } from "../../core/plan/contents";
 import { billingNotes, buildNotes, unusedTtlNotes } from "../../core/plan/notes";
 import type { PreparedCluster } from "../../core/plan/prepared-cluster";
 import { readApps, readDeployed, readIdentity, readRemains } from "../../core/inventory/deployed";
-import { recordProgramPlace, recordProgramPlan } from "../../core/inventory/program-record";
+import {
+  recordProgramPlace,
+  recordProgramPlan,
+  recordProgramRegistry,
+} from "../../core/inventory/program-record";
 import { pointerTo } from "../../core/pulumi/backend-choice";
 import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
 import { readContents } from "../../core/system/secrets";
@@ -112,6 +116,7 @@ export async function changeInProgram(
     // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
     if (change.before !== undefined && update.begin === undefined) await killForgottenProcesses(spec.name);
     if (deployed?.plan !== undefined) recordProgramPlan(deployed.plan);
+    recordProgramRegistry(spec.name, spec.registry?.address);
   }
   return { ...change, after: { ...change.after, update } };
 }

@@ -16,6 +16,7 @@ import { changingPrograms } from "../../core/plan/living-containers";
 import type { ClusterPlan, HostPlan } from "../../core/plan/types";
 import { hostNetworks } from "../../core/plan/host-networks";
 import { readRemains, readUpdates } from "../../core/inventory/deployed";
+import { forgetDrills } from "../../core/inventory/fault-log";
 import { located } from "../../core/inventory/host-addresses";
 import { recordProgramPlan } from "../../core/inventory/program-record";
 import { refusal } from "../../core/pulumi/program-refusal";
@@ -52,7 +53,11 @@ export async function programUpdate(
   const begin = async (): Promise<void> => {
     reserved = await reserveName(change).catch(report);
     // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
-    if (change.before?.applied === undefined) recordProgramPlan(plan);
+    if (change.before?.applied === undefined) {
+      recordProgramPlan(plan);
+      // `pulumi destroy` leaves the journal of an earlier cluster with this name.
+      forgetDrills(plan.cluster);
+    }
     const { readyToChange } = await import("../../core/change/before-change.js");
     await readyToChange(change, { onProgress: say }).catch(report);
     hasBegun = true;

@@ -222,23 +222,23 @@ export function localPlan(name: string): ClusterPlan | undefined {
 }
 
 /**
- * Returns the newest plan of a cluster that the CLI manages.
- * @throws PreconditionError if there is no such cluster
+ * Returns the newest plan of a cluster, as its stack has it now.
+ * @throws PreconditionError if there is no such cluster, or `toUpgrade` is set and a Pulumi program owns the cluster
  */
-export async function deployedPlan(name: string): Promise<ClusterPlan> {
+export async function deployedPlan(name: string, { toUpgrade = false } = {}): Promise<ClusterPlan> {
   const answer = await findCluster(name);
   // A fault must not be planned or judged by an old plan. No colleague changes the cluster of a test, though.
   if (answer.kind === "unknown" && (answer.cached?.own?.owner ?? readWarm(name)) === undefined)
     throw new PreconditionError(answer.why);
   const cluster = await usable(answer);
-  if (!cluster.isOfProgram) return planOf(cluster);
+  if (!toUpgrade || !cluster.isOfProgram) return planOf(cluster);
   throw new PreconditionError(
-    `${name} belongs to a Pulumi program, and this command needs a cluster of mesos-matrix up\nsee mesos-matrix ls`,
+    `${name} belongs to a Pulumi program, whose stack only Pulumi changes\nchange the version in the stack's config, and run pulumi up in its project`,
   );
 }
 
 /**
- * Like `deployedPlan`, but also accepts a cluster of the user's own Pulumi program.
+ * Like `deployedPlan`, but uses this machine's copy of the plan if the stack cannot be read.
  * @throws PreconditionError if there is no such cluster
  */
 export async function visiblePlan(name: string): Promise<ClusterPlan> {

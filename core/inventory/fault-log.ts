@@ -1,6 +1,6 @@
 import { appendFileSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { stackFolder } from "../pulumi/stack-folder";
+import { workFolder } from "./program-record";
 
 /** A fault that `drill` or `kill` caused on purpose. */
 export interface IntendedFault {
@@ -11,7 +11,7 @@ export interface IntendedFault {
 }
 
 export function faultLogOf(cluster: string): string {
-  return path.join(stackFolder(cluster), "faults.log");
+  return path.join(workFolder(cluster), "faults.log");
 }
 
 /**
@@ -19,7 +19,7 @@ export function faultLogOf(cluster: string): string {
  * with the cluster, so that old entries cannot affect a new cluster with the same name.
  */
 export function journalFolder(cluster: string): string {
-  return path.join(stackFolder(cluster), "drills");
+  return path.join(workFolder(cluster), "drills");
 }
 
 /**

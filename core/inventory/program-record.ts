@@ -77,3 +77,16 @@ export function programPlan(name: string): ClusterPlan | undefined {
 function fileOf(name: string): string {
   return path.join(programFolder(name), "plan.json");
 }
+
+/** Records the registry of a program's cluster, from which a drill pulls the base of its tools. A login stays in the stack. */
+export function recordProgramRegistry(name: string, address: string | undefined): void {
+  const file = path.join(programFolder(name), "registry");
+  mkdirSync(programFolder(name), { recursive: true });
+  if (address === undefined) rmSync(file, { force: true });
+  else replaceFile(file, address);
+}
+
+export function programRegistry(name: string): string | undefined {
+  const file = path.join(programFolder(name), "registry");
+  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
+}

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
+import { docker } from "../../core/engine/docker";
+import { stackNames } from "../../core/pulumi/stack-folder";
 import { read } from "../helpers/docs/pages";
 import { cli, type Ended, root, uniqueName } from "../helpers/harness";
 import { inOrder, standsAlone } from "../helpers/in-order";
@@ -31,6 +33,13 @@ describe("a user's own program", function () {
     );
     assert.equal(ended.code, expected, ended.stdout + ended.stderr);
     return ended;
+  };
+  /** Runs a command on the program's cluster, in its project. */
+  const command = async (expected: number, verb: string, ...args: string[]): Promise<string> => {
+    const place = { cwd: project.path, env: { PULUMI_BACKEND_URL: `file://${project.path}` }, seconds: 300 };
+    const { code, stdout, stderr } = await cli([verb, name, ...args], place);
+    assert.equal(code, expected, stdout + stderr);
+    return stdout + stderr;
   };
 
   before(async () => {
@@ -96,6 +105,23 @@ describe("a user's own program", function () {
 
   it("gets a message that it cannot be compared with a revision", async () => {
     assert.match((await preview(cluster(), 2, "--against", "HEAD")).stdout, /leave out --against/);
+  });
+
+  it("has a cluster whose leader `kill` restarts, but which only Pulumi upgrades", async () => {
+    assert.match(await command(0, "kill", "leader"), /^master-1 was killed/);
+    await command(0, "wait");
+    assert.match(await command(0, "logs", "leader"), /Elected as the leading[^]*Elected as the leading/);
+    assert.ok(!stackNames().includes(name), "the cluster must not get a folder among the CLI's stacks");
+    assert.match(await command(3, "upgrade", "--to", "1.8.1"), /run pulumi up in its project/);
+  });
+
+  it("has nothing to change after `drill` and `start` @long", async () => {
+    const drill = await command(0, "drill", "agent-partitioned", "--when", "now", "--for", "2s");
+    assert.match(drill, /agent-partitioned/);
+    await docker(["kill", `${name}-agent-1`]);
+    assert.match(await command(0, "start"), /started agent-1; \S+ is ready/);
+    write(cluster());
+    await project.must("up", "--yes", "--skip-preview", "--expect-no-changes");
   });
 
   describe("with an unknown setting @long", function () {

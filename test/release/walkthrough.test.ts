@@ -42,6 +42,7 @@ describe("docs/walkthrough.md", () => {
     assert.equal(code, 0, stdout + stderr);
     for (const expected of [
       /^Hello from web\./m,
+      /^master-\d was killed; master-\d leads after/m,
       /mesos=1\.11\.0-rc1 +failed/,
       /mesos=1\.11\.0 +passed/,
       /^exit code 5$[^]*1\.10\.0 -> 1\.11\.0[^]*Previewing update/m,

@@ -1,5 +1,6 @@
 import { failureMessage } from "../../../core/engine/failure";
 import { clearDrills } from "../../drills/clear";
+import { nameRule } from "../../../core/config/fields/name";
 import { abandonedEntries } from "../../drills/journal";
 import { holderReason, judgeGarbage, withoutHolders } from "../../../core/inventory/garbage";
 import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../../core/inventory/holds/hold";
@@ -80,7 +81,7 @@ export async function gcCommand(
         ? await collect(cluster, interruption)
         : judged;
     tell(outcome);
-    if (outcome.outcome === "stays" && cluster.stack && abandonedEntries(name).size > 0)
+    if (outcome.outcome === "stays" && nameRule(name) === undefined && abandonedEntries(name).size > 0)
       tell(await undoDrills(name, dry));
   }
   if (!dry && everything) {

@@ -41,7 +41,7 @@ export async function upgradeCommand(
   const typed = shellWord(written);
   requireNeverWarm(name);
   if (!plan) requireHoldable(name, "update");
-  const before = await deployedPlan(name);
+  const before = await deployedPlan(name, { toUpgrade: true });
   const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
   if (given === undefined) {
     throw new PreconditionError(

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { recordedRegistry } from "../../../automation/drills/registry";
 import { withFaults } from "../../../automation/drills/with-faults";
 import { recordCluster } from "../../../core/inventory/cluster-record";
+import { recordProgramRegistry } from "../../../core/inventory/program-record";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import type { SecretValue } from "../../../core/config/spec";
 import { expectedFailure } from "../../../core/engine/failure";
@@ -58,6 +59,13 @@ esac`);
     record({ value: "hunter2" });
     assert.deepEqual(recordedRegistry("c"), { address, login: undefined });
     assert.doesNotMatch(readFileSync(path.join(stackFolder("c"), "cluster.json"), "utf8"), /hunter2/);
+  });
+
+  it("uses the registry that a Pulumi program last deployed its cluster with", () => {
+    recordProgramRegistry("own", address);
+    assert.deepEqual(recordedRegistry("own"), { address, login: undefined });
+    recordProgramRegistry("own", undefined);
+    assert.equal(recordedRegistry("own"), undefined);
   });
 });
 
