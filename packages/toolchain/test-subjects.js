@@ -114,7 +114,7 @@ const subjects = {
   "components/user-container": [containers],
   "core/": quick,
   "core/apps/": [services],
-  "core/change/": [...stored, named("up accidents library-updates subnet-race costs")],
+  "core/change/": [...stored, named("up agent-work-dirs accidents library-updates subnet-race costs")],
   "core/checks/": [named("host-facts workplace namesakes subnet-race")],
   "core/checks/engine-": engines,
   "core/config/": [...quick, named("bad-input check"), "components", "api", "explore"],
