@@ -150,7 +150,10 @@ async function waitUntilHealthy(client: AppClient, apps: readonly AppPlan[], say
     },
     { timeoutSeconds, pauseMilliseconds },
   );
-  if (outcome.ended === "ready") return say(`${withVerb(apps.map(({ id }) => id))} healthy`);
+  if (outcome.ended === "ready") {
+    say(`${withVerb(apps.map(({ id }) => id))} healthy`);
+    return;
+  }
   const { value: lagging, seconds } = outcome;
   const headline = `${withVerb(lagging.map(({ id }) => id))} not healthy after ${seconds.toFixed(1)} s (deadline ${timeoutSeconds} s: appsTimeout):`;
   const secretEnv = apps.flatMap((app) => app.secretEnv ?? []);

@@ -24,7 +24,8 @@ async function main(verb: string): Promise<number> {
       const client = new MarathonClient(marathons, links);
       if (verb === "delete") return deleteApp(client, app, say);
       const secrets = JSON.parse(process.env[secretsVariable] ?? "{}") as AppSecrets;
-      const previous = JSON.parse(process.env[previousOutput] || '{ "sent": [] }') as SentApps;
+      const printed = process.env[previousOutput] ?? "";
+      const previous = printed === "" ? { sent: [] } : (JSON.parse(printed) as SentApps);
       const filled = apps.map((one) => withSecrets(one, secrets));
       process.stdout.write(`${JSON.stringify(await updateApps(client, filled, previous, say))}\n`);
     });

@@ -121,14 +121,14 @@ function sharesOf({ resources = "", defaultRole = "*" }: Offered): Share[] {
 const plainFields: ReadonlySet<string> = new Set(["name", "type", "role", "scalar", "ranges", "set"]);
 
 function shareOf(resource: Resource, defaultRole = "*"): Share {
-  const [{ value = "", role = defaultRole } = {}] = offeredResources(JSON.stringify([resource]));
+  const [parsed] = offeredResources(JSON.stringify([resource]));
   const details = Object.entries(resource).filter(([field]) => !plainFields.has(field));
   return {
     name: resource.name,
-    role,
+    role: parsed?.role ?? defaultRole,
     root: diskRoot(resource),
     details: canonical(Object.fromEntries(details)),
-    amount: value,
+    amount: parsed?.value ?? "",
   };
 }
 

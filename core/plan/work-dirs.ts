@@ -4,7 +4,6 @@ import { shortDigest } from "../config/short-digest";
 import { idResetOf, newIdReset, offeredBy, refusesId, withIdReset, withoutIdResets } from "./agent-identity";
 import { hasAllOf } from "./agent-resources";
 import { operationsBetween } from "./changes/operations";
-import type { Deployed } from "./cluster-change";
 import { logicalName, workDirKey } from "./logical-names";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "./types";
 
@@ -21,7 +20,11 @@ export function existingWorkDirs({
   plan,
   applied,
   unknown,
-}: Pick<Deployed, "plan" | "applied" | "unknown">): WorkDirs {
+}: {
+  readonly plan: ClusterPlan | undefined;
+  readonly applied: ClusterPlan | undefined;
+  readonly unknown: readonly string[];
+}): WorkDirs {
   const untouched = Object.entries(applied === undefined ? {} : workDirsOf(applied)).filter(
     ([resource]) => !unknown.includes(`volume ${resource}`),
   );

@@ -34,8 +34,8 @@ for (const version of ["1.4.3", "1.11.0"])
     };
     let master: string;
     const listed = async (container: string) => {
-      const ip = (await docker(["inspect", "--format", "{{json .Args}}", container])).match(
-        /--ip=([\d.]+)/,
+      const ip = /--ip=([\d.]+)/.exec(
+        await docker(["inspect", "--format", "{{json .Args}}", container]),
       )?.[1];
       const { slaves } = (await (await fetch(`http://${master}/slaves`)).json()) as {
         slaves: { id: string; hostname: string; reserved_resources_full: { db?: (typeof volume)[] } }[];
@@ -110,13 +110,13 @@ for (const version of ["1.4.3", "1.11.0"])
     it("make Mesos exit if the settings contradict its id, or the resources its reservations", async () => {
       const { Image, Args, Path } = JSON.parse(
         await docker(["inspect", "--format", "{{json .}}", withVolume]),
-      );
+      ) as { Image: string; Args: string[]; Path: string };
       const start = (from: string, to: string, before = "true") =>
         docker(
           ["run", "--rm", "--network", "none", "--volumes-from", withVolume, "--entrypoint", "sh", Image]
             .concat("-c", `${before}; timeout 60 "$@" 2>&1; echo "exit $?"`, "sh", Path)
             .concat(
-              (Args as string[]).map((arg) =>
+              Args.map((arg) =>
                 arg
                   .replace(from, to)
                   .replace(/^--ip=.*/, "--ip=127.0.0.1")

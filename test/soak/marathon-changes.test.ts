@@ -66,7 +66,7 @@ describe("a Marathon that is replaced or removed", function () {
   const processes = async () =>
     (await docker(["top", `${stack.name}-agent-1`]))
       .split("\n")
-      .filter((line) => / sleep 9999$/.test(line) && !/\bsh\b/.test(line)).length;
+      .filter((line) => line.endsWith(" sleep 9999") && !/\bsh\b/.test(line)).length;
 
   before(async () => {
     await stack.init();

@@ -155,7 +155,7 @@ describe("the losses between two files", () => {
   it("promise no persistent volume to an agent that shrinks", () => {
     const [change] = against(agents(1), agents(1, { resources: "cpus:1;mem:512;disk:50" }), false).changes;
     assert.deepEqual(change?.kept, []);
-    assert.equal(change?.losses.find(({ what }) => what === "persistent-volumes")?.certainty, "possible");
+    assert.equal(change.losses.find(({ what }) => what === "persistent-volumes")?.certainty, "possible");
   });
 
   it("are everything if a stack's cluster gets a new name, and nothing if a file's does", () => {
