@@ -30,6 +30,8 @@ interface Share {
   readonly role: string;
   /** The folder of a PATH or MOUNT disk. */
   readonly root: string | undefined;
+  /** The size of a MOUNT disk, which cannot be divided, and so is another resource if it differs. */
+  readonly whole?: string | undefined;
   /** Its other fields, such as the principal of a static reservation. */
   readonly details: string;
   readonly amount: string;
@@ -42,7 +44,8 @@ export function hasAllOf(now: Offered, old: Offered): boolean {
   const [is, was] = [sharesOf(now), sharesOf(old)];
   const stillDetected = detectedIn(was).every((name) => detectedIn(is).includes(name));
   const keepsRole = detectedIn(was).length === 0 || (now.defaultRole ?? "*") === (old.defaultRole ?? "*");
-  const keyOf = ({ name, role, root, details }: Share): string => JSON.stringify([name, role, root, details]);
+  const keyOf = ({ name, role, root, whole, details }: Share): string =>
+    JSON.stringify([name, role, root, whole, details]);
   return stillDetected && keepsRole && covers(is, was, keyOf);
 }
 
@@ -60,7 +63,7 @@ export function fitsIn(reserved: readonly Resource[], offered: Offered): boolean
     .filter((resource) => isDynamic(resource) || resource.disk?.persistence !== undefined)
     .map((resource) => ({ ...shareOf(resource), role: staticRole(resource) }))
     .filter((share) => !isDetected(share));
-  return covers(shares, needed, ({ name, role, root }) => JSON.stringify([name, role, root]));
+  return covers(shares, needed, ({ name, role, root, whole }) => JSON.stringify([name, role, root, whole]));
 }
 
 /** Whether a framework or an operator has reserved a resource, rather than the agent's flag. */
@@ -127,6 +130,7 @@ function shareOf(resource: Resource, defaultRole = "*"): Share {
     name: resource.name,
     role: parsed?.role ?? defaultRole,
     root: diskRoot(resource),
+    whole: resource.disk?.source?.mount && parsed?.value,
     details: canonical(Object.fromEntries(details)),
     amount: parsed?.value ?? "",
   };

@@ -17,22 +17,22 @@ export interface StateRow extends Fact {
 const early = "mesosphere/marathon src/main/scala/mesosphere/marathon/state/Migration.scala";
 const later = "mesosphere/marathon src/main/scala/mesosphere/marathon/storage/migration/Migration.scala";
 
-const first = { ...row("0.8.0", undefined, [0], `${early} at v0.8.2 to v1.1.7`), checksNewer: false };
+const first = { ...row("0.8.0", undefined, [0], early, "v0.8.2 to v1.1.7"), checksNewer: false };
 
 export const marathonStateRows: readonly StateRow[] = [
   first,
-  row("1.3.0", undefined, [0, 3], `${early} at v1.3.14`),
-  row("1.4.0", undefined, [0, 8], `${later} at v1.4.13`),
-  row("1.5.0", undefined, [1, 4], `${later} at v1.5.15`),
-  row("1.6.0", [1, 5, 2], [1, 4], `${later} at v1.6.0`),
-  row("1.6.322", [1, 6], [1, 4], `${later} at v1.6.322 to v1.6.590`),
-  row("1.7.0", [17], [1, 4], `${later} at v1.7.37 to v1.7.236`),
-  row("1.8.0", [18, 100], [1, 6], `${later} at v1.8.180`),
-  row("1.8.207", [18, 200], [1, 6], `${later} at v1.8.207 to v1.8.244`),
-  row("1.9.0", [19, 100], [1, 6], `${later} at v1.9.32`),
-  row("1.9.34", [19, 200], [1, 6], `${later} at v1.9.34`),
-  row("1.9.64", [19, 300], [1, 6], `${later} at v1.9.64 to v1.9.109`),
-  row("1.10.0", [110, 100], [1, 6], `${later} at v1.10.5 to v1.10.26, and on releases/1.11`),
+  row("1.3.0", undefined, [0, 3], early, "v1.3.14"),
+  row("1.4.0", undefined, [0, 8], later, "v1.4.13"),
+  row("1.5.0", undefined, [1, 4], later, "v1.5.15"),
+  row("1.6.0", [1, 5, 2], [1, 4], later, "v1.6.0"),
+  row("1.6.322", [1, 6], [1, 4], later, "v1.6.322 to v1.6.590"),
+  row("1.7.0", [17], [1, 4], later, "v1.7.37 to v1.7.236"),
+  row("1.8.0", [18, 100], [1, 6], later, "v1.8.180"),
+  row("1.8.207", [18, 200], [1, 6], later, "v1.8.207 to v1.8.244"),
+  row("1.9.0", [19, 100], [1, 6], later, "v1.9.32"),
+  row("1.9.34", [19, 200], [1, 6], later, "v1.9.34"),
+  row("1.9.64", [19, 300], [1, 6], later, "v1.9.64 to v1.9.109"),
+  row("1.10.0", [110, 100], [1, 6], later, "v1.10.5 to v1.10.26, and on releases/1.11"),
 ];
 
 /** A Marathon, as far as its state is concerned. */
@@ -75,7 +75,13 @@ function compare(a: StateVersion, b: StateVersion): number {
   return [0, 1, 2].map((i) => (a[i] ?? 0) - (b[i] ?? 0)).find((difference) => difference !== 0) ?? 0;
 }
 
-function row(since: string, writes: StateRow["writes"], oldest: StateVersion, source: string): StateRow {
-  const fact = `writes state ${writes?.join(".") ?? "of its own version"}, and migrates state from ${oldest.join(".")} on`;
+function row(
+  since: string,
+  writes: StateRow["writes"],
+  oldest: StateVersion,
+  source: string,
+  tags: string,
+): StateRow {
+  const fact = `writes state ${writes?.join(".") ?? "of its own version"}, and migrates state from ${oldest.join(".")} on, as read at ${tags}`;
   return { since, writes, oldest, checksNewer: true, fact, source };
 }

@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { allRules } from "../../../core/config/compatibility/rules";
 import { aclChanges, enforcedAcls } from "../../../core/mesos/changes/acls";
+import {
+  detectedResources,
+  identityFlags,
+  latestAgent,
+  recoveryFlags,
+} from "../../../core/mesos/agent-recovery";
+import { marathonStateRows } from "../../../core/mesos/services/marathon-state";
 import { capabilitySource } from "../../../core/mesos/api/capabilities";
 import { dangers } from "../../../core/mesos/dangers";
 import { everyEndpoint } from "../../../core/mesos/api/endpoints";
@@ -37,6 +44,9 @@ const sources: readonly string[] = [
   ...downgradeRules(),
   ...Object.values(hostNeeds),
   ...marathonLines(),
+  ...marathonStateRows,
+  ...identityFlags,
+  ...[latestAgent, detectedResources, recoveryFlags],
   ...["0.15.2", "1.6.322"].map((version) => marathonKnownBad(version) ?? { source: "" }),
   ...mesosDnsReleases(),
   ...loadBalancers(),

@@ -162,6 +162,12 @@ describe("an agent's reservations", () => {
       true,
     ],
     ["need their own disk", [scalar("disk", 64, { ...dynamic, disk: { source } })], "disk:100", false],
+    [
+      "need a MOUNT disk of the same size",
+      [scalar("disk", 32, { ...dynamic, disk: { source } })],
+      mountDisk,
+      false,
+    ],
     ["fit in their own disk", [scalar("disk", 64, { ...dynamic, disk: { source } })], mountDisk, true],
   ];
   for (const [title, reserved, resources, fits] of cases)
