@@ -60,7 +60,7 @@ needsClusters(2).describe("the file that init writes for a compiled language", f
 #[ignore]
 fn state() {
     use std::io::{Read, Write};
-    let Ok(master) = std::env::var("MESOS_MASTER") else { return };
+    let master = match std::env::var("MESOS_MASTER") { Ok(master) => master, Err(_) => return };
     std::fs::write(std::env::var("MESOS_MATRIX_OUT").unwrap() + "/ran", "").unwrap();
     let mut stream = std::net::TcpStream::connect(master).unwrap();
     stream.write_all(b"GET /master/state.json HTTP/1.1\\r\\nHost: master\\r\\n\\r\\n").unwrap();
