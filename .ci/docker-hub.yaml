@@ -11,7 +11,8 @@ cluster:
 axes:
   mesos:
     - { version: "1.7.1", image: mesosphere }
-    - { version: "1.11.0", image: mesos }
+    # This image is built from the branch, whose configure.ac has the version after the last release.
+    - { version: "1.11.1", image: { custom: { repository: mesos/mesos-centos, tag: "1.11.x" } } }
 test:
   command: [node, examples/node-framework/main.js]
   timeout: 5m
