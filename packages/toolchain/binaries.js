@@ -12,7 +12,7 @@ const stamp = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Versio
 
 /** @typedef {"docker" | "command"} Plugin */
 
-/** @type {Record<"pulumi" | "s3Pulumi" | "fullPulumi" | "language" | "clientV0" | "clientV0Executor" | "clientV1" | Plugin, import("./go-build").GoBinary>} */
+/** @type {Record<"pulumi" | "s3Pulumi" | "cloudPulumi" | "fullPulumi" | "language" | "clientV0" | "clientV0Executor" | "clientV1" | Plugin, import("./go-build").GoBinary>} */
 const binaries = {
   pulumi: {
     name: "pulumi",
@@ -28,6 +28,15 @@ const binaries = {
     flags: ["-modfile", "s3.mod", "-ldflags", stamp],
     slim: path.join(root, "packages/toolchain/slim-pulumi"),
     restored: ["blob/s3blob"],
+  },
+  cloudPulumi: {
+    name: "pulumi",
+    module: path.join(root, "packages/toolchain/cloud-pulumi"),
+    package: ".",
+    flags: ["-ldflags", stamp],
+    slim: path.join(root, "packages/toolchain/slim-pulumi"),
+    restored: ["backend/httpstate", "backend/httpstate/client", "secrets/service"],
+    additions: path.join(root, "packages/toolchain/cloud-pulumi/additions"),
   },
   fullPulumi: {
     name: "pulumi",

@@ -18,6 +18,7 @@ const { writeOverlay } = require("./overlay");
  * @property {NodeJS.Platform} [system] the target OS, for a binary that runs in a container
  * @property {string} [slim] folder with our replacements for parts of large modules: see overlay.js
  * @property {string[]} [restored] the packages for which to ignore those replacements
+ * @property {string} [additions] folder with the names that the restored packages miss in those replacements
  */
 
 /**
@@ -63,8 +64,9 @@ function goBinaryPath(binary) {
   const hash = crypto
     .createHash("sha256")
     .update(JSON.stringify([binary.system ?? process.platform, process.arch, binary.package, binary.flags]));
-  for (const file of sources(binary.module)) {
-    hash.update(path.relative(binary.module, file)).update("\0").update(fs.readFileSync(file)).update("\0");
+  const { module, slim = module } = binary;
+  for (const file of new Set([...sources(module), ...sources(slim)])) {
+    hash.update(path.relative(module, file)).update("\0").update(fs.readFileSync(file)).update("\0");
   }
   return path.join(cacheDir, "go", `${binary.name}-${hash.digest("hex").slice(0, 16)}`, binary.name);
 }
@@ -84,7 +86,7 @@ async function buildGoBinary(binary) {
   // The overlay contains absolute paths, so it is not part of the cache key.
   const list = `${draft}.overlay.json`;
   try {
-    if (binary.slim !== undefined) await writeOverlay(list, binary.slim, binary.restored);
+    if (binary.slim !== undefined) await writeOverlay(list, binary.slim, binary.restored, binary.additions);
     const overlay = binary.slim === undefined ? [] : ["-overlay", list];
     await must(
       ["go", "build", ...goSettings.words, ...overlay, ...binary.flags, "-o", draft, binary.package],

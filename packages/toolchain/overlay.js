@@ -20,8 +20,9 @@ const leftOut = [
  * @param {string} file the overlay file to write
  * @param {string} folder the folder that contains parts/ and originals/; its go.mod pins the modules
  * @param {string[]} [restored] the packages to take from upstream although parts/ replaces them
+ * @param {string} [additions] a folder with the same layout as `folder`, whose files complete our replacements
  */
-async function writeOverlay(file, folder, restored = []) {
+async function writeOverlay(file, folder, restored = [], additions = undefined) {
   const { stdout } = await must(["go", "mod", "download", "-json"], {
     cwd: path.join(folder, "originals"),
     env: { GOFLAGS: "-mod=readonly", GOWORK: "off" },
@@ -42,7 +43,13 @@ async function writeOverlay(file, folder, restored = []) {
         .readdirSync(path.join(original.Dir, one))
         .filter((n) => /(?<!_test)\.go$/.test(n)))
         Replace[path.join(ours, one, source)] = path.join(original.Dir, one, source);
+    // An empty target deletes a file.
+    for (const stub of restored.map((one) => path.join(ours, one, "package.go")).filter(fs.existsSync))
+      Replace[stub] = "";
   }
+  if (additions !== undefined)
+    for (const name of fs.readdirSync(additions, { recursive: true, encoding: "utf8" }))
+      if (name.endsWith(".go")) Replace[path.join(folder, name)] = path.join(additions, name);
   fs.writeFileSync(file, JSON.stringify({ Replace }));
 }
 

@@ -152,6 +152,14 @@ const steps = [
     byNameOnly: true,
   },
   {
+    name: "cloud-pulumi",
+    group: "builds",
+    why: "the slim Pulumi CLI with its client of Pulumi Cloud, for the tests against an imitation",
+    present: () => fs.existsSync(goBinaryPath(binaries.cloudPulumi)),
+    provide: () => buildGoBinary(binaries.cloudPulumi).then(() => undefined),
+    byNameOnly: true,
+  },
+  {
     name: "build-tools",
     why: "the other build tools that init writes files for",
     present: buildTools.buildToolsPresent,

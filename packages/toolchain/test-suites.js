@@ -145,7 +145,7 @@ const full = {
   simulator: unitSuite("the simulator's unit tests", `${simulator}/unit`),
 };
 
-const forSlowTests = [...forTests, ...only("browser,moto,s3-pulumi")];
+const forSlowTests = [...forTests, ...only("browser,moto,s3-pulumi,cloud-pulumi")];
 
 /** @type {Record<string, Suite>} */
 const release = {

@@ -1,0 +1,3 @@
+package logging
+
+func RenameCurrentLogger(string, string) error { return nil }

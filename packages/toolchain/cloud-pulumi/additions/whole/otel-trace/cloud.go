@@ -1,0 +1,5 @@
+package trace
+
+const SpanKindClient = 3
+
+func WithSpanKind(int) SpanStartOption { return SpanStartOption{} }

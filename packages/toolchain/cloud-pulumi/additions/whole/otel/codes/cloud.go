@@ -1,0 +1,3 @@
+package codes
+
+const Ok Code = 2
