@@ -1,3 +1,4 @@
+import type { ClusterSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/engine/precondition";
 import type { Deployed } from "../../core/plan/cluster-change";
 import { identityOf } from "../../core/plan/identity";
@@ -16,11 +17,11 @@ import type { Caller } from "./caller";
  * @throws PreconditionError if a temporary cluster is in the way, and cannot be removed
  */
 export async function deployedUnlessAbandoned(
-  name: string,
+  { name, target }: ClusterSpec,
   isToStay: boolean,
   caller: Caller,
 ): Promise<Deployed | undefined> {
-  const deployed = await readDeployed(name);
+  const deployed = await readDeployed(name, "cli", { needsEveryBackend: target.kind === "gcp" });
   const owner = (deployed?.ownership ?? readRecord(name)?.ownership)?.owner;
   if (owner === undefined || process.env.MESOS_MATRIX_CLUSTER === name) return deployed;
   const cluster = await known(name);

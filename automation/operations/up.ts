@@ -78,7 +78,7 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
   const here = { image: undefined, env: process.env };
   const libmesos = hasTest ? await prepareLibmesos(spec, here, { say, signal }) : undefined;
   const isToStay = !hasTest || request.keep === true;
-  const deployed = await deployedUnlessAbandoned(spec.name, isToStay, caller);
+  const deployed = await deployedUnlessAbandoned(spec, isToStay, caller);
   const existing = deployed?.ownership;
   if (ttl !== undefined) requireExtendable(spec.name, existing);
   // Never remove a cluster that existed before this command.

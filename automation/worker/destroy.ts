@@ -1,6 +1,7 @@
 import type { ClusterSpec } from "../../core/config/spec";
 import { expectedFailure } from "../../core/engine/failure";
 import { PreconditionError } from "../../core/engine/precondition";
+import { unseenText, waysToStack } from "../../core/plan/guards/unseen";
 import { localHost } from "../../core/plan/host-choice";
 import { readRecord } from "../../core/inventory/cluster-record";
 import { leftoversOf } from "../../core/inventory/engine-labels";
@@ -110,10 +111,12 @@ function requireOwn(cluster: FoundCluster | AbsentCluster): void {
   if (cluster.kind === "absent") {
     if (others.length === 0 || record !== undefined) return;
     throw new PreconditionError(
-      `nothing changed: ${namesakeText(name, others)}\nremove it with that stack's --backend, or with pulumi destroy\n${ifLost}`,
+      `nothing changed: ${namesakeText(name, others)}\nremove it with that stack's --backend, or with pulumi destroy\nin Pulumi Cloud, ${waysToStack.service}\n${ifLost}`,
     );
   }
-  const { program } = cluster;
+  const { program, unseen } = cluster;
+  if (cluster.isOfProgram && unseen !== undefined)
+    throw new PreconditionError(`nothing changed: ${unseenText(name, unseen)}`);
   const destroy =
     program === undefined ? "pulumi destroy" : `pulumi destroy --stack ${shellWord(program.stack)}`;
   if (cluster.isOfProgram)
@@ -154,6 +157,7 @@ async function giveUp(name: string, signal: AbortSignal): Promise<Destruction> {
   signal.throwIfAborted();
   const stack = await findStackOf(name, { backend: readRecord(name)?.backend });
   if (stack.kind === "unknown") throw new PreconditionError(stack.why);
+  if (stack.unseen?.isInService === true) throw new PreconditionError(unseenText(name, stack.unseen));
   if (stack.record === undefined && stack.stored.plan?.network === undefined)
     throw new PreconditionError(`${name} has no host ${localHost}\nrun this again without --forget-host`);
   await giveUpCluster(name, stack);

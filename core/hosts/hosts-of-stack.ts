@@ -23,7 +23,7 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
       `there is no stack ${stack} to take hosts from\nset hostsFrom: to a stack of this project that has a hosts output`,
     );
   }
-  const outputs = await found.workspace.stackOutputs(stack);
+  const outputs = await found.workspace.stackOutputs(found.name);
   const given = hostsSchema.safeParse(outputs.hosts?.value);
   if (!given.success) {
     throw new PreconditionError(

@@ -2,12 +2,15 @@ import { mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterSpec, RegistrySpec } from "../config/spec";
 import { nameRule } from "../config/fields/name";
+import { identityOf } from "../plan/identity";
 import type { Ownership } from "../plan/inputs";
 import type { PreparedCluster } from "../plan/prepared-cluster";
 import type { ClusterPlan } from "../plan/types";
 import { stackFolder } from "../pulumi/stack-folder";
 import { replaceFile } from "../system/replace-file";
-import { backendOf, pointerTo } from "../pulumi/backend-choice";
+import { backendOf, nameInPulumi, pointerTo } from "../pulumi/backend-choice";
+import { fullName } from "../pulumi/stack-name";
+import { project } from "../pulumi/state";
 
 /**
  * The local record of a cluster that was created from this machine. Reading it needs neither Docker nor
@@ -24,6 +27,10 @@ export interface ClusterRecord {
   readonly engine?: string | undefined;
   /** The backend of the cluster's stack, from `pointerTo`. Absent in records from earlier releases. */
   readonly backend?: string | undefined;
+  /** The stack's `organization/project/name`, once the stack has been seen. */
+  readonly stack?: string | undefined;
+  /** Whether the stack was created, and not deleted by us. Absent if a record of an earlier release does not say. */
+  readonly hasStack?: boolean | undefined;
   readonly mesos: string;
   /** The ISO time at which the cluster was created. */
   readonly made: string;
@@ -62,6 +69,15 @@ export interface RecordedPlan {
  */
 type StoredRecord = ClusterRecord & Partial<RecordedPlan>;
 
+/**
+ * The part of a record that is in stack.json. Commands that only read a cluster write it too, and if they rewrote
+ * cluster.json, they could undo what an update has just recorded there.
+ */
+interface StackNote extends Required<Pick<ClusterRecord, "backend" | "stack" | "hasStack">> {
+  /** The `identityOf` the cluster that the note is about. */
+  readonly identity: string;
+}
+
 /** A cluster file and the command-line options that were passed with it. */
 export interface GivenCluster {
   /** The file's absolute path. Undefined if the cluster was created without a file. */
@@ -82,7 +98,7 @@ export function recordCluster(
   engine?: string,
   base?: string,
 ): void {
-  const earlier = readRecord(spec.name);
+  const earlier = read(spec.name);
   const before = earlier?.ownership.id === ownership.id ? earlier : undefined;
   write({
     schema: 1,
@@ -90,6 +106,7 @@ export function recordCluster(
     target: spec.target.kind,
     engine: spec.target.kind === "local" ? (engine ?? before?.engine) : undefined,
     backend: pointerTo(backendOf(spec.name)),
+    hasStack: before === undefined ? false : before.hasStack,
     mesos: spec.masters.version,
     made: before?.made ?? new Date().toISOString(),
     ownership,
@@ -118,6 +135,7 @@ export function recordPool(name: string, ownership: Ownership): void {
     name,
     target: "gcp",
     backend: pointerTo(backendOf(name)),
+    hasStack: false,
     mesos: "",
     made: new Date().toISOString(),
     ownership,
@@ -125,6 +143,20 @@ export function recordPool(name: string, ownership: Ownership): void {
     extended: undefined,
     hostsFrom: undefined,
   });
+}
+
+/**
+ * Notes the stack that this process uses for a cluster.
+ * @param hasStack false if the stack is about to be deleted
+ */
+export function recordStack(name: string, ownership: Ownership, hasStack = true): void {
+  const note: StackNote = {
+    identity: identityOf(ownership),
+    backend: pointerTo(backendOf(name)),
+    stack: fullName(nameInPulumi(name), project),
+    hasStack,
+  };
+  replaceUnlessRemoved(noteOf(name), note);
 }
 
 /** Whether the record describes a pool of machines. */
@@ -137,10 +169,13 @@ export function changeRecord(
   name: string,
   change: Partial<Pick<StoredRecord, "kept" | "testEnv" | "extended" | "given" | "applied" | "engine">>,
 ): void {
-  const before = readRecord(name);
-  if (before === undefined) return;
+  const before = read(name);
+  if (before !== undefined) replaceUnlessRemoved(fileOf(name), { ...before, ...change });
+}
+
+function replaceUnlessRemoved(file: string, content: object): void {
   try {
-    replaceFile(fileOf(name), `${JSON.stringify({ ...before, ...change })}\n`);
+    replaceFile(file, `${JSON.stringify(content)}\n`);
   } catch (error) {
     // The cluster has just been removed, and its record must not come back.
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
@@ -149,7 +184,16 @@ export function changeRecord(
 
 /** Reads a cluster's record. Returns undefined if the record is missing or unreadable. */
 export function readRecord(name: string): ClusterRecord | undefined {
-  return read(name);
+  const record = read(name);
+  if (record === undefined) return undefined;
+  try {
+    const { identity, ...note } = JSON.parse(readFileSync(noteOf(name), "utf8")) as StackNote;
+    const isCurrent =
+      identity === identityOf(record.ownership) && (record.backend ?? note.backend) === note.backend;
+    return isCurrent ? { ...record, ...note } : record;
+  } catch {
+    return record;
+  }
 }
 
 /**
@@ -178,4 +222,8 @@ function write(record: StoredRecord): void {
 
 function fileOf(name: string): string {
   return path.join(stackFolder(name), "cluster.json");
+}
+
+function noteOf(name: string): string {
+  return path.join(stackFolder(name), "stack.json");
 }

@@ -1,3 +1,4 @@
+import { unseenText } from "../plan/guards/unseen";
 import { identityOf } from "../plan/identity";
 import { backendAt, defaultBackend, isPrivate, pointerTo } from "../pulumi/backend-choice";
 import type { Unknown } from "../pulumi/stack-state";
@@ -31,12 +32,16 @@ export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | 
     isShared: !isPrivate(backendAt(cluster.stored.backend)),
     found: found && {
       isOfProgram: found.isOfProgram,
-      isStateLost: found.isStateLost,
+      isStateLost: found.unseen !== undefined,
       hasResources: hasCluster(found),
       hasSilentHost: hasSilentHost(found),
       seen: found.own && { ...knownOf(found), containers: found.own.containers },
     },
   };
   const decision = judgeConfirmed(listed, facts, new Date());
-  return "kind" in decision ? decision : { kind: "judged", found: stackOf(cluster), ...decision };
+  if ("kind" in decision) return decision;
+  // Even a test's cluster stays, because its stack may only be hidden from this login.
+  if (decision.remove && facts.isOfStack && found?.unseen?.isInService === true)
+    return { kind: "unknown", why: unseenText(listed.name, found.unseen) };
+  return { kind: "judged", found: stackOf(cluster), ...decision };
 }

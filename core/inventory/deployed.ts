@@ -6,6 +6,7 @@ import { withReplacements } from "../plan/applied-plan";
 import { same } from "../plan/changes/same";
 import type { Deployed } from "../plan/cluster-change";
 import { generatedType } from "../plan/generated";
+import { unseenText } from "../plan/guards/unseen";
 import { onlyOn, sshHostsOf } from "../plan/hosts/moves";
 import { ownershipIn, withIdentity } from "../plan/identity";
 import { clusterType, logicalName, ownerOf } from "../plan/logical-names";
@@ -51,9 +52,9 @@ export type Source = "cli" | "program" | Stack;
 export async function readDeployed(
   name: string,
   source: Source = "cli",
-  { toCreate = true }: FindOptions = {},
+  options: FindOptions = {},
 ): Promise<Deployed | undefined> {
-  if (source === "cli") return (await readWithStack(name, toCreate))?.deployed;
+  if (source === "cli") return (await readWithStack(name, options))?.deployed;
   const stored = source === "program" ? await inProgram(name) : await inStack(name, source);
   const { plan, doubts } = stored;
   return plan === undefined && doubts.length === 0
@@ -64,9 +65,9 @@ export async function readDeployed(
 /** Like `readDeployed` for the CLI, but also returns the stack, which a caller that holds the cluster need not read again. */
 export async function readWithStack(
   name: string,
-  toCreate = true,
+  options: FindOptions = {},
 ): Promise<{ readonly deployed: Deployed; readonly stack: StackOfCluster } | undefined> {
-  const cluster = await findCluster(name, { toCreate, inPrograms: false });
+  const cluster = await findCluster(name, { toCreate: true, ...options, inPrograms: false });
   if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
   await requireRestorable(cluster);
   const isOwn = cluster.kind === "found" && !cluster.isOfProgram;
@@ -230,6 +231,8 @@ export async function deployedPlan(name: string, { toUpgrade = false } = {}): Pr
   // A fault must not be planned or judged by an old plan. No colleague changes the cluster of a test, though.
   if (answer.kind === "unknown" && (answer.cached?.own?.owner ?? readWarm(name)) === undefined)
     throw new PreconditionError(answer.why);
+  if (answer.kind === "found" && answer.unseen?.isInService === true)
+    throw new PreconditionError(unseenText(name, answer.unseen));
   const cluster = await usable(answer);
   if (!toUpgrade || !cluster.isOfProgram) return planOf(cluster);
   throw new PreconditionError(

@@ -5,16 +5,17 @@ import { namesNoEngine } from "../../legacy/data/records";
 import { identityIn } from "../plan/identity";
 import { backendAt, backendText, defaultBackend, localBackend } from "../pulumi/backend-choice";
 import { withoutPassword } from "../pulumi/backend-url";
+import { sshHostsOf } from "../plan/hosts/moves";
 import { shellWord } from "../plan/hosts/shell";
 import { warnOf } from "../pulumi/backend-search";
 import type { Unknown } from "../pulumi/stack-state";
-import { wasOpened } from "../pulumi/stack-folder";
+import { unseenText, type UnseenStack } from "../plan/guards/unseen";
 import { type FindOptions, findStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
 import { type RecordedHost, recordedHosts } from "./host-record";
 import { labelledClusters } from "./labelled-clusters";
 import { otherEngineProblem } from "./own-engine";
 import { programPlan } from "./program-record";
-import { lookFor, namesakeText, type Sighting, withoutStateCommand } from "./sighting";
+import { lookFor, namesakeText, type Sighting } from "./sighting";
 import { printable } from "../config/problems/wording";
 import { localHost } from "../plan/host-choice";
 import { isPool } from "./cluster-record";
@@ -28,8 +29,8 @@ export interface FoundCluster extends Facts {
   readonly kind: "found";
   /** Whether it belongs to a user's own Pulumi program, whose stack the CLI never changes. */
   readonly isOfProgram: boolean;
-  /** Whether its stack existed, but is not in the backend any more. */
-  readonly isStateLost: boolean;
+  /** Set if its stack was created and was not found, while the cluster may still run. */
+  readonly unseen: UnseenStack | undefined;
 }
 
 /** Neither the stack nor the engines have the cluster. An empty stack, an old record or a namesake may exist. */
@@ -71,7 +72,7 @@ async function onItsEngines(
   stack: StackOfCluster,
   { skipHosts = false }: ClusterOptions = {},
 ): Promise<FoundCluster | AbsentCluster> {
-  const { record, state } = stack;
+  const { record } = stack;
   // A program's stack has no plan until an update has finished.
   const hasOwnPlan =
     stack.program === undefined ? hasCluster(stack) || record !== undefined : stack.stored.plan !== undefined;
@@ -81,14 +82,17 @@ async function onItsEngines(
   const seen = await lookFor(stack.cluster, stored.proof, skipHosts && hasCluster(stack) ? [] : hosts, here);
   const facts = { ...stack, ...seen, stored, name };
   const mayRun = seen.own !== undefined || hasSilentHost(seen);
-  // No engine shows a pool's machines.
-  const mayCost =
-    record?.target === "gcp" &&
+  // No engine shows a pool's machines, or a cloud's network, so only a stack that is certainly gone rules them out.
+  const isOnGoogle =
+    record?.target === "gcp" || sshHostsOf(plan).some(({ machine }) => machine !== undefined);
+  const mayBeElsewhere =
+    record !== undefined &&
     (record.backend === undefined || (isPool(record) && !isOver(record.ownership.expires)));
-  const isStateLost = record !== undefined && state === undefined && wasOpened(name) && (mayRun || mayCost);
+  const mayCost = isOnGoogle && (mayBeElsewhere || stack.unseen?.isInService === true);
+  const unseen = mayRun || mayCost ? stack.unseen : undefined;
   const isUnfinished = record !== undefined && (stored.attempted !== undefined || stored.plan === undefined);
-  return hasCluster(stack) || mayRun || isStateLost || isUnfinished || namesNoEngine(name)
-    ? { ...facts, kind: "found", isOfProgram: (plan ?? stack.program) !== undefined, isStateLost }
+  return hasCluster(stack) || mayRun || unseen !== undefined || isUnfinished || namesNoEngine(name)
+    ? { ...facts, kind: "found", isOfProgram: (plan ?? stack.program) !== undefined, unseen }
     : { ...facts, kind: "absent" };
 }
 
@@ -110,8 +114,19 @@ function enginesOf({ cluster, record, stored: { plan, applied } }: StackOfCluste
 }
 
 /** The part of an answer that `findStackOf` gave. */
-export function stackOf({ cluster, state, copy, program, record, stored }: Facts): StackOfCluster {
-  return { kind: "read", cluster, state, copy, record, stored, ...(program && { program }) };
+export function stackOf(facts: Facts): StackOfCluster {
+  const { cluster, inPulumi, unseen, state, copy, program, record, stored } = facts;
+  return {
+    kind: "read",
+    cluster,
+    inPulumi,
+    unseen,
+    state,
+    copy,
+    record,
+    stored,
+    ...(program && { program }),
+  };
 }
 
 /** Whether a host that may still exist did not answer. */
@@ -137,7 +152,14 @@ export async function usable(cluster: FoundCluster | AbsentCluster | UnknownClus
   const { name, others } = cluster;
   if (others.some(({ containers }) => containers > 0))
     throw new PreconditionError(`${namesakeText(name, others)}\nto use it, pass that stack's --backend`);
-  if (cluster.kind === "found") return cluster;
+  if (cluster.kind === "found") {
+    if (cluster.unseen !== undefined)
+      warnOf(
+        { why: unseenText(name, cluster.unseen) },
+        "using this machine's record, which may be out of date",
+      );
+    return cluster;
+  }
   if (cluster.record !== undefined)
     throw new PreconditionError(
       `there is no cluster ${name} any more: it was removed from ${backendText(backendAt(cluster.stored.backend))}\nto delete this machine's record: mesos-matrix down ${name}`,
@@ -152,7 +174,7 @@ export async function usable(cluster: FoundCluster | AbsentCluster | UnknownClus
 
 /** @throws PreconditionError if an update or a removal would not reach the cluster's stack */
 export function requireChangeable(cluster: FoundCluster): void {
-  const { name, otherBackend, isStateLost, stored } = cluster;
+  const { name, otherBackend, unseen, stored } = cluster;
   if (isOnAnotherMachine(cluster))
     throw new PreconditionError(
       [
@@ -169,14 +191,7 @@ export function requireChangeable(cluster: FoundCluster): void {
         "for a second cluster, choose another name, or another XDG_STATE_HOME",
       ].join("\n"),
     );
-  if (isStateLost)
-    throw new PreconditionError(
-      [
-        `${name} may still run, but its stack is not in ${backendText(backendAt(stored.backend))}`,
-        "if the stack is in another backend, pass that as --backend",
-        `if its state is lost, remove the cluster: ${withoutStateCommand(name, false)}`,
-      ].join("\n"),
-    );
+  if (unseen !== undefined) throw new PreconditionError(unseenText(name, unseen));
 }
 
 /** Whether a shared backend has the stack of a local cluster that this machine has never managed, and cannot see. */

@@ -1,7 +1,10 @@
 // The first half of `findCluster`: which backend has a cluster's stack, and what that stack and the record say.
 import { presumedBackend } from "../../legacy/data/records";
+import { isUnseen, type UnseenStack } from "../plan/guards/unseen";
 import { identityOf, type Proof, proofWith } from "../plan/identity";
 import {
+  backendAt,
+  backendText,
   defaultBackend,
   isSameBackend,
   localBackend,
@@ -9,11 +12,13 @@ import {
   requestedBackend,
   useBackend,
 } from "../pulumi/backend-choice";
-import { backendWithPassword, projectAround, searchBackends, warnOf } from "../pulumi/backend-search";
-import { type ProgramStack, wasOpened } from "../pulumi/stack-folder";
-import { readStack, type StackRead, type Unknown } from "../pulumi/stack-state";
-import type { StackState, StateResource } from "../pulumi/state";
-import { type ClusterRecord, readRecord, recordedPlan } from "./cluster-record";
+import { backendWithPassword, projectAround, warnOf } from "../pulumi/backend-search";
+import { type Located, locateStack } from "../pulumi/locate-stack";
+import type { ProgramStack } from "../pulumi/stack-folder";
+import { fullName, givenFullName, isService } from "../pulumi/stack-name";
+import type { Unknown } from "../pulumi/stack-state";
+import { project, type StackState, type StateResource } from "../pulumi/state";
+import { type ClusterRecord, readRecord, recordedPlan, recordStack } from "./cluster-record";
 import { noteStoredHosts, recordedHosts } from "./host-record";
 import { findInPrograms } from "./program-stack";
 import { reconcile, type Stored } from "./reconcile";
@@ -24,6 +29,8 @@ import { shellWord } from "../plan/hosts/shell";
 export interface FindOptions {
   /** Whether the caller creates the cluster if it is absent. Its backend need not exist yet. */
   readonly toCreate?: boolean;
+  /** Whether only its stack can show that the cluster exists, as with cloud machines, so that no backend may be skipped. */
+  readonly needsEveryBackend?: boolean;
   /** The only backend to read, from `pointerTo`. */
   readonly backend?: string | undefined;
   /** Whether to search the stacks of the user's Pulumi project too, if the CLI has no such cluster. */
@@ -34,7 +41,11 @@ export interface StackOfCluster {
   readonly kind: "read";
   /** The cluster's name on its engines. The config of a `pulumi up` stack may give it another one than the stack's. */
   readonly cluster: string;
-  /** Undefined if the backend has no such stack. */
+  /** The name to give to Pulumi for the CLI's stack, which in Pulumi Cloud is the full one. Default: the short one. */
+  readonly inPulumi?: string | undefined;
+  /** Set if this machine knows that the stack was created, but it was not found. */
+  readonly unseen?: UnseenStack | undefined;
+  /** Undefined if no such stack was found. */
   readonly state: StackState | undefined;
   /** Set if the state is damaged, and `state` is its newest intact copy. */
   readonly copy?: { readonly file: string | undefined } | undefined;
@@ -61,36 +72,52 @@ export async function findStackOf(
   ) {
     const answer = await findInPrograms(name);
     if (answer.kind === "unknown") return answer;
+    if (answer.kind === "unseen") found = { ...found, unseen: answer.stack };
     if (answer.kind === "found") {
       const { url, state, program } = answer.stack;
-      found = { ...merged(name, url, { kind: "found", state }), program };
+      found = { ...merged(name, url, { name, state }), program };
     }
   }
-  return found.kind === "read" ? useStack(name, found) : found;
+  if (found.kind === "unknown") return found;
+  await useStack(name, found);
+  completeRecord(name, found);
+  return found;
+}
+
+/** Notes where the stack is once it has shown the recorded cluster, for a record that lacks that or is out of date. */
+function completeRecord(name: string, found: StackOfCluster): void {
+  const { record, inPulumi = name, stored } = found;
+  if (record === undefined || !hasCluster(found) || (record.backend ?? stored.backend) !== stored.backend)
+    return;
+  if (record.hasStack === true && record.stack === fullName(inPulumi, project)) return;
+  try {
+    recordStack(name, record.ownership);
+  } catch {
+    // A command must still read a cluster if the state folder is full or read-only. The next command tries again.
+  }
 }
 
 /** Makes this process use the backend and the hosts of a stack, which another process may have read. */
 export async function useStack(name: string, found: StackOfCluster): Promise<StackOfCluster> {
   const url = await backendWithPassword(found.stored.backend);
-  for (const one of [name, found.cluster]) useBackend(one, url);
+  useBackend(found.cluster, url);
+  useBackend(name, url, found.inPulumi);
   if ((found.state ?? found.record) !== undefined)
     noteStoredHosts(found.cluster, found.state?.resources ?? []);
   return found;
 }
 
-/** Describes a cluster by its record alone, for when its stack cannot be read. */
+/** Describes a cluster by its record alone, for when its stack cannot be read, or is known to be new. */
 export function fromRecord(name: string): StackOfCluster {
-  return merged(name, defaultBackend(), { kind: "absent" });
+  return merged(name, defaultBackend(), undefined);
 }
 
-async function chooseStack(
-  name: string,
-  { toCreate = false, backend }: FindOptions,
-): Promise<StackOfCluster | Unknown> {
+async function chooseStack(name: string, options: FindOptions): Promise<StackOfCluster | Unknown> {
+  const { toCreate = false, backend } = options;
   const read = (url: string): Promise<StackOfCluster | Unknown> => readIn(name, url, toCreate);
   if (backend !== undefined) return read(await backendWithPassword(backend));
   const [recorded, requested] = [await recordedBackend(name), requestedBackend()];
-  if (recorded === undefined) return search(name, toCreate);
+  if (recorded === undefined) return search(name, options);
   if (requested === undefined || isSameBackend(requested, recorded)) return read(recorded);
 
   const asked = await read(requested);
@@ -108,28 +135,35 @@ async function recordedBackend(name: string): Promise<string | undefined> {
   return record.backend === undefined ? presumedBackend(name) : backendWithPassword(record.backend);
 }
 
-async function search(name: string, toCreate: boolean): Promise<StackOfCluster | Unknown> {
-  const answer = await searchBackends<StackOfCluster>(async (url) => {
-    const stack = await readIn(name, url, toCreate);
-    if (stack.kind === "unknown") return stack;
+async function search(
+  name: string,
+  { toCreate = false, needsEveryBackend = false }: FindOptions,
+): Promise<StackOfCluster | Unknown> {
+  const answer = await locateStack(name, {
+    mayBeNew: toCreate,
+    isProven: proverOf(name),
     // An empty stack in the user's own backend is no reason to put a cluster there, or to delete that stack.
-    const counts = url === defaultBackend() ? stack.state !== undefined : hasCluster(stack);
-    return counts ? { kind: "found", stack } : { kind: "absent" };
+    counts: (stack) => stack.url === defaultBackend() || hasCluster(stack),
   });
   if (answer.kind === "found") return unlessAmbiguous(name, answer.stack);
   if (answer.kind === "absent") return fromRecord(name);
+  if (!toCreate || requestedBackend() !== undefined || projectAround()?.backend !== undefined) return answer;
+  if (needsEveryBackend)
+    return {
+      kind: "unknown",
+      why: `${answer.why}\nif ${name} is new, and belongs in the local backend, pass --backend ${shellWord(localBackend())}`,
+    };
   // A login that serves the user's other projects must not keep them from creating a cluster in our backend.
-  if (!toCreate || requestedBackend() !== undefined || projectAround()?.hasBackend === true) return answer;
   warnOf(answer, "using the local backend");
   return readIn(name, defaultBackend(), toCreate);
 }
 
-/** `bin/pulumi` ignores a login, so the user may have one `dev` in our backend, and the team another in theirs. */
-async function unlessAmbiguous(name: string, stack: StackOfCluster): Promise<StackOfCluster | Unknown> {
-  if (stack.stored.backend === pointerTo(defaultBackend())) return stack;
-  const ours = await readIn(name, defaultBackend(), true);
-  if (ours.kind === "read" && !hasCluster(ours)) return stack;
-  const choices = [stack.stored.backend, localBackend()].map((url) => `  --backend ${shellWord(url)}`);
+/** `bin/pulumi` defaults to our backend, so the user may have one `dev` there, and the team another in theirs. */
+async function unlessAmbiguous(name: string, stack: Located): Promise<StackOfCluster | Unknown> {
+  const ours = stack.isAlsoLocal === true ? await readIn(name, defaultBackend(), true) : undefined;
+  if (ours === undefined || (ours.kind === "read" && !hasCluster(ours)))
+    return merged(name, stack.url, stack);
+  const choices = [pointerTo(stack.url), localBackend()].map((url) => `  --backend ${shellWord(url)}`);
   return {
     kind: "unknown",
     why: [`two backends have a stack ${name}`, "choose one:", ...choices].join("\n"),
@@ -137,38 +171,86 @@ async function unlessAmbiguous(name: string, stack: StackOfCluster): Promise<Sta
 }
 
 async function readIn(name: string, url: string, toCreate: boolean): Promise<StackOfCluster | Unknown> {
-  const isRecorded = readRecord(name)?.backend === pointerTo(url);
-  const read = await readStack(name, url, {
-    mayBeNew: toCreate || isRecorded,
-    wasUsed: isRecorded && wasOpened(name),
+  const record = readRecord(name);
+  const here = record?.backend === pointerTo(url) ? record : undefined;
+  const answer = await locateStack(name, {
+    url,
+    mayBeNew: toCreate || here !== undefined,
+    wasUsed: here !== undefined && here.hasStack !== false,
+    recorded: here?.stack,
+    isProven: proverOf(name),
   });
-  return read.kind === "unknown" ? read : merged(name, url, read);
+  if (answer.kind === "unknown") return answer;
+  const found = merged(name, url, answer.kind === "found" ? answer.stack : undefined);
+  // Only PULUMI_STACK leads to another stack than the recorded one, unless that stack has the recorded cluster.
+  const { inPulumi = name } = found;
+  const isAnother = inPulumi !== name && (here?.stack ?? inPulumi) !== inPulumi;
+  if (!isAnother || (hasCluster(found) && found.record !== undefined)) return found;
+  const lines = [
+    `this machine's cluster ${name} has the stack ${here?.stack}, but PULUMI_STACK names ${inPulumi}`,
+    "to work on that cluster, unset PULUMI_STACK",
+    "for a second cluster, choose another name, or another XDG_STATE_HOME",
+  ];
+  return { kind: "unknown", why: lines.join("\n") };
 }
 
-function merged(name: string, url: string, read: Exclude<StackRead, Unknown>): StackOfCluster {
-  const { state, copy } = read.kind === "found" ? read : {};
-  const isCopy = copy !== undefined;
+/** Returns a function that recognizes the state of the recorded cluster, if there is a record. */
+function proverOf(name: string): ((state: StackState) => boolean) | undefined {
+  const record = readRecord(name);
+  return (
+    record && ((state) => contentsOf(name, { state }).proof.identities.includes(identityOf(record.ownership)))
+  );
+}
+
+type Read = Pick<Located, "name" | "state" | "copy">;
+
+function contentsOf(
+  name: string,
+  { state, copy }: Partial<Read>,
+): StoredIdentity & { readonly cluster: string } {
   const pending = (state?.pending_operations ?? []).flatMap(({ resource }) => resource ?? []);
   const resources = [...(state?.resources ?? []), ...pending];
   const plan = plansIn(resources)[0]?.plan;
   const cluster = plan?.cluster ?? clusterIn(resources) ?? name;
-  const inState = storedIdentity(resources, cluster, plan?.labels, isCopy || pending.length > 0);
+  return {
+    cluster,
+    ...storedIdentity(resources, cluster, plan?.labels, copy !== undefined || pending.length > 0),
+  };
+}
+
+function merged(name: string, url: string, read: Read | undefined): StackOfCluster {
+  const { state, copy } = read ?? {};
+  const { cluster, ...inState } = contentsOf(name, read ?? {});
   const record = recordFor(name, inState.proof);
   const stored = reconcile(state, record && recordedPlan(name));
   const byRecord = inState.proof.identities.length === 0 ? record?.ownership : undefined;
+  // A new stack goes into the organization that the user names, or else into the default one.
+  const inPulumi = isService(url)
+    ? (read?.name ?? givenFullName(name, project, process.env.PULUMI_STACK))
+    : undefined;
   return {
-    ...{ kind: "read", cluster, state, copy, record },
+    ...{ kind: "read", cluster, inPulumi, state, copy, record },
+    unseen: record && unseenStack(record, url, read),
     stored: {
       ...stored,
       ...(byRecord === undefined
         ? inState
         : { identity: byRecord, proof: proofWith(inState.proof, byRecord) }),
-      ...(isCopy
-        ? { interrupted: true, doubts: ["the stack's state is damaged; `up` restores its newest copy"] }
-        : {}),
+      ...(copy === undefined
+        ? {}
+        : { interrupted: true, doubts: ["the stack's state is damaged; `up` restores its newest copy"] }),
       backend: pointerTo(url),
     },
   };
+}
+
+function unseenStack(record: ClusterRecord, url: string, read: Read | undefined): UnseenStack | undefined {
+  const recorded = backendAt(record.backend ?? pointerTo(localBackend()));
+  const found = read === undefined ? "nothing" : hasCluster(read) ? "the cluster" : "an empty stack";
+  const isRecordedPlace = isSameBackend(recorded, url) && (!isService(url) || record.stack === read?.name);
+  if (!isUnseen({ wasCreated: record.hasStack, found, isRecordedPlace })) return undefined;
+  const searched = record.backend === undefined ? url : recorded;
+  return { stack: record.stack, backend: backendText(searched), isInService: isService(searched) };
 }
 
 /** Reads the record, unless a colleague has since removed that cluster and created another one in the same stack. */

@@ -95,12 +95,13 @@ export function judgeConfirmed(
 ): Decision | Unknown {
   const { name, worker, warm, target, owner, stack, creator, here } = listed;
   const judged = judgeGarbage(listed, now, life);
-  // Only a lasting cluster names its creator. Its stack may protect it, or be locked.
+  // A lasting cluster's stack may protect it, or be locked. Without a record, only its creator shows that it is lasting.
+  const isLasting = owner === undefined && (creator !== undefined || (isOfStack && warm === undefined));
   const lacksStack = isOfStack ? found?.isStateLost === true && target !== "gcp" : here;
-  if (judged.remove && lacksStack && creator !== undefined && owner === undefined)
+  if (judged.remove && lacksStack && isLasting)
     return {
       remove: false,
-      why: `${judged.why}, but its stack was not found, and may protect it; pass its --backend, or run this in its project`,
+      why: `${judged.why}, but its stack was not found, and may protect it; log in to Pulumi, pass its --backend, or run this in its project`,
     };
   if (!isOfStack) return judged;
   if (found === undefined)
@@ -112,10 +113,10 @@ export function judgeConfirmed(
   if (judged.remove && found.isOfProgram && !found.hasResources)
     return {
       remove: false,
-      why: `${judged.why}, but its program's stack may protect it; run this in that project, or \`${withoutStateCommand(name, false)}\``,
+      why: `${judged.why}, but its program's stack may protect it; log in to Pulumi and run this in that project, or if its state is lost, \`${withoutStateCommand(name, false)}\``,
     };
   if (found.isStateLost && target === "gcp") {
-    const why = `its stack was not found; pass its --backend, or run \`${withoutStateCommand(name, false)}\``;
+    const why = `its stack was not found; log in to Pulumi or pass its --backend, or if its state is lost, run \`${withoutStateCommand(name, false)}\``;
     return { kind: "unknown", why };
   }
   if (judged.remove && (owner ?? warm) === undefined && !found.hasResources && found.seen?.containers === 0)

@@ -1,10 +1,12 @@
 import { nameRule } from "../config/fields/name";
 import { containerStates } from "../engine/container-state";
+import { unseenText } from "../plan/guards/unseen";
 import { identityOf } from "../plan/identity";
 import type { ReadinessNode } from "../plan/types";
 import { hasFinished } from "../readiness/judge-user";
 import { localBackend, pointerTo } from "../pulumi/backend-choice";
 import { searchedBackends } from "../pulumi/backend-search";
+import { shortName } from "../pulumi/stack-name";
 import { listStacks } from "../pulumi/stack-state";
 import { onEngines } from "./all-engines";
 import { readRecord } from "./cluster-record";
@@ -28,14 +30,10 @@ export async function listClusters(): Promise<{ readonly clusters: Listed[]; rea
   const problems: string[] = [];
   const backends = new Map<string, string>();
   for (const url of (await searchedBackends()).toReversed()) {
-    const names = typeof url === "string" ? await listStacks(url) : url;
-    if ("why" in names) problems.push(names.why);
-    else if (typeof url === "string") for (const name of names) backends.set(name, url);
+    const stacks = typeof url === "string" ? await listStacks(url) : url;
+    if ("why" in stacks) problems.push(stacks.why);
+    else if (typeof url === "string") for (const { name } of stacks) backends.set(shortName(name), url);
   }
-  for (const name of [...backends.keys()].filter((one) => one.includes("/")))
-    problems.push(
-      `the stack ${name} is in another organization\nto list it: pulumi org set-default ${name.split("/")[0]}`,
-    );
   const ofPrograms = programClusterNames();
   const describe = async (name: string): Promise<Listed[]> => {
     const local = known.filter((one) => one.name === name);
@@ -43,8 +41,10 @@ export async function listClusters(): Promise<{ readonly clusters: Listed[]; rea
     if (nameRule(name) !== undefined || local[0]?.otherEngine !== undefined) return visible;
     const backend = readRecord(name)?.backend ?? pointerTo(backends.get(name) ?? localBackend());
     const cluster = await findCluster(name, { backend, inPrograms: ofPrograms.includes(name) });
-    if (cluster.kind === "unknown") {
-      problems.push(cluster.why);
+    const unseen = cluster.kind === "found" && cluster.unseen && unseenText(name, cluster.unseen);
+    const problem = cluster.kind === "unknown" ? cluster.why : unseen;
+    if (typeof problem === "string") problems.push(problem);
+    if (cluster.kind === "unknown" || (typeof problem === "string" && local.length > 0)) {
       return local.map((one) => ({ ...one, running: one.here ? one.running : undefined, unconfirmed: true }));
     }
     // Omit a cluster whose containers were removed by hand, and a stack whose cluster is listed under its own name.

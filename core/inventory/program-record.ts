@@ -18,8 +18,9 @@ export function recordProgramPlan(plan: ClusterPlan): void {
 export interface ProgramPlace {
   /** The project's folder, or one inside it. */
   readonly folder: string;
+  /** In Pulumi Cloud, the full name. */
   readonly stack: string;
-  /** From `pointerTo`. Undefined if Pulumi chose it by the project or the login. */
+  /** From `pointerTo`. Undefined if Pulumi chose it by the project or the login, and did not tell us. */
   readonly backend: string | undefined;
 }
 

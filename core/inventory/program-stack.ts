@@ -1,19 +1,23 @@
 // Finds a cluster among the stacks of a user's Pulumi project: the one around the working directory, or else the one
 // in which this machine last saw it.
-import { readdirSync } from "node:fs";
-import { nameRule } from "../config/fields/name";
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+import type { UnseenStack } from "../plan/guards/unseen";
 import { ownerOf } from "../plan/logical-names";
 import { unlessDiskFull } from "../system/full-disk";
-import { pointerTo } from "../pulumi/backend-choice";
+import { backendText, pointerTo } from "../pulumi/backend-choice";
 import {
   backendWithPassword,
   type Project,
   projectAround,
   type Search,
   searchBackends,
+  usersBackend,
 } from "../pulumi/backend-search";
+import { type Located, locateStack } from "../pulumi/locate-stack";
 import type { ProgramStack } from "../pulumi/stack-folder";
-import { listStacks, readStack } from "../pulumi/stack-state";
+import { isService, namesOrganization, shortName } from "../pulumi/stack-name";
+import { listStacks } from "../pulumi/stack-state";
 import { project as ownProject, type StackState, type StateResource } from "../pulumi/state";
 import { programPlace, recordProgramPlace } from "./program-record";
 import { clusterIn } from "./stored-identity";
@@ -26,7 +30,13 @@ export interface InProgram {
   readonly state: StackState;
 }
 
-export async function findInPrograms(name: string): Promise<Search<InProgram>> {
+/** The stack in Pulumi Cloud that last had the cluster is hidden from this login, or was deleted. */
+interface Unseen {
+  readonly kind: "unseen";
+  readonly stack: UnseenStack;
+}
+
+export async function findInPrograms(name: string): Promise<Search<InProgram> | Unseen> {
   const [here, place] = [projectAround(), programPlace(name)];
   const likely = [process.env.PULUMI_STACK ?? "", place?.folder === here?.folder ? (place?.stack ?? "") : ""];
   const first = likely.find(Boolean) ?? name;
@@ -34,16 +44,38 @@ export async function findInPrograms(name: string): Promise<Search<InProgram>> {
   if (here !== undefined) answer = await searchBackends((url) => inProject(name, here, url, first), here);
   const earlier = answer.kind === "absent" && place !== undefined ? projectAround(place.folder) : undefined;
   if (place !== undefined && earlier !== undefined) {
-    const look = (url: string): Promise<Search<InProgram>> => inStack(name, earlier, url, place.stack);
-    answer = await (place.backend === undefined
-      ? searchBackends(look, earlier)
-      : look(await backendWithPassword(place.backend)));
+    const { stack, backend } = place;
+    const url = backend === undefined ? {} : { url: await backendWithPassword(backend) };
+    const located = await locateStack(stack, { ...url, folder: earlier.folder });
+    if (located.kind === "absent" && namesOrganization(stack)) {
+      const where = backend === undefined ? "Pulumi Cloud" : backendText(backend);
+      return { kind: "unseen", stack: { stack, backend: where, isInService: true } };
+    }
+    answer = clusterOf(name, earlier, located);
   }
-  if (answer.kind === "found" && place === undefined) {
-    const { program, url } = answer.stack;
+  if (answer.kind !== "found") return answer;
+  const { program, url } = answer.stack;
+  // An earlier release did not record the backend of a login.
+  if (place === undefined || (place.backend === undefined && place.stack === program.stack))
     unlessDiskFull(() => recordProgramPlace(name, { ...program, backend: pointerTo(url) }));
-  }
   return answer;
+}
+
+/**
+ * Records where the running program's stack is. Pulumi tells a program the stack's full name, but not its backend.
+ * @param stack the full name
+ */
+export async function recordOwnPlace(name: string, stack: string): Promise<void> {
+  const { PULUMI_BACKEND_URL: given = "" } = process.env;
+  const url = given === "" ? await usersBackend(projectAround()) : given;
+  // The `pulumi` on PATH may be another one than the user ran, and may choose another backend.
+  const isPlausible =
+    typeof url === "string" && (given !== "" || isService(url) === namesOrganization(stack));
+  recordProgramPlace(name, {
+    folder: process.cwd(),
+    stack: stack.replace(/^organization\/[^/]+\//, ""),
+    backend: isPlausible ? pointerTo(url) : undefined,
+  });
 }
 
 async function inProject(
@@ -56,14 +88,15 @@ async function inProject(
   // The caller has read our project's stack of that name.
   const likely = isOurs && first === name ? undefined : await inStack(name, project, url, first);
   if (likely !== undefined && likely.kind !== "absent") return likely;
+  const listed = await listStacks(url, isOurs ? undefined : project.folder);
+  if ("why" in listed) return listed;
   // The CLI's stacks are in our project too, but have no config here.
-  const stacks = isOurs
-    ? readdirSync(project.folder).flatMap((file) => /^Pulumi\.([a-z0-9-]+)\.yaml$/.exec(file)?.[1] ?? [])
-    : await listStacks(url, project.folder);
-  if ("why" in stacks) return stacks;
+  const hasConfig = (stack: string): boolean =>
+    existsSync(path.join(project.folder, `Pulumi.${shortName(stack)}.yaml`));
   const answers: Search<InProgram>[] = [];
-  for (const stack of stacks.filter((one) => one !== first))
-    answers.push(await inStack(name, project, url, stack));
+  for (const { name: stack } of listed)
+    if (stack !== first && (!isOurs || hasConfig(stack)))
+      answers.push(await inStack(name, project, url, stack));
   const found = answers.filter((one) => one.kind === "found");
   if (found.length <= 1)
     return found[0] ?? answers.find(({ kind }) => kind === "unknown") ?? { kind: "absent" };
@@ -80,16 +113,18 @@ async function inStack(
   url: string,
   stack: string,
 ): Promise<Search<InProgram>> {
-  const isOurs = project.name === ownProject && nameRule(stack) === undefined;
-  const read = await readStack(stack, url, isOurs ? {} : { folder: project.folder });
+  return clusterOf(name, project, await locateStack(stack, { url, folder: project.folder }));
+}
+
+function clusterOf(name: string, project: Project, read: Search<Located>): Search<InProgram> {
   if (read.kind !== "found") return read;
   const hasIt = (one: StateResource): boolean =>
     (plansIn([one])[0]?.plan.cluster ?? clusterIn([one])) === name;
-  const all = read.state.resources ?? [];
+  const all = read.stack.state.resources ?? [];
   if (!all.some(hasIt)) return { kind: "absent" };
   const resources = all.filter(
     (one) => hasIt(one) || [name, `${name}-hosts`].includes(ownerOf(one.urn) ?? ""),
   );
-  const program = { folder: project.folder, project: project.name, stack };
-  return { kind: "found", stack: { program, url, state: { resources } } };
+  const program = { folder: project.folder, project: project.name, stack: read.stack.name };
+  return { kind: "found", stack: { program, url: read.stack.url, state: { resources } } };
 }

@@ -8,6 +8,7 @@ const path = require("node:path");
 const { root, home, cacheDir, stateDir, passphraseFile } = require("./layout");
 const { backendUrl } = require("./backend");
 const { readDecision } = require("./chosen-tools");
+const { loginFolder, mayBeLoggedIn } = require("./login");
 const { prepareState } = require("./secrets");
 
 /**
@@ -129,7 +130,11 @@ if (require.main === module) {
     process.exitCode = 3;
   } else {
     try {
-      if (hasOwnBackend(process.cwd())) delete environment.PULUMI_BACKEND_URL;
+      // With our backend as their default, these commands would replace the user's login with it.
+      const changesLogin = ["login", "logout"].includes(process.argv[2] ?? "");
+      if (changesLogin || hasOwnBackend(process.cwd())) delete environment.PULUMI_BACKEND_URL;
+      // Pulumi creates the folder that it is given, so a user without a login gets none.
+      if (changesLogin || mayBeLoggedIn()) environment.PULUMI_CREDENTIALS_PATH = loginFolder();
       prepareState({ ...process.env, ...environment }, console.error);
       // Each entry ends with the ASCII record separator, so values need no quoting and may contain line breaks.
       for (const [name, value] of Object.entries(environment)) process.stdout.write(`${name}=${value}\x1e`);

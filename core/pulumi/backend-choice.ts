@@ -1,12 +1,12 @@
-// Names backends, and remembers in which one a stack was found.
+// Names backends, and remembers where a stack was found.
 import { existsSync } from "node:fs";
-import * as os from "node:os";
 import * as path from "node:path";
 import { backendVariables } from "../engine/pulumi-cli";
 import { ownVariables } from "../system/child-process";
 import { launchScript } from "../system/launch";
 import { stateDir } from "../system/paths";
 import { withoutPassword } from "./backend-url";
+import { isService } from "./stack-name";
 
 /** How a record names our own backend, whose folder moves with the record. */
 const local = "local";
@@ -43,27 +43,15 @@ export function isPrivate(url: string): boolean {
   return isSameBackend(url, localBackend());
 }
 
-export function credentialsFolder(): string {
-  const { PULUMI_CREDENTIALS_PATH: given = "", PULUMI_HOME: home = "" } = process.env;
-  if (given !== "") return given;
-  return home === "" || isOurs("PULUMI_HOME") ? path.join(os.homedir(), ".pulumi") : home;
-}
-
 /** Makes a `file://` URL absolute, because we run Pulumi in other folders than the user does. */
 export function absoluteBackend(url: string, base: string): string {
   const [, folder, query = ""] = /^file:\/\/(?!\/)([^?]*)(.*)$/.exec(url) ?? [];
   if (folder === undefined) return url;
-  const start = (folder.startsWith("~") ? accountHome() : base).replaceAll(/[%#?]/g, encodeURIComponent);
+  const start = (folder.startsWith("~") ? launchScript("login").accountHome() : base).replaceAll(
+    /[%#?]/g,
+    encodeURIComponent,
+  );
   return `file://${path.join(start, folder.replace(/^~/, ""))}${query}`;
-}
-
-/** Pulumi takes `~` for the account's home folder, even if HOME names another. */
-function accountHome(): string {
-  try {
-    return os.userInfo().homedir;
-  } catch {
-    return os.homedir();
-  }
 }
 
 export function isSameBackend(one: string, other: string): boolean {
@@ -93,16 +81,26 @@ export function backendText(url: string): string {
 
 /** The variables that lead Pulumi to a backend. */
 export function variablesFor(url: string): Record<string, string> {
-  // Our PULUMI_HOME, which has the plugins, would hide the user's login to Pulumi Cloud.
-  const login = /^https?:/.test(url) ? { PULUMI_CREDENTIALS_PATH: credentialsFolder() } : {};
+  const login = isService(url) ? { PULUMI_CREDENTIALS_PATH: launchScript("login").loginFolder() } : {};
   return { PULUMI_BACKEND_URL: url, ...login, ...(isPrivate(url) && privateSettings) };
 }
 
-/** Makes this process use a backend for a stack. With undefined, it uses the default one again. */
-export function useBackend(stack: string, url: string | undefined): void {
-  if (url === undefined || (url === defaultBackend() && !/^https?:/.test(url)))
-    backendVariables.delete(stack);
+const namesInPulumi = new Map<string, string>();
+
+/**
+ * Makes this process use a backend for a stack. With undefined, it uses the default one again.
+ * @param inPulumi the name under which the stack was found there
+ */
+export function useBackend(stack: string, url: string | undefined, inPulumi = stack): void {
+  if (url === undefined || (url === defaultBackend() && !isService(url))) backendVariables.delete(stack);
   else backendVariables.set(stack, variablesFor(url));
+  if (inPulumi === stack) namesInPulumi.delete(stack);
+  else namesInPulumi.set(stack, inPulumi);
+}
+
+/** The name to give to Pulumi for one of the CLI's stacks. In Pulumi Cloud it is the full one. */
+export function nameInPulumi(stack: string): string {
+  return namesInPulumi.get(stack) ?? stack;
 }
 
 export function backendOf(stack: string): string {

@@ -1,18 +1,19 @@
-// Finds the backend of a stack that has no record: first where Pulumi would look, then in ours.
+// The backends in which a stack without a record may be: first the one that Pulumi would use, then ours.
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import type * as Yaml from "yaml";
+import { launchScript } from "../system/launch";
 import {
   absoluteBackend,
   backendAt,
-  credentialsFolder,
   isPrivate,
   isSameBackend,
   localBackend,
   requestedBackend,
 } from "./backend-choice";
 import { runPulumi } from "./cli";
+import { isService } from "./stack-name";
 import { type Unknown, unreadable } from "./stack-state";
 
 export type Search<Stack> =
@@ -24,7 +25,8 @@ export type Search<Stack> =
 export interface Project {
   readonly folder: string;
   readonly name: string;
-  readonly hasBackend: boolean;
+  /** Its `backend.url`. */
+  readonly backend: string | undefined;
 }
 
 export function projectAround(folder = process.cwd()): Project | undefined {
@@ -34,14 +36,15 @@ export function projectAround(folder = process.cwd()): Project | undefined {
   // Most commands and workers have no other use for the parser, which is slow to load.
   const { parseDocument } = createRequire(__filename)("yaml") as typeof Yaml;
   const document = parseDocument(readFileSync(file, "utf8"));
-  return { folder, name: String(document.get("name")), hasBackend: document.hasIn(["backend", "url"]) };
+  const backend = document.hasIn(["backend", "url"]) ? String(document.getIn(["backend", "url"])) : undefined;
+  return { folder, name: String(document.get("name")), backend };
 }
 
 /** The backends to search, in order. The user's own is `Unknown` if Pulumi cannot open it. */
 export async function searchedBackends(project = projectAround()): Promise<(string | Unknown)[]> {
   const requested = requestedBackend();
   if (requested !== undefined) return [requested];
-  const own = project?.hasBackend === true || mayBeLoggedIn() ? await askForBackend(project) : localBackend();
+  const own = (await usersBackend(project)) ?? localBackend();
   return typeof own === "string" && isPrivate(own) ? [localBackend()] : [own, localBackend()];
 }
 
@@ -57,7 +60,7 @@ export async function searchBackends<Stack>(
   for (const url of await searchedBackends(project)) {
     const answer = typeof url === "string" ? await look(url) : url;
     if (answer.kind === "unknown") {
-      if (project?.hasBackend === true) return answer;
+      if (project?.backend !== undefined) return answer;
       unknown ??= answer;
     }
     if (answer.kind !== "found") continue;
@@ -75,45 +78,40 @@ export async function backendWithPassword(pointer: string): Promise<string> {
   return typeof own === "string" && isSameBackend(own, url) ? own : url;
 }
 
-/** Asks Pulumi which backend it would use without our default. */
-async function askForBackend(project: Project | undefined): Promise<string | Unknown> {
+/** Asks Pulumi which backend it would use without our default. Undefined if the user has none. */
+export async function usersBackend(project: Project | undefined): Promise<string | Unknown | undefined> {
+  const { loginFolder, mayBeLoggedIn } = launchScript("login");
+  if (project?.backend === undefined && !mayBeLoggedIn()) return undefined;
   const folder = project?.folder ?? process.cwd();
   const env = {
     PULUMI_BACKEND_URL: undefined,
     PULUMI_CONSOLE_DOMAIN: undefined,
-    PULUMI_CREDENTIALS_PATH: credentialsFolder(),
+    PULUMI_CREDENTIALS_PATH: loginFolder(),
   };
+  const ask = async <Answer>(command: string, cwd: string): Promise<Answer> =>
+    JSON.parse(await runPulumi([command, "--json"], { folder: cwd, env, timeout: 60 })) as Answer;
   try {
-    const { url } = JSON.parse(await runPulumi(["whoami", "--json"], { folder, env, timeout: 60 })) as {
-      url: string;
-    };
-    return backendShownAs(url, folder);
+    const shown = backendShownAs((await ask<{ url: string }>("whoami", folder)).url, folder);
+    // Inside a project, `about` would also list the program's packages, which is slow.
+    const url =
+      shown ?? project?.backend ?? (await ask<{ backend?: { name: string } }>("about", "/")).backend?.name;
+    if (shown === undefined && !isService(url ?? ""))
+      throw new Error("Pulumi does not show the address of its service");
+    return url;
   } catch (error) {
     return unreadable("the stacks of your Pulumi backend", undefined, error);
   }
 }
 
-/** For Pulumi Cloud, `whoami` shows the user's page. Source: pulumi/pulumi pkg/backend/httpstate/client/console.go. */
-export function backendShownAs(url: string, folder: string): string {
-  if (url !== "" && !/^https?:/.test(url)) return absoluteBackend(url, folder);
+/**
+ * For Pulumi Cloud, `whoami` shows the user's page, or nothing if the address of a self-hosted service does not begin
+ * with `api.`. Source: pulumi/pulumi pkg/backend/httpstate/client/console.go.
+ * @returns undefined if the page does not reveal the backend
+ */
+export function backendShownAs(url: string, folder: string): string | undefined {
+  if (url !== "" && !isService(url)) return absoluteBackend(url, folder);
   const [, scheme, domain] = /^(https?):\/\/app\.([^/]+)/.exec(url) ?? [];
-  if (domain === undefined) throw new Error("Pulumi does not show the address of its service");
-  return `${scheme}://api.${domain}`;
-}
-
-/** Without any login, Pulumi would ask for one. Credentials that we cannot read may be encrypted, so those count. */
-function mayBeLoggedIn(): boolean {
-  if ((process.env.PULUMI_ACCESS_TOKEN ?? "") !== "") return true;
-  try {
-    const stored = JSON.parse(
-      readFileSync(path.join(credentialsFolder(), "credentials.json"), "utf8"),
-    ) as object;
-    return Object.entries(stored).some(
-      ([key, value]) => !["accessTokens", "accounts"].includes(key) && value !== "",
-    );
-  } catch (error) {
-    return error instanceof SyntaxError;
-  }
+  return domain === undefined ? undefined : `${scheme}://api.${domain}`;
 }
 
 const warned = new Set<string>();

@@ -1,5 +1,6 @@
 import { getStack, type Resource, ResourceError, RunError } from "@pulumi/pulumi";
 import { isPrecondition } from "../engine/precondition";
+import { shortName } from "./stack-name";
 
 /** The errors that inline programs threw, keyed by stack name. */
 const refusals = new Map<string, Error>();
@@ -32,7 +33,7 @@ export function refusal(message: string, resource?: Resource): ResourceError {
 
 /** Returns the error that `catchRefusal` saved for the stack named in these Pulumi arguments, if any. */
 export function takeRefusal(args: readonly string[]): Error | undefined {
-  const stack = args[args.indexOf("--stack") + 1] ?? "";
+  const stack = shortName(args[args.indexOf("--stack") + 1] ?? "");
   const error = refusals.get(stack);
   refusals.delete(stack);
   return error;

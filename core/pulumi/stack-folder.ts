@@ -1,16 +1,16 @@
 // The Pulumi project in which the CLI runs a stack: a folder in our state folder.
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
-import * as os from "node:os";
 import * as path from "node:path";
 import { nameRule } from "../config/fields/name";
 import { helperVariables } from "../engine/helper-command";
 import { pulumiProgram } from "../engine/pulumi-cli";
 import { shellWord } from "../plan/hosts/shell";
 import { unlessDiskFull } from "../system/full-disk";
+import { launchScript } from "../system/launch";
 import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
-import { backendOf, useBackend } from "./backend-choice";
+import { backendOf, nameInPulumi, useBackend, variablesFor } from "./backend-choice";
 import { withoutPassword } from "./backend-url";
 import { project, type StackState } from "./state";
 import { environment } from "../engine/own-environment";
@@ -22,7 +22,7 @@ export interface ProgramStack {
   readonly stack: string;
 }
 
-const records = ["cluster.json", "warm.json"];
+const records = ["cluster.json", "stack.json", "warm.json"];
 
 /** The folder for a stack's settings and its cluster's record. It is removed with the stack. */
 export function stackFolder(name: string): string {
@@ -47,9 +47,9 @@ export function prepareStackFolder(name: string, state: StackState | undefined):
   const text = Object.entries({ encryptionsalt: salt, secretsprovider: encryptedkey && url, encryptedkey })
     .flatMap(([key, value]) => (value === undefined ? [] : `${key}: ${value}\n`))
     .join("");
-  const file = settingsFile(name);
+  const file = path.join(folder, `Pulumi.${name}.yaml`);
   if (state === undefined) rmSync(file, { force: true });
-  else if (!wasOpened(name) || readFileSync(file, "utf8") !== text) replaceFile(file, text);
+  else if (!existsSync(file) || readFileSync(file, "utf8") !== text) replaceFile(file, text);
   return folder;
 }
 
@@ -71,11 +71,12 @@ export function pulumiCommandLine(name: string, args: string, program?: ProgramS
   const { MESOS_MATRIX_NODE, MESOS_MATRIX_PACKAGE } = helperVariables();
   const variables = Object.entries({
     PULUMI_BACKEND_URL: withoutPassword(url) === url ? url : "YOUR_URL",
+    PULUMI_CREDENTIALS_PATH: variablesFor(url).PULUMI_CREDENTIALS_PATH,
     ...(!args.startsWith("cancel") && { PULUMI_CONFIG_PASSPHRASE_FILE }),
     ...(args === "destroy" && { PULUMI_HOME, MESOS_MATRIX_NODE, MESOS_MATRIX_PACKAGE }),
   }).flatMap(([variable, value = ""]) => (value === "" ? [] : `${variable}=${shellWord(value)}`));
   const folder = program?.folder ?? unlessDiskFull(() => projectFolder()) ?? stackFolder(name);
-  const place = `--cwd ${shellWord(folder)} --stack ${shellWord(program?.stack ?? name)}`;
+  const place = `--cwd ${shellWord(folder)} --stack ${shellWord(program?.stack ?? nameInPulumi(name))}`;
   return [...variables, shellWord(pulumiProgram()), args, place].join(" ");
 }
 
@@ -96,15 +97,6 @@ export function removeStackFolder(name: string): void {
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** Whether this machine has created or updated the stack. Pulumi then keeps the stack's settings in its folder. */
-export function wasOpened(name: string): boolean {
-  return existsSync(settingsFile(name));
-}
-
-function settingsFile(name: string): string {
-  return path.join(stackFolder(name), `Pulumi.${name}.yaml`);
-}
-
 /**
  * Deletes the file in Pulumi's home that records which stack is selected in this project folder. Source:
  * pulumi/pulumi pkg/workspace/workspace.go.
@@ -112,7 +104,7 @@ function settingsFile(name: string): string {
 function forgetSelection(folder: string): void {
   if (!existsSync(folder)) return;
   const { PULUMI_HOME = "" } = environment();
-  const home = PULUMI_HOME === "" ? path.join(os.homedir(), ".pulumi") : PULUMI_HOME;
+  const home = PULUMI_HOME === "" ? path.join(launchScript("login").accountHome(), ".pulumi") : PULUMI_HOME;
   const hash = createHash("sha1")
     .update(path.join(realpathSync(folder), "Pulumi.yaml"))
     .digest("hex");

@@ -14,6 +14,7 @@ import { replaceFile } from "../system/replace-file";
 import { backendOf } from "./backend-choice";
 import { fullOutput } from "./failure";
 import { type ProgramStack, pulumiCommandLine, stackFolder } from "./stack-folder";
+import { shortName } from "./stack-name";
 import { StateFiles } from "./state-files";
 
 /** Thrown if a process that may be alive has locked a stack. */
@@ -32,7 +33,7 @@ export async function clearLocks(
   program?: ProgramStack,
   isDiskFull?: () => boolean,
 ): Promise<LockFacts> {
-  const files = StateFiles.of(backendOf(name), program?.stack.split("/").at(-1) ?? name, program?.project);
+  const files = StateFiles.of(backendOf(name), shortName(program?.stack ?? name), program?.project);
   if (files === undefined) return "unseen";
   // A process that has just been killed takes a moment to end.
   for (let tries = 20; ; tries--) {

@@ -6,7 +6,7 @@ import { failureMessage } from "../engine/failure";
 import { newestCopy } from "../plan/guards/recovery";
 import { isNearlyFull } from "../system/full-disk";
 import { stateDir } from "../system/paths";
-import { backendOf, backendText, isPrivate, variablesFor } from "./backend-choice";
+import { backendOf, backendText, isPrivate, nameInPulumi, variablesFor } from "./backend-choice";
 import { withoutPassword } from "./backend-url";
 import { runPulumi } from "./cli";
 import { prepareState } from "./environment";
@@ -14,6 +14,7 @@ import { reasonOf } from "./failure";
 import { withoutDeadAgent } from "./ssh-agent";
 import { prepareStackFolder, type ProgramStack, projectFolder } from "./stack-folder";
 import { withStackLock } from "./stack-lock";
+import { isService, shortName } from "./stack-name";
 import type { StackState } from "./state";
 import { privateStacks, StateFiles } from "./state-files";
 
@@ -23,15 +24,21 @@ export interface Unknown {
   readonly why: string;
 }
 
-export type StackRead =
-  | {
-      readonly kind: "found";
-      readonly state: StackState;
-      /** Set if the state is damaged, and this is its newest intact copy. Without one, `state` is empty. */
-      readonly copy?: { readonly file: string | undefined };
-    }
-  | { readonly kind: "absent" }
-  | Unknown;
+export interface FoundState {
+  readonly kind: "found";
+  readonly state: StackState;
+  /** Set if the state is damaged, and this is its newest intact copy. Without one, `state` is empty. */
+  readonly copy?: { readonly file: string | undefined };
+}
+
+export type StackRead = FoundState | { readonly kind: "absent" } | Unknown;
+
+export interface ListedStack {
+  /** In Pulumi Cloud, the full name. */
+  readonly name: string;
+  /** Whether it is the selected stack. */
+  readonly current: boolean;
+}
 
 /** An existing stack of the CLI, in the backend that `backendOf` gives. */
 export interface KnownStack {
@@ -41,7 +48,7 @@ export interface KnownStack {
   readonly program?: ProgramStack | undefined;
 }
 
-interface ReadOptions {
+export interface ReadOptions {
   /** Whether a folder that does not exist is a new backend, rather than one that is not mounted. */
   readonly mayBeNew?: boolean;
   /** Whether the backend had a stack before. */
@@ -50,8 +57,10 @@ interface ReadOptions {
   readonly folder?: string | undefined;
 }
 
+const fullNames = "--fully-qualify-stack-names";
 const [readSeconds, changeSeconds] = [60, 7200];
 
+/** Reads the stack of exactly this name. To find a stack, use `locateStack`. */
 export async function readStack(name: string, url: string, options: ReadOptions = {}): Promise<StackRead> {
   const { folder } = options;
   const files = folder === undefined ? StateFiles.of(url, name) : undefined;
@@ -60,10 +69,14 @@ export async function readStack(name: string, url: string, options: ReadOptions 
     const known = isPrivate(url) ? files?.read() : undefined;
     if (known !== undefined) return known === "absent" ? { kind: "absent" } : { kind: "found", state: known };
     // `file://.` is relative to the stack's own folder.
-    const exported = await ask(["stack", "export", "--stack", name], url, folder ?? projectFolder(name));
+    const exported = await ask(
+      ["stack", "export", "--stack", name],
+      url,
+      folder ?? projectFolder(shortName(name)),
+    );
     return { kind: "found", state: (exported as { deployment?: StackState | null }).deployment ?? {} };
   } catch (error) {
-    if (/^no stack named .* found/.test(reasonOf(error))) return { kind: "absent" };
+    if (isNotFound(error)) return { kind: "absent" };
     const copies = /checkpoint|JSON|EOF/.test(reasonOf(error)) ? files?.copies() : undefined;
     if (copies === undefined) return unreadable(`the stack ${name}`, url, error);
     const newest = newestCopy(
@@ -79,17 +92,31 @@ export function privateState(name: string): StackState | undefined {
   return state === "absent" ? undefined : state;
 }
 
-/** Lists the stacks of our project, or of the one in `folder`. Another organization's have its name as a prefix. */
-export async function listStacks(url: string, folder?: string): Promise<readonly string[] | Unknown> {
+/** Lists the stacks of our project, or of the one in `folder`, in every organization that the login may read. */
+export async function listStacks(url: string, folder?: string): Promise<readonly ListedStack[] | Unknown> {
   try {
     if (isNewFolder(url, {})) return [];
-    if (isPrivate(url) && folder === undefined) return privateStacks(url);
-    const stacks = (await ask(["stack", "ls", "--json"], url, folder ?? projectFolder())) as {
-      name: string;
-    }[];
-    return stacks.map(({ name }) => name);
+    if (isPrivate(url) && folder === undefined)
+      return privateStacks(url).map((name) => ({ name, current: false }));
+    const args = ["stack", "ls", "--json", ...(isService(url) ? [fullNames] : [])];
+    const stacks = (await ask(args, url, folder ?? projectFolder())) as ListedStack[];
+    return stacks.map(({ name, current }) => ({ name, current }));
   } catch (error) {
     return unreadable("the stacks", url, error);
+  }
+}
+
+/** Returns the full name of the stack that Pulumi takes a short name for, or undefined if there is none. */
+export async function inDefaultOrganization(
+  name: string,
+  url: string,
+  folder = projectFolder(),
+): Promise<string | Unknown | undefined> {
+  try {
+    const args = ["stack", "--show-name", fullNames, "--stack", name];
+    return (await runPulumi(args, { folder, env: variablesFor(url), timeout: readSeconds })).trim();
+  } catch (error) {
+    return isNotFound(error) ? undefined : unreadable(`the stack ${name}`, url, error);
   }
 }
 
@@ -122,21 +149,25 @@ export async function exportState(
   name: string,
   program?: ProgramStack,
 ): Promise<{ readonly deployment: StackState }> {
-  const args = ["stack", "export", "--stack", program?.stack ?? name];
+  const args = ["stack", "export", "--stack", program?.stack ?? nameInPulumi(name)];
   const exported = await ask(args, backendOf(name), program?.folder ?? projectFolder(name));
   const { deployment, ...rest } = exported as { readonly deployment?: StackState | null };
   return { ...rest, deployment: deployment ?? {} };
 }
 
-/** Exports the state, and imports the result of `edit` unless that is undefined. */
+/**
+ * Exports the state, and imports the result of `edit` unless that is undefined.
+ * @returns whether it imported a state
+ */
 export async function editState(
   stack: KnownStack,
   edit: (state: StackState) => StackState | undefined,
-): Promise<void> {
+): Promise<boolean> {
   const exported = await exportState(stack.name, stack.program);
   const deployment = edit(exported.deployment);
   if (deployment !== undefined)
     await change(stack, ["stack", "import"], JSON.stringify({ ...exported, deployment }));
+  return deployment !== undefined;
 }
 
 /** Replaces a damaged state with the copy that `readStack` gave. */
@@ -176,9 +207,9 @@ export async function removeStack(stack: KnownStack, isDamaged = false): Promise
     files.remove();
     return;
   }
-  const backups = /^https?:/.test(url) ? [] : ["--remove-backups"];
+  const backups = isService(url) ? [] : ["--remove-backups"];
   await change(stack, ["stack", "rm", "--yes", "--force", ...backups]).catch((error: unknown) => {
-    if (!/^no stack named .* found/.test(reasonOf(error))) throw error;
+    if (!isNotFound(error)) throw error;
   });
 }
 
@@ -195,6 +226,10 @@ export function unreadable(what: string, url: string | undefined, error: unknown
     "check your login and connection, or check --backend and PULUMI_BACKEND_URL",
   ];
   return { kind: "unknown", why: lines.join("\n") };
+}
+
+function isNotFound(error: unknown): boolean {
+  return /^no stack named .* found/.test(reasonOf(error));
 }
 
 /** @throws if a backend's folder should exist. Pulumi would take an empty mount point for a new backend. */
@@ -236,7 +271,7 @@ async function change(
   const call = { folder: prepareStackFolder(name, state), env, timeout: changeSeconds };
   await withStackLock(
     name,
-    () => runPulumi([...args, "--stack", name], { ...call, input }),
-    () => runPulumi(["cancel", "--yes", "--stack", name], call),
+    () => runPulumi([...args, "--stack", nameInPulumi(name)], { ...call, input }),
+    () => runPulumi(["cancel", "--yes", "--stack", nameInPulumi(name)], call),
   );
 }

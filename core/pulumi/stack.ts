@@ -8,7 +8,6 @@ import {
   type PulumiFn,
   Stack,
   StackAlreadyExistsError,
-  StackNotFoundError,
 } from "@pulumi/pulumi/automation";
 import type { Ownership } from "../plan/inputs";
 import { typeAndName } from "../plan/logical-names";
@@ -20,10 +19,11 @@ import { helperVariables } from "../engine/helper-command";
 import { catchRefusal, takeRefusal } from "./program-refusal";
 import { withoutDeadAgent } from "./ssh-agent";
 import { prepareStackFolder } from "./stack-folder";
-import { backendOf, backendText, defaultBackend, isPrivate, variablesFor } from "./backend-choice";
-import { projectAround, searchBackends, warnOf } from "./backend-search";
+import { backendOf, nameInPulumi, useBackend, variablesFor } from "./backend-choice";
+import type { Located } from "./locate-stack";
 import { clearLocks, StackLockedError, withStackLock } from "./stack-lock";
-import { readStack, unreadable } from "./stack-state";
+import { isService } from "./stack-name";
+import { inDefaultOrganization, readStack } from "./stack-state";
 import { concurrentChangeText } from "./up-outcome";
 import { project, type StackState } from "./state";
 import { addedVariables, environment } from "../engine/own-environment";
@@ -63,7 +63,7 @@ function withShortErrors(found: PulumiCommand): PulumiCommand {
   cli.run = (args, cwd, env, ...rest) => {
     const start = (): Promise<unknown> => run(args, cwd, env, ...rest);
     const name = path.basename(cwd);
-    const cancel = (): Promise<unknown> => run(["cancel", "--yes", "--stack", name], cwd, env);
+    const cancel = (): Promise<unknown> => run(["cancel", "--yes", "--stack", nameInPulumi(name)], cwd, env);
     const locks = /^(?:up|refresh|destroy|stack init)\b/.test(args.join(" "));
     return (locks ? withStackLock(name, start, cancel) : start()).catch((error: unknown) => {
       throw takeRefusal(args) ?? shortened(error, args);
@@ -78,19 +78,22 @@ async function workspaceOf(
   program: PulumiFn,
   env: object,
 ): Promise<LocalWorkspace> {
-  const workspace = await LocalWorkspace.create({
+  return LocalWorkspace.create({
     pulumiCommand: await pulumiCommand(),
     workDir: prepareStackFolder(name, state),
     envVars: { ...addedVariables(), ...helperVariables(), ...variablesFor(backendOf(name)), ...env },
     program,
   });
-  // This saves a start of the CLI. The stack is known to exist, and every command names it.
+}
+
+/** Saves the start of the CLI that selects a stack. The stack is known to exist, and every command names it. */
+function existing(inPulumi: string, workspace: LocalWorkspace): Promise<Stack> {
   workspace.selectStack = () => Promise.resolve();
-  return workspace;
+  return Stack.select(inPulumi, workspace);
 }
 
 async function read(name: string): Promise<Read> {
-  const answer = await readStack(name, backendOf(name), { mayBeNew: true });
+  const answer = await readStack(nameInPulumi(name), backendOf(name), { mayBeNew: true });
   if (answer.kind === "unknown") throw new PreconditionError(answer.why);
   return { state: answer.kind === "found" ? answer.state : undefined };
 }
@@ -120,13 +123,21 @@ export async function openStack(
   if (typeof lock === "object") throw new StackLockedError(lock.refusal);
   const found = known ?? (await read(name));
   const workspace = await workspaceOf(name, found, catchRefusal(program), env);
-  if (found.state !== undefined)
-    return { stack: skipHistory(await Stack.select(name, workspace)), existed: true };
-  try {
-    return { stack: skipHistory(await Stack.create(name, workspace)), existed: false };
-  } catch (error) {
+  const existed = found.state !== undefined;
+  if (!existed) await create(name, workspace);
+  return { stack: skipHistory(await existing(nameInPulumi(name), workspace)), existed };
+}
+
+/** Creates a stack, and makes this process use its full name, because the default organization may change at any time. */
+async function create(name: string, workspace: LocalWorkspace): Promise<void> {
+  await workspace.createStack(nameInPulumi(name)).catch((error: unknown) => {
     throw error instanceof StackAlreadyExistsError ? new StackLockedError(concurrentChangeText(name)) : error;
-  }
+  });
+  const url = backendOf(name);
+  if (!isService(url) || nameInPulumi(name) !== name) return;
+  const created = await inDefaultOrganization(name, url);
+  if (typeof created !== "string") throw new PreconditionError(created?.why ?? concurrentChangeText(name));
+  useBackend(name, url, created);
 }
 
 /** The existing stack of that name, or undefined. */
@@ -134,44 +145,24 @@ export async function findStack(name: string, known?: Read): Promise<Stack | und
   const found = known ?? (await read(name));
   if (found.state === undefined) return undefined;
   const workspace = await workspaceOf(name, found, () => Promise.resolve(), await withoutDeadAgent());
-  return skipHistory(await Stack.select(name, workspace));
+  return skipHistory(await existing(nameInPulumi(name), workspace));
 }
 
-/**
- * Finds a stack of the Pulumi project in a folder, where Pulumi would or else in our local backend. The stack
- * runs that project's Pulumi program rather than an inline one.
- * @throws PreconditionError if a backend that may have the stack cannot be read
- */
-export async function projectStack(name: string, workDir = process.cwd()): Promise<Stack | undefined> {
-  const place = { workDir, pulumiCommand: await pulumiCommand() };
-  const variables = {
+/** Opens a stack of the Pulumi project in a folder. It runs that project's program rather than an inline one. */
+export async function openProjectStack({ name, url }: Located, workDir: string): Promise<Stack> {
+  const envVars = {
     ...addedVariables(),
     ...helperVariables(),
     ...(await withoutDeadAgent()),
     // Put our Node first on PATH. Pulumi runs the project's program with the first Node that it finds,
     // which may be too old.
     PATH: [path.dirname(process.execPath), process.env.PATH].join(":"),
+    ...variablesFor(url),
   };
-  const answer = await searchBackends<Stack>(async (url) => {
-    // Only Pulumi Cloud has organizations.
-    if (isPrivate(url) && /^(?!organization\/).*\//.test(name)) return { kind: "absent" };
-    try {
-      const options = { ...place, envVars: { ...variables, ...variablesFor(url) } };
-      const stack = await LocalWorkspace.selectStack({ stackName: name, workDir: place.workDir }, options);
-      if (url !== defaultBackend() && (await readStack(name, defaultBackend())).kind === "found")
-        warnOf(
-          { why: `the local backend has a stack ${name} too` },
-          `using ${backendText(url)}, as Pulumi would`,
-        );
-      return { kind: "found", stack };
-    } catch (error) {
-      return error instanceof StackNotFoundError
-        ? { kind: "absent" }
-        : unreadable(`the stack ${name}`, url, error);
-    }
-  }, projectAround(workDir));
-  if (answer.kind === "unknown") throw new PreconditionError(answer.why);
-  return answer.kind === "found" ? answer.stack : undefined;
+  return existing(
+    name,
+    await LocalWorkspace.create({ workDir, pulumiCommand: await pulumiCommand(), envVars }),
+  );
 }
 
 /** Reads the ownership labels, if any, from the config of a `pulumi up` stack. */

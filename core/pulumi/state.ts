@@ -22,6 +22,7 @@ export interface StateResource {
   readonly retainOnDelete?: boolean;
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: Readonly<Record<string, unknown>>;
+  readonly replaceWith?: readonly string[];
   readonly dependencies?: readonly string[];
   readonly propertyDependencies?: Readonly<Record<string, readonly string[]>>;
 }
@@ -39,6 +40,21 @@ export function guardsIn(resources: readonly StateResource[] = []): Guard[] {
           option,
         })),
     );
+}
+
+/** Drops the `replaceWith` entries that name no resource. Returns undefined if there are none. */
+export function withoutDanglingReferences(state: StackState): StackState | undefined {
+  const { resources = [] } = state;
+  const urns = new Set(resources.map(({ urn }) => urn));
+  const exists = (urn: string): boolean => urns.has(urn);
+  if (resources.every(({ replaceWith = [] }) => replaceWith.every(exists))) return undefined;
+  return {
+    ...state,
+    resources: resources.map((one) => ({
+      ...one,
+      ...(one.replaceWith && { replaceWith: one.replaceWith.filter(exists) }),
+    })),
+  };
 }
 
 /** The ids of the Docker objects in a state. A volume's id is its name. */

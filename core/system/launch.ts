@@ -25,6 +25,11 @@ export interface Scripts<Decision = unknown> {
     readonly lockText: (file: string) => string | undefined;
     readonly processExists: (pid: number) => boolean;
   };
+  readonly login: {
+    readonly accountHome: () => string;
+    readonly loginFolder: () => string;
+    readonly mayBeLoggedIn: () => boolean;
+  };
   readonly "node-version": { readonly packageNodeProblem: () => string | undefined };
   readonly "patches/index": object;
   readonly "patches/source-positions": object;

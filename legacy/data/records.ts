@@ -4,7 +4,7 @@ import { readRecord } from "../../core/inventory/cluster-record";
 import { leftoversOf } from "../../core/inventory/engine-labels";
 import { readWarm } from "../../core/inventory/warm-record";
 import { localBackend } from "../../core/pulumi/backend-choice";
-import { readStack } from "../../core/pulumi/stack-state";
+import { locateStack } from "../../core/pulumi/locate-stack";
 
 /** Whether this is a local cluster of an earlier release, which did not record the engine. */
 export function namesNoEngine(name: string): boolean {
@@ -26,5 +26,5 @@ export async function requireKnownEngine(name: string): Promise<void> {
 
 /** A record of an earlier release names no backend, but most of those stacks are in ours. */
 export async function presumedBackend(name: string): Promise<string | undefined> {
-  return (await readStack(name, localBackend())).kind === "found" ? localBackend() : undefined;
+  return (await locateStack(name, { url: localBackend() })).kind === "found" ? localBackend() : undefined;
 }

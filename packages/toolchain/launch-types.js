@@ -9,6 +9,7 @@ const scripts = {
   "chosen-tools": require("../../core/launch/chosen-tools"),
   environment: require("../../core/launch/environment"),
   lock: require("../../core/launch/lock"),
+  login: require("../../core/launch/login"),
   "node-version": require("../../core/launch/node-version"),
   "patches/index": require("../../core/launch/patches/index"),
   "patches/source-positions": require("../../core/launch/patches/source-positions"),

@@ -28,6 +28,8 @@ function isolatedEnvironment(folder, searchPath) {
   return {
     ...Object.fromEntries(inherited.map((name) => [name, undefined])),
     HOME: home,
+    // Pulumi looks for its login below the account's home folder, whatever HOME is.
+    PULUMI_CREDENTIALS_PATH: path.join(home, ".pulumi"),
     PATH: [bin, searchPath].join(path.delimiter),
     DOCKER_HOST: `unix://${home}/no-docker.sock`,
     NODE_COMPILE_CACHE: path.join(folder, "node-compile"),

@@ -24,7 +24,7 @@ describe("an interrupted mesos-matrix down command", () => {
     mkdirSync(stack, { recursive: true });
     writeFileSync(
       path.join(stack, "cluster.json"),
-      JSON.stringify({ schema: 1, name, target: "local", ownership: {} }),
+      JSON.stringify({ schema: 1, name, target: "local", hasStack: false, ownership: {} }),
     );
     const lines = [
       "#!/bin/sh",

@@ -65,9 +65,11 @@ export function start(
   }: { env?: Readonly<Record<string, string>>; seconds?: number; cwd?: string } = {},
 ): Running {
   const [program = "", ...args] = argv;
+  // Pulumi looks for its login below the account's home folder, so a HOME of its own would not hide the user's.
+  const login = env.HOME === undefined ? {} : { PULUMI_CREDENTIALS_PATH: path.join(env.HOME, ".pulumi") };
   const child = spawn(path.join(root, program), args, {
     cwd,
-    env: { ...shellEnvironment(), ...env },
+    env: { ...shellEnvironment(), ...login, ...env },
     stdio: ["ignore", "pipe", "pipe"],
   });
   let stdout = "";

@@ -73,7 +73,7 @@ export class FakeDocker {
     writeFileSync(path.join(this.folder, "docker"), `#!/bin/sh\n${script}`, { mode: 0o755 });
   }
 
-  /** Writes a cluster's local metadata file, as `up` does. */
+  /** Writes a cluster's local metadata file, as `up` does before it creates the stack. */
   record(name: string, plan: object = { containers: [], hosts: [], readiness: { nodes: [] } }): void {
     const folder = path.join(this.folder, "mesos-matrix", "stacks", name);
     mkdirSync(folder, { recursive: true });
@@ -82,6 +82,7 @@ export class FakeDocker {
       name,
       target: "local",
       engine: nowhere,
+      hasStack: false,
       mesos: "1.11.0",
       ownership: { run: "0a1b2c3d" },
       plan,

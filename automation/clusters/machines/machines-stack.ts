@@ -2,7 +2,7 @@ import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { errorMessage } from "../../../core/engine/error-message";
 import type { MakeHosts } from "../../../components/hosts/declare-machines";
 import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
-import { recordPool } from "../../../core/inventory/cluster-record";
+import { recordPool, recordStack } from "../../../core/inventory/cluster-record";
 import { isPrecondition } from "../../../core/engine/precondition";
 import { withoutDeadAgent } from "../../../core/pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../../../core/pulumi/stack";
@@ -25,6 +25,7 @@ export async function makeHostsStack(
       async () => ({ ...(await makeHosts(job)) }),
       await withoutDeadAgent(),
     );
+    recordStack(job.name, job.ownership);
     skipOutputs(stack);
     signal.throwIfAborted();
     await stack.up({

@@ -3,7 +3,14 @@ import { belongsTo, COMMAND, typeAndName } from "../../../core/plan/logical-name
 import { gcpLeftoversMessage, machineUrns } from "../../../core/hosts/gcp/leftovers";
 import { forgetHosts, recordedHosts } from "../../../core/inventory/host-record";
 import { isRefusal } from "../../../core/pulumi/failure";
-import { destroyStack, exportState, type KnownStack, refreshStack } from "../../../core/pulumi/stack-state";
+import {
+  destroyStack,
+  editState,
+  exportState,
+  type KnownStack,
+  refreshStack,
+} from "../../../core/pulumi/stack-state";
+import { withoutDanglingReferences } from "../../../core/pulumi/state";
 import { dropHosts } from "./destroy-stack";
 
 /**
@@ -13,7 +20,7 @@ import { dropHosts } from "./destroy-stack";
  * @returns the keys of the deleted machines
  */
 export async function forgetDeletedMachines(stack: KnownStack, cluster = stack.name): Promise<string[]> {
-  await refreshStack(stack, machineUrns);
+  await refreshAndRepair(stack, machineUrns);
   const { resources = [] } = (await exportState(stack.name, stack.program)).deployment;
   const names = new Set(
     resources.filter((one) => belongsTo(cluster, one)).map(({ urn }) => typeAndName(urn)[1]),
@@ -28,13 +35,29 @@ export async function forgetDeletedMachines(stack: KnownStack, cluster = stack.n
 }
 
 /**
+ * Before 3.254.0, a refresh that drops a resource leaves its URN in the `replaceWith` of others, and Pulumi then rejects
+ * the state. See https://github.com/pulumi/pulumi/pull/23927. This can go when we require that version.
+ */
+export async function refreshAndRepair(stack: KnownStack, target: string): Promise<void> {
+  const failure = await refreshStack(stack, target).then(
+    () => undefined,
+    (error: unknown) => error as Error,
+  );
+  if (failure !== undefined && isRefusal(failure)) throw failure;
+  const isRepaired = await editState(stack, withoutDanglingReferences);
+  if (failure === undefined) return;
+  if (!isRepaired) throw failure;
+  await refreshAndRepair(stack, target);
+}
+
+/**
  * Destroys a stack that has machines, and tries twice, because they cannot be removed by label afterwards.
  * @returns a description of what is left, if anything
  */
 export async function deleteMachines(
   stack: KnownStack,
   onProgress: (text: string) => void,
-  pulumi = { refreshStack, destroyStack },
+  pulumi = { refreshStack: refreshAndRepair, destroyStack },
 ): Promise<string[]> {
   // Refresh the machines first. The cloud may already have deleted them, and the provider fails to delete a
   // missing instance (hashicorp/terraform-provider-google

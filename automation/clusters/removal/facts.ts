@@ -65,10 +65,11 @@ async function stackFacts(
   found: Found,
   { identity, forget, request = "remove" }: RemovalRequest,
 ): Promise<StackFacts> {
-  const { state, stored, copy, program } = found;
+  const { state, stored, copy, program, unseen } = found;
   const { identities } = stored.proof;
   const isInUse = identities.length > 0 || hasCluster(found);
   if (identity !== undefined && isInUse && !identities.includes(identity)) return { kind: "another" };
+  if (unseen !== undefined) return { kind: "unseen", ...unseen };
   if (state === undefined) return { kind: "absent" };
   return {
     kind: "found",

@@ -9,7 +9,7 @@ import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import { releaseSubnet } from "../../../core/checks/subnet";
 import { closeBridges, openBridges } from "../../../core/hosts/provider-connections";
 import { onHosts } from "../../../core/inventory/all-engines";
-import { isPool, readRecord } from "../../../core/inventory/cluster-record";
+import { isPool, readRecord, recordStack } from "../../../core/inventory/cluster-record";
 import { lastUpdateFailed } from "../../../core/inventory/deployed";
 import { type ClusterObject, removeLeftovers } from "../../../core/inventory/engine-labels";
 import { findStackOf, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
@@ -151,6 +151,9 @@ const steps: Readonly<Record<RemovalStep, Step>> = {
     }),
   "remove-by-label": removeByLabel,
   async "remove-stack"({ stack, found, destroyed }) {
+    // If this process is killed next, the stack's absence from Pulumi Cloud must not look like a problem with the login.
+    if (found.record !== undefined && found.inPulumi !== undefined)
+      recordStack(stack.name, found.record.ownership, false);
     if (destroyed !== "stack") await removeStack(stack, found.copy !== undefined && destroyed === undefined);
     return undefined;
   },
@@ -239,7 +242,8 @@ async function removeByLabel(removal: Removal): Promise<readonly string[]> {
  */
 export async function forgetCluster(name: string, found: StackOfCluster): Promise<void> {
   await requireRemovable(name, found, { request: "forget" });
-  if (found.state !== undefined) await removeStack({ name, state: found.state }, found.copy !== undefined);
+  if (found.state !== undefined && found.unseen === undefined)
+    await removeStack({ name, state: found.state }, found.copy !== undefined);
   forgetHere(name);
 }
 

@@ -5,6 +5,7 @@ import { PreconditionError } from "../../../core/engine/precondition";
 import { guardText } from "../../../core/plan/guards/removal";
 import { typeAndName } from "../../../core/plan/logical-names";
 import { pulumiCommandLine } from "../../../core/pulumi/stack-folder";
+import { shortName } from "../../../core/pulumi/stack-name";
 import { guardsIn, type StackState } from "../../../core/pulumi/state";
 
 /** Pulumi drops an option that the program does not repeat. Commands may lose it, because changes replace them. */
@@ -47,7 +48,7 @@ export async function requireGuardsKept(
     );
   const guards = guardsIn(resources.filter(({ urn }) => urns.has(urn)));
   if (guards.length > 0) {
-    const text = guardText(guards, (args) => pulumiCommandLine(stack.name, args));
+    const text = guardText(guards, (args) => pulumiCommandLine(shortName(stack.name), args));
     throw new PreconditionError(
       `nothing changed, because the update would delete or replace resources\n${text}`,
     );

@@ -7,7 +7,7 @@ import { rollOut } from "../../../core/readiness/rollout";
 import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
 import { openBridgesForRefresh } from "../../../core/hosts/provider-connections";
 import { restoreFirewalls } from "../../../core/hosts/restore-firewalls";
-import { changeRecord, readRecord, recordCluster } from "../../../core/inventory/cluster-record";
+import { changeRecord, readRecord, recordCluster, recordStack } from "../../../core/inventory/cluster-record";
 import { unchangedStack } from "../../../core/inventory/deployed";
 import { holdCluster, type Hold } from "../../../core/inventory/holds/hold";
 import { located } from "../../../core/inventory/host-addresses";
@@ -106,8 +106,12 @@ async function applyChange(
     // Record a new cluster before its stack exists. If this process is killed, the record tells `gc` whose stack it is.
     else if (state === undefined) recordCluster(after, engine);
     const opened = await open(after, state, options);
-    if (state === undefined) {
+    const record = (): void => {
+      recordStack(spec.name, after.ownership);
       recordCluster(after, engine, planDigest(state));
+    };
+    if (state === undefined) {
+      record();
       return await finish(change, { leader: await update(opened, change, errors, options) }, options);
     }
     const begin = async (): Promise<void> => {
@@ -115,7 +119,7 @@ async function applyChange(
       await restoreFirewalls(plan, before?.applied, onProgress);
       await restoreImages(change, onProgress);
       await readyToChange(change, { signal, onProgress });
-      recordCluster(after, engine, planDigest(state));
+      record();
     };
     await updateExisting(opened, found, change, { ...options, begin, errors });
     return await finish(change, undefined, options);

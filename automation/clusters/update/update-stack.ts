@@ -161,9 +161,9 @@ export async function updateExisting(
   if (isDoubtful) await recoverStack(found, change, (line) => progress.onProgress("create", line));
   // No colleague changes the cluster of a test, and checking a passphrase takes a second.
   else if (beginsOutside && after.ownership.owner === undefined)
-    await claimStack({ name: stack.name, state });
+    await claimStack({ name: after.spec.name, state });
   await requireGuardsKept(stack, state, { refresh: needsRefresh, signal: progress.signal });
-  await followMovedHelpers({ name: stack.name, state });
+  await followMovedHelpers({ name: after.spec.name, state });
 
   let begun = beginsOutside ? begin() : undefined;
   await begun;

@@ -1,4 +1,5 @@
 import { someOf } from "./recovery";
+import { unseenText, type UnseenStack } from "./unseen";
 
 /** A resource that Pulumi must not delete. */
 export interface Guard {
@@ -10,6 +11,8 @@ export interface Guard {
 export type StackFacts =
   | { readonly kind: "unknown"; readonly why: string }
   | { readonly kind: "absent" }
+  /** The stack was created, but was not found. */
+  | ({ readonly kind: "unseen" } & UnseenStack)
   /** The stack has another cluster than the one to remove. */
   | { readonly kind: "another" }
   | {
@@ -70,9 +73,10 @@ export function removalRefusal(facts: StoredFacts): string | undefined {
   if (stack.kind === "unknown") return request === "without-state" ? undefined : stack.why;
   if (stack.kind === "another") return undefined;
   if (typeof lock === "object") return lock.refusal;
-  if (stack.kind === "absent") {
-    const mayBeElsewhere =
-      request === "remove" && facts.place === "machines" && facts.record === "without-backend";
+  if (stack.kind === "absent" || stack.kind === "unseen") {
+    if (request !== "remove" || facts.place !== "machines") return undefined;
+    if (stack.kind === "unseen" && stack.isInService) return unseenText(name, stack);
+    const mayBeElsewhere = facts.record === "without-backend";
     return mayBeElsewhere
       ? `its stack was not found, and only that can delete its machines\npass its --backend, or run: mesos-matrix down ${name} --without-state`
       : undefined;
@@ -94,6 +98,9 @@ export function planRemoval(
   if (refusal !== undefined) return { refusal };
   const { stack, place, isTemporary } = facts;
   if (stack.kind === "another") return { steps: ["remove-namesake"] };
+  // A test's stack in a folder is really gone, but in Pulumi Cloud it may only be hidden from this login.
+  if (stack.kind === "unseen" && facts.hasObjects && (!isTemporary || stack.isInService))
+    return { refusal: unseenText(facts.name, stack) };
   if (stack.kind !== "found" || stack.isOfProgram)
     return { steps: ["prepare", "remove-by-label", "forget-here"] };
   const rest = ["remove-by-label", "remove-stack", "forget-here"] as const;

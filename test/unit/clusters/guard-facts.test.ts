@@ -134,8 +134,9 @@ describe("the facts about a stack", () => {
   });
 
   it("include the stacks of another organization", async () => {
-    fakePulumi(`echo '[{"name":"dev"},{"name":"acme/dev"}]'`);
-    assert.deepEqual(await listStacks(remote), ["dev", "acme/dev"]);
+    const stacks = ["jane", "acme"].map((owner) => ({ name: `${owner}/mesos-matrix/dev`, current: false }));
+    fakePulumi(`case "$*" in *--fully-qualify-stack-names*) echo '${JSON.stringify(stacks)}' ;; esac`);
+    assert.deepEqual(await listStacks("http://127.0.0.1:1"), stacks);
   });
 
   it("give the newest intact copy of a state that was cut off", async () => {

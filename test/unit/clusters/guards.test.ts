@@ -41,6 +41,12 @@ describe("the plan of a removal", () => {
     { kind: "unknown", why: "no answer" },
     { kind: "absent" },
     { kind: "another" },
+    ...[true, false].map((isInService): StackFacts => ({
+      kind: "unseen",
+      stack: undefined,
+      backend: "b",
+      isInService,
+    })),
   );
   const anyFacts: fc.Arbitrary<RemovalFacts> = fc.record({
     name: fc.constant("c"),
@@ -75,7 +81,7 @@ describe("the plan of a removal", () => {
     const property = fc.property(anyFacts, requests, (facts, request) => {
       const { stack, lock } = facts;
       const isUnknown = stack.kind === "unknown" && request !== "without-state";
-      const isLocked = typeof lock === "object" && (stack.kind === "found" || stack.kind === "absent");
+      const isLocked = typeof lock === "object" && ["found", "absent", "unseen"].includes(stack.kind);
       const isGuarded = stack.kind === "found" && stack.guards.length > 0;
       if (!(isUnknown || isLocked || isGuarded)) return;
       assert.ok(removalRefusal({ ...facts, request }));
@@ -115,6 +121,14 @@ describe("the plan of a removal", () => {
     });
   });
 
+  it("removes nothing of a stack that it cannot see, except for a test's in a backend that hides none", () => {
+    forEachPlan(({ stack, isTemporary, hasObjects, place }) => {
+      if (stack.kind !== "unseen") return;
+      assert.ok(!hasObjects || (isTemporary && !stack.isInService));
+      assert.ok(place !== "machines" || !stack.isInService);
+    });
+  });
+
   it("prepares a cluster that needs it, and forgets it last", () => {
     forEachPlan(({ stack, needsPreparing }, steps) => {
       if (stack.kind === "another") return;
@@ -143,7 +157,7 @@ describe("the plan of a removal", () => {
   it("does not forget machines whose stack may be in another backend, or is a program's", () => {
     forEachPlan(({ stack, place, record }) => {
       if (place !== "machines") return;
-      assert.ok(stack.kind !== "absent" || record !== "without-backend");
+      assert.ok(!["absent", "unseen"].includes(stack.kind) || record !== "without-backend");
       assert.ok(stack.kind !== "found" || !stack.isOfProgram);
     });
   });
@@ -320,6 +334,6 @@ describe("the backend that pulumi whoami shows", () => {
     assert.equal(backendShownAs("https://app.pulumi.com/jane", "/infra"), "https://api.pulumi.com");
     assert.equal(backendShownAs("file://./state", "/infra"), "file:///infra/state");
     assert.equal(backendShownAs("s3://team?region=eu-west-1", "/infra"), "s3://team?region=eu-west-1");
-    assert.throws(() => backendShownAs("", "/infra"), /does not show the address/);
+    assert.equal(backendShownAs("", "/infra"), undefined);
   });
 });

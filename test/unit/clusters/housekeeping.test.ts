@@ -377,6 +377,7 @@ describe("garbage collection of clusters, with what their stacks and engines say
           assert.ok(!own.isOfProgram && (listed.owner !== undefined || own.seen?.containers !== 0));
         if (listed.creator !== undefined && listed.owner === undefined && listed.expires === past)
           assert.ok(all.isOfStack && own?.isStateLost !== true);
+        if (listed.owner === undefined && listed.expires === past) assert.ok(own?.isStateLost !== true);
         if (listed.target === "gcp") assert.ok(own?.isOfProgram !== true && own?.isStateLost !== true);
         if (all.isShared && owner === undefined && own?.hasSilentHost === true) assert.ok(own.seen);
       },

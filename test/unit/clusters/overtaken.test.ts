@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
 import { bringUp } from "../../../automation/clusters/update/up";
 import { recordCluster } from "../../../core/inventory/cluster-record";
 import { isStillDeployed, localPlan } from "../../../core/inventory/deployed";
 import { reconcile } from "../../../core/inventory/reconcile";
 import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
 import { preparedCluster, type PreparedCluster } from "../../../core/plan/prepared-cluster";
-import { wasOpened } from "../../../core/pulumi/stack-folder";
+import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
@@ -33,7 +34,7 @@ describe("concurrent change detection", () => {
       // Pass a signal that is already aborted, so that no container is created even if the check under test is broken.
       const options = { signal: AbortSignal.abort(), onProgress: () => undefined };
       const up = await bringUp({ before, after: ours } as ClusterChange, options);
-      assert.deepEqual([up.kind, wasOpened("raced")], ["locked", false]);
+      assert.deepEqual([up.kind, readdirSync(stackFolder("raced"))], ["locked", ["cluster.json"]]);
       assert.match(JSON.stringify(up), /another command changed raced .*run this command again/);
       assert.equal(localPlan("raced")?.containers.length, theirs.plan.containers.length);
     });

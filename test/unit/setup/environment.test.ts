@@ -159,6 +159,28 @@ describe("the Pulumi environment for a repository clone", () => {
       assert.match(stdout, /^PULUMI_CONFIG_PASSPHRASE_FILE=.*\/two\nlines\/mesos-matrix\/passphrase$/m);
     });
 
+    it("gives Pulumi the user's login, which our PULUMI_HOME would hide, and never logs in to our backend", async () => {
+      ready();
+      const account = machine.make("account");
+      const preload = machine.write(
+        "account.js",
+        `require("node:os").userInfo = () => (${JSON.stringify({ username: "ann", homedir: account })});`,
+      );
+      const env = machine.environment({
+        PATH: tools(),
+        KEEP: "/usr/bin:/bin",
+        NODE_OPTIONS: `-r "${preload}"`,
+      });
+      const variables = async (command: string): Promise<string> =>
+        (await run([path.join(root, "bin", "pulumi"), command], env)).stdout;
+      const login = `\nPULUMI_CREDENTIALS_PATH=${account}/.pulumi\n`;
+      assert.doesNotMatch(await variables("up"), /PULUMI_CREDENTIALS_PATH/);
+      const loggingIn = await variables("login");
+      assert.ok(loggingIn.includes(login) && !loggingIn.includes("PULUMI_BACKEND_URL"), loggingIn);
+      machine.write("account/.pulumi/credentials.json", '{ "current": "http://127.0.0.1:1" }');
+      assert.ok((await variables("up")).includes(login));
+    });
+
     it("creates the state folder and the passphrase if they are missing", async () => {
       ready();
       const env = machine.environment({ PATH: tools(), KEEP: "/usr/bin:/bin" });

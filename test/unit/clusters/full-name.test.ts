@@ -1,0 +1,169 @@
+// test/release/pulumi-cloud.test.ts has Pulumi's own client. Here a script answers for it.
+import assert from "node:assert/strict";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import { findStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
+import { locateStack } from "../../../core/pulumi/locate-stack";
+import { localBackend, useBackend } from "../../../core/pulumi/backend-choice";
+import { pulumiCommandLine, stackFolder } from "../../../core/pulumi/stack-folder";
+import { storedFile } from "../../fixtures/stored/stacks";
+import { Scratch } from "../../helpers/harness";
+import { withEnv } from "../../helpers/with-env";
+
+describe("a stack's full name", () => {
+  const service = "http://127.0.0.1:1";
+  const name = "stored-in-cloud";
+  const inOrganization = (owner: string): string => `${owner}/mesos-matrix/${name}`;
+  const stored = (release: string, file: string): Record<string, unknown> =>
+    JSON.parse(readFileSync(storedFile(release, file), "utf8")) as Record<string, unknown>;
+  let scratch: Scratch;
+  let environment: Disposable;
+
+  beforeEach(() => {
+    scratch = new Scratch();
+    environment = withEnv({
+      XDG_STATE_HOME: scratch.path,
+      MESOS_MATRIX_PULUMI_ROOT: scratch.path,
+      PULUMI_CREDENTIALS_PATH: "/login",
+    });
+  });
+  afterEach(() => {
+    useBackend(name, undefined);
+    environment[Symbol.dispose]();
+    scratch[Symbol.dispose]();
+  });
+
+  function write(file: string, text: string): string {
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, text, { mode: 0o755 });
+    return file;
+  }
+
+  /** Gives the login a stack in each of these organizations. The default one is `jane`. */
+  function show(states: Readonly<Record<string, object>>, selected?: string): void {
+    const owners = Object.keys(states);
+    const list = owners.map((owner) => ({ name: inOrganization(owner), current: owner === selected }));
+    const exports = owners.map(
+      (owner) => `*export*" ${owner}/"*) cat '${scratch.file(owner, JSON.stringify(states[owner]))}' ;;`,
+    );
+    write(
+      path.join(scratch.path, "bin/pulumi"),
+      `#!/bin/sh
+      case "$*" in
+        "stack ls"*) echo '${JSON.stringify(list)}' ;;
+        ${exports.join("\n")}
+        ${owners.includes("jane") ? `*--show-name*) echo ${inOrganization("jane")} ;;` : ""}
+        *) echo "error: no stack named 'x' found" >&2; exit 255 ;;
+      esac`,
+    );
+  }
+
+  async function found(cluster = name): Promise<StackOfCluster> {
+    const answer = await findStackOf(cluster);
+    assert.ok(answer.kind === "read", JSON.stringify(answer));
+    return answer;
+  }
+
+  describe("without a record", () => {
+    const located = async (): Promise<string> => {
+      const answer = await locateStack(name, { url: service });
+      return answer.kind === "found" ? answer.stack.name : answer.kind;
+    };
+
+    it("is that of the only such stack, the selected one, or the default organization's, and is never guessed", async () => {
+      show({ acme: {} });
+      assert.equal(await located(), inOrganization("acme"));
+      show({ jane: {}, acme: {} }, "acme");
+      assert.equal(await located(), inOrganization("acme"));
+      show({ acme: {}, jane: {} });
+      assert.equal(await located(), inOrganization("jane"));
+      show({ acme: {}, other: {} });
+      assert.equal(await located(), "unknown");
+    });
+
+    it("comes from PULUMI_STACK, unless that names another stack or project", async () => {
+      show({ acme: {} });
+      for (const [PULUMI_STACK, expected] of [
+        [`other/${name}`, "absent"],
+        ["other/dev", inOrganization("acme")],
+        [`other/infra/${name}`, inOrganization("acme")],
+      ]) {
+        using _ = withEnv({ PULUMI_STACK });
+        assert.equal(await located(), expected);
+      }
+    });
+
+    it("is not looked for in a folder, which has no organizations", async () => {
+      mkdirSync(path.join(scratch.path, ".pulumi"));
+      assert.deepEqual(await locateStack("jane/infra/dev", { url: `file://${scratch.path}` }), {
+        kind: "absent",
+      });
+    });
+  });
+
+  describe("with a record that release 2c877740 wrote for Pulumi Cloud", () => {
+    const deployed = (): object => stored("2c877740", "cloud/up-state.json");
+    beforeEach(() => {
+      const record = { ...stored("2c877740", "cloud/cluster.json"), backend: service };
+      write(path.join(stackFolder(name), "cluster.json"), JSON.stringify(record));
+    });
+
+    it("is recorded only once a stack shows the cluster, and an empty namesake never stands in for it", async () => {
+      show({ jane: {} });
+      assert.equal((await found()).unseen?.isInService, true);
+      assert.equal(readRecord(name)?.stack, undefined);
+      show({ jane: {}, acme: deployed() });
+      assert.equal((await found()).unseen, undefined);
+      assert.equal(readRecord(name)?.stack, inOrganization("acme"));
+      show({ jane: {} });
+      const { state, unseen } = await found();
+      assert.deepEqual([state, unseen?.stack], [undefined, inOrganization("acme")]);
+      show({ acme: {} });
+      assert.equal((await found()).unseen, undefined, "after pulumi destroy");
+    });
+
+    it("is in the commands that we print, with the folder of the login", async () => {
+      show({ acme: deployed() });
+      await found();
+      for (const command of ["destroy", "cancel --yes"])
+        assert.match(
+          pulumiCommandLine(name, command),
+          / PULUMI_CREDENTIALS_PATH=\/login .* --stack acme\/mesos-matrix\/stored-in-cloud$/,
+        );
+    });
+  });
+
+  const earlier = [
+    ...["51ae3a4", "24683eb", "12696d20", "459712c7", "ce47dd5c", "2c877740/cloud"].map((release) => ({
+      release,
+      files: ["cluster.json", "up-state.json"],
+    })),
+    {
+      release: "8f4ca927",
+      files: [
+        "state/stacks/stored-drilled/cluster.json",
+        "state/pulumi/.pulumi/stacks/mesos-matrix/stored-drilled.json",
+      ],
+    },
+  ];
+  for (const {
+    release,
+    files: [recordFile = "", stateFile = ""],
+  } of earlier)
+    it(`completes the record of ${release}, and leaves its file as it is`, async () => {
+      const { backend, ...rest } = stored(release, recordFile) as { name: string; backend?: string };
+      const text = JSON.stringify({ ...rest, backend: backend && "local" });
+      const file = write(path.join(stackFolder(rest.name), "cluster.json"), text);
+      const { deployment, checkpoint = { latest: deployment } } = stored(release, stateFile);
+      const stacks = path.join(new URL(localBackend()).pathname, ".pulumi/stacks/mesos-matrix");
+      write(path.join(stacks, `${rest.name}.json`), JSON.stringify({ checkpoint }));
+      await found(rest.name);
+      const record = readRecord(rest.name);
+      assert.deepEqual(
+        [record?.backend, record?.stack, record?.hasStack],
+        ["local", `organization/mesos-matrix/${rest.name}`, true],
+      );
+      assert.equal(readFileSync(file, "utf8"), text);
+    });
+});
