@@ -22,8 +22,9 @@ import { newOwnership } from "../../core/inventory/ownership";
 import { followsConfig } from "../../core/inventory/planned-expiry";
 import { located } from "../../core/inventory/host-addresses";
 import { catchRefusal } from "../../core/pulumi/program-refusal";
-import { configuredOwnership, findStack, projectStack } from "../../core/pulumi/stack";
 import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
+import { configuredOwnership, findStack } from "../../core/pulumi/stack";
+import { projectStack } from "../../core/inventory/project-stack";
 import { type Agreement, compare } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
 

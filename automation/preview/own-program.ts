@@ -6,7 +6,7 @@ import { ownerOf } from "../../core/plan/logical-names";
 import { ConfigError } from "../../core/config/problems/problem";
 import { refreshVariable } from "../../components/program/plan-in-program";
 import { storedPlans } from "../../core/inventory/deployed";
-import { projectStack } from "../../core/pulumi/stack";
+import { projectStack } from "../../core/inventory/project-stack";
 import { guardedFolder } from "../../core/system/temp-folders";
 import { agreementOf, type Asked } from "./against-deployed";
 import { combine, type ProgramPreview, stepsOf } from "./program-changes";

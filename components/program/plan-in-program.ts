@@ -12,12 +12,8 @@ import { contentsOf } from "../../core/plan/contents";
 import { billingNotes, buildNotes, unusedTtlNotes } from "../../core/plan/notes";
 import type { PreparedCluster } from "../../core/plan/prepared-cluster";
 import { readApps, readDeployed, readIdentity, readRemains } from "../../core/inventory/deployed";
-import {
-  recordProgramPlace,
-  recordProgramPlan,
-  recordProgramRegistry,
-} from "../../core/inventory/program-record";
-import { pointerTo } from "../../core/pulumi/backend-choice";
+import { recordProgramPlan, recordProgramRegistry } from "../../core/inventory/program-record";
+import { recordOwnPlace } from "../../core/inventory/program-stack";
 import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
 import { readContents } from "../../core/system/secrets";
 import { type ChangeOptions, planChange } from "../../core/change/change";
@@ -103,13 +99,7 @@ export async function changeInProgram(
   if (drift !== undefined) await pulumi.log.warn(drift);
   const update = await programUpdate(change, say);
   if (!pulumi.runtime.isDryRun()) {
-    const { PULUMI_BACKEND_URL: url = "" } = process.env;
-    const stack = ownStack().replace(/^organization\/[^/]+\//, "");
-    recordProgramPlace(spec.name, {
-      folder: process.cwd(),
-      stack,
-      backend: url === "" ? undefined : pointerTo(url),
-    });
+    await recordOwnPlace(spec.name, ownStack());
     await restoreFirewalls(change.after.plan, change.before?.applied, say);
     await restoreImages(change, say);
     if (options.refresh) await refreshApps(change, say);
