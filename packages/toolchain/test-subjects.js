@@ -141,7 +141,10 @@ const subjects = {
   "core/images/sources/": [named("candidate clusterd-image install-tree maven zookeeper-releases")],
   "core/images/sources/apache/": [named("apache-"), "releases"],
   "core/images/upload/": uploads,
-  "core/inventory/": [...stored, named("housekeeping namesakes owner shared-backend program-expiry")],
+  "core/inventory/": [
+    ...stored,
+    named("housekeeping namesakes owner pulumi-cloud shared-backend program-expiry"),
+  ],
   "core/launch/": [...quick, named("package pulumi- installed-library"), "install", "current"],
   "core/mesos/": [
     ...quick,
@@ -159,7 +162,7 @@ const subjects = {
   "core/plan/containers/security": [named("secured"), "secured"],
   "core/plan/containers/user-containers": [containers],
   "core/plan/drills/": drills,
-  "core/plan/guards/": [named("accidents namesakes protected stack-state")],
+  "core/plan/guards/": [named("accidents namesakes protected pulumi-cloud stack-state")],
   "core/plan/hidden/": [named("secrets"), "pairs"],
   "core/plan/hosts/": hosts,
   "core/pulumi/": [

@@ -6,15 +6,19 @@ import { createRequire } from "node:module";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import * as pulumi from "@pulumi/pulumi";
+import { refreshAndRepair } from "../../automation/clusters/removal/deleted-machines";
+import { useBackend } from "../../core/pulumi/backend-choice";
 import { openStack, skipOutputs } from "../../core/pulumi/stack";
 import { stackFolder } from "../../core/pulumi/stack-folder";
 import { StackLockedError } from "../../core/pulumi/stack-lock";
 import * as state from "../../core/pulumi/stack-state";
-import { guardsIn } from "../../core/pulumi/state";
+import { guardsIn, type StackState } from "../../core/pulumi/state";
 import { packageRoot } from "../../core/system/paths";
-import { startProgram } from "../../core/engine/program";
+import { runProgram, startProgram } from "../../core/engine/program";
 import { Scratch } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
+import { PulumiCloud, tokenOf } from "../helpers/pulumi-cloud";
+import { pulumiVariant } from "../helpers/pulumi-variant";
 import { until } from "../helpers/until";
 import { withEnv } from "../helpers/with-env";
 
@@ -23,6 +27,8 @@ interface Backend {
   readonly env: Readonly<Record<string, string>>;
   /** Lists the names of its files. */
   readonly files: () => Promise<string[]> | string[];
+  /** Replaces the state of its only stack, without the checks of an import. */
+  readonly overwrite?: (deployment: StackState) => void;
   /** Makes it unreachable. */
   readonly stop: () => Promise<unknown> | undefined;
 }
@@ -49,12 +55,6 @@ async function s3(scratch: Scratch): Promise<Backend> {
   const load = (name: string): unknown =>
     createRequire(__filename)(path.join(packageRoot, "packages/toolchain", name));
   const { toolPrograms } = load("build-tools.js") as { toolPrograms: (name: string) => string };
-  const { goBinaryPath } = load("go-build.js") as { goBinaryPath: (binary: unknown) => string };
-  const { binaries } = load("binaries.js") as { binaries: { s3Pulumi: unknown } };
-  const slim = path.join(process.env.MESOS_MATRIX_PULUMI_ROOT ?? "", "bin");
-  mkdirSync(path.join(scratch.path, "bin"));
-  const wrapper = `#!/bin/sh\nPATH=$PATH:'${slim}' exec '${goBinaryPath(binaries.s3Pulumi)}' "$@"\n`;
-  writeFileSync(path.join(scratch.path, "bin", "pulumi"), wrapper, { mode: 0o755 });
   const server = startProgram(path.join(toolPrograms("moto"), "moto_server"), ["-H", "127.0.0.1", "-p", "0"]);
   let log = "";
   server.child.stderr?.on("data", (chunk: Buffer) => (log += chunk.toString()));
@@ -67,9 +67,31 @@ async function s3(scratch: Scratch): Promise<Backend> {
   };
   return {
     url: `s3://team?region=us-east-1&use_path_style=true&endpoint=${endpoint}`,
-    env: { ...login, AWS_MAX_ATTEMPTS: "1", MESOS_MATRIX_PULUMI_ROOT: scratch.path },
+    env: {
+      ...login,
+      AWS_MAX_ATTEMPTS: "1",
+      MESOS_MATRIX_PULUMI_ROOT: pulumiVariant("s3Pulumi", scratch.path),
+    },
     files: async () => (await text((await fetch(`${endpoint}/team`)).body!)).match(/(?<=<Key>)[^<]+/g) ?? [],
     stop: () => (server.child.kill(), server.ended),
+  };
+}
+
+/** Starts the imitation of Pulumi Cloud, and uses the slim CLI that has Pulumi's client for it. */
+async function service(scratch: Scratch): Promise<Backend> {
+  const cloud = await PulumiCloud.start();
+  let stopped: Promise<void> | undefined;
+  return {
+    url: cloud.url,
+    env: {
+      ...cloud.fence,
+      PULUMI_ACCESS_TOKEN: tokenOf("ann"),
+      PULUMI_CREDENTIALS_PATH: path.join(scratch.path, "login"),
+      MESOS_MATRIX_PULUMI_ROOT: pulumiVariant("cloudPulumi", scratch.path),
+    },
+    files: () => [...cloud.stacks.keys()],
+    overwrite: (deployment) => cloud.stacks.forEach((stack) => (stack.deployment = deployment)),
+    stop: () => (stopped ??= cloud[Symbol.asyncDispose]()),
   };
 }
 
@@ -77,6 +99,7 @@ const backends: Record<string, (scratch: Scratch) => Backend | Promise<Backend>>
   "a folder": (scratch) => folder(scratch, false),
   "a compressed folder @long": (scratch) => folder(scratch, true),
   "S3 @long": s3,
+  "Pulumi Cloud @long": service,
 };
 
 for (const [kind, start] of Object.entries(backends))
@@ -84,6 +107,7 @@ for (const [kind, start] of Object.entries(backends))
     this.timeout(180_000);
     inOrder(this);
     const name = "contract";
+    const isCloud = start === service;
     let scratch: Scratch;
     let backend: Backend;
     let environment: Disposable;
@@ -109,6 +133,7 @@ for (const [kind, start] of Object.entries(backends))
     after(async () => {
       using _ = scratch;
       environment[Symbol.dispose]();
+      useBackend(name, undefined);
       await backend.stop();
     });
 
@@ -120,7 +145,8 @@ for (const [kind, start] of Object.entries(backends))
       });
       skipOutputs(stack);
       await stack.up();
-      assert.deepEqual(await state.listStacks(backend.url), [name]);
+      const listed = isCloud ? `ann/mesos-matrix/${name}` : name;
+      assert.deepEqual(await state.listStacks(backend.url), [{ name: listed, current: false }]);
       assert.deepEqual(guardsIn((await read()).state.resources), [{ name: "data data", option: "protect" }]);
       assert.equal(
         (await backend.files()).some((file) => file.endsWith(".gz")),
@@ -128,41 +154,78 @@ for (const [kind, start] of Object.entries(backends))
       );
     });
 
-    it("is never re-keyed, although it has no secret yet, and a wrong passphrase leaves no trace", async () => {
-      const before = await read();
-      {
+    if (isCloud)
+      it("keeps the service's key on a colleague's machine, whatever the passphrase", async () => {
+        const before = await read();
+        assert.match(JSON.stringify(before.state.secrets_providers), /"type":"service"/);
         using _ = onMachine("bob", "wrong");
-        const { stack } = await openStack(name, () => Promise.resolve());
-        await assert.rejects(stack.up(), /incorrect passphrase/);
-        assert.deepEqual(await read(), before);
-        // An earlier release left the salt of a wrong passphrase here.
-        writeFileSync(path.join(stackFolder(name), `Pulumi.${name}.yaml`), "encryptionsalt: v1:other\n");
-      }
-      using _ = onMachine("bob");
-      await state.claimStack(before);
-      assert.deepEqual((await read()).state.secrets_providers, before.state.secrets_providers);
-    });
-
-    it("stays locked while its update runs, and after that is killed, only its own machine releases it", async () => {
-      const [known, events] = [await read(), new EventEmitter()];
-      const { stack } = await openStack(name, async () => {
-        events.emit("running");
-        await once(events, "killed");
+        const { stack } = await openStack(name, () => {
+          new pulumi.ComponentResource("test:index:Data", "data", {}, { protect: true });
+          return Promise.resolve({ word: pulumi.secret("swordfish") });
+        });
+        assert.equal((await stack.up()).outputs.word?.value, "swordfish");
+        const after = (await read()).state;
+        assert.deepEqual(after.secrets_providers, before.state.secrets_providers);
+        assert.ok(!JSON.stringify(after).includes("swordfish"));
       });
-      const update = assert.rejects(stack.up(), /SIGKILL/);
-      await once(events, "running");
-      const refusal = async (machine: string): Promise<string> => {
-        using _ = onMachine(machine);
+    else
+      it("is never re-keyed, although it has no secret yet, and a wrong passphrase leaves no trace", async () => {
+        const before = await read();
+        {
+          using _ = onMachine("bob", "wrong");
+          const { stack } = await openStack(name, () => Promise.resolve());
+          await assert.rejects(stack.up(), /incorrect passphrase/);
+          assert.deepEqual(await read(), before);
+          // An earlier release left the salt of a wrong passphrase here.
+          writeFileSync(path.join(stackFolder(name), `Pulumi.${name}.yaml`), "encryptionsalt: v1:other\n");
+        }
+        using _ = onMachine("bob");
+        await state.claimStack(before);
+        assert.deepEqual((await read()).state.secrets_providers, before.state.secrets_providers);
+      });
+
+    if (isCloud)
+      it("stays locked after its update is killed, until the user runs the command that we print", async () => {
+        const [known, events] = [await read(), new EventEmitter()];
+        const { stack } = await openStack(name, async () => {
+          events.emit("running");
+          await once(events, "killed");
+        });
+        const update = assert.rejects(stack.up(), /SIGKILL/);
+        await once(events, "running");
+        process.kill(Number(/pulumi-(\d+)/.exec(readdirSync(stackFolder(name)).join())?.[1]), "SIGKILL");
+        events.emit("killed");
+        await update;
         const error = await state.claimStack(known).catch((thrown: unknown) => thrown);
         assert.ok(error instanceof StackLockedError, String(error));
-        return error.message;
-      };
-      process.kill(Number(/process (\d+)/.exec(await refusal("ann"))?.[1]), "SIGKILL");
-      events.emit("killed");
-      await update;
-      assert.match(await refusal("bob"), /is working on the stack contract\n.*\n.* cancel --yes /);
-      await state.claimStack(known);
-    });
+        const command = error.message.split("\n").at(-1) ?? "";
+        assert.match(command, / cancel --yes .* --stack ann\/mesos-matrix\/contract$/);
+        const env = { PULUMI_ACCESS_TOKEN: undefined, PULUMI_CREDENTIALS_PATH: undefined };
+        const { code, stderr } = await runProgram("sh", ["-c", command], { env, timeout: 60 });
+        assert.equal(code, 0, stderr);
+        await state.claimStack(known);
+      });
+    else
+      it("stays locked while its update runs, and after that is killed, only its own machine releases it", async () => {
+        const [known, events] = [await read(), new EventEmitter()];
+        const { stack } = await openStack(name, async () => {
+          events.emit("running");
+          await once(events, "killed");
+        });
+        const update = assert.rejects(stack.up(), /SIGKILL/);
+        await once(events, "running");
+        const refusal = async (machine: string): Promise<string> => {
+          using _ = onMachine(machine);
+          const error = await state.claimStack(known).catch((thrown: unknown) => thrown);
+          assert.ok(error instanceof StackLockedError, String(error));
+          return error.message;
+        };
+        process.kill(Number(/process (\d+)/.exec(await refusal("ann"))?.[1]), "SIGKILL");
+        events.emit("killed");
+        await update;
+        assert.match(await refusal("bob"), /is working on the stack contract\n.*\n.* cancel --yes /);
+        await state.claimStack(known);
+      });
 
     if (kind.includes("folder"))
       it("gives its newest copy if it was cut off, and takes that back", async () => {
@@ -173,6 +236,20 @@ for (const [kind, start] of Object.entries(backends))
         assert.ok(answer.kind === "found" && answer.copy !== undefined, JSON.stringify(answer));
         await state.restoreState({ name, state: answer.state });
         assert.deepEqual((await read()).state.resources, resources);
+      });
+
+    if (isCloud)
+      it("is refreshed although an older CLI has left a dangling replaceWith in it", async () => {
+        const known = await read();
+        const gone = `urn:pulumi:${name}::mesos-matrix::test:index:Machine::gone`;
+        const resources = known.state.resources!.map((one) =>
+          one.protect ? { ...one, replaceWith: [gone] } : one,
+        );
+        backend.overwrite?.({ ...known.state, resources });
+        await assert.rejects(state.claimStack(known), /integrity/);
+        await refreshAndRepair(known, "**::no-such-resource");
+        assert.equal((await read()).state.resources?.length, resources.length);
+        await state.claimStack(known);
       });
 
     it("is not destroyed while a resource is protected, and afterwards leaves no file", async () => {

@@ -78,9 +78,9 @@ export class Workstation {
     );
   }
 
-  /** Runs Pulumi on the stack `dev`. */
-  pulumi(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ended> {
-    return this.#run(["bin/pulumi", ...args, "--stack", "dev", "--non-interactive"], env);
+  /** Runs Pulumi on a stack. */
+  pulumi(args: readonly string[], env: Readonly<Record<string, string>> = {}, stack = "dev"): Promise<Ended> {
+    return this.#run(["bin/pulumi", ...args, "--stack", stack, "--non-interactive"], env);
   }
 
   /** Prints a stack's state with its secrets. */
