@@ -3,6 +3,7 @@ import { type Review, reviewCluster } from "../../core/config/compatibility/revi
 import type { ClusterSpec, RuleNote } from "../../core/config/spec";
 import { changesBetween, emptyPlan } from "../../core/plan/changes/changes";
 import { withImpact } from "../../core/plan/changes/losses/impacts";
+import { withUnknownPlaces } from "../../core/plan/changes/losses/unknown-places";
 import { withUnseenLosses } from "../../core/plan/changes/losses/unseen";
 import { renamingInStack } from "../../core/plan/changes/removal";
 import { same } from "../../core/plan/changes/same";
@@ -61,6 +62,10 @@ export function againstSpec(
           `\`up\` refuses a running cluster whose addresses are outside target.subnet ${is}: run \`down\` first`,
         ];
   const next = editedPlan(old, after, inputs);
+  const hosts = [
+    (before && unresolvedInputs(before).remote?.hosts) ?? [],
+    inputs.remote?.hosts ?? [],
+  ] as const;
   const isRenamed = before !== undefined && before.name !== after.name;
   // A cluster with a new name is a new cluster, whatever else changes.
   const { changes, steps } = isRenamed ? changesBetween(emptyPlan(plan), plan) : changesBetween(old, next);
@@ -75,7 +80,11 @@ export function againstSpec(
       ? [renaming(before, after.name, isStack)]
       : [
           ...sshRuleChange(before, after),
-          ...withUnseenLosses(withFileChanges(changes, files), old, next, !isStack),
+          ...withUnknownPlaces(
+            withUnseenLosses(withFileChanges(changes, files), old, next, !isStack),
+            old,
+            hosts,
+          ),
         ],
     steps,
     review: reviewChange(before, after),

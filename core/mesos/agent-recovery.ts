@@ -1,9 +1,9 @@
 // What an agent recovers from its work_dir when it starts with other settings.
 import type { Fact } from "./fact";
 
-/** A flag that an agent stores with its id, and compares when it starts again. */
+/** A flag on which it depends whether an agent can start again under its id. */
 export interface IdentityFlag extends Fact {
-  readonly flag: "hostname" | "port" | "attributes" | "resources" | "default_role" | "domain";
+  readonly flag: "hostname" | "port" | "attributes" | "resources" | "default_role" | "domain" | "work_dir";
 }
 
 const compatibility = "apache/mesos src/slave/compatibility.cpp";
@@ -27,6 +27,11 @@ export const identityFlags: readonly IdentityFlag[] = [
     source: "apache/mesos src/slave/containerizer/containerizer.cpp",
   },
   { flag: "domain", fact: "the additive policy accepts a first domain", source: compatibility },
+  {
+    flag: "work_dir",
+    fact: "the link to the agent's id is absolute, so an agent exits if its work_dir is mounted at another path",
+    source: "apache/mesos src/slave/state.cpp, src/slave/paths.cpp",
+  },
 ];
 
 /** The link in a work_dir that names the agent's id. */

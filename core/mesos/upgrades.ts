@@ -1,4 +1,4 @@
-import { allVersions, atLeast, findVersion } from "./versions";
+import { allVersions, atLeast, findVersion, isVersion, releaseOf } from "./versions";
 import type { Fact } from "./fact";
 
 /**
@@ -249,6 +249,16 @@ export function releaseBetween(
     ({ tag }) => tag.startsWith(`${rule.first ?? ""}.`) && !tag.includes("-"),
   );
   return found === undefined ? undefined : { release: found.tag, rule };
+}
+
+/**
+ * Whether the agents must change before the masters, because the masters go back to an older version. An agent may need
+ * what only a master as new as itself can do, such as accepting changed attributes (apache/mesos src/slave/slave.cpp).
+ */
+export function agentsGoFirst(from: string | undefined, to: string | undefined): boolean {
+  if (from === undefined || to === undefined || !isVersion(from) || !isVersion(to)) return false;
+  // A running master does not report that it is a candidate.
+  return !atLeast(releaseOf(to), releaseOf(from));
 }
 
 /** Lists the problems that a downgrade would cause, newest first. Empty for an upgrade. */

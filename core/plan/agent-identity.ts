@@ -84,6 +84,7 @@ function includes(now: Identity, old: Identity): boolean {
   return (
     now.hostname === old.hostname &&
     now.port === old.port &&
+    now.work_dir === old.work_dir &&
     (old.domain === undefined || now.domain === old.domain) &&
     hasAttributes(now.attributes, old.attributes) &&
     hasAllOf(offered(now), offered(old))

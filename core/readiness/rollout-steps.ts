@@ -36,7 +36,8 @@ export type Act<Change> =
 export const idleCommand: Choice = ["", "sh", "-c", "exec sleep infinity"];
 
 /**
- * Orders the steps of a rolling upgrade. Masters are upgraded before agents (apache/mesos docs/upgrades.md). The leader
+ * Orders the steps of a rolling upgrade. Masters are upgraded before agents (apache/mesos docs/upgrades.md), and
+ * downgraded after them. The leader
  * is the last running master to change, so that there is only one election. New masters join one at a time, after the
  * running masters know the new quorum size. If too few masters are running to form that quorum, new masters start from
  * a copy of the registry. Without the copy, the registry would be lost or no leader could be elected.
@@ -44,23 +45,26 @@ export const idleCommand: Choice = ["", "sh", "-c", "exec sleep infinity"];
  */
 export function stepsOf<Change extends ProgramChange>(
   changes: readonly Change[],
-  { masters, leader }: { readonly masters: number; readonly leader: string | undefined },
+  cluster: { readonly masters: number; readonly leader: string | undefined; readonly agentsFirst?: boolean },
 ): RolloutStep<Change>[] {
+  const { masters, leader, agentsFirst = false } = cluster;
   const alone = (change: Change): RolloutStep<Change> => ({ changes: [change], copied: false });
   const agents = changes.filter(({ node }) => node.role === "agent").map(alone);
+  const withAgents = (steps: readonly RolloutStep<Change>[]): RolloutStep<Change>[] =>
+    agentsFirst ? [...agents, ...steps] : [...steps, ...agents];
   const joining = changes.filter(isWaiting);
   const running = changes
     .filter((change) => change.node.role === "master" && !isWaiting(change))
     .toSorted((a, b) => Number(a.node.key === leader) - Number(b.node.key === leader));
   const copies = Math.max(0, majorityOf(masters) - (masters - joining.length));
-  if (copies === 0 || joining.length === 0) return [...running, ...joining].map(alone).concat(agents);
+  if (copies === 0 || joining.length === 0) return withAgents([...running, ...joining].map(alone));
   // `source` is undefined if an earlier rollout was interrupted after it had already copied the registry.
   const [source, ...others] = running;
   const together = {
     changes: [...(source === undefined ? [] : [source]), ...joining.slice(0, copies)],
     copied: source !== undefined,
   };
-  return [together, ...others.map(alone), ...joining.slice(copies).map(alone), ...agents];
+  return withAgents([together, ...others.map(alone), ...joining.slice(copies).map(alone)]);
 }
 
 /** Lists a step's actions in order. A rollout that is interrupted between two actions can be resumed. */

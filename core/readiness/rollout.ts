@@ -1,5 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { LABEL } from "../plan/labels";
+import { agentsGoFirst } from "../mesos/upgrades";
 import type { ProgramPlan, ReadinessNode, ReadinessPlan } from "../plan/types";
 import { docker, DockerError } from "../engine/docker";
 import { inspectContainers } from "../engine/docker-queries";
@@ -84,8 +85,10 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
       const lagging =
         leader === undefined ? undefined : await awaitVoters(changes, { ...options, links, plan });
       if (lagging !== undefined) return lagging;
+      const leading = seen.find(({ node }) => node.key === leader);
+      const agentsFirst = agentsGoFirst(leading?.version, leading?.node.version);
       const refusal = await registryRefusal(
-        seen.find(({ node }) => node.key === leader),
+        leading,
         changes.map(({ node }) => node).filter(({ role }) => role === "master"),
         links,
       );
@@ -93,7 +96,7 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
         return { kind: "not-ready", message: refusal, missing: [refusal], blame: undefined };
       const masters = plan.nodes.filter(({ role }) => role === "master").length;
       const waits = new Set(changes.filter(isWaiting).map(({ node }) => node.key));
-      for (const step of stepsOf(changes, { masters, leader })) {
+      for (const step of stepsOf(changes, { masters, leader, agentsFirst })) {
         step.changes.forEach(({ node }) => waits.delete(node.key));
         const awake = { ...plan, nodes: plan.nodes.filter(({ key }) => !waits.has(key)) };
         const agent = step.changes.find(({ node }) => node.role === "agent")?.node;

@@ -1,6 +1,8 @@
 import { noteLine } from "../../../core/config/compatibility/review";
 import { withHosts } from "../../../core/engine/hosts";
 import { marathonFailover } from "../../../core/mesos/services/marathon-exit-codes";
+import { agentsGoFirst } from "../../../core/mesos/upgrades";
+import { mastersVersion } from "../../../core/plan/cluster";
 import { stepsOf } from "../../../core/plan/changes/steps";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { changingPrograms } from "../../../core/plan/living-containers";
@@ -40,7 +42,7 @@ export async function upgradeSteps(change: ClusterChange, signal: AbortSignal): 
   const masters = after.readiness.nodes.filter(({ role }) => role === "master").length;
   const order = orderOf(
     next.map((node) => ({ node, from: [], to: [] })),
-    { masters, leader },
+    { masters, leader, agentsFirst: agentsGoFirst(mastersVersion(before), mastersVersion(after)) },
   );
   // List no operations if the cluster never became ready. It has no applied plan to compare against, so every
   // container would appear to be new.

@@ -1,4 +1,5 @@
 import { marathonFailover } from "../../mesos/services/marathon-exit-codes";
+import { agentsGoFirst } from "../../mesos/upgrades";
 import { SecretFilter } from "../hidden/filter";
 import { learnPlan, learnVariables } from "../hidden/in-cluster";
 import type { ClusterPlan, Role } from "../types";
@@ -68,7 +69,7 @@ export function changesBetween(
       ...stepsOf(
         after,
         operations,
-        owners.flatMap(({ keptRunning }) => keptRunning),
+        inPlaceOrder(owners),
         owners.flatMap(({ role, succession, moves }) =>
           role === "zookeeper" && succession.kind === "rolling" ? moves.map(({ key }) => key) : [],
         ),
@@ -81,6 +82,15 @@ export function changesBetween(
 }
 
 const endOfMarathon = "stop Marathon, erase its state, and end its framework with its tasks";
+
+function inPlaceOrder(owners: readonly Owner[]): string[] {
+  const keysOf = (wanted: Role): string[] =>
+    owners.flatMap(({ role, keptRunning }) => (role === wanted ? keptRunning : []));
+  const { before, after } = owners.find(({ role }) => role === "master")?.versions ?? {};
+  return (
+    agentsGoFirst(before, after) ? (["agent", "master"] as const) : (["master", "agent"] as const)
+  ).flatMap(keysOf);
+}
 
 /** Returns an empty plan, which serves as the baseline when a cluster is first created. */
 export function emptyPlan(plan: ClusterPlan): ClusterPlan {

@@ -5,7 +5,7 @@ import { subjectOf } from "../logical-names";
 
 /**
  * Lists the operations in the order in which Pulumi applies them, with deletions last.
- * @param keptRunning the containers in which Mesos is upgraded or reconfigured in place, masters first
+ * @param keptRunning the containers in which Mesos is upgraded or reconfigured in place, in their order
  * @param movedServers the ZooKeeper servers that leave the ensemble, and join it again from another host
  */
 export function stepsOf(

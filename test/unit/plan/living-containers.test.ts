@@ -85,6 +85,11 @@ describe("in-place upgrade planning", () => {
     );
   });
 
+  it("changes the agents first in a downgrade", () => {
+    const { steps } = changesBetween(next, withLivingContainers(old, next));
+    assert.match(steps[0] ?? "", /: agent-1, agent-2, master-1, master-2 and master-3$/);
+  });
+
   it("replaces a container that cannot be upgraded in place", () => {
     const moved = withLivingContainers(
       planOf(

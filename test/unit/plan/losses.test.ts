@@ -170,6 +170,22 @@ describe("the losses between two files", () => {
     assert.deepEqual(lossesIn(inFile ?? []), []);
   });
 
+  it("name no host and rule out no node if several hosts could have it, and one of them leaves", () => {
+    const on = (last: number) => ({
+      ...agents(2),
+      ...db({ volumes: ["rows:/data"] }),
+      ...hosts([1, "master", "zookeeper"], [2, "agent"], [last, "agent"]),
+    });
+    const { changes } = against(on(3), on(4), false);
+    const found = lossesIn(changes).filter(({ what }) => what === "persistent-volumes" || what === "volume");
+    assert.deepEqual(found.map(({ node, host, certainty }) => `${node} ${host} ${certainty}`).sort(), [
+      "agent-1 undefined possible",
+      "agent-2 undefined possible",
+      "db undefined possible",
+    ]);
+    assert.ok(changes.some(({ dangers }) => dangers.includes("tasks-lost")));
+  });
+
   it("are none for another ttl, which has no effect", () => {
     const { changes, remarks } = against({ ttl: "1h" }, { ttl: "8h" }, true);
     assert.deepEqual(changes, []);

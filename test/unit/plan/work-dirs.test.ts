@@ -39,6 +39,7 @@ describe("an agent whose settings change", () => {
       true,
     ],
     ["a default role", { flags: { default_role: "db" } }, false, false],
+    ["Docker tasks, which move its work_dir", { flags: { containerizers: "docker,mesos" } }, false, false],
     ["a flag that it does not store", { flags: { gc_delay: "2days" } }, true, true],
   ];
   for (const [title, settings, ...keepsId] of cases)
@@ -46,7 +47,7 @@ describe("an agent whose settings change", () => {
       const found = [{}, additive].map((policy) => {
         const flags = { ...policy, ...(settings as { flags?: object }).flags };
         const { operations, losses, kept } = edit(agent({ flags: policy }), agent({ ...settings, flags }));
-        assert.ok(operations.every(({ kind }) => kind !== "volume"));
+        assert.ok(operations.every(({ key }) => key !== "agent-1-work"));
         assert.ok(kept.some(({ what }) => what === "persistent-volumes"));
         const isReplaced = operations.some(({ kind }) => kind === "container");
         assert.equal(

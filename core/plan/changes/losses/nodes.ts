@@ -33,7 +33,7 @@ interface Fate {
   readonly step: "restart" | "recreate" | "move" | "remove";
 }
 
-const whyOf: Readonly<Record<Fate["step"], string>> = {
+export const whyOf: Readonly<Record<Fate["step"], string>> = {
   restart: "Mesos restarts in its container",
   recreate: "the container is recreated",
   move: "the node moves to another host",

@@ -32,8 +32,8 @@ export interface Held {
   readonly what: Holding;
   /** The key of the container, such as `agent-1` or `db`, or the id of the app. */
   readonly node?: string;
-  /** The host's name or address in the spec, or `local`. */
-  readonly host?: string;
+  /** The host's name or address in the spec, or `local`. Absent if two files do not show which it is. */
+  readonly host?: string | undefined;
   /** The name of a volume, or the id of a persistent volume if the cluster was inspected. */
   readonly volume?: string;
 }

@@ -18,8 +18,7 @@ const forgetful = "an agent that has got a new id before gets another if only th
 const restored = "mesos-matrix up undoes the changes that were made to the app in Marathon";
 
 /**
- * Adds the losses that only a preview of the deployed cluster can rule out. One whose part of the cluster does not
- * change is listed under the first change.
+ * Adds the losses that only a preview of the deployed cluster can rule out.
  * @param restoresApps whether the update undoes changes that were made to apps in Marathon, as `mesos-matrix up` does
  */
 export function withUnseenLosses(
@@ -52,6 +51,14 @@ export function withUnseenLosses(
       ]),
     ),
   ];
+  return withPossibleLosses(changes, unseen);
+}
+
+/** Adds losses that no change has yet, each under its part of the cluster, or else under the first change. */
+export function withPossibleLosses(
+  changes: readonly Change[],
+  unseen: readonly (readonly [subject: string, Loss])[],
+): Change[] {
   const announced = new Set(changes.flatMap(({ losses }) => losses.map(holdingKey)));
   const changeFor = (subject: string): Change | undefined =>
     changes.find((change) => change.subject === subject) ?? changes[0];
