@@ -78,7 +78,7 @@ describe("a preview of hidden values", () => {
       cluster: { mesos: { version: "1.11.0", image: "apache" }, masters: { env: { MESOS_QUIET } } },
     }));
     for (const text of [await previewOf(good!, bad!), await previewOf(bad!, good!)]) {
-      assert.match(text, /\[secret\] for MESOS_QUIET is neither true nor false/);
+      assert.match(text, /\[secret\] is neither true nor false, which MESOS_QUIET/);
       assert.doesNotMatch(text, /hush/);
     }
   });
