@@ -236,6 +236,10 @@ const soak = {
   sweeps: dockerSuite("faults at every step of seven schedulers", "test/soak/sweeps", forTests, { hours: 5 }),
   warm: nodeSuite("50 tests in a row on the same warm clusters", "test/soak/warm/rounds.ts", forTests),
   life: dockerSuite("hosts come and go under a cluster", "test/soak/life", [...product, ...only("lab-base")]),
+  previews: dockerSuite("each edit of a cluster loses what its previews say", "test/soak/previews", [
+    ...product,
+    ...only("lab-base"),
+  ]),
   "build-tools": dockerSuite("init and run with each build tool", "test/soak/build-tools", [
     ...product,
     ...only("build-tools"),
@@ -314,6 +318,7 @@ const soakMinutes = {
   sweeps: 145,
   warm: 53,
   life: 45,
+  previews: 25,
   "build-tools": 12,
   "old-images": 7,
   install: 43,
