@@ -236,10 +236,7 @@ const soak = {
   sweeps: dockerSuite("faults at every step of seven schedulers", "test/soak/sweeps", forTests, { hours: 5 }),
   warm: nodeSuite("50 tests in a row on the same warm clusters", "test/soak/warm/rounds.ts", forTests),
   life: dockerSuite("hosts come and go under a cluster", "test/soak/life", [...product, ...only("lab-base")]),
-  previews: dockerSuite("each edit of a cluster loses what its previews say", "test/soak/previews", [
-    ...product,
-    ...only("lab-base"),
-  ]),
+  previews: dockerSuite("each edit of a cluster loses what its previews say", "test/soak/previews"),
   "build-tools": dockerSuite("init and run with each build tool", "test/soak/build-tools", [
     ...product,
     ...only("build-tools"),

@@ -6,6 +6,7 @@ import type { PreviewReport } from "../../../automation/preview/report";
 import { run } from "../../lab/run";
 import { succeeds } from "../../lab/workstation";
 import { type Ended, root, Scratch, start } from "../harness";
+import { robot } from "../registry";
 import { now } from "../team";
 import type { Forecast } from "./judge";
 
@@ -110,8 +111,11 @@ export class Repository implements Disposable {
 
   #run(argv: readonly string[]): Promise<Ended> {
     const env = { PULUMI_BACKEND_URL: `file://${this.#backend.path}`, PULUMI_CONFIG_PASSPHRASE: "test" };
-    return start(argv, { cwd: this.#folder.path, env: { ...env, A_SECRET: "kept-to-itself" }, seconds: 900 })
-      .ended;
+    return start(argv, {
+      cwd: this.#folder.path,
+      env: { ...env, REGISTRY_PASSWORD: robot.password },
+      seconds: 900,
+    }).ended;
   }
 
   #git(...args: string[]): void {

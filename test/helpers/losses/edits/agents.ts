@@ -1,6 +1,6 @@
 // Edits to two agents of 1.11.0, of which only agent-1 has `reconfiguration_policy: additive`.
 import type { Chain, Edit, Settings } from "../chain";
-import { additiveAgent, agent, smallCluster } from "./small-cluster";
+import { additiveAgent, agent, db, smallCluster } from "./small-cluster";
 
 const both = (key: string, value: unknown): Settings => ({
   [`agents.0.${key}`]: value,
@@ -17,6 +17,12 @@ const mainEdits: readonly Edit[] = [
 export const agentEdits: Chain = {
   tool: "mesos-matrix up",
   start: { ...smallCluster, agents: [additiveAgent, agent] },
+  files: {
+    "compose.yaml": JSON.stringify({
+      services: { db: { ...db, volumes: ["tables:/data"], profiles: ["data"] } },
+      volumes: { tables: {} },
+    }),
+  },
   edits: [
     ...mainEdits,
     { title: "agents get more resources", set: both("resources", "cpus:2;mem:512;disk:300") },
@@ -42,12 +48,26 @@ export const agentEdits: Chain = {
       set: {
         "agents.1.count": 2,
         readyTimeout: "6m",
+        readyTask: true,
         appsTimeout: "6m",
         allow: ["agent-ignored"],
         confirm: [...smallCluster.confirm, "marathon-below-minimum"],
       },
     },
-    { title: "an agent without persistent volumes is removed", set: { "agents.1.count": 1 } },
+    {
+      title: "an agent without persistent volumes is removed, and the containers move to a Compose file",
+      set: {
+        "agents.1.count": 1,
+        containers: {
+          file: "compose.yaml",
+          services: ["db"],
+          profiles: ["data"],
+          masters: [],
+          agents: [],
+          zookeeper: [],
+        },
+      },
+    },
     {
       title: "the first group of agents is removed",
       set: {

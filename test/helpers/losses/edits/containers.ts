@@ -42,7 +42,7 @@ const ignored = {
 const passedOn = {
   entrypoint: ["env"],
   command: ["sleep", "1000000"],
-  environment: { MODE: "fast" },
+  environment: { MODE: "fast", PASSWORD: { secret: { file: "shared/note" } } },
   ports: [{ target: 5432, published: 15432, host_ip: "127.0.0.1", protocol: "tcp", mode: "host" }],
   healthcheck: {
     test: ["CMD", "true"],
@@ -71,6 +71,8 @@ const passedOn = {
   security_opt: ["no-new-privileges"],
   group_add: ["mail"],
   runtime: "runc",
+  cgroup_parent: "system.slice",
+  platform: `linux/${process.arch === "arm64" ? "arm64" : "amd64"}`,
   userns_mode: "host",
   dns: ["127.0.0.1"],
   dns_search: ["example.org"],
@@ -103,6 +105,15 @@ const migration = {
     restart_policy: { condition: "on-failure", max_attempts: 1 },
   },
 };
+
+const [repository, tag] = debian.split(":");
+
+/** A load balancer of the user's is ready once it answers on port 80. */
+const answer = String.raw`$s = IO::Socket::INET->new(LocalPort => 80, Listen => 9);
+  while ($c = $s->accept) { sysread $c, $_, 999; print $c "HTTP/1.0 200 OK\r\n\r\n"; close $c }`.replace(
+  "\n",
+  "",
+);
 
 export const containerEdits: Chain = {
   tool: "pulumi up",
@@ -145,11 +156,15 @@ export const containerEdits: Chain = {
       },
     },
     {
-      title: "an agent gets a variable, a mount and software",
+      title: "an agent gets a variable, a mount and software, and the load balancer is replaced",
       set: {
         "agents.0.env": { TEAM: "data" },
-        "agents.0.mounts": [{ source: "shared", target: "/shared" }],
+        "agents.0.mounts": [{ source: "shared", target: "/shared", readOnly: true }],
         "agents.0.install": "touch /installed",
+        loadBalancer: {
+          image: { custom: { repository, tag } },
+          command: ["perl", "-MIO::Socket::INET", "-e", answer],
+        },
       },
     },
     {

@@ -64,5 +64,6 @@ export const hostEdits: Chain = {
         "target.hosts.2.roles": ["master", "agent", "zookeeper"],
       },
     },
+    { title: "the cluster moves from its hosts to this machine", set: { target: { kind: "local" } } },
   ],
 };

@@ -10,7 +10,12 @@ export const oldReleaseEdits: Chain = {
     marathon: { version: "1.4.13", image: "simulator" },
     agents: [agent, agent],
   },
+  files: { "acls.json": '{ "permissive": true }' },
   edits: [
+    {
+      title: "the nodes of 1.4.3 get flags from files",
+      set: { "flags.acls": { file: "acls.json" }, "agents.0.flags.acls": { file: "acls.json" } },
+    },
     {
       title: "one agent of 1.4.3 gets an attribute, and the other more resources",
       set: { "agents.0.attributes.kind": "infra", "agents.1.resources": "cpus:2;mem:512;disk:300" },
@@ -27,7 +32,7 @@ export const oldReleaseEdits: Chain = {
       set: {
         "masters.version": "1.7.3",
         "agents.1.version": "1.7.3",
-        flags: { reconfiguration_policy: "additive" },
+        "flags.reconfiguration_policy": "additive",
       },
     },
     {
@@ -36,7 +41,11 @@ export const oldReleaseEdits: Chain = {
     },
     {
       title: "the master and one agent are downgraded to 1.4.3",
-      set: { "masters.version": undefined, "agents.1.version": undefined, flags: undefined },
+      set: {
+        "masters.version": undefined,
+        "agents.1.version": undefined,
+        "flags.reconfiguration_policy": undefined,
+      },
     },
     {
       title: "Mesos is upgraded from 1.4.3 to 1.11.0 while an agent gets an attribute",

@@ -1,4 +1,6 @@
 // Edits to every node at once. The cluster has no Marathon, because the simulated one cannot follow it to TLS.
+import { releaseCommit } from "../../derived-candidate";
+import { robot } from "../../registry";
 import type { Chain } from "../chain";
 import { smallCluster } from "./small-cluster";
 
@@ -9,6 +11,7 @@ export const wholeClusterEdits: Chain = {
     marathon: undefined,
     apps: undefined,
     target: { kind: "local", subnet: "10.201.0.0/16" },
+    ttl: "8h",
   },
   files: { "mesos/Own": "ARG BASE\nFROM ${BASE}\nENV EDITION=2\n" },
   edits: [
@@ -23,13 +26,30 @@ export const wholeClusterEdits: Chain = {
       refusal: /cannot move/,
     },
     {
-      title: "the timings become fast, and the cluster gets a lifetime",
-      set: { timings: "fast", ttl: "8h" },
+      title: "the cluster gets fast timings, a longer lifetime and a mirror of Docker Hub",
+      set: {
+        timings: "fast",
+        ttl: "9h",
+        registry: {
+          address: "<registry>",
+          username: robot.username,
+          password: { secret: { env: "REGISTRY_PASSWORD" } },
+        },
+      },
+    },
+    {
+      title: "the cluster's lifetime is removed",
+      set: { ttl: undefined, timings: undefined, registry: undefined },
     },
     {
       title: "the master and the agent get images of the user's",
       set: {
-        "masters.image": { custom: { repository: "<repository>", tag: "<tag>" } },
+        mesos: {
+          commit: releaseCommit,
+          base: "1.11.0",
+          image: { custom: { repository: "<repository>", tag: "<tag>" } },
+        },
+        "masters.image": { archive: "<archive>" },
         "agents.0.image": {
           build: { context: "mesos", dockerfile: "Own", args: { BASE: "<repository>:<tag>" } },
         },
@@ -38,6 +58,7 @@ export const wholeClusterEdits: Chain = {
     {
       title: "the master and the agent return to Apache's image, and the agent runs Docker tasks",
       set: {
+        mesos: smallCluster.mesos,
         "masters.image": undefined,
         "agents.0.image": undefined,
         "agents.0.containerizers": "docker,mesos",
