@@ -112,9 +112,14 @@ async function appsIn(marathon: Node): Promise<Wanted[]> {
 async function launchTask(agent: string, leader: Node, checkpoint: boolean): Promise<void> {
   const info = { name: planted, checkpoint, failover_timeout: 86_400 };
   using scheduler = await TestScheduler.subscribe(await leader.address(), info);
-  const offer = await until("an offer", () =>
-    scheduler.offers.find(({ agent_id }) => agent_id.value === agent),
-  );
+  const offer = await until("an offer of the agent", async () => {
+    const next = scheduler.offers.shift();
+    if (next === undefined || next.agent_id.value === agent) return next;
+    // An old master holds a whole agent back for the quota, unless another one is free.
+    const decline = { offer_ids: [next.id], filters: { refuse_seconds: 600 } };
+    await scheduler.call({ type: "DECLINE", decline });
+    return undefined;
+  });
   scheduler.offers.unshift(offer);
   const id = newMark();
   await scheduler.launch(id, `echo ${id} >${planted} && exec sleep infinity`, 0.01);
@@ -154,9 +159,8 @@ async function createVolume(agent: Node, slaveId: string, leader: Node): Promise
   await writeMark(agent, folder, id);
 }
 
-/** The quota is for a resource that no agent has, so that it holds back no offers. */
 function setQuota(leader: Node): Promise<void> {
-  const quota = { role: newMark(), force: true, guarantee: scalars({ licences: 1 }) };
+  const quota = { role: newMark(), force: true, guarantee: scalars({ disk: 1 }) };
   return send(leader, "POST", "/master/quota", quota);
 }
 

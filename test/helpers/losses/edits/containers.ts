@@ -98,7 +98,7 @@ const migration = {
   job: true,
   read_only: true,
   init: true,
-  links: ["db:rows"],
+  links: ["db"],
   depends_on: { db: { condition: "service_started", required: true, restart: false } },
   deploy: {
     resources: { limits: { cpus: 1, memory: "64m" }, reservations: { memory: "32m" } },
