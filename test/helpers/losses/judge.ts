@@ -72,8 +72,8 @@ export function wrongAlarm(alarm: string | undefined, forecast: Forecast, fates:
   );
 }
 
-export function label({ what, volume, node, host }: Held): string {
-  return [what, volume, node && `of ${node}`, host && `on ${host}`].filter(Boolean).join(" ");
+export function label({ what, volume, node, host, app }: Omit<Thing, "mark">): string {
+  return [what, volume, node && `of ${node}`, host && `on ${host}`, app && `(${app})`].filter(Boolean).join(" ");
 }
 
 function announces(loss: Loss, thing: Thing, isInspected: boolean): boolean {

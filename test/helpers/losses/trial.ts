@@ -162,6 +162,6 @@ function summaryOf({ losses, kept }: Forecast): string {
   return `loses ${lost || "nothing"}; keeps ${listOf(kept)}`;
 }
 
-function listOf(all: readonly Parameters<typeof label>[0][]): string {
+function listOf(all: readonly Omit<Thing, "mark">[]): string {
   return [...new Set(all.map(label))].join(", ") || "nothing";
 }
