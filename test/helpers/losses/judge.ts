@@ -73,7 +73,9 @@ export function wrongAlarm(alarm: string | undefined, forecast: Forecast, fates:
 }
 
 export function label({ what, volume, node, host, app }: Omit<Thing, "mark">): string {
-  return [what, volume, node && `of ${node}`, host && `on ${host}`, app && `(${app})`].filter(Boolean).join(" ");
+  return [what, volume, node && `of ${node}`, host && `on ${host}`, app && `(${app})`]
+    .filter(Boolean)
+    .join(" ");
 }
 
 function announces(loss: Loss, thing: Thing, isInspected: boolean): boolean {

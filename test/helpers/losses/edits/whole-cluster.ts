@@ -2,7 +2,7 @@
 import { releaseCommit } from "../../derived-candidate";
 import { robot } from "../../registry";
 import type { Chain } from "../chain";
-import { smallCluster } from "./small-cluster";
+import { db, smallCluster } from "./small-cluster";
 
 export const wholeClusterEdits: Chain = {
   tool: "pulumi up",
@@ -12,8 +12,10 @@ export const wholeClusterEdits: Chain = {
     apps: undefined,
     target: { kind: "local", subnet: "10.201.0.0/16" },
     ttl: "8h",
+    // The mirror of Docker Hub is empty, so the image must be built here.
+    containers: { db: { ...db, image: undefined, build: "db" } },
   },
-  files: { "mesos/Own": "ARG BASE\nFROM ${BASE}\nENV EDITION=2\n" },
+  files: { "db/Dockerfile": "ARG MESOS_MATRIX_DEBIAN\nFROM ${MESOS_MATRIX_DEBIAN}\n", "mesos/Own": "ARG BASE\nFROM ${BASE}\nENV EDITION=2\n" },
   edits: [
     {
       title: "ZooKeeper gets another path",
