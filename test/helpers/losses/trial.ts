@@ -29,7 +29,7 @@ export function tryEdits(suite: Suite, chain: Chain, surroundings: () => Surroun
   let trial: Trial | undefined;
   after(() => trial?.end());
   for (const step of stepsOf(chain))
-    it(`${step.refusal === undefined ? "are true" : "need not be judged, because the update is refused,"} if ${step.title}`, async () => {
+    it(titleOf(step), async () => {
       if (trial?.deployed !== step.before) {
         await trial?.end();
         trial = new Trial(chain, surroundings());
@@ -155,6 +155,12 @@ class Trial {
       (all, key: string) => values[key] ?? assert.fail(`${all} has no value`),
     );
   }
+}
+
+function titleOf({ title, refusal }: Step): string {
+  return refusal === undefined
+    ? `are true if ${title}`
+    : `cannot mislead if ${title}, because up refuses that`;
 }
 
 function summaryOf({ losses, kept }: Forecast): string {

@@ -15,7 +15,10 @@ export const wholeClusterEdits: Chain = {
     // The mirror of Docker Hub is empty, so the image must be built here.
     containers: { db: { ...db, image: undefined, build: "db" } },
   },
-  files: { "db/Dockerfile": "ARG MESOS_MATRIX_DEBIAN\nFROM ${MESOS_MATRIX_DEBIAN}\n", "mesos/Own": "ARG BASE\nFROM ${BASE}\nENV EDITION=2\n" },
+  files: {
+    "db/Dockerfile": "ARG MESOS_MATRIX_DEBIAN\nFROM ${MESOS_MATRIX_DEBIAN}\n",
+    "mesos/Own": "ARG BASE\nFROM ${BASE}\nENV EDITION=2\n",
+  },
   edits: [
     {
       title: "ZooKeeper gets another path",
