@@ -80,8 +80,8 @@ export function label({ what, volume, node, host, app }: Omit<Thing, "mark">): s
 
 function announces(loss: Loss, thing: Thing, isInspected: boolean): boolean {
   if (isInspected && loss.what === "persistent-volumes" && loss.volume === undefined) return false;
-  // Marathon keeps its apps in ZooKeeper.
-  return names(loss, thing) || (loss.what === "zookeeper-data" && thing.what === "app-scale");
+  const isInZookeeper = thing.what === "marathon-state" || thing.what === "app-scale";
+  return names(loss, thing) || (loss.what === "zookeeper-data" && isInZookeeper);
 }
 
 function brokenPromises(held: Held, losses: readonly Loss[], fates: readonly Fate[]): string[] {

@@ -54,7 +54,7 @@ export async function observe(site: Site): Promise<Thing[]> {
     ...having("user").map(inContainer),
     inRegistry(leader),
     inEveryServer(having("zookeeper")),
-    ...having("marathon").slice(0, 1).map(scaledApps),
+    ...having("marathon").slice(0, 1).map(inMarathon),
   ]);
   return found.flat();
 }
@@ -152,10 +152,16 @@ async function inEveryServer(servers: readonly Node[]): Promise<Thing[]> {
   return first.map((mark) => ({ what: "zookeeper-data", mark }));
 }
 
-async function scaledApps(marathon: Node): Promise<Thing[]> {
-  return (await appsOf(marathon))
+async function inMarathon(marathon: Node): Promise<Thing[]> {
+  const framework = await eventually(
+    "Marathon's framework id",
+    120,
+    async () => (await ask<{ frameworkId: string | null }>(marathon, "/v2/info"))?.frameworkId ?? undefined,
+  );
+  const scaled = (await appsOf(marathon))
     .filter(({ instances }) => instances > instancesInFile)
-    .map(({ id, instances }) => ({ what: "app-scale", node: id, mark: `${id} ${instances}` }));
+    .map(({ id, instances }): Thing => ({ what: "app-scale", node: id, mark: `${id} ${instances}` }));
+  return [{ what: "marathon-state", mark: framework }, ...scaled];
 }
 
 export async function appsOf(marathon: Node): Promise<readonly { id: string; instances: number }[]> {

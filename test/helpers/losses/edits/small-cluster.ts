@@ -23,5 +23,6 @@ export const smallCluster = {
     "registry-loss",
     "zookeeper-data-loss",
     "downgrade-refused",
+    "marathon-state-loss",
   ],
 };

@@ -1,6 +1,6 @@
 /** The keys that no edit changes, by the reason. A key stands for those below it too. */
 export const untriedKeys: Readonly<Record<string, readonly string[]>> = {
-  "the previews do not yet cover Marathon and its apps (issue 124)": ["marathon", "apps"],
+  "the edits of Marathon and its apps wait for issue 124": ["marathon", "apps"],
   "it needs machines on Google Cloud": [
     "target.project",
     "target.region",
