@@ -8,7 +8,7 @@ import { writeNode } from "../zookeeper-client";
 import { label, type Thing } from "./judge";
 import { appsOf, instancesInFile, leaderAmong, observe, planted } from "./observer";
 import { ask, send } from "./requests";
-import type { Node, Site } from "./site";
+import { type Node, type Site, workDirOf } from "./site";
 
 /** Further agents get no volume, so that an update can also be tried on an agent without data. */
 const agentsWithVolumes = 2;
@@ -152,7 +152,7 @@ async function createVolume(agent: Node, slaveId: string, leader: Node): Promise
     );
   await insist("/master/reserve", form("resources", reserved));
   await insist("/master/create-volumes", form("volumes", volume));
-  const folder = `/var/lib/mesos/volumes/roles/${role}/${id}`;
+  const folder = `${workDirOf(agent)}/volumes/roles/${role}/${id}`;
   await eventually("the volume's folder", 60, async () =>
     (await agent.sh('[ ! -d "$1" ] || echo yes', folder)) === "" ? undefined : true,
   );

@@ -4,7 +4,7 @@ import { inZookeeper } from "../../../core/engine/zookeeper-session";
 import { eventually } from "../mesos";
 import type { Thing } from "./judge";
 import { ask } from "./requests";
-import type { Node, Site } from "./site";
+import { type Node, type Site, workDirOf } from "./site";
 
 /** The name of every file that contents.ts writes, and the start of its znodes' and roles' names. */
 export const planted = "planted";
@@ -34,7 +34,7 @@ const inspectAgent = `
   for process in /proc/[0-9]*; do
     read -r name <$process/comm && [ "$name" = sleep ] && echo "running $(readlink $process/cwd)"
   done 2>/dev/null
-  find /var/lib/mesos -name ${planted} -type f -exec grep -H . {} + || true`;
+  find "$1" -name ${planted} -type f -exec grep -H . {} + || true`;
 
 /** Waits until the masters have a leader that knows every agent, and lists what the cluster holds. */
 export async function observe(site: Site): Promise<Thing[]> {
@@ -76,7 +76,7 @@ async function stateOf(leader: Node): Promise<MasterState | undefined> {
 
 async function onAgent(agent: Node, id: string, state: MasterState): Promise<Thing[]> {
   const place = { node: agent.key, host: agent.host };
-  const seen = await agent.sh(inspectAgent);
+  const seen = await agent.sh(inspectAgent, workDirOf(agent));
   const running = [...seen.matchAll(/^running .*\/executors\/([^/]+)\//gm)].map(([, task]) => task);
   // A task counts only if its process runs and the master knows it, because either can outlive the other.
   const tasks = state.frameworks.flatMap(({ name, checkpoint, tasks }) =>

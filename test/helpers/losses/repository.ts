@@ -5,6 +5,7 @@ import * as path from "node:path";
 import type { PreviewReport } from "../../../automation/preview/report";
 import { run } from "../../lab/run";
 import { succeeds } from "../../lab/workstation";
+import { withCompose } from "../compose-project";
 import { type Ended, root, Scratch, start } from "../harness";
 import { robot } from "../registry";
 import { now } from "../team";
@@ -113,7 +114,7 @@ export class Repository implements Disposable {
     const env = { PULUMI_BACKEND_URL: `file://${this.#backend.path}`, PULUMI_CONFIG_PASSPHRASE: "test" };
     return start(argv, {
       cwd: this.#folder.path,
-      env: { ...env, REGISTRY_PASSWORD: robot.password },
+      env: { ...env, ...withCompose(), REGISTRY_PASSWORD: robot.password },
       seconds: 900,
     }).ended;
   }

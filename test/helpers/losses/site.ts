@@ -72,6 +72,8 @@ export class Site implements Disposable {
       const volumes = Mounts.flatMap(({ Name = "", Destination }) =>
         Name.startsWith(prefix) ? [[Name.slice(prefix.length), Destination] as const] : [],
       );
+      // An agent with Docker tasks may share another container's network.
+      const ip = flagIn(Args, "ip") ?? Object.values(NetworkSettings.Networks)[0]?.IPAddress;
       return {
         key: Labels["mesos-matrix.node"] ?? "",
         role,
@@ -81,7 +83,7 @@ export class Site implements Disposable {
         sh: (script, ...args) => docker("exec", "--user", "0", Id, "sh", "-c", script, "sh", ...args),
         address: async () =>
           host === undefined
-            ? `${Object.values(NetworkSettings.Networks)[0]?.IPAddress}:${usualPorts[role]}`
+            ? `${ip}:${usualPorts[role]}`
             : await this.#tunnel(host, Number.parseInt(Labels["mesos-matrix.ports"] ?? "")),
       };
     });
@@ -94,6 +96,15 @@ export class Site implements Disposable {
     this.#tunnels.set(key, tunnel);
     return `127.0.0.1:${((await tunnel).address() as AddressInfo).port}`;
   }
+}
+
+export function flagIn(settings: readonly string[], name: string): string | undefined {
+  return settings.find((one) => one.startsWith(`--${name}=`))?.slice(name.length + 3);
+}
+
+/** The path is another one on an agent with Docker tasks. */
+export function workDirOf(agent: Node): string {
+  return flagIn(agent.settings, "work_dir") ?? "/var/lib/mesos";
 }
 
 async function openTunnel(host: LabHost, port: number): Promise<Server> {
