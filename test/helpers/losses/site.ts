@@ -26,7 +26,10 @@ export interface Node {
 interface Inspected {
   readonly Id: string;
   readonly Args: readonly string[];
-  readonly Config: { readonly Labels: Readonly<Record<string, string>>; readonly Env: readonly string[] };
+  readonly Config: {
+    readonly Labels: Readonly<Record<string, string>>;
+    readonly Env: readonly string[] | null;
+  };
   readonly Mounts: readonly { readonly Name?: string; readonly Destination: string }[];
   readonly NetworkSettings: { readonly Networks: Readonly<Record<string, { readonly IPAddress: string }>> };
 }
@@ -79,7 +82,7 @@ export class Site implements Disposable {
         role,
         host: name,
         volumes: Object.fromEntries(volumes),
-        settings: [...Args, ...Env],
+        settings: [...Args, ...(Env ?? [])],
         sh: (script, ...args) => docker("exec", "--user", "0", Id, "sh", "-c", script, "sh", ...args),
         address: async () =>
           host === undefined
