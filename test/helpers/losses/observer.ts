@@ -86,7 +86,7 @@ async function onAgent(agent: Node, id: string, state: MasterState): Promise<Thi
         what: checkpoint ? "tasks" : "tasks-without-checkpoints",
         ...place,
         mark,
-        ...(name === "marathon" && { app: `/${mark.split(".")[0]}` }),
+        ...(name === "marathon" && { app: `/${mark.split(".")[0]?.replaceAll("_", "/")}` }),
       })),
   );
   const sandboxes = [...seen.matchAll(/^\S+\/runs\/[^:]+:(.+)$/gm)].map(([, mark = ""]): Thing => ({

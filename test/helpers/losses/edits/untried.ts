@@ -1,6 +1,5 @@
 /** The keys that no edit changes, by the reason. A key stands for those below it too. */
 export const untriedKeys: Readonly<Record<string, readonly string[]>> = {
-  "the edits of Marathon and its apps wait for issue 124": ["marathon", "apps"],
   "it needs machines on Google Cloud": [
     "target.project",
     "target.region",
