@@ -8,7 +8,7 @@ import { redact } from "../engine/redact";
 import { list } from "../plan/changes/wording";
 import type { AppPlan } from "../plan/types";
 import { waitFor } from "../readiness/wait";
-import { appDefinitions, appIds, requestBody } from "./definition";
+import { appDefinitions, appIds, requestBody } from "../config/services/app-definition";
 import { changedSettings, resetsFor } from "./drift";
 import { Steadiness, type AppState } from "./health";
 import { explanations, statesOf } from "./observe";
@@ -19,8 +19,10 @@ type Say = (line: string) => void;
 
 /** How an entry's apps in Marathon differ from its definition. */
 export interface Drift {
+  /** The id of the first such app. */
+  readonly id: string;
   readonly text: string;
-  /** The settings that differ in the first such app. Empty if it is missing. */
+  /** The settings that differ in it. Empty if it is missing. */
   readonly changed: readonly string[];
 }
 
@@ -63,9 +65,10 @@ export function keepApps(client: AppClient, apps: readonly AppPlan[], say: Say):
 /** Finds the first app of an entry that was changed or removed in Marathon. */
 export async function appDrift(client: AppClient, app: AppPlan): Promise<Drift | undefined> {
   for (const { id, definition, shown } of await inMarathon(client, app)) {
-    if (shown === undefined) return { text: `${id} is gone from Marathon`, changed: [] };
+    if (shown === undefined) return { id, text: `${id} is gone from Marathon`, changed: [] };
     const changed = changedSettings(shown, definition);
-    if (changed.length > 0) return { text: `${id} was changed in Marathon (${changed.join(", ")})`, changed };
+    if (changed.length > 0)
+      return { id, text: `${id} was changed in Marathon (${changed.join(", ")})`, changed };
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 // Checks the apps of a running cluster without changing them, for `status`, `wait` and `start`.
 import type { AppPlan } from "../plan/types";
 import { waitFor } from "../readiness/wait";
-import { appDefinitions, appIds } from "./definition";
+import { appDefinitions, appIds } from "../config/services/app-definition";
 import { Steadiness } from "./health";
 import { explanations, statesOf, type ObservedApp } from "./observe";
 import { pauseMilliseconds, type AppClient } from "./requests";

@@ -1,5 +1,5 @@
 import type { JsonObject, JsonValue } from "../config/spec";
-import { isObject, objects } from "./json";
+import { isObject, objects } from "../config/services/app-json";
 
 /**
  * Marathon's default for each app setting. A setting has several values if its default depends on the release. Settings

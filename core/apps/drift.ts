@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { withTextValues } from "../config/services/app-values";
 import type { JsonObject, JsonValue } from "../config/spec";
 import { DEFAULTS, defaultUpgradeStrategy } from "./defaults";
-import { isList, isObject } from "./json";
+import { isList, isObject } from "../config/services/app-json";
 import { inNewNotation } from "./notation";
 
 type Value = JsonValue | undefined;

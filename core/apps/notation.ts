@@ -1,5 +1,5 @@
 import type { JsonObject, JsonValue } from "../config/spec";
-import { isList, isObject, objects } from "./json";
+import { isList, isObject, objects } from "../config/services/app-json";
 
 /** Maps the old network names in `container.docker.network` to the current network modes. */
 const MODES: Readonly<Record<string, string>> = {

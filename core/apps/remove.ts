@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type { AppPlan } from "../plan/types";
 import { waitFor } from "../readiness/wait";
-import { appIds, groupIds } from "./definition";
+import { appIds, groupIds } from "../config/services/app-definition";
 import { AppError, pauseMilliseconds, refusal, request, tryRequest, type AppClient } from "./requests";
 
 type Target = Pick<AppPlan, "id" | "kind">;

@@ -1,7 +1,7 @@
 // An app names its Docker image by a tag, and Mesos runs whatever the host's engine has under that tag. So neither a plan
 // nor Marathon notices when the tag moves.
 import { marathonOf } from "../apps/client";
-import { appDefinitions } from "../apps/definition";
+import { appDefinitions } from "../config/services/app-definition";
 import { tryRequest, type AppClient } from "../apps/requests";
 import { valueAt } from "../config/problems/document-part";
 import type { ClusterSpec, JsonObject } from "../config/spec";

@@ -1,4 +1,4 @@
-import { appDefinitions } from "../apps/definition";
+import { appDefinitions } from "../config/services/app-definition";
 import { withHosts } from "../engine/hosts";
 import { marathonFlag } from "../plan/containers/marathon";
 import type { ClusterPlan } from "../plan/types";

@@ -1,7 +1,7 @@
 // A cluster is ready only if the apps of its file are. Unlike `up`, the commands that use this file never restore an app.
 import { checkApps, type AppsCheck } from "../apps/check";
 import { marathonOf } from "../apps/client";
-import { appDefinitions } from "../apps/definition";
+import { appDefinitions } from "../config/services/app-definition";
 import { type HostLinks, withHosts } from "../engine/hosts";
 import type { NodeObservation } from "../readiness/observation";
 import type { VisibleDeployment } from "../inventory/deployed";

@@ -1,7 +1,8 @@
-import { appDrift } from "../apps/apply";
+import { appDrift, type Drift } from "../apps/apply";
 import { marathonOf } from "../apps/client";
 import { straysOf } from "../apps/remove";
 import { tryRequest } from "../apps/requests";
+import { appIds } from "../config/services/app-definition";
 import { withHosts } from "../engine/hosts";
 import { livingPlan } from "../inventory/deployed";
 import { withImpact } from "../plan/changes/losses/impacts";
@@ -32,13 +33,13 @@ export async function changedApps({ before, after }: ClusterChange): Promise<Cha
     for (const app of staying) {
       changes.push(...(await straysOf(client, app)).map(({ id }) => removing(id, app)));
       const drift = await appDrift(client, withSecrets(app, secrets));
-      if (drift !== undefined) changes.push(restoring(app, drift.text, drift.changed));
+      if (drift !== undefined) changes.push(restoring(app, drift));
     }
     return changes;
   });
 }
 
-function restoring({ id }: AppPlan, what: string, changed: readonly string[]): Change {
+function restoring(entry: AppPlan, { id, text: what, changed }: Drift): Change {
   const loss = { node: id, why: "mesos-matrix up restores the app as the file has it" };
   const isReplaced = changed.some((setting) => setting !== "instances");
   const losses: Loss[] = [
@@ -46,6 +47,17 @@ function restoring({ id }: AppPlan, what: string, changed: readonly string[]): C
     ...(changed.length === 0
       ? []
       : [{ ...loss, what: "app-tasks", certainty: isReplaced ? "certain" : "possible" } as const]),
+    // The whole group is sent again, and its other apps were not compared.
+    ...appIds(entry.definition)
+      .filter((other) => other !== id)
+      .flatMap((node) =>
+        (["app-scale", "app-tasks"] as const).map((held): Loss => ({
+          ...loss,
+          node,
+          what: held,
+          certainty: "possible",
+        })),
+      ),
   ];
   const reasons = [{ what, key: "nothing: done in Marathon" }];
   return withImpact(

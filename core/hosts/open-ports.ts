@@ -1,4 +1,4 @@
-import { appDefinitions } from "../apps/definition";
+import { appDefinitions } from "../config/services/app-definition";
 import type { Mapping } from "../config/problems/document-part";
 import { exposedBalancer, openPortLines, openPorts, type ServicePort } from "../plan/hosts/service-ports";
 import type { ClusterPlan } from "../plan/types";

@@ -18,8 +18,16 @@ export function refusesId(old: ContainerPlan, now: ContainerPlan, plan: ClusterP
   if (now.role !== "agent") return false;
   const [was, is] = [identityOf(old), identityOf(now)];
   if (identityFlags.every(({ flag }) => was[flag] === is[flag])) return false;
-  const isAdditive = flagOf(now, "reconfiguration_policy") === "additive" && hasPolicies(now, plan);
-  return !includes(is, was) || (!isAdditive && !includes(was, is));
+  return !includes(is, was) || (!isAdditive(now, plan) && !includes(was, is));
+}
+
+export function isAdditive(agent: ContainerPlan, plan: ClusterPlan): boolean {
+  return flagOf(agent, "reconfiguration_policy") === "additive" && hasPolicies(agent, plan);
+}
+
+/** Whether an agent has anything that it did not have. */
+export function grows(old: ContainerPlan, now: ContainerPlan): boolean {
+  return !includes(identityOf(old), identityOf(now));
 }
 
 /** Whether `reconfiguration_policy=additive` would let an agent keep its id. */

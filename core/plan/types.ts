@@ -29,6 +29,11 @@ export interface ClusterPlan {
   readonly readiness: ReadinessPlan;
   /** The apps to deploy to Marathon once the cluster is ready. An app that is no longer listed is removed. */
   readonly apps: readonly AppPlan[];
+  /**
+   * The keys of the agents that have gained attributes or resources under their present id. Mesos compares an agent with
+   * the settings that it first registered with, so they can keep that id only with the additive policy. Absent if none has.
+   */
+  readonly grownAgents?: readonly string[];
   /** The Mesos release whose libmesos is provided to tests, if any. It does not affect any Pulumi resource. */
   readonly libmesos?: string;
   /**

@@ -1,7 +1,16 @@
 // Decides what the agents of an existing cluster keep when their settings change: the work_dir always, unless Mesos
 // could not start on it, and the id whenever Mesos accepts it.
 import { shortDigest } from "../config/short-digest";
-import { idResetOf, newIdReset, offeredBy, refusesId, withIdReset, withoutIdResets } from "./agent-identity";
+import {
+  grows,
+  idResetOf,
+  isAdditive,
+  newIdReset,
+  offeredBy,
+  refusesId,
+  withIdReset,
+  withoutIdResets,
+} from "./agent-identity";
 import { hasAllOf } from "./agent-resources";
 import { operationsBetween } from "./changes/operations";
 import { logicalName, workDirKey } from "./logical-names";
@@ -69,13 +78,19 @@ export function withIdResets(plan: ClusterPlan, before: ClusterPlan, applied = b
     const reset = idResetOf(old);
     // A container whose Mesos was to change in place cannot stay if it needs the file.
     const { madeWith: _, ...recreated } = now;
-    if (refusesId(old, now, plan)) return withIdReset(recreated, newIdReset(old, now));
+    const hasOutgrownId = before.grownAgents?.includes(now.key) === true && !isAdditive(now, plan);
+    if (hasOutgrownId || refusesId(old, now, plan)) return withIdReset(recreated, newIdReset(old, now));
     if (proven !== undefined && refusesId(proven, now, plan))
       return withIdReset(recreated, reset ?? newIdReset(proven, now));
     const isPending = proven === undefined || idResetOf(proven) !== reset;
     return isPending || !replaced.has(logicalName(bare, now)) ? withIdReset(now, reset) : now;
   });
-  return { ...bare, containers };
+  const grownAgents = containers.flatMap((now) => {
+    const old = predecessor(now, bare, before);
+    const keepsId = old !== undefined && [undefined, idResetOf(old)].includes(idResetOf(now));
+    return keepsId && (before.grownAgents?.includes(now.key) === true || grows(old, now)) ? now.key : [];
+  });
+  return { ...bare, containers, ...(grownAgents.length > 0 && { grownAgents }) };
 }
 
 /** Finds the agent of an earlier plan whose work_dir an agent uses. */

@@ -76,7 +76,7 @@ function fieldChanges(name: string, sides: readonly [unknown, unknown], filter: 
 }
 
 /** Lists the top-level fields in which two definitions differ. */
-export function changedFields(old: AppPlan, now: AppPlan): string[] {
+function changedFields(old: AppPlan, now: AppPlan): string[] {
   const names = new Set([...Object.keys(old.definition), ...Object.keys(now.definition)]);
   return [...names].filter((name) => !same(old.definition[name], now.definition[name])).sort();
 }

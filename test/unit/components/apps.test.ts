@@ -3,7 +3,7 @@ import { appNames } from "../../../core/change/app-names";
 import { withAppFiles } from "../../../core/config/services/app-files";
 import { planCluster } from "../../../core/plan/cluster";
 import { applyApp, keepApp } from "./one-app";
-import { appIds } from "../../../core/apps/definition";
+import { appIds } from "../../../core/config/services/app-definition";
 import { changedSettings } from "../../../core/apps/drift";
 import { deleteApp } from "../../../core/apps/remove";
 import { AppError, type AppClient } from "../../../core/apps/requests";

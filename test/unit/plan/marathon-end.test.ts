@@ -65,6 +65,26 @@ describe("an edit of Marathon", () => {
     assert.deepEqual(outcome(withMarathon("1.7.216"), {}), { lost, dangers: [], apps: ["delete"] });
   });
 
+  it("names the apps of a group, and replaces only the one that changes", () => {
+    const shop = (cmd: string) => ({
+      ...withMarathon("1.7.216"),
+      apps: [
+        {
+          id: "/shop",
+          apps: [
+            { id: "cart", cmd },
+            { id: "db", cmd: "serve" },
+          ],
+        },
+      ],
+    });
+    const tasks = edit(shop("old"), shop("new")).losses.filter(({ what }) => what === "app-tasks");
+    assert.deepEqual(
+      tasks.map(({ node, certainty }) => `${node} ${certainty}`),
+      ["/shop/cart certain", "/shop/db possible"],
+    );
+  });
+
   it("is not implied by a new host", () => {
     const on = (...hosts: string[]) => ({ ...withMarathon("1.7.216"), target: { kind: "ssh", hosts } });
     assert.deepEqual(outcome(on("192.0.2.1"), on("192.0.2.1", "192.0.2.2")).apps, []);

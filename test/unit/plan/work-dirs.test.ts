@@ -107,6 +107,16 @@ describe("an agent whose settings change", () => {
     assert.notEqual(resetIn(edit(old({}), old({ resources: more })).after), undefined);
   });
 
+  it("needs a new id without the additive policy once it has grown, and only then", () => {
+    const start = planOf(agent({ flags: additive }));
+    const larger = planAfter(start, agent({ flags: additive, resources: more }));
+    const later = planAfter(larger, agent({ flags: { ...additive, gc_delay: "2days" }, resources: more }));
+    const reset = planAfter(later, grown);
+    assert.equal(resetIn(planAfter(start, agent())), undefined);
+    assert.notEqual(resetIn(reset), undefined);
+    assert.deepEqual(planAfter(reset, grown), reset);
+  });
+
   it("has its earlier Docker tasks removed", () => {
     const docker = { flags: { containerizers: "docker,mesos" } };
     const { operations } = edit(agent(docker), agent({ ...docker, resources: more }));

@@ -20,7 +20,7 @@ apps: [{ id: /web, container: { type: DOCKER, docker: { image: "\${MESOS_MATRIX_
     const graph = await graphOf(() => {
       plannedCluster("c", { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } });
     });
-    const app = graph.find(({ inputs }) => inputs.create === "apply");
+    const app = graph.find(({ inputs }) => inputs.create === "deploy");
     assert.ok(app);
     const awaited = await Promise.all((app.options.dependsOn as Resource[]).map(({ urn }) => promiseOf(urn)));
     assert.equal(new Set(awaited.filter((urn) => urn.includes("image-task@"))).size, 2);

@@ -1,13 +1,24 @@
 // Marathon holds each app's scale, and keeps it in ZooKeeper. The app's tasks run for as long as Marathon wants them.
+import { appDefinitions, appIds } from "../../../config/services/app-definition";
 import { COMMAND } from "../../logical-names";
 import { marathonEnd } from "../../marathon-end";
 import type { AppPlan } from "../../types";
-import { changedFields } from "../apps";
 import type { Owner } from "../owners";
+import { same } from "../same";
 import type { Transition } from "./nodes";
 import type { Held, Impact, Loss } from "./types";
 
 type Verdict = Omit<Loss, keyof Held>;
+
+const removed: Verdict = { certainty: "certain", why: "the app is removed" };
+const replaced: Verdict = {
+  certainty: "certain",
+  why: "Marathon replaces them, within the app's upgradeStrategy",
+};
+const rescaled: Verdict = {
+  certainty: "possible",
+  why: "Marathon gets the file's number of instances again",
+};
 
 /**
  * Returns the impact on Marathon and its apps, with the part of the cluster whose change causes it.
@@ -19,7 +30,10 @@ export function impactsOnApps(
   mayLoseState: boolean,
 ): (Impact & { readonly subject: string })[] {
   if (before.readiness.nodes.every(({ role }) => role !== "marathon")) return [];
-  const everything: Held[] = [{ what: "marathon-state" }, ...before.apps.flatMap(heldFor)];
+  const everything: Held[] = [
+    { what: "marathon-state" },
+    ...before.apps.flatMap(({ definition }) => appIds(definition)).flatMap(heldFor),
+  ];
   const all = (subject: string, verdict: Verdict): (Impact & { subject: string })[] => [
     { subject, losses: everything.map((held) => ({ ...held, ...verdict })), kept: [] },
   ];
@@ -53,30 +67,32 @@ export function impactsOnApps(
   ];
 }
 
-function heldFor({ id }: AppPlan): [tasks: Held, scale: Held] {
+function heldFor(id: string): [tasks: Held, scale: Held] {
   return [
     { what: "app-tasks", node: id },
     { what: "app-scale", node: id },
   ];
 }
 
+/** Judges each app of an entry by itself, because Marathon leaves the unchanged apps of a group alone. */
 function lossesOf(old: AppPlan, now: AppPlan | undefined, hasNewSecret: boolean): Loss[] {
-  if (now?.kind !== old.kind)
-    return heldFor(old).map((held) => ({ ...held, certainty: "certain", why: "the app is removed" }));
-  const changed = changedFields(old, now);
-  if (changed.length === 0 && old.revision === now.revision && !hasNewSecret) return [];
-  const rescaled: Verdict = {
-    certainty: "possible",
-    why: "Marathon gets the file's number of instances again",
-  };
-  const replaced: Verdict = {
-    certainty: "certain",
-    why: "Marathon replaces them, within the app's upgradeStrategy",
-  };
-  const isReplaced = hasNewSecret || changed.some((name) => name !== "instances");
-  const [tasks, scale] = heldFor(old);
-  return [
-    { ...tasks, ...(isReplaced ? replaced : rescaled) },
-    { ...scale, ...rescaled },
-  ];
+  if (
+    now !== undefined &&
+    same(old.definition, now.definition) &&
+    old.revision === now.revision &&
+    !hasNewSecret
+  )
+    return [];
+  const successors = new Map(now === undefined ? [] : appDefinitions(now.definition));
+  return appDefinitions(old.definition).flatMap(([id, definition]): Loss[] => {
+    const [successor, [tasks, scale]] = [successors.get(id), heldFor(id)];
+    if (successor === undefined) return [tasks, scale].map((held) => ({ ...held, ...removed }));
+    const usesNewSecret = hasNewSecret && old.kind === "app";
+    const isReplaced =
+      usesNewSecret || !same({ ...definition, instances: 0 }, { ...successor, instances: 0 });
+    return [
+      { ...tasks, ...(isReplaced ? replaced : rescaled) },
+      { ...scale, ...rescaled },
+    ];
+  });
 }

@@ -1,4 +1,6 @@
 // A comparison of two files cannot see the cluster, on which some decisions of an update depend.
+import { appIds } from "../../../config/services/app-definition";
+import { isAdditive } from "../../agent-identity";
 import { movesBetween } from "../../hosts/moves";
 import { asCreated } from "../../living-containers";
 import type { ClusterPlan, ContainerPlan } from "../../types";
@@ -8,13 +10,14 @@ import { ownerName } from "../owners";
 import type { Change } from "../types";
 import { heldIn, type Place } from "./holdings";
 import { holdingKey, reconciled } from "./impacts";
-import { heldBy } from "./nodes";
+import { heldBy, tasksOn } from "./nodes";
 import type { Loss } from "./types";
 
 const outgrown =
   "an agent needs an empty work_dir if it has any reservations that no longer fit in its resources";
 const outdated = "the container is recreated if none of the masters or servers in its variables stays";
 const forgetful = "an agent that has got a new id before gets another if only the content of a file changes";
+const grown = "an agent that has grown under the additive policy needs a new id without it";
 const restored = "mesos-matrix up undoes the changes that were made to the app in Marathon";
 
 /**
@@ -40,16 +43,30 @@ export function withUnseenLosses(
     ...before.containers.flatMap((one) =>
       movesVoters && one.role === "user" ? possible(one, "container", outdated) : [],
     ),
+    ...before.containers
+      .filter(
+        (old) =>
+          isAdditive(old, before) &&
+          after.containers.some((now) => now.key === old.key && !isAdditive(now, after)),
+      )
+      .flatMap((agent) =>
+        [heldBy("agent-id", agent, before), ...tasksOn(agent, before)].map((held): [string, Loss] => [
+          ownerName(agent),
+          { ...held, certainty: "possible", why: grown },
+        ]),
+      ),
     ...agentsWithNewContents(before, after).map((agent): [string, Loss] => [
       ownerName(agent),
       { ...heldBy("agent-id", agent, before), certainty: "possible", why: forgetful },
     ]),
-    ...(restoresApps ? before.apps : []).flatMap(({ id }) =>
-      (["app-scale", "app-tasks"] as const).map((what): [string, Loss] => [
-        `app ${id}`,
-        { what, node: id, certainty: "possible", why: restored },
-      ]),
-    ),
+    ...(restoresApps ? before.apps : [])
+      .flatMap(({ definition }) => appIds(definition))
+      .flatMap((id) =>
+        (["app-scale", "app-tasks"] as const).map((what): [string, Loss] => [
+          `app ${id}`,
+          { what, node: id, certainty: "possible", why: restored },
+        ]),
+      ),
   ];
   return withPossibleLosses(changes, unseen);
 }

@@ -1,7 +1,7 @@
-import { withTextValues } from "../config/services/app-values";
-import { absoluteId, isGroup } from "../config/services/apps";
-import type { JsonObject } from "../config/spec";
-import { objects } from "./json";
+import { withTextValues } from "./app-values";
+import { absoluteId, isGroup } from "./apps";
+import type { JsonObject } from "../spec";
+import { objects } from "./app-json";
 
 /** The absolute ids of all apps in an app or group definition. */
 export function appIds(definition: JsonObject, parent = "/"): string[] {

@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from "../config/spec";
+import type { JsonObject, JsonValue } from "../spec";
 
 export function isObject(value: JsonValue | undefined): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
