@@ -14,7 +14,7 @@ import { changedApps } from "../../core/change/changed-apps";
 import { reviewForLocalEngine } from "../../core/checks/engine-review";
 import { inspectRemoval } from "../../core/checks/holdings";
 import { renamingInStack } from "../../core/plan/changes/removal";
-import { unusedTtlNotes } from "../../core/plan/notes";
+import { ttlNotes } from "../../core/plan/notes";
 import { planChange } from "../../core/change/change";
 import { refreshVariable } from "../../components/program/plan-in-program";
 import { readDeployed } from "../../core/inventory/deployed";
@@ -105,7 +105,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
     ...compared,
     doubts: deployed?.doubts ?? [],
     changes: reconciled([...changes, ...more, ...(own ? await changedApps(change) : [])]),
-    remarks: [...change.tasksAtRisk, ...unusedTtlNotes(change.after)],
+    remarks: [...change.tasksAtRisk, ...ttlNotes(change)],
     tasksAtRisk: change.tasksAtRisk,
     pulumi,
   };

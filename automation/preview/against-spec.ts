@@ -59,7 +59,7 @@ export function againstSpec(
     before === undefined || is === undefined || is === was
       ? []
       : [
-          `\`up\` refuses a running cluster whose addresses are outside target.subnet ${is}: run \`down\` first`,
+          `\`up\` refuses a running cluster whose addresses are outside target.subnet ${is}: run \`${isStack ? "pulumi destroy" : "down"}\` first`,
         ];
   const next = editedPlan(old, after, inputs);
   const hosts = [

@@ -9,7 +9,7 @@ import { reconciled } from "../../core/plan/changes/losses/impacts";
 import { dangersOf } from "../../core/plan/changes/dangers";
 import type { ClusterChange } from "../../core/plan/cluster-change";
 import { contentsOf } from "../../core/plan/contents";
-import { billingNotes, buildNotes, unusedTtlNotes } from "../../core/plan/notes";
+import { billingNotes, buildNotes, ttlNotes } from "../../core/plan/notes";
 import type { PreparedCluster } from "../../core/plan/prepared-cluster";
 import { readApps, readDeployed, readIdentity, readRemains } from "../../core/inventory/deployed";
 import { recordProgramPlan, recordProgramRegistry } from "../../core/inventory/program-record";
@@ -88,7 +88,9 @@ export async function changeInProgram(
   const change = await withContents(
     deployed === undefined ? await withRecoveredPlan(planned, options) : planned,
   );
-  [...buildNotes(spec), ...billingNotes(spec), ...unusedTtlNotes(change.after)].forEach(say);
+  [...buildNotes(spec), ...billingNotes(spec), ...(expires === undefined ? ttlNotes(change) : [])].forEach(
+    say,
+  );
   const { lines: open } = openPortsOf(change.after.plan);
   if (open.length > 0) say(open.join("\n"));
   const [summary, warning] = [changeSummary(change), dangerWarning(change)];

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import type { Problem } from "../../core/config/problems/problem";
 import type { Impact } from "../../core/plan/changes/losses/types";
 import type { ClusterChange } from "../../core/plan/cluster-change";
-import { billingNotes, buildNotes, unusedTtlNotes } from "../../core/plan/notes";
+import { billingNotes, buildNotes, ttlNotes } from "../../core/plan/notes";
 import type { ClusterPlan } from "../../core/plan/types";
 
 /** Names the folder. The program may have another release than the command, so another format needs another name. */
@@ -23,9 +23,14 @@ interface Note {
   readonly problems?: readonly Problem[];
 }
 
-export function noteChange({ after, diff, review, tasksAtRisk }: ClusterChange): void {
+export function noteChange({ before, after, diff, review, tasksAtRisk }: ClusterChange): void {
   const { spec, plan } = after;
-  const remarks = [...buildNotes(spec), ...billingNotes(spec), ...unusedTtlNotes(after), ...tasksAtRisk];
+  const remarks = [
+    ...buildNotes(spec),
+    ...billingNotes(spec),
+    ...ttlNotes({ before, after }),
+    ...tasksAtRisk,
+  ];
   write({ planned: { plan, diff, review, tasksAtRisk, confirm: spec.confirm, remarks } });
 }
 

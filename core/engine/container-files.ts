@@ -5,7 +5,7 @@ import { startProgram } from "./program";
 
 const timeoutSeconds = 30;
 
-/** What Docker and Podman say if a container lacks a path. */
+/** The errors of Docker and Podman if a container lacks a path. */
 const missingPath = /Could not find the file|could not be found on container/i;
 
 /**

@@ -8,7 +8,7 @@ import { flagNotes } from "./containers/user-flags";
 import { billingNote } from "./hosts/gcp";
 import { machinePools } from "./hosts/pools";
 import { upgradeWarnings } from "./upgrade-notes";
-import type { PreparedCluster } from "./prepared-cluster";
+import type { ClusterChange } from "./cluster-change";
 
 /**
  * Lists the notes to show for a cluster: compatibility warnings, flags that are omitted for some nodes, and cloud
@@ -98,10 +98,14 @@ export function ttlNote(cluster: string, expires: boolean): string {
   const remedy = expires
     ? `to keep it longer, run mesos-matrix extend ${cluster}`
     : `${cluster} does not expire`;
-  return `ttl has no effect on a cluster that exists; ${remedy}`;
+  return `a new ttl has no effect on a cluster that exists; ${remedy}`;
 }
 
-/** Returns that note if the config has a `ttl`, and the cluster was created without one. */
-export function unusedTtlNotes({ spec, ownership }: Pick<PreparedCluster, "spec" | "ownership">): string[] {
-  return spec.ttl !== undefined && ownership.expires === undefined ? [ttlNote(spec.name, false)] : [];
+/** Returns that note for an existing cluster whose config has a `ttl`. No plan shows whether it is the original one. */
+export function ttlNotes({
+  before,
+  after: { spec, ownership },
+}: Pick<ClusterChange, "before" | "after">): string[] {
+  if (before?.applied === undefined || spec.ttl === undefined) return [];
+  return [ttlNote(spec.name, ownership.expires !== undefined)];
 }

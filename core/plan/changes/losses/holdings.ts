@@ -3,7 +3,7 @@
 import type { Role } from "../../types";
 import type { Holding } from "./types";
 
-/** Where a holding lives, which decides the steps that end it. Ending one place ends those before it too. */
+/** Where a holding is stored. A restart ends the process, a recreation also the container, and a deletion the volume. */
 export const places = ["process", "container", "volume"] as const;
 
 export type Place = (typeof places)[number];

@@ -109,7 +109,7 @@ function impactOf(
   };
 }
 
-/** Nobody knows whether an agent has persistent volumes until the cluster is inspected, which then adds the danger. */
+/** Only an inspection of the cluster shows whether an agent has persistent volumes, so their danger is added then. */
 function lossOf(held: Held, why: string): Loss {
   const danger = dangerOf[held.what];
   const certainty = held.what === "persistent-volumes" ? "if-any" : "certain";

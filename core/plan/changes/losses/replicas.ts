@@ -79,7 +79,7 @@ function uncheckedDowngrade({
     : { certainty: "possible", why, needsNoConsent: true };
 }
 
-/** With `registry: in_memory`, the registry lives in the leader's process. Whoever chose that expects to lose it. */
+/** With `registry: in_memory`, the registry lives in the leader's process. Losing it is expected, and needs no consent. */
 function inMemory(owner: Owner, owners: readonly Owner[]): Verdict | undefined {
   const isInMemory = (master: ContainerPlan): boolean => flagOf(master, "registry") === "in_memory";
   const { before, after, replaced, deleted, keptRunning } = owner;
