@@ -80,7 +80,7 @@ describe("mesos-matrix preview", function () {
     assert.equal(refused.code, 2, refused.stderr);
     assert.match(
       refused.stderr,
-      /running tasks are lost \(details: .* explain tasks-lost\)\n.*confirm: \[tasks-lost\]/,
+      /running tasks are lost \(details: .* explain tasks-lost\)\n +loses the tasks of agent-1: .*\n +loses the id of agent-1: .*\n.*confirm: \[tasks-lost\]/,
     );
     assert.equal(await agentId(), before);
 
