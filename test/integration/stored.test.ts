@@ -53,8 +53,13 @@ async function operationsOn(state: Deployment, { spec, madeBy, component }: Stor
 
 describe("pulumi preview on a stack from an earlier release", () => {
   for (const stored of storedStacks) {
-    it(`changes only the paths in a stack created with ${stored.madeBy} at commit ${stored.release}`, async () => {
-      assert.deepEqual(await operationsOn(stateOf(stored), stored), []);
+    it(`changes only the paths and the apps' scripts in a stack created with ${stored.madeBy} at commit ${stored.release}`, async () => {
+      // An app's command once deployed the app. It loses its scripts in place, which runs nothing, whereas a
+      // replacement would run the old script that deletes the app.
+      const records = ((stateOf(stored).deployment as StackState).resources ?? [])
+        .flatMap(({ urn }) => /::(app-[^:]+-applied)$/.exec(urn)?.[1] ?? [])
+        .map((name) => `update ${name} create delete interpreter stdin update`);
+      assert.deepEqual(await operationsOn(stateOf(stored), stored), records);
     });
   }
 
