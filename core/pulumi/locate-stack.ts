@@ -83,7 +83,7 @@ async function inService(
   return typeof chosen === "string" ? read(chosen, url, query) : chosen;
 }
 
-/** Of several stacks with one short name, takes the selected one, or else the one that Pulumi would. */
+/** Chooses among stacks that share a short name: the selected stack, or else the one in the default organization. */
 async function chooseAmong(
   stacks: readonly ListedStack[],
   url: string,

@@ -48,7 +48,7 @@ export interface Consequence {
   readonly text: string;
 }
 
-/** What a change does to a running cluster, apart from its losses. */
+/** A change's effects on a running cluster, apart from its losses. */
 export interface Effect {
   readonly consequences: readonly Consequence[];
   readonly dangers: readonly DangerId[];

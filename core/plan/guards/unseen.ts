@@ -10,7 +10,7 @@ export interface UnseenStack {
   readonly isInService: boolean;
 }
 
-/** What a cluster's record says about its stack, and what the search for that stack found. */
+/** The recorded status of a cluster's stack, and the result of searching for it. */
 export interface SearchFacts {
   /** Undefined in a record of an earlier release, whose stack probably was created. */
   readonly wasCreated: boolean | undefined;

@@ -17,7 +17,7 @@ export interface Edit {
   readonly title: string;
   /** The new values by their paths, such as `agents.0.count`. `undefined` removes a key. */
   readonly set: Settings;
-  /** What `up` says if an existing cluster cannot take this edit. It must then lose nothing, and the edit is undone. */
+  /** The expected error if `up` must refuse this edit. The cluster must then lose nothing, and the edit is undone. */
   readonly refusal?: RegExp;
 }
 

@@ -14,7 +14,7 @@ export interface Fate extends Thing {
   readonly isLost: boolean;
 }
 
-/** What one preview said. */
+/** The predictions of one preview. */
 export interface Forecast {
   readonly losses: readonly Loss[];
   readonly kept: readonly Held[];
@@ -22,7 +22,7 @@ export interface Forecast {
   readonly isInspected: boolean;
 }
 
-/** A statement about these means "whatever is there", so it is also true of a node that has none. */
+/** A prediction about these covers any that exist, so it also holds for a node that has none. */
 const mayBeAbsent: readonly Holding[] = [
   "tasks",
   "tasks-without-checkpoints",

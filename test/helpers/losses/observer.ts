@@ -95,7 +95,7 @@ async function onAgent(agent: Node, id: string, state: MasterState): Promise<Thi
     mark,
   }));
   const reserved = Object.entries(state.slaves.find((one) => one.id === id)?.reserved_resources_full ?? {});
-  // Likewise, a volume counts only if Mesos offers it and its file is there.
+  // A volume counts only if Mesos lists it and its file exists.
   const volumes = reserved.flatMap(([role, resources]) =>
     resources
       .flatMap(({ disk }) => disk?.persistence?.id ?? [])

@@ -11,7 +11,7 @@ import { observe } from "./observer";
 import { Repository } from "./repository";
 import { Site } from "./site";
 
-/** What a chain needs from outside. */
+/** The external inputs of a chain of edits. */
 export interface Surroundings {
   /** The value of each placeholder. `<name>` is always there, and is the cluster's first name. */
   readonly values?: Readonly<Record<string, string>>;

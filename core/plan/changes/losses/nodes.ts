@@ -26,7 +26,7 @@ export interface Transition {
   readonly lost: readonly string[];
 }
 
-/** What happens to a container that does not simply stay. */
+/** A container that the update restarts, recreates, moves or removes. */
 interface Fate {
   readonly old: ContainerPlan;
   readonly now: ContainerPlan | undefined;

@@ -58,7 +58,7 @@ function onRegistry(owner: Owner, kept: number): Verdict {
     return "kept";
   if (before.length === 1 && after.length > 1)
     return { certainty: "possible", why: `${fromOneMaster.fact} (${fromOneMaster.source})` };
-  // The remaining masters must form a quorum by themselves. In addition, every possible majority of the old masters
+  // The remaining masters must form a quorum on their own, and every majority of the old masters
   // must include at least one of them.
   if (!overlaps || kept < majorityOf(after.length)) {
     const why = `only ${count(kept, "master")} of ${before.length} keep their replica`;

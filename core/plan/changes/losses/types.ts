@@ -1,6 +1,6 @@
 import type { DangerId } from "../../../mesos/dangers";
 
-/** What a cluster holds, and an update can lose. Never rename a value, because `preview --json` prints them. */
+/** The kinds of state that an update can lose. Never rename a value, because `preview --json` prints them. */
 export type Holding =
   /** The running tasks of frameworks that checkpoint, on one agent. */
   | "tasks"
@@ -12,7 +12,7 @@ export type Holding =
   | "persistent-volumes"
   /** The masters' registry, which has the quotas, the weights and the list of agents. */
   | "registry"
-  /** What frameworks keep in ZooKeeper, such as Marathon's apps. */
+  /** The data that frameworks store in ZooKeeper, such as Marathon's apps. */
   | "zookeeper-data"
   /** Marathon's framework, and the apps that are not in the file with their tasks. */
   | "marathon-state"
@@ -52,10 +52,10 @@ export interface Loss extends Held {
   readonly danger?: DangerId;
 }
 
-/** What an update does to the holdings of the nodes that it touches. */
+/** An update's effect on the state of the nodes that it touches. */
 export interface Impact {
-  /** What the update loses, or may lose. */
+  /** The certain and the possible losses. */
   readonly losses: readonly Loss[];
-  /** What a rule promises to keep, although its node is touched. */
+  /** The state that is guaranteed to survive, although its node changes. */
   readonly kept: readonly Held[];
 }
