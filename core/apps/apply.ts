@@ -26,11 +26,6 @@ export interface Drift {
   readonly changed: readonly string[];
 }
 
-/** A request for an entry, with the defaults of the settings that it must reset. */
-interface Sending {
-  readonly resets: JsonObject;
-}
-
 /** The most apps that a progress line describes. */
 const shownApps = 3;
 
@@ -47,7 +42,7 @@ export function applyApps(
   return sendAndWait(client, apps, say, async (app) => {
     if (!hasChanged(app) && (await isAsSent(client, app))) return undefined;
     await removeStrays(client, app, say);
-    return { resets: {} };
+    return {};
   });
 }
 
@@ -58,7 +53,7 @@ export function keepApps(client: AppClient, apps: readonly AppPlan[], say: Say):
     const drift = await appDrift(client, app);
     if (drift === undefined) return undefined;
     say(`${drift.text}; restoring it`);
-    return { resets: app.kind === "app" ? resetsFor(drift.changed) : {} };
+    return app.kind === "app" ? resetsFor(drift.changed) : {};
   });
 }
 
@@ -97,11 +92,12 @@ function inMarathon(
   );
 }
 
+/** @param decide returns the defaults of the settings to reset when the entry is sent, or undefined to skip it */
 async function sendAndWait(
   client: AppClient,
   apps: readonly AppPlan[],
   say: Say,
-  decide: (app: AppPlan) => Promise<Sending | undefined>,
+  decide: (app: AppPlan) => Promise<JsonObject | undefined>,
 ): Promise<void> {
   const sorted = apps.toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const refusals: string[] = [];
@@ -111,9 +107,9 @@ async function sendAndWait(
     sorted.filter(({ kind }) => kind === "app"),
   ];
   for (const round of rounds) {
-    const decided = await Promise.all(round.map(async (app) => ({ app, sending: await decide(app) })));
-    for (const { app, sending } of decided)
-      if (sending !== undefined) refusals.push(...(await send(client, app, sending)));
+    const decided = await Promise.all(round.map(async (app) => ({ app, resets: await decide(app) })));
+    for (const { app, resets } of decided)
+      if (resets !== undefined) refusals.push(...(await send(client, app, resets)));
   }
   if (refusals.length > 0) throw new AppError(refusals.join("\n"));
   await waitUntilHealthy(client, sorted, say);
@@ -123,7 +119,7 @@ async function sendAndWait(
 async function send(
   client: AppClient,
   { id, kind, definition, secretEnv = [] }: AppPlan,
-  { resets }: Sending,
+  resets: JsonObject,
 ): Promise<string[]> {
   // Since Marathon 1.4, a PUT merges into the existing app unless partialUpdate=false. Older releases always merge.
   const path =

@@ -1,6 +1,6 @@
 import { appDefinitions } from "../config/services/app-definition";
 import { withHosts } from "../engine/hosts";
-import { marathonFlag } from "../plan/containers/marathon";
+import { marathonFrameworkName } from "../plan/containers/marathon";
 import type { ClusterPlan } from "../plan/types";
 import { observe } from "../readiness/observe";
 import { waitFor } from "../readiness/wait";
@@ -19,7 +19,7 @@ export function appNames(plan: ClusterPlan): string[] {
   const dns = dnsSettings(plan);
   if (dns === undefined) return [];
   const marathon = plan.containers.find(({ role }) => role === "marathon");
-  const framework = (marathon && marathonFlag(marathon, "framework_name")) ?? "marathon";
+  const framework = marathonFrameworkName(marathon);
   return plan.apps
     .flatMap(({ definition }) => appDefinitions(definition))
     .filter(([, { instances }]) => instances !== 0)

@@ -6,7 +6,7 @@ import { errorMessage } from "../engine/error-message";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import { PreconditionError } from "../engine/precondition";
 import { inZookeeper, removeTree } from "../engine/zookeeper-session";
-import { marathonFlag, marathonPath } from "../plan/containers/marathon";
+import { marathonFlag, marathonFrameworkName, marathonPath } from "../plan/containers/marathon";
 import type { Deployed } from "../plan/cluster-change";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { askNode, findLeader, queryTarget } from "../readiness/ask";
@@ -93,9 +93,7 @@ async function removeFramework(
 ): Promise<void> {
   const isMarathon = ({ name, hostname }: ListedFramework): boolean =>
     marathons.some(
-      (one) =>
-        name === (marathonFlag(one, "framework_name") ?? "marathon") &&
-        hostname === marathonFlag(one, "hostname"),
+      (one) => name === marathonFrameworkName(one) && hostname === marathonFlag(one, "hostname"),
     );
   const to = await queryTarget(leader, links);
   const { value, failure } = await askNode<{ readonly frameworks: readonly ListedFramework[] }>(

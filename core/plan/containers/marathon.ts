@@ -127,6 +127,11 @@ export function marathonFlag({ argv }: ContainerPlan, name: string): string | un
   return argv.find((_, i) => argv[i - 1] === `--${name}`);
 }
 
+/** Returns the name under which a planned Marathon registers with Mesos. */
+export function marathonFrameworkName(marathon: ContainerPlan | undefined): string {
+  return (marathon && marathonFlag(marathon, "framework_name")) ?? "marathon";
+}
+
 /** Lists the files that Marathon's flags refer to. */
 export function marathonFiles(marathon: MarathonSpec | undefined): MarathonFile[] {
   return Object.entries(marathon?.flags ?? {}).flatMap(([flag, source]): MarathonFile[] =>
