@@ -2,7 +2,7 @@ import * as path from "node:path";
 import { defineConfig } from "oxlint";
 
 const below = (parent, names) => names.split(" ").map((name) => `${parent}/${name}`);
-const pure = below("core", "mesos config plan");
+const pure = below("core", "base mesos config plan");
 /** The layers, lowest first. A layer may import only from itself and from lower layers. */
 const layers = [
   ...pure,
@@ -89,15 +89,18 @@ function limit(files, reserved = restricted) {
     ...[...layers.slice(level + 1), "packages", "images"].map((other) => `^${relative(other)}/`),
     ...closed.map((other) => `^${relative(other)}/[^/]*$`),
   ].join("|");
-  const purity = { group: impure, message: `${folder} is pure: no Pulumi, no processes, no network.` };
+  const purity = {
+    group: [...impure, "**/base/wait"],
+    message: `${folder} is pure: no Pulumi, no processes, no network.`,
+  };
   return never(files, [{ regex, message: upwards }, ...(level < pure.length ? [purity] : []), ...reserved]);
 }
 
 const atEveryDepth = (folder) => [0, 1, 2, 3].map((depth) => limit(`${folder}/${"*/".repeat(depth)}*.ts`));
 
 /** For the programs that are bundled into images. */
-const standalone = (allowed) => ({
-  regex: `^(\\.\\./)+(core/(${layers.flatMap((name) => (name.startsWith("core/") && name !== allowed ? name.slice(5) : [])).join("|")})|components|automation|legacy|packages)/`,
+const standalone = (...allowed) => ({
+  regex: `^(\\.\\./)+(core/(${layers.flatMap((name) => (name.startsWith("core/") && !allowed.includes(name) ? name.slice(5) : [])).join("|")})|components|automation|legacy|packages)/`,
   message: "This program runs inside an image, and must not import the product.",
 });
 
@@ -217,7 +220,7 @@ export default defineConfig({
     ...Object.keys(legacy).map((folder) => limit(`${folder}/*.ts`)),
     never("index.ts", [{ regex: "^\\./automation/", message: upwards }, ...restricted]),
     limit("core/engine/program.ts", []),
-    never("core/config/compose/run.ts", [{ regex: "^\\.\\./\\.\\./(?:[^m])", message: upwards }]),
+    never("core/config/compose/run.ts", [{ regex: "^\\.\\./\\.\\./(?!base/|mesos/)", message: upwards }]),
     limit("core/change/*.ts", [...restricted, ...planningNextDoor]),
     limit("core/change/change.ts", allowing(...planning)),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
@@ -242,7 +245,7 @@ export default defineConfig({
     limit("core/inventory/{deployed,find-stack,reconcile,resource-history}.ts", allowing(...reading)),
     limit("legacy/resources/*.ts", allowing(...reading)),
     limit("core/pulumi/{stack-state,stack-lock}.ts", allowing(stateFiles)),
-    never("packages/simulator/{src,bench}/**/*.ts", [standalone("core/mesos")]),
+    never("packages/simulator/{src,bench}/**/*.ts", [standalone("core/base", "core/mesos")]),
     never(
       below("images", "load-balancer/bridge docker-tasks/docker-proxy leader/proxy").map(
         (folder) => `${folder}/**/*.ts`,

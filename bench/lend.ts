@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { readRecord } from "../core/inventory/cluster-record";
 import { readWarm } from "../core/inventory/warm-record";
-import { waitFor } from "../core/readiness/wait";
+import { waitFor } from "../core/base/wait";
 import { cli, cliProgram, limits, progress, text } from "./common";
 import type { Bench } from "./samples";
 

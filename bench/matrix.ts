@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { prepareRecorder } from "../automation/observation/recorder/image";
 import type { RunReport } from "../automation/report/run-report";
 import type { ClusterPlan } from "../core/plan/types";
-import { waitFor } from "../core/readiness/wait";
+import { waitFor } from "../core/base/wait";
 import { cli, cliProgram, execute, limits, progress, specOf, text } from "./common";
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";
 import { watchMemory } from "./memory";

@@ -15,7 +15,7 @@ export type { ClusterInputs } from "../core/plan/cluster-inputs";
 export type { GcpHostsArgs } from "./hosts/gcp-value";
 export type { MadeHost, PoolHost } from "./hosts/gcp-hosts";
 export { ConfigError, type Problem } from "../core/config/problems/problem";
-export { PreconditionError } from "../core/engine/precondition";
+export { PreconditionError } from "../core/base/errors";
 
 // The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
 // inspect the plan or declare nodes themselves.

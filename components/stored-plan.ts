@@ -4,7 +4,7 @@ import { ownStack } from "./hosts/connections";
 import { readStoredFor } from "../core/inventory/deployed";
 import type { StoredForComponent } from "../core/inventory/stored-plans";
 import { type AppliedPlan, type Outcome, storedPlanType } from "../core/plan/applied-plan";
-import { same } from "../core/plan/changes/same";
+import { same } from "../core/base/same";
 import { portablePlan } from "../core/plan/hosts/logins";
 import { COMMAND, scopedName } from "../core/plan/logical-names";
 import type { ClusterPlan } from "../core/plan/types";

@@ -1,4 +1,4 @@
-import { shellWord } from "../../core/plan/hosts/shell";
+import { shellWord } from "../../core/base/shell";
 import { withoutPassword } from "../../core/pulumi/backend-url";
 
 /**

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statfsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { findCompose } from "../../core/config/compose/run";
-import { errorMessage } from "../../core/engine/error-message";
+import { errorMessage } from "../../core/base/errors";
 import { answersPing, engineInfo, engineVersion } from "../../core/engine/docker-queries";
 import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../core/engine/podman";
 import { runProgram } from "../../core/engine/program";

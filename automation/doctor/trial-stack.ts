@@ -2,7 +2,7 @@ import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import { labelList } from "../../components/hosts/docker-host";
 import { engineAddress } from "../../core/engine/docker-address";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { networkName } from "../../core/plan/network-name";
 import { Addresses } from "../../core/plan/subnet";
 import { errorText, openStack } from "../../core/pulumi/stack";

@@ -10,7 +10,7 @@ import { LocalLink } from "../../core/engine/local-link";
 import { isRouted } from "../../core/engine/routed";
 import { LABEL } from "../../core/plan/labels";
 import { Addresses } from "../../core/plan/subnet";
-import { waitFor } from "../../core/readiness/wait";
+import { waitFor } from "../../core/base/wait";
 import { prepareAccess } from "../../core/checks/engine-access";
 import { throwIfRefused, reviewForLocalEngine } from "../../core/checks/engine-review";
 import { chooseSubnet } from "../../core/checks/subnet";

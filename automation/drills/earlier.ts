@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { withHosts } from "../../core/engine/hosts";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { beforeAll, type Earlier } from "../../core/plan/drills/earlier";
 import type { ClusterPlan } from "../../core/plan/types";
 import { located } from "../../core/inventory/host-addresses";

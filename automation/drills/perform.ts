@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { type DrillMoment, type DrillSpec, isAtMessage } from "../../core/config/drills/drill-spec";
 import { momentText, stepText } from "../../core/config/drills/message-moment";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { leaderProxyOf } from "../../core/plan/containers/leader-proxy";
 import { faultsOf, schedulerOf } from "../../core/plan/drills/faults";
 import { faultText, undoText } from "../../core/plan/drills/wording";

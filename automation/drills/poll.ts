@@ -1,4 +1,4 @@
-import { waitFor } from "../../core/readiness/wait";
+import { waitFor } from "../../core/base/wait";
 
 /** Calls `look` repeatedly until it returns a value. Returns undefined on timeout or if the signal aborts. */
 export async function poll<T>(

@@ -1,7 +1,7 @@
 import type { DrillSpec } from "../../core/config/drills/drill-spec";
 import { drillObstacle } from "../../core/config/drills/obstacles";
 import { type HostLinks, linkOf } from "../../core/engine/hosts";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { factsOfPlan } from "../../core/plan/drills/facts";
 import { needsNetworkTools } from "../../core/plan/drills/faults";
 import type { ClusterPlan } from "../../core/plan/types";

@@ -1,6 +1,6 @@
 import { failedClaims, isAboutCluster } from "../report/claims";
 import type { DrillResult } from "../report/run-report";
-import { groupBy } from "../../core/plan/group-by";
+import { groupBy } from "../../core/base/collections";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import { clusterNotReady } from "./moment";
 

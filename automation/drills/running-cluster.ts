@@ -1,7 +1,7 @@
 import { drillMoments, type DrillSpec, schedulerContainer } from "../../core/config/drills/drill-spec";
 import { show } from "../../core/config/problems/wording";
 import { withHosts } from "../../core/engine/hosts";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { schedulerOf } from "../../core/plan/drills/faults";
 import { usesTls } from "../../core/plan/scheme";
 import type { ClusterPlan } from "../../core/plan/types";

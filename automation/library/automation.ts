@@ -50,7 +50,7 @@ export type { Danger, DangerId } from "../../core/mesos/dangers";
 export type { Change } from "../../core/plan/changes/types";
 
 export { ConfigError, type Problem } from "../../core/config/problems/problem";
-export { PreconditionError } from "../../core/engine/precondition";
+export { PreconditionError } from "../../core/base/errors";
 export { ClusterError } from "./lending/cluster-error";
 
 export type { ProgressOptions } from "./progress";

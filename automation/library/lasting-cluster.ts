@@ -6,7 +6,7 @@ import { nameRule } from "../../core/config/fields/name";
 import { loadClusterFile, readConfigText, stackOf } from "../../core/config/load";
 import { ConfigError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { type Danger, type DangerId, dangers as allDangers } from "../../core/mesos/dangers";
 import type { Change } from "../../core/plan/changes/types";
 import { type Endpoints, urlOf } from "../clusters/access/endpoints";
@@ -18,11 +18,11 @@ import {
   checkArgument,
   choice,
   flag,
-  isObject,
   listOf,
   objectOf,
   text,
 } from "../../core/system/argument-checks";
+import { isMapping } from "../../core/base/json";
 import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSettings } from "../../components/settings/cluster.generated";
@@ -225,7 +225,7 @@ export async function destroyCluster(cluster: ClusterSource, options: DestroyOpt
 /** Finds the name that `upCluster` gave a cluster. Its mounts and secrets are not read, because they may be gone by now. */
 export function lastingName(call: string, cluster: ClusterSource): string {
   const isPath = typeof cluster === "string" && /[./]/.test(cluster);
-  const name = isPath ? nameInFile(cluster) : isObject(cluster) ? cluster.name : cluster;
+  const name = isPath ? nameInFile(cluster) : isMapping(cluster) ? cluster.name : cluster;
   checkArgument(call, "name", name, {
     wanted: "the cluster's name, the path of its file, or settings with a name",
     accepts: (value) => typeof value === "string" && nameRule(value) === undefined,

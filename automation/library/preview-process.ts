@@ -2,7 +2,7 @@ import { addAbortListener, once } from "node:events";
 import * as path from "node:path";
 import { ConfigError, type Problem } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { startProgram } from "../../core/engine/program";
 import type { Caller } from "../operations/caller";
 import type { PreviewReport } from "../preview/report";

@@ -8,7 +8,6 @@ import {
   count,
   flag,
   internal,
-  isObject,
   isWhole,
   type Kind,
   listOf,
@@ -16,6 +15,7 @@ import {
   seconds,
   text,
 } from "../../core/system/argument-checks";
+import { isMapping } from "../../core/base/json";
 
 /** The options of {@link runMatrix}. */
 export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> {
@@ -49,9 +49,9 @@ export interface RunOptions extends RunMatrixOptions, InternalRunOptions {
 export const runReport: Kind = {
   wanted: "the awaited result of runMatrix, or that of readReport",
   accepts: (value) =>
-    isObject(value) &&
+    isMapping(value) &&
     Array.isArray(value.cells) &&
-    value.cells.every((cell) => isObject(cell) && "verdict" in cell) &&
+    value.cells.every((cell) => isMapping(cell) && "verdict" in cell) &&
     "exitCode" in value,
 };
 
@@ -66,7 +66,7 @@ export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
       failedIn: runReport,
       shard: {
         wanted: "{ index, count }, with an index from 1 to count",
-        accepts: (value) => isObject(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
+        accepts: (value) => isMapping(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
       },
     }),
     concurrency: {
@@ -76,7 +76,7 @@ export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
     lookAhead: choice(["auto", "always", "never"]),
     timings: {
       wanted: "a Map from the cells' names to seconds",
-      accepts: (value) => isObject(value) && callback.accepts(value.get),
+      accepts: (value) => isMapping(value) && callback.accepts(value.get),
     },
     retries: count,
     keep: choice(["never", "on-failure", "always"]),

@@ -10,12 +10,12 @@ import { fromReleased, type ReleasedMatrix } from "../../legacy/api/matrix-types
 import {
   argumentProblem,
   checkArgument,
-  isObject,
   type Kind,
   requirePlain,
   text,
   withoutLines,
 } from "../../core/system/argument-checks";
+import { isMapping } from "../../core/base/json";
 import { loadClusterOrStack, settingsIn } from "../../components/program/cluster-in-file";
 import type { RunMatrixSettings } from "./matrix-settings";
 import type { ClusterSettings } from "../../components/settings/cluster.generated";
@@ -28,7 +28,7 @@ export type MatrixSource = string | RunMatrixSettings | ReleasedMatrix;
 
 const source: Kind = {
   wanted: "the path of a file, or an object with the settings",
-  accepts: (value) => text.accepts(value) || isObject(value),
+  accepts: (value) => text.accepts(value) || isMapping(value),
 };
 
 /** @throws ConfigError that names the function `call` */
@@ -111,9 +111,9 @@ function refuseOptions(call: string, settings: object, options: Kind | undefined
 
 export function isMatrixSpec(matrix: unknown): matrix is ReleasedMatrix {
   return (
-    isObject(matrix) &&
-    isObject(matrix.test) &&
+    isMapping(matrix) &&
+    isMapping(matrix.test) &&
     Array.isArray(matrix.cells) &&
-    matrix.cells.every((cell) => isObject(cell) && "cluster" in cell)
+    matrix.cells.every((cell) => isMapping(cell) && "cluster" in cell)
   );
 }

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { ConfigError } from "../../core/config/problems/problem";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
 import type { Caller } from "../operations/caller";
 import type { DrillResult } from "../report/run-report";

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from "../../core/config/spec";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import type { Deployed } from "../../core/plan/cluster-change";
 import { identityOf } from "../../core/plan/identity";
 import { readRecord } from "../../core/inventory/cluster-record";

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { type HostLinks, withHosts } from "../../core/engine/hosts";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { marathonSessionSeconds } from "../../core/plan/marathon-session";
 import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
 import { hasFinished } from "../../core/readiness/judge-user";

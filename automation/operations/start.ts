@@ -1,6 +1,6 @@
 import { docker, DockerError } from "../../core/engine/docker";
 import { linkOf, withHosts } from "../../core/engine/hosts";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { hasFinished } from "../../core/readiness/judge-user";
 import { proveReady } from "../../core/readiness/prove";
 import { observeContainers } from "../../core/readiness/observe";

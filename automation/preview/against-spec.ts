@@ -6,7 +6,7 @@ import { withImpact } from "../../core/plan/changes/losses/impacts";
 import { withUnknownPlaces } from "../../core/plan/changes/losses/unknown-places";
 import { withUnseenLosses } from "../../core/plan/changes/losses/unseen";
 import { renamingInStack } from "../../core/plan/changes/removal";
-import { same } from "../../core/plan/changes/same";
+import { same } from "../../core/base/same";
 import type { Change } from "../../core/plan/changes/types";
 import { hostsOf } from "../../core/plan/host-choice";
 import type { PlanInputs, RemoteHost } from "../../core/plan/inputs";

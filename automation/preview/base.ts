@@ -2,9 +2,10 @@ import { statSync } from "node:fs";
 import * as path from "node:path";
 import { type AnyFile, readConfigText, stackOf } from "../../core/config/load";
 import { ConfigError } from "../../core/config/problems/problem";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { CommitTree } from "./files/commit-tree";
-import { diskTree, type FileTree, isInside } from "./files/file-tree";
+import { diskTree, type FileTree } from "./files/file-tree";
+import { isInside } from "../../core/base/paths";
 import { checkoutOf, Git, GitError } from "./files/git";
 import { movedFrom, stacksGone } from "./files/moved-config";
 import { isIgnored, workTree } from "./files/work-tree";
@@ -90,7 +91,7 @@ function otherFile(against: string, file: string, signal: AbortSignal): Base {
   const before = { ...after, file: path.resolve(against) };
   if (top === undefined || otherTop === undefined || top === otherTop)
     return { name: against, before, after, kind: "file" };
-  const otherCwd = isInside(top, cwd) ? path.join(otherTop, path.relative(top, cwd)) : cwd;
+  const otherCwd = isInside(cwd, top) ? path.join(otherTop, path.relative(top, cwd)) : cwd;
   return { name: against, before: { ...before, cwd: otherCwd, top: otherTop }, after, kind: "checkout" };
 }
 

@@ -1,6 +1,7 @@
 import * as path from "node:path";
-import { list } from "../../core/plan/changes/wording";
-import { type Entry, type Found, isInside, type Listing, UnreadableError } from "./files/file-tree";
+import { list } from "../../core/base/text";
+import { type Entry, type Found, type Listing, UnreadableError } from "./files/file-tree";
+import { isInside } from "../../core/base/paths";
 import { unlisted } from "./files/unlisted";
 import type { FileUse } from "./named-files";
 import { absolutePath, shownPath, type Side } from "./side";
@@ -140,7 +141,7 @@ export class FileComparison {
   async checkConversions(): Promise<void> {
     const folders = new Set<string>();
     for (const real of this.compared) {
-      for (let at = real; at !== this.after.top && isInside(this.after.top, at); at = path.dirname(at))
+      for (let at = real; at !== this.after.top && isInside(at, this.after.top); at = path.dirname(at))
         folders.add(path.dirname(at));
     }
     for (const folder of folders) {

@@ -2,11 +2,10 @@ import { hasPrivateValue } from "../../core/config/compose/private-values";
 import { noteLine } from "../../core/config/compatibility/review";
 import type { CellSpec, ClusterSpec, ContainerSpec, MatrixSpec } from "../../core/config/spec";
 import { changedValues, howChanged } from "../../core/plan/changes/changed-values";
-import { list } from "../../core/plan/changes/wording";
+import { clip, list } from "../../core/base/text";
 import { sectionOf } from "../../core/plan/containers/user-containers";
 import { SecretFilter } from "../../core/plan/hidden/filter";
 import { hideInJson } from "../../core/plan/hidden/in-json";
-import { clip } from "../report/text";
 import type { FileChange } from "./file-changes";
 import type { CellChange, MatrixPreview } from "./report";
 

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import type { AnyFile } from "../../core/config/load";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { openRevision } from "./base";
 import { CommitTree } from "./files/commit-tree";
 import { configAt, movedTo } from "./files/moved-config";

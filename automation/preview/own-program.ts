@@ -12,7 +12,7 @@ import { agreementOf, type Asked } from "./against-deployed";
 import { combine, type ProgramPreview, stepsOf } from "./program-changes";
 import { notesVariable, readNotes } from "../../components/program/preview-notes";
 import { type PulumiStep, type PulumiSteps, pulumiSteps } from "./pulumi";
-import { errorMessage } from "../../core/engine/error-message";
+import { errorMessage } from "../../core/base/errors";
 
 /**
  * Previews a stack whose program declares its clusters itself. Only the program knows their settings, so it plans their

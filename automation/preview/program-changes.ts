@@ -3,7 +3,7 @@ import { dangersOf, namingLosses } from "../../core/plan/changes/dangers";
 import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
 import type { Impact } from "../../core/plan/changes/losses/types";
 import type { Change, ResourceOperation } from "../../core/plan/changes/types";
-import { count } from "../../core/plan/changes/wording";
+import { count } from "../../core/base/text";
 import { ownerOf } from "../../core/plan/logical-names";
 import type { Agreed } from "./against-deployed";
 import type { PlannedNote } from "../../components/program/preview-notes";

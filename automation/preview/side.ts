@@ -2,9 +2,14 @@ import { homedir } from "node:os";
 import * as path from "node:path";
 import type { RunCompose } from "../../core/config/compose/request";
 import { runCompose } from "../../core/config/compose/run";
-import { withHome } from "../../core/config/files-beside";
+import {
+  type Locate,
+  locatedMounts,
+  locatedValues,
+  withHome,
+  withLocatedFiles,
+} from "../../core/config/files-beside";
 import { withoutUnbuiltFiles } from "../../core/config/build-outputs";
-import { locatedMounts, locatedValues, type Locate, withLocatedFiles } from "../../core/config/files-beside";
 import { isResourceFile } from "../../core/config/fields/resources";
 import {
   type AnyFile,
@@ -16,12 +21,14 @@ import {
   stackOf,
   withNamedFiles,
 } from "../../core/config/load";
-import { isMapping, valueAt } from "../../core/config/problems/document-part";
+import { valueAt } from "../../core/config/problems/document-part";
+import { isMapping } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { readSource } from "../../core/config/yaml/source";
 import { withComposeCopies } from "./compose-copy";
-import { type FileTree, type Found, isInside, UnreadableError } from "./files/file-tree";
+import { type FileTree, type Found, UnreadableError } from "./files/file-tree";
+import { isInside } from "../../core/base/paths";
 
 /** A config, and the files among which it is read. All paths are absolute. */
 export interface Side {
@@ -151,13 +158,13 @@ async function isUnbuilt({ tree, ignores }: Side, config: AnyFile, file: string)
 
 /** Writes a path inside the checkout relative to the working directory, so that it is the same in every checkout. */
 export function shownPath({ top, cwd }: Side, file: string): string {
-  if (!isInside(top, file)) return file;
-  return path.relative(isInside(top, cwd) ? cwd : top, file) || ".";
+  if (!isInside(file, top)) return file;
+  return path.relative(isInside(cwd, top) ? cwd : top, file) || ".";
 }
 
 /** The inverse of `shownPath`. */
 export function absolutePath({ top, cwd }: Side, shown: string): string {
-  return path.resolve(isInside(top, cwd) ? cwd : top, shown);
+  return path.resolve(isInside(cwd, top) ? cwd : top, shown);
 }
 
 /** Applies the rule of `locatorFor` to a side's own files. */

@@ -1,5 +1,5 @@
-import { count, list } from "../../core/plan/changes/wording";
-import { groupBy } from "../../core/plan/group-by";
+import { count, list } from "../../core/base/text";
+import { groupBy } from "../../core/base/collections";
 import type { CellAgent, CellResult } from "./run-report";
 import { oneLine } from "./text";
 

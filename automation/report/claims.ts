@@ -1,4 +1,4 @@
-import { joinRemedy } from "../../core/config/problems/wording";
+import { joinRemedy } from "../../core/base/text";
 import type { CellResult, Claim, DrillResult, TestCase } from "./run-report";
 import { duration } from "./text";
 

@@ -1,5 +1,6 @@
-import { list } from "../../core/plan/changes/wording";
+import { list } from "../../core/base/text";
 import type { CellResult } from "./run-report";
+import { isInside } from "../../core/base/paths";
 
 type Compared = Pick<CellResult, "coordinates" | "simulated" | "setup">;
 
@@ -13,8 +14,6 @@ export function confoundersOf(failed: Compared, passed: Compared): string[] {
 
 function sharedFiles(failed: Compared, passed: Compared): string[] {
   const [here = [], there = []] = [failed, passed].map(({ setup }) => setup?.writable);
-  const isInside = (inner: string, outer: string): boolean =>
-    `${inner}/`.startsWith(outer.replace(/\/?$/, "/"));
   const shared = here.filter((one) => there.some((other) => isInside(one, other) || isInside(other, one)));
   if (shared.length === 0) return [];
   return [

@@ -1,8 +1,8 @@
 // The lines that say why a cell did not pass. A difference is a cause only if two attempts failed at it.
-import { count } from "../../core/plan/changes/wording";
+import { count } from "../../core/base/text";
 import type { Case } from "../observation/exchange/difference/cases";
 import { withoutIds } from "../observation/exchange/mask";
-import { groupBy } from "../../core/plan/group-by";
+import { groupBy } from "../../core/base/collections";
 import type { CellDifference, CellResult } from "./run-report";
 import { badCases, noOfferCause, unknownCause } from "./summary";
 

@@ -1,5 +1,5 @@
-import { count } from "../../core/plan/changes/wording";
-import { groupBy } from "../../core/plan/group-by";
+import { count } from "../../core/base/text";
+import { groupBy } from "../../core/base/collections";
 import { strayTasksText } from "./agents";
 import { failedClaims, waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict, Setup } from "./run-report";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../core/plan/group-by";
+import { groupBy } from "../../core/base/collections";
 import { agentTexts } from "./agents";
 import type { Build, CellResult } from "./run-report";
 import { oneLine } from "./text";

@@ -1,4 +1,4 @@
-import { printable } from "../../core/config/problems/wording";
+import { clip, printable } from "../../core/base/text";
 
 /**
  * Terminal escape sequences (ECMA-48): control sequences, strings such as window titles, and two-character
@@ -31,13 +31,6 @@ export function oneLine(text: string, longest: number): string {
   return clip(printable(text.replace(sequences, "").replace(/\s+/g, " ").trim()), longest);
 }
 
-/** Truncates to `longest` characters, ending with `…`. */
-export function clip(text: string, longest: number): string {
-  if (text.length <= longest) return text;
-  // Do not split a surrogate pair.
-  return `${text.slice(0, longest - 1).replace(/[\ud800-\udbff]$/, "")}…`;
-}
-
 /**
  * Wraps one line of text at its spaces. A word that is too long gets a line of its own.
  * @param start the beginning of the first line
@@ -67,8 +60,4 @@ export function duration(seconds: number): string {
   if (seconds < 100) return `${seconds.toFixed(1)} s`;
   const whole = Math.round(seconds);
   return `${Math.floor(whole / 60)} min ${whole % 60} s`;
-}
-
-export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,6 +1,6 @@
 import { noteLine, refusedCell } from "../../core/config/compatibility/review";
 import type { MatrixSpec } from "../../core/config/spec";
-import { printableLines } from "../../core/config/problems/wording";
+import { printableLines } from "../../core/base/text";
 import type { RunOptions } from "./run";
 import { longestFirst } from "./scheduling/order";
 import { candidates } from "../../core/plan/subnet-choice";

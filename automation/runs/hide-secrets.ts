@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { errorMessage } from "../../core/engine/error-message";
+import { errorMessage } from "../../core/base/errors";
 import type { SecretFilter } from "../../core/plan/hidden/filter";
 import { hideInJson } from "../../core/plan/hidden/in-json";
 import { jsonIn } from "../../core/plan/hidden/values";

@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import * as path from "node:path";
 import type { MatrixSpec } from "../../core/config/spec";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { keyedFilter, newKey } from "../../core/engine/redact";
 import type { SecretFilter } from "../../core/plan/hidden/filter";
 import type { BaselineFacts } from "../observation/claims/baseline-facts";

@@ -3,7 +3,7 @@ import { addAbortListener } from "node:events";
 import { ignoredKeyNotes } from "../../core/config/containers/ignored-keys";
 import { ConfigError } from "../../core/config/problems/problem";
 import type { MatrixSpec } from "../../core/config/spec";
-import { errorMessage } from "../../core/engine/error-message";
+import { errorMessage } from "../../core/base/errors";
 import { isPrecondition } from "../../core/engine/precondition";
 import { LABEL } from "../../core/plan/labels";
 import { listenToEngine } from "../observation/evidence/engine-events";

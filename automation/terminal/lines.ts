@@ -1,6 +1,6 @@
 import type { Phase } from "../worker/protocol";
 import type { RunEvent, ShownVerdict } from "../runs/events";
-import { printable } from "../../core/config/problems/wording";
+import { printable } from "../../core/base/text";
 import { marks, reuseMark, standingOf } from "../report/summary";
 
 /** Formats a finished cell, such as `✓ mesos=1.7.1  41 s`. */

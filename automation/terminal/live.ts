@@ -1,4 +1,4 @@
-import { joinRemedy, printable, printableLines } from "../../core/config/problems/wording";
+import { joinRemedy, printable, printableLines } from "../../core/base/text";
 import { withoutPreamble } from "../report/explanation";
 import { needsReason, reuseMark, standingOf } from "../report/summary";
 import { duration, oneLine, readableLine } from "../report/text";

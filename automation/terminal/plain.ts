@@ -1,5 +1,5 @@
 import { readableLine } from "../report/text";
-import { joinRemedy, printable, printableLines } from "../../core/config/problems/wording";
+import { joinRemedy, printable, printableLines } from "../../core/base/text";
 import type { RunEvent, View } from "../runs/events";
 import { finishedLine, retryLine, shownPhase, type ShownPhase, ShownVerdicts } from "./lines";
 

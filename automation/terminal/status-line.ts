@@ -1,4 +1,4 @@
-import { joinRemedy, printable } from "../../core/config/problems/wording";
+import { joinRemedy, printable } from "../../core/base/text";
 import { Footer, type Terminal } from "./foot";
 
 /**

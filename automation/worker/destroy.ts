@@ -1,6 +1,6 @@
 import type { ClusterSpec } from "../../core/config/spec";
 import { expectedFailure } from "../../core/engine/failure";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { unseenText, waysToStack } from "../../core/plan/guards/unseen";
 import { localHost } from "../../core/plan/host-choice";
 import { readRecord } from "../../core/inventory/cluster-record";
@@ -18,7 +18,7 @@ import { holdCluster, holdWhenIdle } from "../../core/inventory/holds/hold";
 import { requireRemovableHere } from "../../core/inventory/own-engine";
 import { namesakeText, withoutStateCommand } from "../../core/inventory/sighting";
 import { readWarm } from "../../core/inventory/warm-record";
-import { shellWord } from "../../core/plan/hosts/shell";
+import { shellWord } from "../../core/base/shell";
 import { requireRemovable } from "../clusters/removal/facts";
 import { giveUpCluster } from "../clusters/removal/remove-cluster";
 import { workerOf } from "../../core/system/leftover-processes";

@@ -1,6 +1,6 @@
 import { Config, rootStackResource, type Output, type Resource } from "@pulumi/pulumi";
 import type { GcpHosts, PoolHost } from "./gcp-hosts";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { planGcp } from "../../core/plan/hosts/gcp";
 import { sshRanges } from "../../core/hosts/gcp/ports";
 import { checkProject } from "../../core/hosts/gcp/project-check";

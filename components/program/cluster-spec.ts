@@ -8,12 +8,12 @@ import {
   argumentProblem,
   checkArgument,
   internal,
-  isObject,
   objectOf,
   requirePlain,
   text,
   withoutLines,
 } from "../../core/system/argument-checks";
+import { isMapping } from "../../core/base/json";
 import { loadClusterOrStack } from "./cluster-in-file";
 import type { ClusterConfig } from "../../legacy/api/config-types";
 import type { ClusterSettings } from "../settings/cluster.generated";
@@ -23,7 +23,7 @@ export const apiVersion = "mesos-matrix/v1";
 const overrideKinds = objectOf<ClusterOverrides>({
   version: text,
   name: text,
-  image: { ...text, accepts: (value) => text.accepts(value) || isObject(value) },
+  image: { ...text, accepts: (value) => text.accepts(value) || isMapping(value) },
   isUpgrade: internal,
   build: internal,
 });
@@ -57,7 +57,7 @@ export function clusterSpec(cluster: object, name?: string): ClusterSpec {
 export function readClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
   checkArgument("readClusterFile", "path", path, text);
   // A released script may call `files.map(readClusterFile)`, which passes an index here.
-  if (isObject(overrides)) checkArgument("readClusterFile", "overrides", overrides, overrideKinds, "warn");
+  if (isMapping(overrides)) checkArgument("readClusterFile", "overrides", overrides, overrideKinds, "warn");
   return loadClusterOrStack(path, overrides ?? {});
 }
 

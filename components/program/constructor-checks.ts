@@ -1,6 +1,6 @@
 // The checks in a component's constructor, for the mistakes that JavaScript lets a program make.
 import * as pulumi from "@pulumi/pulumi";
-import { isMapping } from "../../core/config/problems/document-part";
+import { isMapping } from "../../core/base/json";
 import { formatPath, type Path } from "../../core/config/problems/fault";
 import { ConfigError } from "../../core/config/problems/problem";
 import { isClusterSpec } from "../../core/config/settings";

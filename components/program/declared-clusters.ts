@@ -1,6 +1,6 @@
 // Tracks the clusters that a program declares, to notice two of one name, and one that the stack has but the program lacks.
 import * as pulumi from "@pulumi/pulumi";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { readComponents } from "../../core/inventory/deployed";
 import type { ClusterPlan } from "../../core/plan/types";
 

@@ -1,8 +1,7 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { inspectNetworks } from "../../core/engine/docker-queries";
-import { errorMessage } from "../../core/engine/error-message";
-import { PreconditionError } from "../../core/engine/precondition";
+import { errorMessage, PreconditionError } from "../../core/base/errors";
 import { localHost } from "../../core/plan/host-choice";
 import { isMocked } from "./mocked-cluster";
 import type { MesosClusterArgs } from "./prepare-cluster";

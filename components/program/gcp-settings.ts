@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { GcpHostsArgs, GcpValue } from "../hosts/gcp-value";
 import { knownValue } from "../known-value";
-import { isMapping } from "../../core/config/problems/document-part";
+import { isMapping } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { parseSettings } from "../../core/config/settings";
 import type { GcpTargetSpec } from "../../core/config/spec";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { noteLine } from "../../core/config/compatibility/review";
 import type { ClusterSpec } from "../../core/config/spec";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { recoveryRefusal } from "../../legacy/data/plans/lost-plan";
 import { earlierCredentials } from "../../legacy/data/credentials";
 import { contentChanges } from "../../core/plan/changes/contents";

@@ -1,6 +1,6 @@
 // Checks the apps of a running cluster without changing them, for `status`, `wait` and `start`.
 import type { AppPlan } from "../plan/types";
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 import { appDefinitions, appIds } from "../config/services/app-definition";
 import { Steadiness } from "./health";
 import { explanations, statesOf, type ObservedApp } from "./observe";

@@ -1,5 +1,5 @@
 import { request } from "node:http";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { containerStates } from "../engine/container-state";
 import { type HostLinks, linkOf } from "../engine/hosts";

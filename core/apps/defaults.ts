@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue } from "../config/spec";
-import { isObject, objects } from "../config/services/app-json";
+import { objects } from "../config/services/app-json";
+import { isMapping } from "../base/json";
 
 /**
  * Marathon's default for each app setting. A setting has several values if its default depends on the release. Settings
@@ -59,7 +60,7 @@ export const DEFAULTS: ReadonlyMap<string, readonly JsonValue[]> = new Map(
  * because they cannot run old and new tasks side by side.
  */
 export function defaultUpgradeStrategy({ container }: JsonObject): JsonObject {
-  const volumes = isObject(container) ? objects(container.volumes) : [];
+  const volumes = isMapping(container) ? objects(container.volumes) : [];
   return volumes.some((volume) => "persistent" in volume || "external" in volume)
     ? { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }
     : { minimumHealthCapacity: 1, maximumOverCapacity: 1 };

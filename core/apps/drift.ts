@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from "node:util";
 import { withTextValues } from "../config/services/app-values";
 import type { JsonObject, JsonValue } from "../config/spec";
 import { DEFAULTS, defaultUpgradeStrategy } from "./defaults";
-import { isList, isObject } from "../config/services/app-json";
+import { isList } from "../config/services/app-json";
+import { isMapping } from "../base/json";
 import { inNewNotation } from "./notation";
 
 type Value = JsonValue | undefined;
@@ -44,7 +45,7 @@ export function resetsFor(settings: readonly string[]): JsonObject {
 function differences(shown: Value, given: Value, path: string): string[] {
   if (FREE_FORM.test(path)) return isDeepStrictEqual(shown ?? {}, given ?? {}) ? [] : [path];
   const [left, right] = [shown ?? {}, given ?? {}];
-  if (isObject(left) && isObject(right)) {
+  if (isMapping(left) && isMapping(right)) {
     const keys = new Set([...Object.keys(left), ...Object.keys(right)]);
     return [...keys].flatMap((key) =>
       differences(left[key], right[key], path === "" ? key : `${path}.${key}`),

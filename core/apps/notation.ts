@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue } from "../config/spec";
-import { isList, isObject, objects } from "../config/services/app-json";
+import { isList, objects } from "../config/services/app-json";
+import { isMapping } from "../base/json";
 
 /** Maps the old network names in `container.docker.network` to the current network modes. */
 const MODES: Readonly<Record<string, string>> = {
@@ -15,8 +16,8 @@ const MODES: Readonly<Record<string, string>> = {
  */
 export function inNewNotation(app: JsonObject): JsonObject {
   const { uris, ports, portDefinitions, requirePorts = false, ipAddress, ...rest } = app;
-  const { docker, portMappings, ...container } = isObject(app.container) ? app.container : {};
-  const { network, portMappings: oldMappings, ...image } = isObject(docker) ? docker : {};
+  const { docker, portMappings, ...container } = isMapping(app.container) ? app.container : {};
+  const { network, portMappings: oldMappings, ...image } = isMapping(docker) ? docker : {};
   const declared = objects(app.networks);
   const networks = declared.length > 0 ? declared : [oldNetwork(network, ipAddress)];
   const fetch = objects(app.fetch);
@@ -35,7 +36,7 @@ export function inNewNotation(app: JsonObject): JsonObject {
 }
 
 function oldNetwork(network: JsonValue | undefined, ipAddress: JsonValue | undefined): JsonObject {
-  const name = isObject(ipAddress) ? { name: ipAddress.networkName ?? null } : undefined;
+  const name = isMapping(ipAddress) ? { name: ipAddress.networkName ?? null } : undefined;
   if (typeof network === "string") return { mode: MODES[network] ?? network, ...name };
   return name ?? { mode: "host" };
 }

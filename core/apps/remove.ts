@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import type { AppPlan } from "../plan/types";
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 import { appIds, groupIds } from "../config/services/app-definition";
 import { AppError, pauseMilliseconds, refusal, request, tryRequest, type AppClient } from "./requests";
 

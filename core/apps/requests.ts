@@ -1,4 +1,4 @@
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 import type { Answer, MarathonClient } from "./client";
 
 /** Thrown if Marathon rejects an app or the app does not become healthy in time. The message is shown to the user. */

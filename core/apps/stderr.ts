@@ -1,6 +1,6 @@
 // Reads the output of a failed task. The agents are looked up on the engines, because an app's resource lists only the
 // Marathons: listing the agents too would redeploy every app whenever one of them changes.
-import { printable } from "../config/problems/wording";
+import { printable } from "../base/text";
 import { docker } from "../engine/docker";
 import { inspectContainers, listContainers } from "../engine/docker-queries";
 import type { DockerContainer } from "../engine/docker-types";

@@ -1,5 +1,5 @@
 import { downLinesNow } from "../checks/stopped-nodes";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { located } from "../inventory/host-addresses";
 import type { ClusterChange } from "../plan/cluster-change";
 import { proveReady } from "../readiness/prove";

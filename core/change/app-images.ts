@@ -9,7 +9,7 @@ import { inspectContainers, inspectImages, listContainers } from "../engine/dock
 import type { WorkOptions } from "../engine/docker-stream";
 import { expectedFailure } from "../engine/failure";
 import { linkOf, withHosts } from "../engine/hosts";
-import { same } from "../plan/changes/same";
+import { same } from "../base/same";
 import type { ClusterChange } from "../plan/cluster-change";
 import type { PreparedCluster } from "../plan/prepared-cluster";
 import type { ClusterPlan, HostPlan } from "../plan/types";

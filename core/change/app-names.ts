@@ -3,7 +3,7 @@ import { withHosts } from "../engine/hosts";
 import { marathonFrameworkName } from "../plan/containers/marathon";
 import type { ClusterPlan } from "../plan/types";
 import { observe } from "../readiness/observe";
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 
 /** The default refresh interval of Mesos-DNS and an extra grace period, both in seconds. */
 const defaultRefresh = 60;

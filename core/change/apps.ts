@@ -10,7 +10,7 @@ import { contentsOf } from "../plan/contents";
 import type { PreparedCluster } from "../plan/prepared-cluster";
 import type { AppPlan } from "../plan/types";
 import { withHosts } from "../engine/hosts";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { livingPlan } from "../inventory/deployed";
 import { located } from "../inventory/host-addresses";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "../security/passwords";

@@ -1,4 +1,4 @@
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { withHosts } from "../engine/hosts";
 import { majorityOf } from "../mesos/majority";
 import type { ClusterChange } from "../plan/cluster-change";

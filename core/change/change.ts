@@ -2,7 +2,7 @@ import type { Review } from "../config/compatibility/review";
 import { zookeeperPathOf } from "../config/fields/zookeeper-path";
 import type { ClusterSpec } from "../config/spec";
 import type { WorkOptions } from "../engine/docker-stream";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { withSharedLogins } from "../engine/ssh/link";
 import {
   keepingWithoutNames,
@@ -13,7 +13,7 @@ import {
 import { majorityOf } from "../mesos/majority";
 import { changesBetween, emptyPlan } from "../plan/changes/changes";
 import { dangersOf } from "../plan/changes/dangers";
-import { same } from "../plan/changes/same";
+import { same } from "../base/same";
 import { type HeldBack, holdingBack, stagesOf } from "../plan/changes/stages";
 import type { ClusterChange, Deployed } from "../plan/cluster-change";
 import { withLeaderDecided } from "../plan/containers/leader-proxy";

@@ -7,7 +7,7 @@ import { withHosts } from "../engine/hosts";
 import { livingPlan } from "../inventory/deployed";
 import { withImpact } from "../plan/changes/losses/impacts";
 import type { Loss } from "../plan/changes/losses/types";
-import { same } from "../plan/changes/same";
+import { same } from "../base/same";
 import type { Change } from "../plan/changes/types";
 import type { ClusterChange } from "../plan/cluster-change";
 import { withSecrets } from "../plan/containers/app-secrets";

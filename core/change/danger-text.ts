@@ -1,8 +1,7 @@
-import { printableLines } from "../config/problems/wording";
+import { count, printableLines } from "../base/text";
 import type { Danger } from "../mesos/dangers";
 import { keptLines, lossLines } from "../plan/changes/losses/text";
 import type { Change } from "../plan/changes/types";
-import { count } from "../plan/changes/wording";
 import type { ClusterChange } from "../plan/cluster-change";
 
 type Risks = Pick<ClusterChange, "after" | "diff" | "dangers" | "tasksAtRisk">;

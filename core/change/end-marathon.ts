@@ -2,9 +2,8 @@
 // the next Marathon would find state that it cannot use. Each step can be repeated after an interruption.
 import { postAsUser } from "../engine/authorized-get";
 import { docker } from "../engine/docker";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage, PreconditionError } from "../base/errors";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
-import { PreconditionError } from "../engine/precondition";
 import { inZookeeper, removeTree } from "../engine/zookeeper-session";
 import { marathonFlag, marathonFrameworkName, marathonPath } from "../plan/containers/marathon";
 import type { Deployed } from "../plan/cluster-change";
@@ -12,7 +11,7 @@ import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { askNode, findLeader, queryTarget } from "../readiness/ask";
 import type { NodeObservation } from "../readiness/observation";
 import { observeContainers } from "../readiness/observe";
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 
 interface Work {
   readonly signal?: AbortSignal | undefined;

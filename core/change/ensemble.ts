@@ -8,7 +8,7 @@ import { joiningList, volumeScript, withAddresses } from "../plan/containers/zoo
 import { LABEL } from "../plan/labels";
 import type { ClusterPlan } from "../plan/types";
 import { observeContainers } from "../readiness/observe";
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 import {
   dropMembers,
   findVeteran,

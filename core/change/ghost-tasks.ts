@@ -1,7 +1,7 @@
 // An agent in a new container looks for its old executors by their pids, which may now be those of its own threads. It
 // then waits for ever for such an executor to end, and its task stays TASK_RUNNING without a process.
 import { linkOf, withHosts } from "../engine/hosts";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { located } from "../inventory/host-addresses";
 import type { ClusterChange } from "../plan/cluster-change";
 import { logicalName } from "../plan/logical-names";

@@ -1,6 +1,6 @@
 // The checks that come before the hosts of a cluster change. Each refuses while nothing has changed yet.
 import { engineVersion } from "../engine/docker-queries";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { HostError } from "../engine/ssh/host-error";
 import { where } from "../engine/ssh/login";
 import type { Deployed } from "../plan/cluster-change";

@@ -1,12 +1,12 @@
 // An update stops nodes before Pulumi deletes them. If it is interrupted and its edit undone, Pulumi sees nothing to do.
 import { docker, DockerError } from "../engine/docker";
 import { type HostLinks, linkOf } from "../engine/hosts";
-import { list } from "../plan/changes/wording";
+import { list } from "../base/text";
 import type { ClusterPlan, ReadinessNode } from "../plan/types";
 import { findDownNodes } from "../checks/stopped-nodes";
 import { logExcerpt } from "../readiness/log-excerpt";
 import { observe, observeContainers } from "../readiness/observe";
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 import { latestAgent, uselessIds } from "../mesos/agent-recovery";
 import { inspectContainers } from "../engine/docker-queries";
 import { leaderAmong } from "../readiness/judge";

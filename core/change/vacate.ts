@@ -3,10 +3,10 @@
 import { docker, DockerError } from "../engine/docker";
 import { listContainers, liveStates } from "../engine/docker-queries";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { retire } from "../engine/retire";
 import { majorityOf } from "../mesos/majority";
-import { list } from "../plan/changes/wording";
+import { list } from "../base/text";
 import { type ClusterChange, type Deployed, readdressedIn } from "../plan/cluster-change";
 import { hostIdOf, hostName, movesBetween, onlyOn } from "../plan/hosts/moves";
 import { LABEL } from "../plan/labels";
@@ -14,7 +14,7 @@ import type { ClusterPlan, HostPlan, ReadinessNode, ReadinessPlan, Role } from "
 import { markAgentsGone } from "../readiness/gone-agents";
 import { isVoting } from "../readiness/judge";
 import { observe } from "../readiness/observe";
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 import { isServing } from "../readiness/zookeeper-members";
 import { located } from "../inventory/host-addresses";
 import { reachLeavingHosts } from "./leaving-hosts";

@@ -8,7 +8,7 @@ import type { DockerInputs, PlanInputs } from "../plan/inputs";
 import { localHost } from "../plan/host-choice";
 import { bindMountArgs } from "../engine/bind-mount";
 import { docker, DockerError } from "../engine/docker";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import type { WorkOptions } from "../engine/docker-stream";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";

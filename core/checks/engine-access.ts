@@ -6,7 +6,7 @@ import { docker } from "../engine/docker";
 import { engineAddress } from "../engine/docker-address";
 import { inspectNetworks } from "../engine/docker-queries";
 import { dockerStream, type WorkOptions } from "../engine/docker-stream";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { isRouted } from "../engine/routed";
 import { ipNumber, ipText } from "../plan/subnet";
 import { baseImage } from "../images/debian-base";

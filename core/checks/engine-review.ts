@@ -10,7 +10,7 @@ import { NoEngineError } from "../engine/docker";
 import { answersPing, engineInfo, engineVersion } from "../engine/docker-queries";
 import type { DockerInfo } from "../engine/docker-types";
 import { hasSecurityOption, podmanFacts } from "../engine/podman";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { cgroupFolder } from "../mesos/host-needs";
 import { rememberPlatform } from "../images/platform";
 import { coveringRoute } from "./subnet";

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { bindMountArgs } from "../engine/bind-mount";
 import { docker, DockerError, NoEngineError } from "../engine/docker";
 import { clientSocket, defaultSocket } from "../engine/docker-address";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { packageRoot } from "../system/paths";
 import { engineFacts } from "./engine-review";
 

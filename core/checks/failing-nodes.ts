@@ -2,7 +2,7 @@ import type { ClusterPlan } from "../plan/types";
 import { HostError } from "../engine/ssh/link";
 import { withHosts } from "../engine/hosts";
 import { observe } from "../readiness/observe";
-import { waitFor } from "../readiness/wait";
+import { waitFor } from "../base/wait";
 import { located } from "../inventory/host-addresses";
 
 /**

@@ -1,6 +1,6 @@
 // Inspects a running cluster for the things that an update would lose. It asks only about those, so most updates cost nothing.
 import { shareCgroupRoot } from "../../legacy/data/plans/agent-rights";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 import { HostError } from "../engine/ssh/link";
 import { livingPlan } from "../inventory/deployed";
 import { flagOf, offeredBy } from "../plan/agent-identity";
@@ -9,7 +9,7 @@ import { type Findings, withFindings } from "../plan/changes/losses/findings";
 import type { Holding, Loss } from "../plan/changes/losses/types";
 import { changesMesos } from "../plan/changes/owners";
 import type { Change } from "../plan/changes/types";
-import { count } from "../plan/changes/wording";
+import { count } from "../base/text";
 import type { Deployed } from "../plan/cluster-change";
 import { changingPrograms } from "../plan/living-containers";
 import type { ClusterPlan } from "../plan/types";

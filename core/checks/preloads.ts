@@ -1,8 +1,7 @@
 import type { ClusterSpec } from "../config/spec";
 import { inspectImages } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker-stream";
-import { errorMessage } from "../engine/error-message";
-import { PreconditionError } from "../engine/precondition";
+import { errorMessage, PreconditionError } from "../base/errors";
 import { needsCgroupView } from "../plan/containers/cgroup-view";
 import { sectionsWithTls } from "../plan/containers/key-log";
 import { deployedLibrary, otherPreloads, type Preloaded } from "../plan/containers/preload";

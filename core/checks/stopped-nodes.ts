@@ -1,5 +1,5 @@
 import { type HostLinks, withHosts } from "../engine/hosts";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { hostIdOf } from "../plan/hosts/moves";
 import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../plan/types";
 import type { NodeObservation } from "../readiness/observation";

@@ -3,7 +3,7 @@ import { networkName } from "../plan/network-name";
 import { subnetBits } from "../plan/subnet";
 import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../plan/subnet-choice";
 import { listNetworks } from "../engine/docker-queries";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { block, release, reserve } from "../system/reservation";
 import { machineRanges } from "../system/routes";
 

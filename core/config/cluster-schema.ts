@@ -2,7 +2,7 @@ import { z } from "zod";
 import { allVersions, versionPattern } from "../mesos/versions";
 import { mesosEnvNameRule } from "./fields/env-names";
 import { countSchema, durationSchema, envSchema, flagsSchema, ttlSchema } from "./fields/field-schemas";
-import { isMapping } from "./problems/document-part";
+import { isMapping } from "../base/json";
 import { customIssue, field, optional, withRule, recordWithKeyRule } from "./problems/hints";
 import { mesosImageSchema } from "./images/image-schema";
 import { commitFaults, commitRule } from "./fields/mesos-commit";

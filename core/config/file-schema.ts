@@ -7,13 +7,12 @@ import { referenceRule } from "./images/docker-names";
 import { testEnvNameRule } from "./fields/env-names";
 import { testValueRule } from "./fields/test-variables";
 import type { Finding, Rule } from "./problems/fault";
-import { customIssue, field, optional, required, withRule } from "./problems/hints";
-import type { Hint } from "./problems/hints";
+import { customIssue, field, type Hint, optional, required, withRule } from "./problems/hints";
 import { upgradeRule } from "./test-upgrade";
 import { apiVersionRule, processTextRule } from "./fields/field-rules";
 import { show, yamlText } from "./problems/wording";
 import { buildSchema } from "./containers/container-schema";
-import { isMapping } from "./problems/document-part";
+import { isMapping } from "../base/json";
 import { fixedPart } from "./test-service";
 
 const anyMapping = z.record(z.string(), z.unknown());

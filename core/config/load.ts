@@ -14,8 +14,7 @@ import { withFilesAfterBuild, withoutUnbuiltFiles } from "./build-outputs";
 import { composeOnDisk } from "./compose/run";
 import { withResourceFiles } from "./fields/resource-files";
 import { withAppFiles } from "./services/app-files";
-import { parseCluster, stemOf } from "./cluster-file";
-import type { ClusterOverrides } from "./cluster-file";
+import { type ClusterOverrides, parseCluster, stemOf } from "./cluster-file";
 import {
   type Locate,
   locatorFor,
@@ -39,11 +38,10 @@ import {
   type ProjectFile,
   type WrittenValue,
 } from "./stack/project-config";
-import { inheritedCluster, parseStackConfig } from "./stack/stack";
-import type { StackOptions } from "./stack/stack";
+import { inheritedCluster, parseStackConfig, type StackOptions } from "./stack/stack";
 import { valueAt } from "./problems/document-part";
 import { kindOf } from "./problems/wrong-kind";
-import { printable } from "./problems/wording";
+import { printable } from "../base/text";
 import { newestRelease } from "../mesos/versions";
 import { withTurnsForSharedResults } from "./test-service";
 

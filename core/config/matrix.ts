@@ -1,8 +1,6 @@
 import { mergeSimilar } from "./problems/repeated-faults";
-import { cellView, readAxes } from "./axes/axes";
-import type { Axis } from "./axes/axes";
-import { describe, readCells } from "./axes/cells";
-import type { Coordinates } from "./axes/cells";
+import { type Axis, cellView, readAxes } from "./axes/axes";
+import { type Coordinates, describe, readCells } from "./axes/cells";
 import { buildCluster, checkCluster } from "./cluster";
 import { stemOf } from "./cluster-file";
 import { cellDrill, drillFaults } from "./drills/cell-drills";
@@ -11,8 +9,7 @@ import { unlistedNodes } from "./fields/unlisted-versions";
 import type { FlagCheckOptions } from "./flags/flag-check";
 import { parseDuration } from "./fields/duration";
 import type { Fault } from "./problems/fault";
-import { matrixFileSchema, matrixFrame } from "./file-schema";
-import type { TestInput } from "./file-schema";
+import { matrixFileSchema, matrixFrame, type TestInput } from "./file-schema";
 import { equivalentValues, ineffectiveAxes, replacedFaults } from "./axes/axes-without-effect";
 import { withCoercedValues } from "./one-meaning";
 import { checkSchema } from "./problems/schema-check";
@@ -23,7 +20,8 @@ import { ConfigError } from "./problems/problem";
 import { readSource } from "./yaml/source";
 import type { CellSpec, MatrixSpec, TestSpec, UpgradeTarget } from "./spec";
 import { buildEnv } from "./flags/spec-values";
-import { isMapping, viewAt } from "./problems/document-part";
+import { viewAt } from "./problems/document-part";
+import { isMapping } from "../base/json";
 import {
   afterUpgrade,
   buildTarget,

@@ -4,7 +4,8 @@ import { usableName } from "./containers/names";
 import { schedulerContainer } from "./drills/drill-spec";
 import type { Fault } from "./problems/fault";
 import { nearest } from "./problems/nearest";
-import { oneOf, show } from "./problems/wording";
+import { show } from "./problems/wording";
+import { oneOf } from "../base/text";
 import type { CellSpec, ContainerSpec, MatrixSpec, TestSpec } from "./spec";
 
 /** `MESOS_MATRIX_OUT` in the service. It is in a volume, so that it is writable with `read_only` too. */

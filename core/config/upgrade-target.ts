@@ -1,9 +1,9 @@
 import { commitName, withBuild } from "./axes/axis-builds";
 import type { UpgradeBuildInput } from "./cluster-schema";
 import { nodesOf } from "./compatibility/settings";
-import { isMapping } from "./problems/document-part";
+import { isMapping } from "../base/json";
 import { formatPath } from "./problems/fault";
-import { withRemedy } from "./problems/wording";
+import { withRemedy } from "../base/text";
 import { holdsOneVersion } from "./shared-images";
 import type { ClusterSpec } from "./spec";
 

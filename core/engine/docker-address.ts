@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { docker } from "./docker";
-import { PreconditionError } from "./precondition";
+import { PreconditionError } from "../base/errors";
 
 /** The Docker engine's default socket. */
 export const defaultSocket = "/var/run/docker.sock";

@@ -1,7 +1,7 @@
 import { PassThrough, type Readable } from "node:stream";
 import { checkedApiVariable, dockerArgs, type DockerOptions } from "./docker";
 import { startProgram } from "./program";
-import { within } from "./within";
+import { within } from "../base/wait";
 
 /** A docker command, such as `docker save`, whose output is streamed to another command. */
 export interface DockerSource {

@@ -1,7 +1,7 @@
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { errorMessage, isError } from "./error-message";
+import { errorMessage, isError } from "../base/errors";
 import { ConfigError } from "../config/problems/problem";
 import { DockerError } from "./docker";
 import { isPrecondition } from "./precondition";

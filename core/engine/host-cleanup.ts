@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { errorMessage } from "./error-message";
+import { errorMessage } from "../base/errors";
 import { cgroupFolder } from "../mesos/host-needs";
 import { rights } from "../mesos/rights";
 import { cgroupRootOf } from "../plan/containers/agent-rights";

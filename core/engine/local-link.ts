@@ -5,7 +5,7 @@ import { findRelayImage, notStarted, Relay, startSeconds, type ClusterNetwork } 
 import { RelayTunnels } from "./relay/tunnels";
 import { isRouted } from "./routed";
 import type { Exchange } from "./ssh/datagrams";
-import { within } from "./within";
+import { within } from "../base/wait";
 
 /**
  * The connection to the local Docker engine. Containers are reached at their published ports. If this process cannot

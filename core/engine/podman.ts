@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import type { DockerImage, DockerInfo, DockerVersion } from "./docker-types";
-import { PreconditionError } from "./precondition";
+import { PreconditionError } from "../base/errors";
 
 export interface PodmanFacts {
   /** Whether it can reach systemd, which runs its health checks. */

@@ -4,7 +4,7 @@ import { membersProgram } from "../plan/containers/zookeeper-members";
 import { docker } from "./docker";
 import { listContainers, liveStates } from "./docker-queries";
 import { linkOf, withHosts } from "./hosts";
-import { PreconditionError } from "./precondition";
+import { PreconditionError } from "../base/errors";
 
 /** The grace period before a container is killed, and the timeout for the `docker stop` command, in seconds. */
 const graceSeconds = 10;

@@ -1,5 +1,5 @@
 import type { Client } from "node-zookeeper-client";
-import { within } from "./within";
+import { within } from "../base/wait";
 
 /** From STATES in the client's lib/ConnectionManager.js. */
 const states = { connecting: 1, closing: -1 };

@@ -3,7 +3,7 @@ import { withLinks } from "../engine/hosts";
 import { openPorts } from "../engine/ssh/closed-ports";
 import { HostError } from "../engine/ssh/host-error";
 import { recordedHosts } from "../inventory/host-record";
-import { list } from "../plan/changes/wording";
+import { list } from "../base/text";
 import { barringForgotten } from "../plan/host-setups";
 import { hostName, isMade, sshHostsOf } from "../plan/hosts/moves";
 import { hostId, isSameHost } from "../plan/logical-names";

@@ -1,5 +1,5 @@
 import { hostName, isMade } from "../plan/hosts/moves";
-import { shellWord } from "../plan/hosts/shell";
+import { shellWord } from "../base/shell";
 import type { SshHostPlan } from "../plan/types";
 
 /** Lists the ways past a host that does not answer. The one that keeps its data comes first. */

@@ -3,7 +3,7 @@ import type { SshHostSpec } from "../config/spec";
 import { buildHost } from "../config/targets/target";
 import { hostSchema } from "../config/targets/target-schema";
 import { writeLoginFile } from "../inventory/login-files";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { findStackOf } from "../inventory/find-stack";
 
 /** The schema of a stack's `hosts` output. Each host may include the private key that the stack generated. */

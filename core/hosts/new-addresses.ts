@@ -3,7 +3,7 @@ import { cleanHostCommand } from "./host-advice";
 import { listContainers } from "../engine/docker-queries";
 import { expectedFailure } from "../engine/failure";
 import { withLinks } from "../engine/hosts";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { where } from "../engine/ssh/login";
 import { recordedHosts } from "../inventory/host-record";
 import type { Deployed } from "../plan/cluster-change";

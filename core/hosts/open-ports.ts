@@ -1,5 +1,5 @@
 import { appDefinitions } from "../config/services/app-definition";
-import type { Mapping } from "../config/problems/document-part";
+import type { Mapping } from "../base/json";
 import { exposedBalancer, openPortLines, openPorts, type ServicePort } from "../plan/hosts/service-ports";
 import type { ClusterPlan } from "../plan/types";
 import { askEach, askNode } from "../readiness/ask";

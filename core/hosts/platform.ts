@@ -1,6 +1,6 @@
 import type { ClusterSpec } from "../config/spec";
 import { withOpenedLinks } from "../engine/hosts";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { engineProblem, forwardingProblem } from "../engine/ssh/forwarding";
 import type { SshLink } from "../engine/ssh/link";
 import { processorOf, x86 } from "../images/platform";

@@ -5,7 +5,7 @@ import { withLinks } from "../engine/hosts";
 import { HostError, type SshLink } from "../engine/ssh/link";
 import type { CommandResult } from "../engine/ssh/session";
 import { type FirewallPlan, firewallVariables } from "../plan/hosts/firewall";
-import { withStdin } from "../plan/hosts/shell";
+import { withStdin } from "../base/shell";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { isSameHost } from "../plan/logical-names";
 import { sshHostsOf } from "../plan/hosts/moves";

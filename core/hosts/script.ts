@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { shellVariables } from "../plan/hosts/shell";
+import { shellVariables } from "../base/shell";
 
 /** The name of a script in core/hosts/scripts. */
 export type ScriptName =

@@ -6,7 +6,7 @@ import { show } from "../config/problems/wording";
 import type { ClusterSpec } from "../config/spec";
 import { docker, DockerError, NoEngineError } from "../engine/docker";
 import type { WorkOptions } from "../engine/docker-stream";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { programIn } from "../plan/containers/keeper";
 import { agentProgram, masterProgram } from "../plan/containers/flags";
 import { flagOwners, hasFlag, type FlagOwner } from "../plan/containers/user-flags";

@@ -1,5 +1,5 @@
 import { referencesFor } from "../config/images/references";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { enginePlatform, samePlatform } from "./platform";
 import { unavailable } from "./registry/failures";
 import { copyName, findFor, pullFor } from "./registry/for-platform";

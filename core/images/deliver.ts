@@ -1,5 +1,5 @@
 import type { ResolvedImage } from "../plan/inputs";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import type { SshHostPlan } from "../plan/types";
 import { type Engine, onHosts } from "../inventory/all-engines";
 import { buildPrefix } from "./build/docker-build";

@@ -1,5 +1,5 @@
 import { docker, DockerError, NoEngineError } from "../engine/docker";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { architectureOf, enginePlatform, processorOf, samePlatform } from "./platform";
 
 /** The kernel's errors if no emulator is registered, or if containers cannot see the emulator's file. */

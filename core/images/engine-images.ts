@@ -4,7 +4,7 @@ import { DockerError } from "../engine/docker";
 import { inspectImages } from "../engine/docker-queries";
 import type { DockerImage } from "../engine/docker-types";
 import type { WorkOptions } from "../engine/docker-stream";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { copyIntoContext, withContextFolder } from "./build/context";
 import { buildPrefix, dockerBuild, type DockerBuild } from "./build/docker-build";
 import { withBuildLock } from "./one-builder";

@@ -1,8 +1,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage, PreconditionError } from "../base/errors";
 import { referencesFor } from "../config/images/references";
-import { PreconditionError } from "../engine/precondition";
 import { nodeIdentity } from "../../legacy/data/images";
 import { launchScript } from "../system/launch";
 import { packageRoot } from "../system/paths";

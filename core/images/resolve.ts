@@ -6,7 +6,7 @@ import { isPatchedMesosDns } from "../mesos/services/mesos-dns";
 import type { PlanInputs, ResolvedImage } from "../plan/inputs";
 import type { SshHostPlan } from "../plan/types";
 import { DockerError, NoEngineError } from "../engine/docker";
-import { PreconditionError } from "../engine/precondition";
+import { isError, PreconditionError } from "../base/errors";
 import { withBuildFlags } from "./build-flags";
 import { contentHash } from "./content-hash";
 import { requireRunnable } from "./emulation";
@@ -36,7 +36,6 @@ import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../plan/containers/user-containers";
 import { withoutEmpty } from "../config/containers/without-empty";
 import { imageFor } from "./sources/container-image";
-import { isError } from "../engine/error-message";
 
 export interface ResolveOptions extends WorkOptions {
   /** The platform of the cluster's hosts (`targetPlatform`). Undefined for a cluster on the local engine. */

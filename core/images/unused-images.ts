@@ -6,7 +6,7 @@ import { LABEL } from "../plan/labels";
 import { localPlan } from "../inventory/deployed";
 import { programClusterNames, programPlan } from "../inventory/program-record";
 import { stackNames } from "../pulumi/stack-folder";
-import { inBatches } from "../system/in-batches";
+import { inBatches } from "../base/collections";
 import { buildPrefix } from "./build/docker-build";
 
 /** An image that only we have named, and that no container or cluster needs. */

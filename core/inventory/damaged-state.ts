@@ -1,6 +1,6 @@
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { restoreObjection } from "../plan/guards/recovery";
-import { shellWord } from "../plan/hosts/shell";
+import { shellWord } from "../base/shell";
 import { pulumiCommandLine } from "../pulumi/stack-folder";
 import { dockerIdsIn } from "../pulumi/state";
 import { onHosts } from "./all-engines";

@@ -1,9 +1,9 @@
 // Views of what is deployed: of `findCluster` for the CLI, and of the running stack for a Pulumi program.
 import type { Stack } from "@pulumi/pulumi/automation";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { HostError } from "../engine/ssh/host-error";
 import { withReplacements } from "../plan/applied-plan";
-import { same } from "../plan/changes/same";
+import { same } from "../base/same";
 import type { Deployed } from "../plan/cluster-change";
 import { generatedType } from "../plan/generated";
 import { unseenText } from "../plan/guards/unseen";

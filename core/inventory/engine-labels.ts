@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 import { LABEL } from "../plan/labels";
 import { docker } from "../engine/docker";
 import {

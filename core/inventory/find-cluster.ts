@@ -1,12 +1,12 @@
 // Every command finds its cluster here. The stack's state is the truth, the record points to it and caches it, and the
 // engines show what is left of it.
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { namesNoEngine } from "../../legacy/data/records";
 import { identityIn } from "../plan/identity";
 import { backendAt, backendText, defaultBackend, localBackend } from "../pulumi/backend-choice";
 import { withoutPassword } from "../pulumi/backend-url";
 import { sshHostsOf } from "../plan/hosts/moves";
-import { shellWord } from "../plan/hosts/shell";
+import { shellWord } from "../base/shell";
 import { warnOf } from "../pulumi/backend-search";
 import type { Unknown } from "../pulumi/stack-state";
 import { unseenText, type UnseenStack } from "../plan/guards/unseen";
@@ -16,7 +16,7 @@ import { labelledClusters } from "./labelled-clusters";
 import { otherEngineProblem } from "./own-engine";
 import { programPlan } from "./program-record";
 import { lookFor, namesakeText, type Sighting } from "./sighting";
-import { printable } from "../config/problems/wording";
+import { printable } from "../base/text";
 import { localHost } from "../plan/host-choice";
 import { isPool } from "./cluster-record";
 import type { SshHostPlan } from "../plan/types";

@@ -24,7 +24,7 @@ import { findInPrograms } from "./program-stack";
 import { reconcile, type Stored } from "./reconcile";
 import { clusterIn, storedIdentity, type StoredIdentity } from "./stored-identity";
 import { plansIn } from "./stored-plans";
-import { shellWord } from "../plan/hosts/shell";
+import { shellWord } from "../base/shell";
 
 export interface FindOptions {
   /** Whether the caller creates the cluster if it is absent. Its backend need not exist yet. */

@@ -9,7 +9,7 @@ import { otherEngineOf, selectedEngine } from "./own-engine";
 import type { FoundCluster } from "./find-cluster";
 import { identityOf, ownershipIn } from "../plan/identity";
 import type { Identity } from "../plan/inputs";
-import { groupBy } from "../plan/group-by";
+import { groupBy } from "../base/collections";
 import type { Holder } from "./holds/purpose";
 import { warmStatus, type WarmStatus } from "./warm-record";
 

@@ -1,7 +1,7 @@
 import { identityIn } from "../plan/identity";
 import { LABEL } from "../plan/labels";
 import { kindOfImage, type MesosKind } from "../plan/mesos-kind";
-import { groupBy } from "../plan/group-by";
+import { groupBy } from "../base/collections";
 import { type ClusterObject, listObjects } from "./engine-labels";
 
 /** A cluster as described by the labels of its Docker objects. */

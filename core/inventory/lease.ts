@@ -1,6 +1,6 @@
 import { LABEL } from "../plan/labels";
 import { docker } from "../engine/docker";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { onHosts } from "./all-engines";
 import { recordedHosts } from "./host-record";
 import { extendedExpiry } from "./expiry";

@@ -1,7 +1,7 @@
 // On each engine, a name belongs to the cluster that has objects there. Until a new cluster has any, it holds the name
 // with a reservation: an empty volume. Creating a volume that exists returns the first one, so only one stack gets its reservation.
 import { docker } from "../engine/docker";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { judgeName, type NameDecision, reserverLabel, untilLabel } from "../plan/guards/reservation";
 import type { Proof } from "../plan/identity";
 import type { ClusterPlan, HostPlan, SshHostPlan } from "../plan/types";

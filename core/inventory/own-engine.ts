@@ -1,9 +1,9 @@
 import { realpathSync } from "node:fs";
 import { clientAddress } from "../engine/docker-address";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { requireKnownEngine } from "../../legacy/data/records";
 import { localHost } from "../plan/host-choice";
-import { shellWord } from "../plan/hosts/shell";
+import { shellWord } from "../base/shell";
 import { readRecord } from "./cluster-record";
 import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { readWarm } from "./warm-record";

@@ -1,6 +1,6 @@
 // Opens a stack of a user's Pulumi project by its name, for a preview.
 import type { Stack } from "@pulumi/pulumi/automation";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { unseenText } from "../plan/guards/unseen";
 import { backendText } from "../pulumi/backend-choice";
 import { projectAround, warnOf } from "../pulumi/backend-search";

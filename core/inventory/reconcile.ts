@@ -1,7 +1,7 @@
 // The stack's state has the last plan that Pulumi finished applying, and the local record has the last plan that the CLI
 // tried to apply. The state takes precedence, unless the record shows that its plan was never applied.
 import { createHash } from "node:crypto";
-import { same } from "../plan/changes/same";
+import { same } from "../base/same";
 import type { Deployed } from "../plan/cluster-change";
 import { COMMAND, hostOfResource, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
 import type { ClusterPlan } from "../plan/types";

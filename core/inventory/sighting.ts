@@ -1,4 +1,4 @@
-import { printable } from "../config/problems/wording";
+import { printable } from "../base/text";
 import { someOf } from "../plan/guards/recovery";
 import { byOwner, type Proof } from "../plan/identity";
 import type { SshHostPlan } from "../plan/types";

@@ -1,4 +1,4 @@
-import { same } from "../plan/changes/same";
+import { same } from "../base/same";
 import type { Deployed } from "../plan/cluster-change";
 import { LABEL } from "../plan/labels";
 import { asCreated, asRecreated } from "../plan/living-containers";

@@ -1,7 +1,7 @@
 // Mesos refuses to start an agent whose settings contradict those that it stored with its id. Such an agent keeps its
 // work_dir, and its new container is created with a file in place of the link to the old id. That happens in one step of
 // Pulumi, so no interruption can leave the new settings with the old id.
-import { shortDigest } from "../config/short-digest";
+import { shortDigest } from "../base/short-digest";
 import { type IdentityFlag, identityFlags, latestAgent } from "../mesos/agent-recovery";
 import { acceptsFlag } from "../mesos/flags/flags";
 import { hasAllOf, includesRanges, type Offered } from "./agent-resources";

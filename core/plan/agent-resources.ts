@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { offeredResources } from "../config/fields/resource-list";
 import { detectedResources } from "../mesos/agent-recovery";
 import { canonical } from "./changes/differences";
-import { groupBy } from "./group-by";
+import { groupBy } from "../base/collections";
 
 /** A resource in Mesos' JSON, as far as we read it. */
 export interface Resource {

@@ -1,5 +1,5 @@
-import { shortDigest } from "../config/short-digest";
-import { same } from "./changes/same";
+import { shortDigest } from "../base/short-digest";
+import { same } from "../base/same";
 import type { ClusterPlan } from "./types";
 
 /**

@@ -1,5 +1,5 @@
 import { differences } from "./changes/differences";
-import { same } from "./changes/same";
+import { same } from "../base/same";
 import type { ResourceOperation } from "./changes/types";
 import { asCreated, asRecreated } from "./living-containers";
 import { logicalName } from "./logical-names";

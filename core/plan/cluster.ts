@@ -44,7 +44,7 @@ import { avoidingVarRun } from "./var-run";
 import { planUserContainers } from "./containers/user-containers";
 import { logicalName, workDirKey } from "./logical-names";
 import { mesosDnsMasterNames } from "../mesos/services/mesos-dns";
-import { shortDigest } from "../config/short-digest";
+import { shortDigest } from "../base/short-digest";
 import { crowdedRoles } from "./hosts/crowding";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */

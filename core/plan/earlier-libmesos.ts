@@ -1,4 +1,4 @@
-import { same } from "./changes/same";
+import { same } from "../base/same";
 import { asCreated } from "./living-containers";
 import type { ClusterPlan, ContainerPlan, HostMountPlan } from "./types";
 

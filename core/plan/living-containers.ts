@@ -4,7 +4,7 @@ import { keeperProgram, waiting } from "./containers/keeper";
 import { firstMembers, joiningList } from "./containers/zookeeper-members";
 import { movesBetween, readdressedHosts, successionOf } from "./hosts/moves";
 import { LABEL } from "./labels";
-import { same } from "./changes/same";
+import { same } from "../base/same";
 import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
 
 /**

@@ -1,6 +1,6 @@
 import { withEarlierLog, hasEarlierDefaults } from "../../legacy/data/plans/defaults";
 import { isIdReset } from "./agent-identity";
-import { same } from "./changes/same";
+import { same } from "../base/same";
 import { LABEL } from "./labels";
 import { logicalName } from "./logical-names";
 import type { ClusterPlan, ContainerPlan, ReadinessNode, ReadinessPlan, Role, UploadPlan } from "./types";

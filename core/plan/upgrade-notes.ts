@@ -2,7 +2,7 @@ import { isPortable } from "../config/images/image-source";
 import type { CellSpec } from "../config/spec";
 import { upgradedCell } from "../config/test-upgrade";
 import { replacedNodes } from "./changes/stages";
-import { list } from "./changes/wording";
+import { list } from "../base/text";
 import { planCluster } from "./cluster";
 import { needsCgroupView } from "./containers/cgroup-view";
 import { editedPlan } from "./edited-plan";

@@ -1,6 +1,6 @@
 // Decides what the agents of an existing cluster keep when their settings change: the work_dir always, unless Mesos
 // could not start on it, and the id whenever Mesos accepts it.
-import { shortDigest } from "../config/short-digest";
+import { shortDigest } from "../base/short-digest";
 import {
   grows,
   idResetOf,

@@ -1,6 +1,6 @@
 // Runs Pulumi's CLI without its SDK, which is slow to load.
 import { helperVariables } from "../engine/helper-command";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { type ProgramOptions, runProgram } from "../engine/program";
 import { pulumiProgram } from "../engine/pulumi-cli";
 import { shortened } from "./failure";

@@ -1,5 +1,5 @@
 import { environment, setOwnVariables } from "../engine/own-environment";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { launchScript } from "../system/launch";
 import { ownVariables } from "../system/child-process";
 

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { withoutPassword } from "./backend-url";
 
 /** The details of a failed Pulumi CLI run, as the SDK stores them in a CommandError's `commandResult`. */

@@ -1,4 +1,4 @@
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 import { isPrecondition } from "../engine/precondition";
 
 /** A program's uncaught error, which may never have reached Pulumi's events. */

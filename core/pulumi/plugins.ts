@@ -5,7 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 import type { ClusterSpec } from "../config/spec";
 import type { WorkOptions } from "../engine/docker-stream";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { hasSetUp, setUpCommand } from "../system/set-up-command";
 import { runProgram } from "../engine/program";
 import { type Lock, LockedError, takeLock } from "../system/lock-file";

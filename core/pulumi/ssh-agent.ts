@@ -1,4 +1,4 @@
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { runProgram } from "../engine/program";
 
 /** The timeout for querying the ssh agent, in seconds. An agent that hangs or prompts its user counts as alive. */

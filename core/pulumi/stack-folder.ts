@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { nameRule } from "../config/fields/name";
 import { helperVariables } from "../engine/helper-command";
 import { pulumiProgram } from "../engine/pulumi-cli";
-import { shellWord } from "../plan/hosts/shell";
+import { shellWord } from "../base/shell";
 import { unlessDiskFull } from "../system/full-disk";
 import { launchScript } from "../system/launch";
 import { stateDir } from "../system/paths";

@@ -13,7 +13,7 @@ import type { Ownership } from "../plan/inputs";
 import { typeAndName } from "../plan/logical-names";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { noPulumi } from "./plugins";
 import { helperVariables } from "../engine/helper-command";
 import { catchRefusal, takeRefusal } from "./program-refusal";

@@ -2,7 +2,7 @@ import { postAsUser } from "../engine/authorized-get";
 import type { HostLinks } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { askNode, findLeader, queryTarget } from "./ask";
-import { waitFor } from "./wait";
+import { waitFor } from "../base/wait";
 
 /** An agent in a master's `/slaves`. One that has not come back since a failover has no `pid`. */
 interface ListedAgent {

@@ -3,7 +3,7 @@ import { docker } from "../engine/docker";
 import { linkOf, withHosts } from "../engine/hosts";
 import { judge } from "./judge";
 import { observe } from "./observe";
-import { waitFor } from "./wait";
+import { waitFor } from "../base/wait";
 
 /** How long to wait for a restarted master to come back and for a new leader to be elected. */
 const waitOptions = { timeoutSeconds: 60, pauseMilliseconds: 200 };

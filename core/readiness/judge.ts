@@ -1,6 +1,6 @@
 import { isMarathonFailover } from "../mesos/services/marathon-exit-codes";
 import { atLeast, isVersion } from "../mesos/versions";
-import { count } from "../plan/changes/wording";
+import { count } from "../base/text";
 import type { ReadinessNode } from "../plan/types";
 import { versionMismatch } from "./reported-version";
 import { unmetMarathonConditions } from "./marathon";

@@ -1,4 +1,4 @@
-import { printable } from "../config/problems/wording";
+import { printable } from "../base/text";
 import type { HostLinks } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { leaderState } from "./ask";
@@ -9,7 +9,7 @@ import {
   type OperatorState,
   type OperatorTask,
 } from "./operator-state";
-import { type PollResult, waitFor } from "./wait";
+import { type PollResult, waitFor } from "../base/wait";
 
 /** The tasks that must survive a restart of their agent, as a map from task key to framework name. */
 export type KeptTasks = ReadonlyMap<string, string>;

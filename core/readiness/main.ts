@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 import { survivingKill } from "../engine/survive-kill";
 import type { ReadinessPlan } from "../plan/types";
 import { proveReady } from "./prove";

@@ -7,7 +7,7 @@ import { type HostLink, type HostLinks, linkOf } from "../engine/hosts";
 import { queryMarathon } from "./marathon";
 import type { NodeObservation } from "./observation";
 import { isUserReady } from "./judge-user";
-import { isError } from "../engine/error-message";
+import { isError } from "../base/errors";
 
 type ReportedBuild = Pick<NodeObservation, "version" | "commit" | "tag" | "built">;
 

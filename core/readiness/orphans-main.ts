@@ -1,5 +1,5 @@
 import { text } from "node:stream/consumers";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 import { linkOf, withHosts } from "../engine/hosts";
 import { noteVariable, removeOrphans } from "../engine/orphans";
 import type { HostPlan } from "../plan/types";

@@ -1,12 +1,12 @@
 import { marathonExit } from "../mesos/services/marathon-exit-codes";
-import { count } from "../plan/changes/wording";
+import { count } from "../base/text";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { judge, type Judgement } from "./judge";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import { logExcerpt } from "./log-excerpt";
 import { observe } from "./observe";
 import type { NodeObservation, Unready } from "./observation";
-import { waitFor } from "./wait";
+import { waitFor } from "../base/wait";
 import { awaitUserContainers, type Starts } from "./user-containers";
 
 /** The container that prevents a cluster from becoming ready, with its state and last log lines. */

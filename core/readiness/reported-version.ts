@@ -1,4 +1,4 @@
-import { printable } from "../config/problems/wording";
+import { printable } from "../base/text";
 import { allVersions, compareVersions, findVersion, isVersion, kindOf, releaseOf } from "../mesos/versions";
 import type { NodeObservation } from "./observation";
 

@@ -1,10 +1,10 @@
 import { text } from "node:stream/consumers";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 import type { HostPlan, RetirementPlan } from "../plan/types";
 import { listNetworks } from "../engine/docker-queries";
 import { retire } from "../engine/retire";
 import { newClusterVariable } from "./variables";
-import { waitFor } from "./wait";
+import { waitFor } from "../base/wait";
 
 /** The JSON that this program reads from stdin: the containers that should keep running, and their host. */
 interface Input extends Omit<RetirementPlan, "host"> {

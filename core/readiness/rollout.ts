@@ -25,7 +25,7 @@ import {
   runningNodes,
   stepsOf,
 } from "./rollout-steps";
-import { waitFor } from "./wait";
+import { waitFor } from "../base/wait";
 import { joinMembers } from "./zookeeper-members";
 
 interface KeptNode extends ReadinessNode {

@@ -1,4 +1,4 @@
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 import { leaderStatusPath } from "../plan/containers/leader-status";
 import type { ReadinessNode } from "../plan/types";
 import { countAddresses, type DnsRoute } from "./dns";

@@ -8,7 +8,7 @@ import { isUserFailure, startableNodes, unmetUserConditions } from "./judge-user
 import { withOutdatedJobs, withUnawaitedJobs } from "./judge-user";
 import type { Missing, NodeObservation, Unready } from "./observation";
 import { observe } from "./observe";
-import { waitFor } from "./wait";
+import { waitFor } from "../base/wait";
 
 /**
  * Which of the user's containers a readiness check starts. Only `all` restarts one that has exited, which in a cell or

@@ -5,7 +5,7 @@ import { isIP } from "node:net";
 import * as path from "node:path";
 import { promisify } from "node:util";
 import type { ClusterSpec } from "../config/spec";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { runProgram } from "../engine/program";
 import { removeTempFolder, tempFolder } from "../system/temp-folders";
 

@@ -3,8 +3,10 @@ import { parseDuration } from "../config/fields/duration";
 import { formatPath, type Path } from "../config/problems/fault";
 import { nearest } from "../config/problems/nearest";
 import { ConfigError, type Problem } from "../config/problems/problem";
-import { oneOf, show } from "../config/problems/wording";
+import { show } from "../config/problems/wording";
+import { oneOf } from "../base/text";
 import { inJavaScript } from "../config/problems/script-hints";
+import { isMapping } from "../base/json";
 
 /** What an argument or option must be. */
 export interface Kind {
@@ -34,7 +36,7 @@ export const seconds: Kind = {
 export const internal: Kind = { wanted: "anything", accepts: () => true, isHidden: true };
 export const abortSignal: Kind = {
   wanted: "an AbortSignal",
-  accepts: (value) => isObject(value) && "aborted" in value,
+  accepts: (value) => isMapping(value) && "aborted" in value,
 };
 
 /** Converts a value that `seconds` has accepted. */
@@ -58,15 +60,11 @@ export function objectOf<Options>(
   keys: Readonly<Record<keyof Options, Kind>>,
   instead: Readonly<Record<string, string>> = {},
 ): Kind {
-  return { wanted: "an object", accepts: isObject, keys, instead: new Map(Object.entries(instead)) };
+  return { wanted: "an object", accepts: isMapping, keys, instead: new Map(Object.entries(instead)) };
 }
 
 export function isWhole(value: unknown, least: number): value is number {
   return typeof value === "number" && Math.floor(value) === value && value >= least;
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /**

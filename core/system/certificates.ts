@@ -2,8 +2,7 @@ import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../config/spec";
-import { errorMessage } from "../engine/error-message";
-import { PreconditionError } from "../engine/precondition";
+import { errorMessage, PreconditionError } from "../base/errors";
 import { sslSetting, sslVariable, tlsMode, verifiesServers, type sslFiles } from "../mesos/flags/ssl";
 
 type Part = MastersSpec | AgentGroupSpec;

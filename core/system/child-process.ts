@@ -1,6 +1,6 @@
 import { constants } from "node:os";
 import { StringDecoder } from "node:string_decoder";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { startProgram } from "../engine/program";
 import { OutputFile } from "./output-file";
 import { Redactor, type Secrets } from "../engine/redact";

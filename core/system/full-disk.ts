@@ -4,7 +4,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { closeSync, existsSync, lstatSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { locksFolder } from "./paths";
-import { isError } from "../engine/error-message";
+import { isError } from "../base/errors";
 
 /** Enough for the few copies of its state that Pulumi writes while it destroys a stack. */
 const neededBytes = 4 * 1024 * 1024;

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import * as os from "node:os";
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { unlessDiskFull } from "./full-disk";
 import { launchScript } from "./launch";
 import { livenessOf, isFromAnotherBoot, ownProcess, pidOf } from "./process-name";

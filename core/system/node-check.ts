@@ -2,7 +2,7 @@
 /// <reference lib="es2022.error" preserve="true" />
 
 // Import this first: an old Node fails with ERR_REQUIRE_ESM as soon as one of our dependencies is loaded.
-import { PreconditionError } from "../engine/precondition";
+import { PreconditionError } from "../base/errors";
 import { launchScript } from "./launch";
 
 const problem = launchScript("node-version").packageNodeProblem();

@@ -1,5 +1,5 @@
 import { appendFileSync, closeSync, openSync } from "node:fs";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage } from "../base/errors";
 
 /**
  * An append-only log file. After a write error, such as a full disk, further output is discarded. Writes are

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { errorMessage } from "../engine/error-message";
+import { errorMessage, PreconditionError } from "../base/errors";
 import { aclFinding } from "../config/flags/closed-acls";
 import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../config/spec";
 import {
@@ -11,7 +11,6 @@ import {
 import { credentialsIn } from "../mesos/flags/flag-files";
 import type { FlagFile } from "../plan/containers/user-flags";
 import { contentsOf, secretVariables, type Content } from "../plan/contents";
-import { PreconditionError } from "../engine/precondition";
 
 /** The contents of secrets and files, keyed by their names in the plan. */
 type Texts = Record<"secrets" | "files", Record<string, string>>;

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { shellWord } from "../plan/hosts/shell";
+import { shellWord } from "../base/shell";
 import { packageRoot } from "./paths";
 
 const script = path.join("packages", "toolchain", "setup.js");

@@ -10,7 +10,7 @@ import type { ClientAccess, ClientCertificate, Login } from "../../components/cl
 import { declareCluster } from "../../components/cluster";
 import { deploy } from "../../components/deployment";
 import { storePlan, withPlanHidden } from "../../components/stored-plan";
-import { isMapping } from "../../core/config/problems/document-part";
+import { isMapping } from "../../core/base/json";
 import { clusterType } from "../../core/plan/logical-names";
 import type { MesosClusterSettings } from "./settings-types";
 

@@ -2,7 +2,7 @@ import { usableName } from "../../core/config/containers/names";
 import { stringsOf } from "../../core/config/problems/scalars";
 import type { ClusterSpec } from "../../core/config/spec";
 import { flowEntries } from "../../core/config/yaml/flow-text";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import type { ClusterPlan } from "../../core/plan/types";
 
 /**

@@ -1,6 +1,6 @@
 import { CredentialsError, parseCredentials, readsCredentials } from "../../core/mesos/flags/credentials";
 import { credentialsIn } from "../../core/mesos/flags/flag-files";
-import { same } from "../../core/plan/changes/same";
+import { same } from "../../core/base/same";
 import { flagFiles } from "../../core/plan/containers/user-flags";
 import { logicalName } from "../../core/plan/logical-names";
 import type { PreparedCluster } from "../../core/plan/prepared-cluster";

@@ -1,4 +1,4 @@
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { localHost } from "../../core/plan/host-choice";
 import { readRecord } from "../../core/inventory/cluster-record";
 import { leftoversOf } from "../../core/inventory/engine-labels";

@@ -1,5 +1,5 @@
 import { hasDigest } from "../../core/pulumi/short-diff";
-import { same } from "../../core/plan/changes/same";
+import { same } from "../../core/base/same";
 import { LABEL } from "../../core/plan/labels";
 import { kindOf, ownerOf, scopedName, typeAndName } from "../../core/plan/logical-names";
 import type { ClusterPlan, ReadinessPlan } from "../../core/plan/types";

@@ -5,7 +5,7 @@ import { allWarm } from "../../core/inventory/warm-record";
 import type { CellResult } from "../../automation/report/run-report";
 import { workerOf } from "../../core/system/leftover-processes";
 import { docker } from "../../core/engine/docker";
-import { waitFor } from "../../core/readiness/wait";
+import { waitFor } from "../../core/base/wait";
 import { cli, labelled, patient, root, Scratch, start } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import {

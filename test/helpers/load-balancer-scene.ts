@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { loadBalancerImage } from "../../core/images/sources/load-balancer";
 import { docker } from "../../core/engine/docker";
-import { waitFor } from "../../core/readiness/wait";
+import { waitFor } from "../../core/base/wait";
 import { quietOptions, Scratch, uniqueName } from "./harness";
 import { addressOf } from "./mesos";
 

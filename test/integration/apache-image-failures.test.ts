@@ -7,7 +7,7 @@ import { findImage } from "../../core/images/engine-images";
 import { libraryOrder, programsImage, releaseImage } from "../../core/images/sources/apache/apache";
 import { pipFailure } from "../../core/images/sources/apache/pip-failures";
 import { apacheLibrary } from "../../core/mesos/images/apache";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { quietOptions, uniqueName } from "../helpers/harness";
 
 const library = apacheLibrary("1.4.3")!;

@@ -5,7 +5,7 @@ import { localBase } from "../../core/images/debian-base";
 import { buildOnce, findImage } from "../../core/images/engine-images";
 import { userBuild } from "../../core/images/sources/user-build";
 import { docker } from "../../core/engine/docker";
-import { PreconditionError } from "../../core/engine/precondition";
+import { PreconditionError } from "../../core/base/errors";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { withEnv } from "../helpers/with-env";
 

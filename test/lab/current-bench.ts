@@ -2,7 +2,7 @@
 // this script.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { shellWord } from "../../core/plan/hosts/shell";
+import { shellWord } from "../../core/base/shell";
 import { inProject, loadSlowImages, startWithClone } from "./project";
 import { run } from "./run";
 

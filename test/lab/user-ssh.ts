@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { shellQuoted } from "../../core/plan/hosts/shell";
+import { shellQuoted } from "../../core/base/shell";
 import { Scratch } from "../helpers/harness";
 import { eventually } from "../helpers/mesos";
 import type { LabHost } from "./host";

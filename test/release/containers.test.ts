@@ -7,7 +7,7 @@ import { clusterSpec } from "../../components/program/cluster-spec";
 import { privateState } from "../../core/pulumi/stack-state";
 import { stackFolder } from "../../core/pulumi/stack-folder";
 import { docker } from "../../core/engine/docker";
-import { waitFor } from "../../core/readiness/wait";
+import { waitFor } from "../../core/base/wait";
 import { dockerStream } from "../../core/engine/docker-stream";
 import { inOrder } from "../helpers/in-order";
 import { assertPassed, callsOf, debian, exampleContainers, exampleTest } from "../helpers/containers-example";

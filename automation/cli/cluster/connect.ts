@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
-import { aborted } from "../../../core/engine/aborted";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { aborted } from "../../../core/base/wait";
+import { PreconditionError } from "../../../core/base/errors";
 import { usesTls } from "../../../core/plan/scheme";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { localCommand, withAccess } from "../../clusters/access/access";

@@ -1,4 +1,4 @@
-import { shellQuoted } from "../../../core/plan/hosts/shell";
+import { shellQuoted } from "../../../core/base/shell";
 import { shellAccess } from "../../clusters/access/access";
 import { visiblePlan } from "../../../core/inventory/deployed";
 import { manualTest } from "../../operations/manual-test";

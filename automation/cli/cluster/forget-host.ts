@@ -1,4 +1,4 @@
-import { printableLines } from "../../../core/config/problems/wording";
+import { printableLines } from "../../../core/base/text";
 import { cleanHostCommand } from "../../../core/hosts/host-advice";
 import { lossLines } from "../../../core/plan/changes/losses/text";
 import { isMade } from "../../../core/plan/hosts/moves";

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { expectedFailure, failureMessage } from "../../../core/engine/failure";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { builders } from "../../../core/images/one-builder";
 import { removeImage, type UnusedImage, unusedImages } from "../../../core/images/unused-images";
 import { readRecord } from "../../../core/inventory/cluster-record";

@@ -1,5 +1,5 @@
 import * as os from "node:os";
-import { printable } from "../../../core/config/problems/wording";
+import { printable } from "../../../core/base/text";
 import type { KnownCluster } from "../../../core/inventory/known-clusters";
 import { listClusters, type Listed } from "../../../core/inventory/list-clusters";
 import type { WarmStatus } from "../../../core/inventory/warm-record";

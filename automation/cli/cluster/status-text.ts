@@ -1,4 +1,4 @@
-import { count, list } from "../../../core/plan/changes/wording";
+import { count, list } from "../../../core/base/text";
 import type { ReadinessNode, Role } from "../../../core/plan/types";
 import type { LastExit } from "../../../core/readiness/last-exit";
 import type { NodeObservation } from "../../../core/readiness/observation";

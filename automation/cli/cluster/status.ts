@@ -1,6 +1,6 @@
 import { linkOf, withHosts } from "../../../core/engine/hosts";
 import { isRouted } from "../../../core/engine/routed";
-import { count } from "../../../core/plan/changes/wording";
+import { count } from "../../../core/base/text";
 import { connectCommandOf } from "../../../core/plan/connect-command";
 import { certificateNotes } from "../../../legacy/data/plans/certificate-names";
 import { taskNetworkNotes } from "../../../legacy/data/plans/container-settings";

@@ -11,12 +11,12 @@ import { documentOf, mappingAt } from "../../../core/config/compose/file-text";
 import { withoutEmpty } from "../../../core/config/containers/without-empty";
 import { parseAny } from "../../../core/config/load";
 import { ConfigError } from "../../../core/config/problems/problem";
-import { printableLines } from "../../../core/config/problems/wording";
+import { printableLines } from "../../../core/base/text";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { yamlLines } from "../../../core/config/yaml/flow-text";
 import { newestRelease } from "../../../core/mesos/versions";
 import { Project } from "./build-tools/project";
-import { isMapping, type Mapping } from "../../../core/config/problems/document-part";
+import { isMapping, type Mapping } from "../../../core/base/json";
 
 /** A Compose file that starts a Mesos of its own. */
 export interface FoundCompose {

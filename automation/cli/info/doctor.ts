@@ -1,4 +1,4 @@
-import { printableLines } from "../../../core/config/problems/wording";
+import { printableLines } from "../../../core/base/text";
 import type { Finding } from "../../doctor/finding";
 import { judgeMachine } from "../../doctor/findings";
 import { inspectMachine } from "../../doctor/machine";

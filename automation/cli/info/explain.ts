@@ -1,4 +1,5 @@
-import { printable, printableLines, show } from "../../../core/config/problems/wording";
+import { show } from "../../../core/config/problems/wording";
+import { printable, printableLines } from "../../../core/base/text";
 import { nearTopics, topicsOf } from "../../explain/explain";
 import { topicText } from "../../explain/text";
 import { answer, warn } from "../messages";

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { printable } from "../../../core/config/problems/wording";
+import { printable } from "../../../core/base/text";
 import { packageRoot } from "../../../core/system/paths";
-import { PreconditionError } from "../../../core/engine/precondition";
-import { shellQuoted } from "../../../core/plan/hosts/shell";
+import { PreconditionError } from "../../../core/base/errors";
+import { shellQuoted } from "../../../core/base/shell";
 import { say } from "../messages";
 import { Project, type FoundTests, type ProjectScript } from "./build-tools/project";
 import { findComposeFile, givenComposeFiles, withComposeKeys } from "./compose-project";

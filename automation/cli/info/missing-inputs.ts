@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import type { ClusterSpec, TestSpec } from "../../../core/config/spec";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { contentsOf, secretVariables } from "../../../core/plan/contents";
 import { imageSources } from "../../../core/images/resolve";
 import { hasFiles, pathOf } from "../../../core/images/sources/user-image";

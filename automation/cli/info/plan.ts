@@ -2,7 +2,7 @@ import { LABEL } from "../../../core/plan/labels";
 import { loadAnyFile } from "../../../core/config/load";
 import { noteLine, refusedCell } from "../../../core/config/compatibility/review";
 import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/config/spec";
-import { printable } from "../../../core/config/problems/wording";
+import { printable } from "../../../core/base/text";
 import { type RightRow, rights } from "../../../core/mesos/rights";
 import { nodeKey } from "../../../core/plan/addresses-and-ports";
 import { neededRights } from "../../../core/plan/containers/agent-rights";

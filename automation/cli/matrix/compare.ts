@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError } from "../../../core/config/problems/problem";
-import { oneOf, printable, printableLines } from "../../../core/config/problems/wording";
+import { oneOf, printable, printableLines } from "../../../core/base/text";
 import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
 import type { Attempt } from "../../observation/exchange/difference/cases";
 import type { Comparison } from "../../observation/exchange/difference/result";

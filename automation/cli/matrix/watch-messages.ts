@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { printable } from "../../../core/config/problems/wording";
+import { printable } from "../../../core/base/text";
 import type { Owner } from "../../runs/watch/change-filter";
 import { type Gap, maxInputFiles, type ProjectWatcher } from "../../runs/watch/project-files";
 

@@ -1,4 +1,4 @@
-import { printableLines } from "../../../core/config/problems/wording";
+import { printableLines } from "../../../core/base/text";
 import { isoTime, steadyClock } from "../../runs/results/timeline";
 import { jsonView } from "../../terminal/json";
 import { statusLine } from "../../terminal/status-line";

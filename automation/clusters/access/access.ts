@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import type { MountSpec, TestSpec } from "../../../core/config/spec";
 import { impliedEnvironment } from "../../../core/engine/container-environment";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { Addresses } from "../../../core/plan/subnet";
 import type { TestLibmesos } from "../../../core/plan/test-libmesos";
 import type { ClusterPlan } from "../../../core/plan/types";

@@ -1,5 +1,5 @@
 import { withLinks } from "../../../core/engine/hosts";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { Relay, startSeconds } from "../../../core/engine/relay/relay";
 import { RelayTunnels } from "../../../core/engine/relay/tunnels";
 import type { SshLink } from "../../../core/engine/ssh/link";

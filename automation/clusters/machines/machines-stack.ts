@@ -1,5 +1,5 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import type { MakeHosts } from "../../../components/hosts/declare-machines";
 import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
 import { recordPool, recordStack } from "../../../core/inventory/cluster-record";

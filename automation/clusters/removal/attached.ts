@@ -1,4 +1,4 @@
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { docker } from "../../../core/engine/docker";
 import { containersIn } from "../../../core/engine/networks";
 import { type Leftover, listObjects } from "../../../core/inventory/engine-labels";

@@ -1,5 +1,5 @@
 import { removeLeftovers } from "../../../core/inventory/engine-labels";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { onHosts } from "../../../core/inventory/all-engines";
 import { recordedHosts } from "../../../core/inventory/host-record";
 import { editState, type KnownStack } from "../../../core/pulumi/stack-state";

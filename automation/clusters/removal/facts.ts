@@ -7,7 +7,7 @@ import { pulumiCommandLine } from "../../../core/pulumi/stack-folder";
 import { clearLocks } from "../../../core/pulumi/stack-lock";
 import { lacksRoom } from "../../../core/pulumi/stack-state";
 import { guardsIn } from "../../../core/pulumi/state";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 
 export interface RemovalRequest {
   /** Default: `remove`. */

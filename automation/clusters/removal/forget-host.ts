@@ -1,5 +1,5 @@
 // Pulumi can neither update nor destroy a stack that has resources on a dead host, and only the user knows that it is dead.
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { isMade, sshHostsOf } from "../../../core/plan/hosts/moves";
 import { hostId, hostOfResource } from "../../../core/plan/logical-names";
 import type { SshHostPlan } from "../../../core/plan/types";

@@ -1,9 +1,9 @@
 // Finds the host that `forget-host` was given, and a login for it if the stack no longer has one.
-import { printable } from "../../../core/config/problems/wording";
+import { printable } from "../../../core/base/text";
 import type { SshLogin } from "../../../core/config/spec";
 import { destinationOf } from "../../../core/config/targets/destination";
 import { addressRule } from "../../../core/config/targets/target-rules";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { isMade } from "../../../core/plan/hosts/moves";
 import type { SshHostPlan } from "../../../core/plan/types";
 import { isSameHost } from "../../../core/plan/logical-names";

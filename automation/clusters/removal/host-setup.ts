@@ -2,7 +2,7 @@ import { asRoot, script } from "../../../core/hosts/script";
 import { withLinks } from "../../../core/engine/hosts";
 import { HostError } from "../../../core/engine/ssh/link";
 import { chainOf } from "../../../core/plan/hosts/firewall";
-import { withStdin } from "../../../core/plan/hosts/shell";
+import { withStdin } from "../../../core/base/shell";
 import type { SshHostPlan } from "../../../core/plan/types";
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { namesNoEngine } from "../../../legacy/data/records";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
 import { unlessDiskFull } from "../../../core/system/full-disk";
 import { changeRecord } from "../../../core/inventory/cluster-record";

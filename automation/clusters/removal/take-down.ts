@@ -1,6 +1,6 @@
 import { failureMessage } from "../../../core/engine/failure";
 import { removeNodes } from "../../../core/engine/orphans";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { planRemoval, type RemovalStep, type StoredFacts } from "../../../core/plan/guards/removal";
 import { hostTag, identityOf, type Proof } from "../../../core/plan/identity";
 import type { SshHostPlan } from "../../../core/plan/types";

@@ -1,7 +1,7 @@
 // A stack of the CLI has no program in which a user could set `protect` or `retainOnDelete`, so they set it in the state.
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { guardText } from "../../../core/plan/guards/removal";
 import { typeAndName } from "../../../core/plan/logical-names";
 import { pulumiCommandLine } from "../../../core/pulumi/stack-folder";

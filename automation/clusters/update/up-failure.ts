@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { engineVersion } from "../../../core/engine/docker-queries";
 import { isPrecondition } from "../../../core/engine/precondition";

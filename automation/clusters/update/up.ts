@@ -1,4 +1,5 @@
-import { isPrecondition, PreconditionError } from "../../../core/engine/precondition";
+import { isPrecondition } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { contentsOf } from "../../../core/plan/contents";

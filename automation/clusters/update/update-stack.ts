@@ -2,7 +2,7 @@
 import { existsSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { sshHostsOf } from "../../../core/plan/hosts/moves";
 import type { PreparedCluster } from "../../../core/plan/prepared-cluster";

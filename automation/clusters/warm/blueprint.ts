@@ -7,7 +7,7 @@ import { runsOnPodman } from "../../../core/engine/podman";
 import { engineRequest } from "../../../core/engine/docker-api";
 import { inspectContainers, listVolumes } from "../../../core/engine/docker-queries";
 import type { DockerContainer, Labels } from "../../../core/engine/docker-types";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { LABEL } from "../../../core/plan/labels";
 import { logSettings } from "../../../core/plan/log-rotation";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";

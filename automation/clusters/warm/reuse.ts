@@ -1,5 +1,5 @@
 import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { same } from "../../../core/plan/changes/same";
+import { same } from "../../../core/base/same";
 import type { Ownership } from "../../../core/plan/inputs";
 import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
 import type { Progress } from "../update/prove-again";

@@ -7,7 +7,7 @@ import type { ClusterPlan } from "../../../core/plan/types";
 import { judge } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import { observe } from "../../../core/readiness/observe";
-import { waitFor } from "../../../core/readiness/wait";
+import { waitFor } from "../../../core/base/wait";
 
 export interface ClusterSignature {
   readonly signature: string;

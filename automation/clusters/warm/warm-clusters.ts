@@ -1,4 +1,4 @@
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import type { CellSpec, TestSpec } from "../../../core/config/spec";
 import { clientAddress } from "../../../core/engine/docker-address";
 import type { ClusterChange } from "../../../core/plan/cluster-change";

@@ -1,7 +1,6 @@
 import type { MessageMoment } from "../../../core/config/drills/drill-spec";
-import { errorMessage } from "../../../core/engine/error-message";
-import { PreconditionError } from "../../../core/engine/precondition";
-import { within } from "../../../core/engine/within";
+import { errorMessage, PreconditionError } from "../../../core/base/errors";
+import { within } from "../../../core/base/wait";
 import { tlsMode } from "../../../core/mesos/flags/ssl";
 import { mesosKind } from "../../../core/plan/mesos-kind";
 import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";

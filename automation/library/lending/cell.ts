@@ -1,6 +1,6 @@
 // The cluster that a matrix, `up -- CMD` or `connect` has given to this process.
 import { readFileSync } from "node:fs";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import type { Endpoints } from "../../clusters/access/endpoints";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { recordedRegistry } from "../../drills/registry";

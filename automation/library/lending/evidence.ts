@@ -1,6 +1,6 @@
 import { cpSync, lstatSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { failureMessage } from "../../../core/engine/failure";
 import { keyedFilter, newKey } from "../../../core/engine/redact";
 import { contentsOf } from "../../../core/plan/contents";

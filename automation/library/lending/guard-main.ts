@@ -1,6 +1,6 @@
 // Cleans up after a process that died while it had a temporary cluster (see guardCluster in lend.ts).
 import "../../../core/system/patches";
-import { waitFor } from "../../../core/readiness/wait";
+import { waitFor } from "../../../core/base/wait";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { readRecord } from "../../../core/inventory/cluster-record";
 import { readWarm } from "../../../core/inventory/warm-record";

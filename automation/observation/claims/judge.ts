@@ -2,7 +2,7 @@ import { recoveryChanges } from "../../../core/mesos/changes/recovery";
 import type { ReadinessNode } from "../../../core/plan/types";
 import { isAboutCluster } from "../../report/claims";
 import type { Claim } from "../../report/run-report";
-import { clip } from "../../report/text";
+import { clip } from "../../../core/base/text";
 import {
   clusterFailed,
   everyMaster,

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClaimId } from "../../../core/config/drills/drill-spec";
-import { withRemedy } from "../../../core/config/problems/wording";
+import { withRemedy } from "../../../core/base/text";
 import type { Asked } from "../../../core/engine/authorized-get";
 import type { HostLinks } from "../../../core/engine/hosts";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import type { Earlier } from "../../../core/plan/drills/earlier";
 import type { PerformedDrill } from "../../../core/plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../../core/plan/types";
-import { gentlePause, waitFor } from "../../../core/readiness/wait";
+import { gentlePause, waitFor } from "../../../core/base/wait";
 import type { DrillResult } from "../../report/run-report";
 import { drilledFrameworks, type Facts } from "./facts";
 import { type History, noHistory, withObservation, withNoResponse } from "./history";

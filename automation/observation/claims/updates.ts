@@ -1,4 +1,4 @@
-import { count } from "../../../core/plan/changes/wording";
+import { count } from "../../../core/base/text";
 import { oneLine } from "../../report/text";
 import {
   failed,

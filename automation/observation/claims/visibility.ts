@@ -2,7 +2,7 @@
 // are never filtered, so a list is complete if it has as many entries as they count.
 import type { HostLinks } from "../../../core/engine/hosts";
 import type { HttpAnswer } from "../../../core/engine/http-get";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import type { ReadinessPlan } from "../../../core/plan/types";
 import { queryTarget, send } from "../../../core/readiness/ask";
 import { judge } from "../../../core/readiness/judge";

@@ -2,7 +2,7 @@
 import type { SecretFilter } from "../../../core/plan/hidden/filter";
 import type { FailedTask } from "../../report/run-report";
 import { oneLine } from "../../report/text";
-import { groupBy } from "../../../core/plan/group-by";
+import { groupBy } from "../../../core/base/collections";
 import { statusIn } from "../claims/fields";
 import { valueAt } from "../exchange/json";
 import { withoutIds } from "../exchange/mask";

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { containerStates, stateOf, withSharedPorts } from "../../../core/engine/container-state";
 import { timedLines } from "../../../core/engine/docker";

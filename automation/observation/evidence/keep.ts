@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { filterOf, type Secrets } from "../../../core/engine/redact";
-import { count } from "../../../core/plan/changes/wording";
+import { clip, count } from "../../../core/base/text";
 import type { SecretFilter } from "../../../core/plan/hidden/filter";
-import { clip, readableLine } from "../../report/text";
+import { readableLine } from "../../report/text";
 import { outcomeWord } from "../../report/claims";
 import { causeLabel } from "../../report/explanation";
 import { unknownCause } from "../../report/summary";

@@ -1,7 +1,8 @@
 import { glogPrefix } from "../../../core/mesos/log-noise";
 import type { CellEvent } from "../../report/run-report";
 import { moment, type Evidence, type LogLine, type NodeEvidence } from "./evidence";
-import { clip, readableLine } from "../../report/text";
+import { readableLine } from "../../report/text";
+import { clip } from "../../../core/base/text";
 import { testNodeIn } from "../../../core/plan/user-dependencies";
 
 type Topic = "election" | "registration" | "offers" | "tasks" | "zookeeper" | "trouble";

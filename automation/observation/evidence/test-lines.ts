@@ -1,5 +1,5 @@
 import { readableLine } from "../../report/text";
-import { Newest } from "../../../core/system/newest";
+import { Newest } from "../../../core/base/collections";
 import type { LogLine } from "./evidence";
 
 /** The maximum line length in characters. */

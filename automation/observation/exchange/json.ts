@@ -1,14 +1,11 @@
-import type { Json, JsonObject } from "./message";
+import type { Json } from "./message";
+import { isMapping } from "../../../core/base/json";
 
 // A body is whatever a client sent, so every access must tolerate any shape.
 
-export function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 export function valueAt(value: Json | undefined, ...path: string[]): Json | undefined {
   let found = value;
-  for (const key of path) found = isObject(found) ? found[key] : undefined;
+  for (const key of path) found = isMapping(found) ? found[key] : undefined;
   return found;
 }
 

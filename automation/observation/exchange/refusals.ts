@@ -1,5 +1,5 @@
 import { STATUS_CODES } from "node:http";
-import { groupBy } from "../../../core/plan/group-by";
+import { groupBy } from "../../../core/base/collections";
 import { nameOf } from "./difference/actions";
 import { textAt } from "./json";
 import { excerpt, withoutIds } from "./mask";

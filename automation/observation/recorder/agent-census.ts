@@ -2,7 +2,7 @@
 // relies on what the masters say, and not on the plan.
 import type { ClusterPlan } from "../../../core/plan/types";
 import type { CellAgent } from "../../report/run-report";
-import { groupBy } from "../../../core/plan/group-by";
+import { groupBy } from "../../../core/base/collections";
 import { listAt, textAt, valueAt } from "../exchange/json";
 import type { Json, Message } from "../exchange/message";
 

@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import type { RegistrySpec } from "../../../core/config/spec";
 import type { WorkOptions } from "../../../core/engine/docker-stream";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import type { Recorder } from "../exchange/recording";
 import { packageRoot } from "../../../core/system/paths";
 import { packageFunctions } from "../../../core/images/build/package-functions";

@@ -1,6 +1,6 @@
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { type HostLinks, linkOf, withHosts } from "../../../core/engine/hosts";
-import { within } from "../../../core/engine/within";
+import { within } from "../../../core/base/wait";
 import { tlsMode } from "../../../core/mesos/flags/ssl";
 import { keyLogAddress } from "../../../core/plan/containers/key-log";
 import { ownAddresses } from "../../../core/plan/own-addresses";

@@ -92,7 +92,3 @@ export async function linkEntry(file: string, algorithm: string): Promise<Entry>
 export function fileMode(permissions: number): string {
   return (permissions & 0o100) === 0 ? modes.file : modes.program;
 }
-
-export function isInside(folder: string, file: string): boolean {
-  return file === folder || file.startsWith(path.join(folder, path.sep));
-}

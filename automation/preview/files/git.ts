@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { startProgram } from "../../../core/engine/program";
 
 /** The timeout for a git command, in seconds. In a partial clone, git may have to download objects first. */

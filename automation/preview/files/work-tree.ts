@@ -1,6 +1,7 @@
 import { lstatSync, type Stats } from "node:fs";
 import * as path from "node:path";
-import { diskTree, type Entry, fileMode, type FileTree, isInside, linkEntry, modes } from "./file-tree";
+import { diskTree, type Entry, fileMode, type FileTree, linkEntry, modes } from "./file-tree";
+import { isInside } from "../../../core/base/paths";
 import { checkoutOf, type Git, GitError, isCheckout } from "./git";
 
 /**
@@ -13,7 +14,7 @@ export function workTree(top: Git): FileTree {
     ...disk,
     list: async (found) => {
       const { real } = found;
-      const listing = isInside(top.folder, real) ? await listed(gitFor(top, real), real) : undefined;
+      const listing = isInside(real, top.folder) ? await listed(gitFor(top, real), real) : undefined;
       return listing === undefined || listing.size === 0 ? disk.list(found) : listing;
     },
   };
@@ -42,7 +43,7 @@ const listFiles = ["ls-files", "-z", "--cached", "--others", "--exclude-standard
 /** Selects the innermost repository that contains a path. */
 function gitFor(top: Git, file: string): Git {
   const checkout = checkoutOf(file) ?? top.folder;
-  return checkout === top.folder || !isInside(top.folder, checkout) ? top : top.nested(checkout);
+  return checkout === top.folder || !isInside(checkout, top.folder) ? top : top.nested(checkout);
 }
 
 function pathspec(git: Git, file: string): string {

@@ -1,4 +1,4 @@
-import { joinRemedy } from "../../../core/config/problems/wording";
+import { joinRemedy } from "../../../core/base/text";
 import { noteLine } from "../../../core/config/compatibility/review";
 import type { Change } from "../../../core/plan/changes/types";
 import { commentLimit, fit } from "../../report/formats/markdown";

@@ -1,7 +1,7 @@
 import { stackOf } from "../../../core/config/load";
 import { keptLines, lossLines, lossSummary } from "../../../core/plan/changes/losses/text";
 import type { Change, Operation } from "../../../core/plan/changes/types";
-import { count } from "../../../core/plan/changes/wording";
+import { count } from "../../../core/base/text";
 import { isEmpty, type PreviewReport } from "../report";
 
 /** The symbol for each operation, the same as in Pulumi's preview. */

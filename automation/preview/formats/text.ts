@@ -1,7 +1,6 @@
 import { noteLine } from "../../../core/config/compatibility/review";
-import { indented, printableLines } from "../../../core/config/problems/wording";
+import { count, indented, printableLines } from "../../../core/base/text";
 import type { Change } from "../../../core/plan/changes/types";
-import { count } from "../../../core/plan/changes/wording";
 import type { PulumiOperation } from "../pulumi";
 import { type ClusterPreview, isEmpty, type MatrixPreview, type PreviewReport } from "../report";
 import { baseNotes, dangerAdvice, effectLines, headline, signs } from "./summary";

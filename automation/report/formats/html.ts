@@ -1,4 +1,4 @@
-import { joinRemedy } from "../../../core/config/problems/wording";
+import { joinRemedy } from "../../../core/base/text";
 import { createHash } from "node:crypto";
 import { answers, cellSections } from "./page/cell";
 import type { Records } from "./page/exchange";

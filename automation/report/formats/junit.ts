@@ -1,5 +1,5 @@
 import { claimCases } from "../claims";
-import { joinRemedy } from "../../../core/config/problems/wording";
+import { joinRemedy } from "../../../core/base/text";
 import { markup, type Markup } from "./markup";
 import type { CellResult, CellTests, RunReport, TestCase } from "../run-report";
 import { explanation } from "../explanation";

@@ -1,5 +1,5 @@
 import { claimCounts, claimLines, drillSummary } from "../claims";
-import { joinRemedy } from "../../../core/config/problems/wording";
+import { joinRemedy } from "../../../core/base/text";
 import { axesOf, gridOf, type Grid } from "./grid";
 import { code, codeBlock, tableRow } from "./markdown-text";
 import type { CellResult, DrillResult, RunReport } from "../run-report";

@@ -1,5 +1,5 @@
-import { list } from "../../../core/plan/changes/wording";
-import { groupBy } from "../../../core/plan/group-by";
+import { list } from "../../../core/base/text";
+import { groupBy } from "../../../core/base/collections";
 import { agentTexts } from "../agents";
 import { claimCounts, waivers } from "../claims";
 import { findingLabel, tiedFindings } from "../explanation";

@@ -1,6 +1,6 @@
 import { stepAxis, withoutStep } from "../../../core/config/axes/axis-names";
-import { printable, printableLines } from "../../../core/config/problems/wording";
-import { groupBy } from "../../../core/plan/group-by";
+import { printable, printableLines } from "../../../core/base/text";
+import { groupBy } from "../../../core/base/collections";
 import { claimCounts, claimMark, outcomeWord } from "../claims";
 import {
   answerLines,

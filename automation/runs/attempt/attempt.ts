@@ -2,8 +2,8 @@
 // ../cell/run.ts continues there.
 import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { aborted } from "../../../core/engine/aborted";
-import { errorMessage } from "../../../core/engine/error-message";
+import { aborted } from "../../../core/base/wait";
+import { errorMessage } from "../../../core/base/errors";
 import { LABEL } from "../../../core/plan/labels";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { listenToEngine } from "../../observation/evidence/engine-events";

@@ -6,7 +6,7 @@ import { momentText } from "../../../core/config/drills/message-moment";
 import { needsBaseline } from "../../../core/config/drills/needs-baseline";
 import type { CellSpec, MatrixSpec } from "../../../core/config/spec";
 import { lingerSeconds } from "../../../core/plan/drills/linger";
-import { groupBy } from "../../../core/plan/group-by";
+import { groupBy } from "../../../core/base/collections";
 import { aboutSweep } from "../../report/summary";
 import type { PlannedCells, RunCell } from "../planned-cells";
 import { chooseCells, type ChosenCell, type Selection } from "../selection";

@@ -1,7 +1,7 @@
 // Describes the messages of two baselines at which a sweep causes no fault. Pure.
 import type { Step } from "../../../core/config/drills/drill-spec";
 import { numberedStep, stepText } from "../../../core/config/drills/message-moment";
-import { count } from "../../../core/plan/changes/wording";
+import { count } from "../../../core/base/text";
 import type { BaselineFacts, TakenStep } from "../../observation/claims/baseline-facts";
 import { durationOf } from "../../observation/claims/outcome/claim";
 import { tallyOf } from "../../observation/claims/outcome/compare-work";

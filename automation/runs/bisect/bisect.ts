@@ -4,7 +4,7 @@ import { ConfigError } from "../../../core/config/problems/problem";
 import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/config/spec";
 import { sourceHas } from "../../../core/mesos/images/availability";
 import { isUnlisted, isVersion, twinOf } from "../../../core/mesos/versions";
-import { oneOf } from "../../../core/config/problems/wording";
+import { oneOf } from "../../../core/base/text";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
 import { maxProbes, nextStep, type Found, type VersionStatus } from "./search";

@@ -1,5 +1,5 @@
-import { printable } from "../../../core/config/problems/wording";
-import { errorMessage } from "../../../core/engine/error-message";
+import { printable } from "../../../core/base/text";
+import { errorMessage } from "../../../core/base/errors";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
 import { readReport } from "../results/run-folder";

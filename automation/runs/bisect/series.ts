@@ -1,7 +1,8 @@
 import { ConfigError } from "../../../core/config/problems/problem";
 import { amongKnownVersions, versionInName } from "../../../core/config/axes/version-order";
 import { findVersion, isVersion, kindOf, nearestVersions } from "../../../core/mesos/versions";
-import { oneOf, show } from "../../../core/config/problems/wording";
+import { show } from "../../../core/config/problems/wording";
+import { oneOf } from "../../../core/base/text";
 
 /** One version in the range that is being bisected. */
 export interface Member {

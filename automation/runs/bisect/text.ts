@@ -1,7 +1,6 @@
-import { printableLines } from "../../../core/config/problems/wording";
+import { clip, printableLines } from "../../../core/base/text";
 import { comparisonLines, confounderLines, withoutPreamble } from "../../report/explanation";
 import { marks, standingOf } from "../../report/summary";
-import { clip } from "../../report/text";
 import type { Bisection } from "./bisect";
 import { isConclusive, type Tested } from "./earlier-results";
 

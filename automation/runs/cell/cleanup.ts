@@ -1,4 +1,4 @@
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
 import { changeRecord, recordCluster } from "../../../core/inventory/cluster-record";

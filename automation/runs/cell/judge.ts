@@ -1,12 +1,12 @@
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
-import { count } from "../../../core/plan/changes/wording";
+import { clip, count } from "../../../core/base/text";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import { executorRemedy } from "../../observation/claims/tasks";
 import { otherAgentRule } from "../../../core/config/compatibility/observed";
 import { strayTasksText, tasksOn } from "../../report/agents";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
-import { clip, oneLine } from "../../report/text";
+import { oneLine } from "../../report/text";
 import type {
   AttemptFacts,
   ContainersAfterTest,

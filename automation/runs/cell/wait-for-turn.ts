@@ -1,5 +1,5 @@
-import { aborted } from "../../../core/engine/aborted";
-import { errorMessage } from "../../../core/engine/error-message";
+import { aborted } from "../../../core/base/wait";
+import { errorMessage } from "../../../core/base/errors";
 import { keepApps } from "../../../core/change/apps";
 import { readyWithApps } from "../../clusters/update/prove-again";
 import type { CellJob } from "../../worker/protocol";

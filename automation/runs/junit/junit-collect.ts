@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import type { CellTests, TestCase, UnreadFile } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
 import { matchingPaths, unreadableFolders } from "./glob";

@@ -1,5 +1,5 @@
 import { closeSync, constants, lstatSync, openSync, readSync, type Stats } from "node:fs";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import type { UnreadFile } from "../../report/run-report";
 import { shownText } from "./junit-text";
 

@@ -1,7 +1,7 @@
 import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { TestSpec } from "../../../core/config/spec";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import type { UnreadFile } from "../../report/run-report";
 import { matchingPaths, unreadableFolders } from "./glob";
 import { limitedReader, reportedFiles, statOf, unreadableFolder } from "./junit-files";

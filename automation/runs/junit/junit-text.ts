@@ -1,4 +1,5 @@
-import { clip, readable } from "../../report/text";
+import { readable } from "../../report/text";
+import { clip } from "../../../core/base/text";
 
 /** The first bytes of a file that reveal its encoding: https://www.w3.org/TR/xml/#sec-guessing */
 const signatures: readonly (readonly [hex: string, encoding: string])[] = [

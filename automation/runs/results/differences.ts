@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { drillAxis, stepAxis } from "../../../core/config/axes/axis-names";
 import { amongKnownVersions } from "../../../core/config/axes/version-order";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { findVersion } from "../../../core/mesos/versions";
 import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
 import type { Attempt } from "../../observation/exchange/difference/cases";

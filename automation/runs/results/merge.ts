@@ -1,5 +1,5 @@
 import { ConfigError } from "../../../core/config/problems/problem";
-import { printable } from "../../../core/config/problems/wording";
+import { printable } from "../../../core/base/text";
 import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { isLaterStep } from "../later-step";

@@ -9,10 +9,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import * as path from "node:path";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { ConfigError, type Problem } from "../../../core/config/problems/problem";
-import { printable, show } from "../../../core/config/problems/wording";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { show } from "../../../core/config/problems/wording";
+import { printable } from "../../../core/base/text";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { htmlReport } from "../../report/formats/html";
 import type { Records } from "../../report/formats/page/exchange";

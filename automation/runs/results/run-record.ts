@@ -1,4 +1,4 @@
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { isoTime, secondsBetween, type Clock } from "./timeline";
 import { beginReports, writeData, writeReports } from "./run-folder";
 import { unstarted, type CellBasics } from "./cell-basics";

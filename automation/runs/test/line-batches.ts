@@ -1,4 +1,4 @@
-import { Newest } from "../../../core/system/newest";
+import { Newest } from "../../../core/base/collections";
 import type { LineBatch } from "../../worker/protocol";
 
 const maxLines = 50;

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { containerProcesses } from "../../../core/engine/docker-queries";
 import { dockerStream } from "../../../core/engine/docker-stream";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { announcedMaster, isMasterProcess } from "../../../core/mesos/master-signs";
 import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import type { OtherMasters } from "../../observation/evidence/facts";

@@ -1,5 +1,6 @@
 import { fatalException } from "../../observation/evidence/exceptions";
-import { clip, readableLine } from "../../report/text";
+import { readableLine } from "../../report/text";
+import { clip } from "../../../core/base/text";
 import { buildError } from "./build-errors";
 import { messageFromTestTool } from "./test-tools";
 import { withoutErrorFields } from "../../../core/readiness/stack-traces";

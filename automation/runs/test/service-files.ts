@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import { serviceOut } from "../../../core/config/test-service";
 import { apiVariable, dockerArgs, dockerFailure } from "../../../core/engine/docker";
 import { dockerStream } from "../../../core/engine/docker-stream";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { startProgram } from "../../../core/engine/program";
 import type { UnreadFile } from "../../report/run-report";
 import { copyTimeout } from "./test-files-copy";

@@ -1,9 +1,9 @@
 import * as path from "node:path";
 import type { TestSpec } from "../../../core/config/spec";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import type { SecretFilter } from "../../../core/plan/hidden/filter";
 import { runChild, shellCode } from "../../../core/system/child-process";
-import { Newest } from "../../../core/system/newest";
+import { Newest } from "../../../core/base/collections";
 import { linesForMessage, ownMessage } from "./own-message";
 
 interface BuildOptions {

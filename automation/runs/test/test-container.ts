@@ -4,7 +4,7 @@ import type { MountSpec } from "../../../core/config/spec";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { bindMountArgs, isMissingBindSource } from "../../../core/engine/bind-mount";
 import { docker } from "../../../core/engine/docker";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { testAddress } from "../../clusters/access/access";
 import { copyBack, copyInto, forwardMarkerFiles } from "./test-files-copy";
 import { reclaimFiles } from "./test-files-owner";

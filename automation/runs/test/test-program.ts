@@ -9,7 +9,7 @@ import { docker, DockerError } from "../../../core/engine/docker";
 import { inspectImages } from "../../../core/engine/docker-queries";
 import type { WorkOptions } from "../../../core/engine/docker-stream";
 import { isFailed, lookUp, type Found, type ImageOptions } from "../../../core/images/registry/look-up";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { plainValue } from "../../../core/system/secrets";
 import { containerImage } from "../../../core/images/sources/container-image";
 

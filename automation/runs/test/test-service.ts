@@ -3,7 +3,7 @@ import { fixedPart, serviceOut } from "../../../core/config/test-service";
 import { checkedApiVariable, docker, dockerArgs } from "../../../core/engine/docker";
 import { inspectContainers } from "../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../core/engine/docker-types";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { graceSeconds } from "../../../core/system/child-process";
 import type { CellJob } from "../../worker/protocol";
 import { copyFromService, createOutFolder, type ServiceContainer } from "./service-files";

@@ -7,7 +7,7 @@ import { recordEarlier } from "../../drills/earlier";
 import { located } from "../../../core/inventory/host-addresses";
 import { warningsWith } from "../../report/warnings";
 import { runChild } from "../../../core/system/child-process";
-import { Newest } from "../../../core/system/newest";
+import { Newest } from "../../../core/base/collections";
 import type { CellJob } from "../../worker/protocol";
 import type { TestOutcome } from "../../observation/evidence/facts";
 import type { Cell } from "../cell/cell";

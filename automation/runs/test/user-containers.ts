@@ -1,6 +1,6 @@
 import { quoteLines } from "../../../core/engine/container-log";
 import { inspectContainers } from "../../../core/engine/docker-queries";
-import { errorMessage } from "../../../core/engine/error-message";
+import { errorMessage } from "../../../core/base/errors";
 import { linkOf, withHosts } from "../../../core/engine/hosts";
 import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import { stopUserContainers } from "../../../core/readiness/stop-user-containers";

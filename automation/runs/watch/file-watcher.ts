@@ -1,6 +1,6 @@
 import { type FSWatcher, lstatSync, readdirSync, type Stats, statSync, watch } from "node:fs";
 import * as path from "node:path";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { type IgnoreRules, isIgnored, withOwnRules } from "./ignore-rules";
 
 export interface FileChange {

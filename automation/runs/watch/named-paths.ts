@@ -13,6 +13,7 @@ import { inspectPath, readConfigText } from "../../../core/config/load";
 import { parseMatrix } from "../../../core/config/matrix";
 import { ConfigError } from "../../../core/config/problems/problem";
 import type { ClusterSpec, MatrixSpec, MountSpec } from "../../../core/config/spec";
+import { isInside } from "../../../core/base/paths";
 
 /** The files and folders that a matrix file names, as absolute paths. They need not exist. */
 export interface NamedPaths {
@@ -57,11 +58,6 @@ export function namedPaths(matrixFile: string, folder: string): NamedPaths | und
   const early = scripts(build, folder);
   const inputs = [...new Set([...named, ...early, ...scripts(command, folder)])];
   return { inputs, early, clusterWrites, testWrites };
-}
-
-/** Whether a path is the folder itself or lies below it. */
-export function isInside(file: string, folder: string): boolean {
-  return file === folder || file.startsWith(folder.endsWith(path.sep) ? folder : folder + path.sep);
 }
 
 function parsed(matrixFile: string): MatrixSpec | undefined {

@@ -3,7 +3,8 @@ import * as path from "node:path";
 import type { PathInspector } from "../../../core/config/mounted-paths";
 import { ifReadable } from "./file-watcher";
 import { hasBuiltInName } from "./ignore-rules";
-import { isInside, type NamedPaths } from "./named-paths";
+import { type NamedPaths } from "./named-paths";
+import { isInside } from "../../../core/base/paths";
 import { addWithParents } from "./tracked-files";
 
 /** What the matrix file adds to the watched files and takes from them. Paths are real unless noted otherwise. */

@@ -2,8 +2,10 @@ import type { Axis } from "./axes";
 import { buildKeys } from "./axis-builds";
 import { formatPath, type Fault, type Path } from "../problems/fault";
 import type { CellSpec } from "../spec";
-import { isMapping, valueAt, type View } from "../problems/document-part";
-import { printable, show } from "../problems/wording";
+import { valueAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 
 /** Maps each key under `mesos:` to the key that overrides it in `masters` or in an agent group. */
 const OWN = new Map<string | number, "version" | "image">([

@@ -4,11 +4,11 @@ import { axisSource, type AxisSource } from "./axis-source";
 import { expandRange, isRange, takesVersions } from "./axis-ranges";
 import { IMAGES } from "../fields/field-rules";
 import { sourceName } from "../images/image-source";
-import type { Fault, Finding, Path } from "../problems/fault";
-import { formatPath } from "../problems/fault";
-import { isMapping, startsWith, valueAt, viewAt } from "../problems/document-part";
-import type { View } from "../problems/document-part";
-import { printable, show } from "../problems/wording";
+import { type Fault, type Finding, formatPath, type Path } from "../problems/fault";
+import { startsWith, valueAt, type View, viewAt } from "../problems/document-part";
+import { isMapping } from "../../base/json";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 
 /** One value of an axis, with its location in the document. */
 export interface AxisValue {

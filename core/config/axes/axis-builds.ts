@@ -1,7 +1,9 @@
-import { isMapping, valueAt, type View } from "../problems/document-part";
+import { valueAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import { withValue } from "./axis-names";
 
 /** An axis value that brings its own source: the keys of `cluster.mesos`, as the user wrote them. */

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { clusterSchema } from "../cluster-schema";
-import type { Finding, Path } from "../problems/fault";
-import { formatPath } from "../problems/fault";
+import { type Finding, formatPath, type Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../problems/schema-walk";
-import { isMapping, valueAt } from "../problems/document-part";
+import { valueAt } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { show } from "../problems/wording";
 
 const SHORT: Readonly<Record<string, Path>> = {

@@ -1,7 +1,8 @@
 import { sourceHas } from "../../mesos/images/availability";
 import type { Path } from "../problems/fault";
 import { sourceName } from "../images/image-source";
-import { isMapping, startsWith, valueAt } from "../problems/document-part";
+import { startsWith, valueAt } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 
 /** The source of the images for a version axis. A version range skips any version that the source does not provide. */
 export interface AxisSource {

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
-import { namedApart, readValue } from "./axes";
-import type { Axis, AxisValue } from "./axes";
+import { type Axis, type AxisValue, namedApart, readValue } from "./axes";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { isMapping, viewAt } from "../problems/document-part";
-import type { View } from "../problems/document-part";
-import { oneOf, show } from "../problems/wording";
+import { type View, viewAt } from "../problems/document-part";
+import { isMapping } from "../../base/json";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 const MAX_CELLS = 1000;
 

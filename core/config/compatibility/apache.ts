@@ -3,7 +3,7 @@ import { apacheLimits } from "../../mesos/images/apache-limits";
 import { clusterdVersions } from "../../mesos/images/clusterd";
 import { nearestOf, realSources } from "../../mesos/images/availability";
 import type { ClusterSpec } from "../spec";
-import { oneOf } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import type { ClusterRule, Hit } from "./rule";
 import { givenFlags, nodesOn, type Node } from "./settings";
 

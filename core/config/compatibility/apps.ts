@@ -1,4 +1,4 @@
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { ClusterSpec, JsonObject } from "../spec";
 import { offeredResources } from "../fields/resource-list";
 import { mappedPorts, ownPorts, placedApps, runningApps, type PlacedApp } from "./placed-apps";

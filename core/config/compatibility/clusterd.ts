@@ -1,6 +1,6 @@
 import { clusterdOnArm, clusterdProcessors, clusterdVersions } from "../../mesos/images/clusterd";
 import { realSources, sourceHas } from "../../mesos/images/availability";
-import { oneOf } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import type { ClusterRule, Hit } from "./rule";
 import { nodesOn } from "./settings";
 

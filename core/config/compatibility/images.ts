@@ -6,7 +6,7 @@ import { allVersions, releaseOf } from "../../mesos/versions";
 import type { MesosRole } from "../../mesos/flags/flags";
 import type { Path } from "../problems/fault";
 import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../spec";
-import { oneOf } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import type { ClusterRule, Hit, RuleInfo } from "./rule";
 import { usesDocker } from "./settings";
 

@@ -1,4 +1,4 @@
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { Path } from "../problems/fault";
 import { absoluteId } from "../services/apps";
 import type { ClusterSpec, JsonObject } from "../spec";

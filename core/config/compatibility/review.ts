@@ -1,9 +1,8 @@
-import { formatPath } from "../problems/fault";
-import type { Fault, Path } from "../problems/fault";
+import { type Fault, formatPath, type Path } from "../problems/fault";
 import type { ClusterSpec, RuleNote } from "../spec";
-import { isMapping, valueAt } from "../problems/document-part";
-import type { View } from "../problems/document-part";
-import { indented, printable, withRemedy } from "../problems/wording";
+import { valueAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
+import { indented, printable, withRemedy } from "../../base/text";
 import { explainHint } from "../problems/problem";
 import { clusterRules } from "./rules";
 import type { ClusterRule, Hit, HostFacts } from "./rule";

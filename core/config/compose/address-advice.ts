@@ -12,7 +12,7 @@ import {
   type StaleAddress,
 } from "./addresses";
 import { isIp, isMachine, serviceAt } from "./service-facts";
-import type { Mapping } from "../problems/document-part";
+import type { Mapping } from "../../base/json";
 
 /** Whether the Compose files spell out a text. Anything else may come from the shell or an env file. */
 type IsWritten = (text: string) => boolean;

@@ -2,7 +2,8 @@
 // Compose reports the mistakes, so a broken file only gives empty answers here.
 import { dirname, resolve } from "node:path";
 import { parseDocument } from "yaml";
-import { isMapping, valueAt } from "../problems/document-part";
+import { valueAt } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { stringsOf } from "../problems/scalars";
 import { isFormat1 } from "./format-1";
 

@@ -6,7 +6,7 @@ import { withoutEmpty } from "../containers/without-empty";
 import { defaultZookeeperPath } from "../fields/zookeeper-path";
 import { mesosPath, type ServiceWithRole } from "./roles";
 import { droppedSettings, mountOf, type Dropped } from "./dropped-settings";
-import type { Mapping } from "../problems/document-part";
+import type { Mapping } from "../../base/json";
 
 export interface NodeSettings {
   /** The cluster's `zookeeper`, `masters` and `agents`, as far as the file has them. */

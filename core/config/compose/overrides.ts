@@ -4,7 +4,8 @@ import { containerSchema } from "../containers/container-schema";
 import { dependenciesOf, portsOf } from "../containers/containers";
 import { withoutEmpty } from "../containers/without-empty";
 import { hasDockerSocket } from "../mounted-paths";
-import { isMapping, valueAt, type Mapping } from "../problems/document-part";
+import { valueAt } from "../problems/document-part";
+import { isMapping, type Mapping } from "../../base/json";
 import { stringsOf } from "../problems/scalars";
 
 /** Merges variables by name, volumes by target, and other mappings by key. Null unsets a key or an entry. */

@@ -6,7 +6,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { givenVariables, isAddressVariable, optionalVariables, unescaped } from "../containers/variables";
 import { locatorFor, type Locate } from "../files-beside";
 import { ConfigError, type Problem } from "../problems/problem";
-import { printable } from "../problems/wording";
+import { printable } from "../../base/text";
 import {
   filesNamedIn,
   documentOf,

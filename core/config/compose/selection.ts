@@ -1,10 +1,12 @@
 // Sorts a Compose file's services into those that become containers and those that nodes replace.
 import { usableName } from "../containers/names";
 import { withoutEmpty } from "../containers/without-empty";
-import { valueAt, type View, type Mapping } from "../problems/document-part";
+import { valueAt, type View } from "../problems/document-part";
+import { type Mapping } from "../../base/json";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import type { ComposeProject, ComposeRequest } from "./request";
 import { nodeRoles, withRoles, type ServiceWithRole, type WrittenRoles } from "./roles";
 import { serviceFacts } from "./service-facts";

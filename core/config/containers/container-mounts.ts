@@ -3,7 +3,7 @@ import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 import type { ContainerMount, ContainerSpec, MountSpec } from "../spec";
 import { withoutEmpty } from "./without-empty";
-import { shortDigest } from "../short-digest";
+import { shortDigest } from "../../base/short-digest";
 
 /**
  * Decides how each mount from a Compose file gets into its container.
@@ -78,11 +78,11 @@ export function missingMountPoints(
   exists: (path: string) => boolean,
 ): Finding[] {
   const all = [...mounts, ...volumes];
-  const isInside = (inner: string, outer: string): boolean =>
+  const isBelow = (inner: string, outer: string): boolean =>
     /^(?!\.\.(?:\/|$))./.test(posix.relative(outer, inner));
   return all.flatMap(({ target }) => {
     const [nearest] = all
-      .filter((outer) => isInside(target, outer.target))
+      .filter((outer) => isBelow(target, outer.target))
       .toSorted((a, b) => b.target.length - a.target.length);
     const folder = mounts.find((mount) => mount === nearest && mount.readOnly && exists(mount.source));
     const point = folder && join(folder.source, posix.relative(folder.target, target));

@@ -1,16 +1,24 @@
 import { posix } from "node:path";
 import { tokenRemedy } from "../fields/tokens";
-import { isMapping, valueAt, type View } from "../problems/document-part";
+import { valueAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { stringsOf } from "../problems/scalars";
-import { printable, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 import { entriesOf } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";
 import { settingsOf } from "./container-settings";
 import { argumentsOf, dependenciesOf, portsOf, volumesOf } from "./containers";
-import { addressVariableNames, givenVariables, isAddressVariable, optionalVariables } from "./variables";
-import { variablePrefix, variablesIn } from "./variables";
+import {
+  addressVariableNames,
+  givenVariables,
+  isAddressVariable,
+  optionalVariables,
+  variablePrefix,
+  variablesIn,
+} from "./variables";
 
 /** A cluster's subnet has this many addresses for the user's containers. */
 export const MAX_CONTAINERS = 40;

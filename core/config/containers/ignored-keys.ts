@@ -1,7 +1,7 @@
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { Path } from "../problems/fault";
 import { isExtension, withoutUnknownKeys } from "../problems/schema-walk";
-import { printable } from "../problems/wording";
+import { printable } from "../../base/text";
 import type { ClusterSpec, ContainerSpec } from "../spec";
 import { isFixedPort, portIn, type PortEntry } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";

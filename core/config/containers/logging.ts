@@ -1,6 +1,6 @@
 // Compose's `logging`. Only its limits count, because evidence and `logs` need a log that Docker can read back.
 // Source: docker/docs content/manuals/engine/logging/drivers/json-file.md and local.md.
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 
 /** The size of one log file, and how many are kept, in Docker's spelling. */
 export interface LogLimits {

@@ -1,5 +1,5 @@
 import { needsBaseline } from "../drills/needs-baseline";
-import { printable } from "../problems/wording";
+import { printable } from "../../base/text";
 import type { CellSpec, ClusterSpec, MountSpec } from "../spec";
 
 /** Lists the files and folders of the host that a cluster's containers can write to. */

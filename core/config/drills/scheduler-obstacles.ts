@@ -1,6 +1,7 @@
 // Why a cell cannot take a drill that holds the exchange at a message, or that kills the scheduler.
 import type { Finding } from "../problems/fault";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import type { ClusterSpec } from "../spec";
 import { type DrillSpec, isAtMessage, schedulerContainer } from "./drill-spec";
 

@@ -3,7 +3,8 @@ import { vendors } from "../../mesos/images/images";
 import { findVersion, isVersion, nearestVersions } from "../../mesos/versions";
 import type { Finding, Rule } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 /** The short names of image sources. */
 export const IMAGES: readonly string[] = ["apache", "clusterd", "simulator", ...vendors];

@@ -4,7 +4,8 @@ import { nearestOf } from "../../mesos/images/availability";
 import { atLeast, isUnlisted, isVersion, twinOf, type MesosBuild } from "../../mesos/versions";
 import type { Rule } from "../problems/fault";
 import { field, withRule } from "../problems/hints";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 const libmesosRule: Rule<string> = (version) => {
   if (apacheLibrary(version) !== undefined) return undefined;

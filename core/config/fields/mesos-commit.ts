@@ -1,5 +1,5 @@
 import type { Finding, Path, Rule } from "../problems/fault";
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { show } from "../problems/wording";
 
 /** Checks that the value looks like a git commit hash. */

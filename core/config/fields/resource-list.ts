@@ -1,7 +1,8 @@
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { Finding, Rule } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 /**
  * An agent resource, parsed from the text or JSON form. Both are described in Mesos'

@@ -1,6 +1,7 @@
 import type { Finding, Rule } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { printable, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 import { resourceListRule } from "./resource-list";
 
 const SCALAR = /^\d{1,15}(?:\.\d{1,15})?$/;

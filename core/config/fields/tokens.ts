@@ -1,5 +1,5 @@
 import { nearest } from "../problems/nearest";
-import { oneOf } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import { isAddressVariable } from "../containers/variables";
 
 /** Lists the unknown `${MESOS_MATRIX_...}` placeholders in a string. container-rules.ts checks containers' addresses. */

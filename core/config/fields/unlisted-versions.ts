@@ -1,8 +1,10 @@
 import { isVersion, findVersion, kindOf, nearestVersions } from "../../mesos/versions";
 import { sourceName } from "../images/image-source";
-import { isMapping, valueAt, type View } from "../problems/document-part";
+import { valueAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { formatPath, type Fault, type Path } from "../problems/fault";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import { commonVersionPath } from "./mesos-commit";
 import { withoutTagPrefixes } from "./version-tags";
 

@@ -1,4 +1,5 @@
-import { isMapping, type View } from "../problems/document-part";
+import { type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 
 /** Cluster keys whose value is either a version, or a mapping with a `version` or `base` key. */
 const VERSIONED = ["mesos", "zookeeper", "masters", "libmesos", "marathon", "mesosDns", "loadBalancer"];

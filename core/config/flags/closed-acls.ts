@@ -1,8 +1,8 @@
 import { aclRow } from "../../mesos/changes/acls";
 import type { MesosRole } from "../../mesos/flags/flags";
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { Finding } from "../problems/fault";
-import { printable } from "../problems/wording";
+import { printable } from "../../base/text";
 
 /** The permissions that a cluster needs to become ready, each paired with an ACL entry that grants it to everyone. */
 const NEEDED: readonly {

@@ -12,9 +12,10 @@ import { flagText, flagValueFinding } from "./flag-values";
 import { resourceRoleFinding } from "./role-names";
 import { sourceName } from "../images/image-source";
 import { writtenNodes, type WrittenNode } from "../fields/unlisted-versions";
-import { isMapping, valueAt } from "../problems/document-part";
-import type { View } from "../problems/document-part";
-import { oneOf, show } from "../problems/wording";
+import { valueAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 /** The maximum number of flags in a config. No Mesos version has this many master and agent flags combined. */
 const MAX_FLAGS = 300;

@@ -3,7 +3,8 @@ import { flagStatus, type FlagStatus } from "../../mesos/flags/flag-history";
 import { atLeast } from "../../mesos/versions";
 import type { Finding } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 /** The role and Mesos version of the nodes that a flag is passed to: the masters, or one agent group. */
 export interface FlagRecipient {

@@ -4,12 +4,12 @@ import { flagType } from "../../mesos/flags/flags";
 import { flagValueFault } from "../../mesos/flags/flag-values";
 import { atLeast } from "../../mesos/versions";
 import type { Finding } from "../problems/fault";
-import type { FlagRecipient } from "./flag-names";
-import { recipientName } from "./flag-names";
+import { type FlagRecipient, recipientName } from "./flag-names";
 import { aclFinding } from "./closed-acls";
 import { roleFinding } from "./role-names";
-import { isMapping } from "../problems/document-part";
-import { printable, show } from "../problems/wording";
+import { isMapping } from "../../base/json";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 
 /**
  * Converts a YAML flag value to the string that Mesos reads. Returns undefined for files, secrets and invalid values.

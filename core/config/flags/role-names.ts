@@ -1,5 +1,5 @@
 import { atLeast } from "../../mesos/versions";
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 

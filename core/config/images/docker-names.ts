@@ -1,6 +1,7 @@
 import type { Rule } from "../problems/fault";
 import { filled } from "./image-rules";
-import { printable, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 
 /*
  * Docker's grammar of image references: https://pkg.go.dev/github.com/distribution/reference. The first part is a

@@ -1,6 +1,7 @@
 import type { Rule } from "../problems/fault";
 import { filePathRule, processTextRule } from "../fields/field-rules";
-import { printable, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 
 /** Replaces the `{version}` placeholder in `text`. */
 export function filled(text: string, version: string): string {

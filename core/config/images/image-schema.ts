@@ -4,7 +4,7 @@ import type { Finding } from "../problems/fault";
 import { customIssue, field, optional, required, withRule, recordWithKeyRule } from "../problems/hints";
 import { buildArgNameRule, keyRule, packagesRule, placeholderRule, sourcePathRule } from "./image-rules";
 import { imageNameRule, IMAGES } from "../fields/field-rules";
-import { oneOf } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 const path = (example: string): z.ZodString =>
   field(withRule(z.string(), sourcePathRule), {

@@ -1,5 +1,5 @@
 import type { ImageVendor } from "../../mesos/images/images";
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { filled } from "./image-rules";
 import type { OwnImageInput, OwnMesosImageInput } from "./image-schema";
 import type { AgentGroupSpec, ImageSource, OwnImage } from "../spec";

@@ -6,7 +6,8 @@ import { customIssue, field, optional, required, withRule } from "../problems/hi
 import { processTextRule } from "../fields/field-rules";
 import type { RegistrySpec } from "../spec";
 import { secretSource } from "../flags/spec-values";
-import { printable, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 
 /**
  * Checks a registry address: `host:port` with an optional repository prefix, such as

@@ -30,12 +30,6 @@ export function valueAt(value: unknown, path: Path): unknown {
   return at;
 }
 
-export type Mapping = Readonly<Record<string, unknown>>;
-
-export function isMapping(value: unknown): value is Mapping {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** Whether `path` equals `prefix` or is nested under it. */
 export function startsWith(path: Path, prefix: Path): boolean {
   return prefix.length <= path.length && prefix.every((part, i) => part === path[i]);

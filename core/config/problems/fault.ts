@@ -1,4 +1,4 @@
-import { printable } from "./wording";
+import { printable } from "../../base/text";
 
 /** The location of a value, as a list of keys and indexes that starts at the document's (or view's) root. */
 export type Path = readonly (string | number)[];

@@ -1,4 +1,4 @@
-import { printable, withRemedy } from "./wording";
+import { printable, withRemedy } from "../../base/text";
 
 /**
  * A position in a user's file. Line and column are 1-based, or both 0 for a problem with the whole file

@@ -1,5 +1,5 @@
 import type { Path } from "./fault";
-import { isMapping } from "./document-part";
+import { isMapping } from "../../base/json";
 
 export type Scalar = string | number | boolean;
 

@@ -1,11 +1,11 @@
 import type { z } from "zod";
-import type { Fault, Path } from "./fault";
-import { formatPath } from "./fault";
+import { type Fault, formatPath, type Path } from "./fault";
 import { nearest } from "./nearest";
 import { keysOf, pathsIn, schemasAt } from "./schema-walk";
-import { isMapping, valueAt } from "./document-part";
-import type { View } from "./document-part";
-import { oneOf, show } from "./wording";
+import { valueAt, type View } from "./document-part";
+import { isMapping } from "../../base/json";
+import { show } from "./wording";
+import { oneOf } from "../../base/text";
 import { wrongType } from "./wrong-type";
 import { hintOf } from "./hints";
 

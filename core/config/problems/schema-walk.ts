@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isMapping } from "./document-part";
+import { isMapping } from "../../base/json";
 import type { Path } from "./fault";
 
 /** Returns the schemas that apply at `path`. A union yields several, and an invalid path yields none. */

@@ -1,8 +1,8 @@
 // The config's remedies are written for YAML files. This rewrites them for settings that come from JavaScript.
 import { parseDocument } from "yaml";
-import { isMapping } from "./document-part";
+import { isMapping } from "../../base/json";
 import type { Problem } from "./problem";
-import { printable } from "./wording";
+import { printable } from "../../base/text";
 
 export function inJavaScript(problem: Problem): Problem {
   return {

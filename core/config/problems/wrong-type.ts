@@ -1,11 +1,10 @@
 import type { z } from "zod";
-import type { Fault, Finding, Path } from "./fault";
-import { formatPath } from "./fault";
+import { type Fault, type Finding, formatPath, type Path } from "./fault";
 import { hintOf } from "./hints";
 import { schemasAt } from "./schema-walk";
-import { valueAt } from "./document-part";
-import type { View } from "./document-part";
-import { printable, show } from "./wording";
+import { valueAt, type View } from "./document-part";
+import { show } from "./wording";
+import { printable } from "../../base/text";
 
 /** Reports a value that is missing or has the wrong type. */
 export function wrongType(path: Path, schema: z.ZodType, view: View): Fault {

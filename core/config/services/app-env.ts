@@ -1,6 +1,6 @@
 // The secrets in the variables of apps. They are written as everywhere else, `{ secret: { env: NAME } }`. Marathon's own
 // `{ secret: NAME }` refers to a secret store, and is passed through.
-import { isMapping, type Mapping } from "../problems/document-part";
+import { isMapping, type Mapping } from "../../base/json";
 import type { Path } from "../problems/fault";
 import type { JsonObject, SecretValue } from "../spec";
 

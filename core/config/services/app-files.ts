@@ -6,7 +6,7 @@ import type { Fault } from "../problems/fault";
 import { ConfigError } from "../problems/problem";
 import { readSource } from "../yaml/source";
 import type { AppSpec, ClusterSpec, JsonObject } from "../spec";
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { show } from "../problems/wording";
 
 /** Inlines the files listed under `apps:`. Throws a ConfigError that lists the problems in all of them. */

@@ -1,8 +1,5 @@
 import type { JsonObject, JsonValue } from "../spec";
-
-export function isObject(value: JsonValue | undefined): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
+import { isMapping } from "../../base/json";
 
 export function isList(value: JsonValue | undefined): value is readonly JsonValue[] {
   return Array.isArray(value);
@@ -10,5 +7,5 @@ export function isList(value: JsonValue | undefined): value is readonly JsonValu
 
 /** Returns the objects in a list, or an empty list if the value is not a list. */
 export function objects(value: JsonValue | undefined): JsonObject[] {
-  return isList(value) ? value.filter(isObject) : [];
+  return isList(value) ? value.filter((item) => isMapping(item)) : [];
 }

@@ -1,7 +1,7 @@
 import type { View } from "../problems/document-part";
 import type { Fault, Path } from "../problems/fault";
 import { asBoolean, asNumber, mapScalars } from "../problems/scalars";
-import { printable } from "../problems/wording";
+import { printable } from "../../base/text";
 import type { JsonObject } from "../spec";
 
 // The field types below come from mesosphere/marathon docs/docs/rest-api/public/api/v2/types/.

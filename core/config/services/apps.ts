@@ -1,5 +1,5 @@
 import type { Finding, Path } from "../problems/fault";
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { show } from "../problems/wording";
 import { tokenRemedy, unknownTokens } from "../fields/tokens";
 import { isAppSecret, isVariablePath, variablesOf } from "./app-env";

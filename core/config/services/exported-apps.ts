@@ -1,5 +1,5 @@
 import type { Path } from "../problems/fault";
-import { isMapping, type Mapping } from "../problems/document-part";
+import { isMapping, type Mapping } from "../../base/json";
 import type { JsonObject } from "../spec";
 import { withTypedValues } from "./app-values";
 

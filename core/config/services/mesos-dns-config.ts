@@ -9,9 +9,10 @@ import {
 } from "../../mesos/services/mesos-dns";
 import type { Fault, Finding } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { isMapping, valueAt } from "../problems/document-part";
-import type { View } from "../problems/document-part";
-import { oneOf, show } from "../problems/wording";
+import { valueAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import { mesosDnsVersionRule } from "./service-rules";
 
 /** The Mesos-DNS config keys that are reserved for mesos-matrix. Each entry says where the key's value comes from. */

@@ -1,6 +1,6 @@
-import type { Fault, Path } from "../problems/fault";
-import { formatPath } from "../problems/fault";
-import { isMapping, valueAt } from "../problems/document-part";
+import { type Fault, formatPath, type Path } from "../problems/fault";
+import { valueAt } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { show } from "../problems/wording";
 import { isVariablePath } from "../services/app-env";
 

@@ -2,7 +2,8 @@
 // Pulumi.yaml. We still want the file, because only it has line numbers and shows which values are secret.
 import { types } from "node:util";
 import { parse } from "yaml";
-import { isMapping, valueAt, viewAt, type View } from "../problems/document-part";
+import { valueAt, viewAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { ConfigError } from "../problems/problem";
 import type { ClusterSpec } from "../spec";
 import { readSource } from "../yaml/source";

@@ -1,7 +1,9 @@
 import type { Fault, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { isMapping, valueAt } from "../problems/document-part";
-import { printable, show } from "../problems/wording";
+import { valueAt } from "../problems/document-part";
+import { isMapping } from "../../base/json";
+import { show } from "../problems/wording";
+import { printable } from "../../base/text";
 
 /** The `mesos-matrix:` stack config keys that mesos-matrix writes itself. Users do not set them. */
 const INTERNAL_KEYS = ["run", "expires"];

@@ -3,8 +3,7 @@ import { clusterSchema } from "../cluster-schema";
 import { withComposeFile } from "../compose/expand";
 import type { WithCompose } from "../compose/request";
 import { composeOnDisk } from "../compose/run";
-import type { Fault, Path } from "../problems/fault";
-import { formatPath } from "../problems/fault";
+import { type Fault, formatPath, type Path } from "../problems/fault";
 import { nearestName } from "../fields/name";
 import { imageUses, unversionedImageFaults } from "../shared-images";
 import { refusals } from "../compatibility/review";
@@ -21,7 +20,8 @@ import { hasOwnValue, inheritedValue, type ProjectFile, type WrittenValue } from
 import { readSource, type Source } from "../yaml/source";
 import type { ClusterSpec } from "../spec";
 import { noCluster, noProjectCluster, stackKeys, strayKeys } from "./stack-keys";
-import { isMapping, valueAt, viewAt, type View } from "../problems/document-part";
+import { valueAt, viewAt, type View } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { refusalsDespiteFaults } from "../partial-review";
 
 /** The inputs for parsing a stack's config file that do not come from the file itself. */

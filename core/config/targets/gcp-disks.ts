@@ -1,5 +1,5 @@
 import type { Finding } from "../problems/fault";
-import { oneOf } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 const hyperdisk = "hyperdisk-balanced";
 const solidState = ["pd-balanced", "pd-ssd"];

@@ -1,7 +1,8 @@
 import { parseDuration } from "../fields/duration";
 import type { Finding, Rule } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 import { diskTypes } from "./gcp-disks";
 
 const HOUR = 3600;

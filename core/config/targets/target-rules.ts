@@ -4,7 +4,8 @@ import { destinationOf } from "./destination";
 import { placesFinding } from "./gcp-rules";
 import { gcpFields } from "./gcp-schema";
 import { placements } from "./agent-placement";
-import { oneOf, show } from "../problems/wording";
+import { show } from "../problems/wording";
+import { oneOf } from "../../base/text";
 
 /** The keys that each kind of target accepts. */
 export const targetKeys: Readonly<Record<string, readonly string[]>> = {

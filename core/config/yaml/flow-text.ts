@@ -1,4 +1,4 @@
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import { yamlText } from "../problems/wording";
 
 /** Writes a value as YAML on one line. */

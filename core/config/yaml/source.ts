@@ -1,16 +1,13 @@
 import { LineCounter, parseDocument } from "yaml";
 import type { YAMLError } from "yaml";
-import { formatPath } from "../problems/fault";
-import type { Fault } from "../problems/fault";
-import { ConfigError } from "../problems/problem";
-import type { Place, Problem } from "../problems/problem";
+import { type Fault, formatPath } from "../problems/fault";
+import { ConfigError, type Place, type Problem } from "../problems/problem";
 import type { View } from "../problems/document-part";
 import { NodeFinder } from "./yaml-nodes";
 import { readNodes } from "./yaml-values";
-import { movedLine } from "./indentation";
-import type { MovedLine } from "./indentation";
+import { movedLine, type MovedLine } from "./indentation";
 import { refuseFence, withPlainWhitespace } from "./pasted-text";
-import { printable } from "../problems/wording";
+import { printable } from "../../base/text";
 
 const MAX_SYNTAX_ERRORS = 10;
 

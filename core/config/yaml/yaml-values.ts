@@ -1,6 +1,6 @@
 import { isAlias, isMap, isScalar, isSeq } from "yaml";
 import type { Node } from "yaml";
-import { isMapping } from "../problems/document-part";
+import { isMapping } from "../../base/json";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { show } from "../problems/wording";
 import { isMergeKey } from "./yaml-nodes";

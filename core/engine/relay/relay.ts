@@ -7,9 +7,9 @@ import { Duplex, PassThrough } from "node:stream";
 import { LABEL } from "../../plan/labels";
 import { relayAddresses } from "../../plan/subnet";
 import { apiVariable, checkedApiVariable, docker } from "../docker";
-import { PreconditionError } from "../precondition";
+import { PreconditionError } from "../../base/errors";
 import { startProgram } from "../program";
-import { within } from "../within";
+import { within } from "../../base/wait";
 
 /** The repository of the relay image. The image contains only Node, so an image from any mesos-matrix release works. */
 export const relayRepository = "mesos-matrix/relay";

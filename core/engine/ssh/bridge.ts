@@ -12,7 +12,7 @@ import {
   ChannelCloseMessage,
   ChannelSignalMessage,
 } from "@microsoft/dev-tunnels-ssh/messages/connectionMessages";
-import { errorMessage } from "../error-message";
+import { errorMessage } from "../../base/errors";
 
 /** The type of a channel's extended data that stands for stderr (RFC 4254, 5.2). */
 const stderr = 1;

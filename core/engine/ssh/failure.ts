@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
-import { printable } from "../../config/problems/wording";
+import { printable } from "../../base/text";
 import { pathOption, type Reachable, sshDestination, sshOptions, where } from "./login";
 import { detour, type SshSettings } from "./settings";
 import { needsNoPassphrase, output } from "./tools";

@@ -1,4 +1,4 @@
-import { shellQuoted } from "../../plan/hosts/shell";
+import { shellQuoted } from "../../base/shell";
 
 /**
  * The options for an ssh that talks only to a bridge (bridge.ts), over a pipe, and so needs no configuration and no host

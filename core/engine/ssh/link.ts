@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { SshLogin } from "../../config/spec";
-import { shellQuoted } from "../../plan/hosts/shell";
+import { shellQuoted } from "../../base/shell";
 import { type ProgramResult, runProgram } from "../program";
 import { type FailureKind, sshFailure } from "./failure";
 import { HostError } from "./host-error";

@@ -2,7 +2,7 @@
 // provider's own ssh client ignores the user's configuration. The argument is the command that reads the script.
 import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { withStdin } from "../../plan/hosts/shell";
+import { withStdin } from "../../base/shell";
 import { HostError, LoginError, SshLink } from "./link";
 import type { Reachable } from "./login";
 

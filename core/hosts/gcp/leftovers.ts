@@ -1,4 +1,4 @@
-import { printable } from "../../config/problems/wording";
+import { printable } from "../../base/text";
 import { exportState } from "../../pulumi/stack-state";
 import { refusalsIn } from "./refusals";
 

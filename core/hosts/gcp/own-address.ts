@@ -1,7 +1,6 @@
 import { Resolver } from "node:dns/promises";
 import { isIPv4 } from "node:net";
-import { errorMessage } from "../../engine/error-message";
-import { PreconditionError } from "../../engine/precondition";
+import { errorMessage, PreconditionError } from "../../base/errors";
 
 /**
  * Google's name server (ns1.google.com), and a special DNS name. Querying the name's TXT record returns the

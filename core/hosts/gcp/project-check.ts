@@ -1,7 +1,7 @@
 import type { Resource } from "@pulumi/pulumi";
 import type { GcpTargetSpec } from "../../config/spec";
 import { failureMessage } from "../../engine/failure";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import type { GcpPlan } from "../../plan/hosts/gcp";
 import { violates, type Policy } from "../../plan/hosts/gcp-policies";
 import { exceededQuotas, type Quota } from "../../plan/hosts/gcp-quotas";

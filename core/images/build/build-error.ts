@@ -1,4 +1,4 @@
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import type { BuildFailure } from "./build-log";
 
 const longestLine = 400;

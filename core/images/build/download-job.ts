@@ -6,7 +6,7 @@ import * as tls from "node:tls";
 import { stripVTControlCharacters } from "node:util";
 import { docker, DockerError, DockerTimeoutError, NoEngineError } from "../../engine/docker";
 import { dockerStream, type WorkOptions } from "../../engine/docker-stream";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { packageRoot } from "../../system/paths";
 import { thisMachine, trustedBundles } from "../proxy/machine";
 import type { ProxySettings } from "../proxy/settings";

@@ -95,6 +95,6 @@ async function copied(
       await cp(from, to, { ...links, preserveTimestamps: true, mode: constants.COPYFILE_FICLONE });
     }
   }
-  const isInside = recipe.startsWith(`${source}/`);
-  return { context, dockerfile: isInside ? path.join(context, path.relative(source, recipe)) : recipe };
+  const isInContext = recipe.startsWith(`${source}/`);
+  return { context, dockerfile: isInContext ? path.join(context, path.relative(source, recipe)) : recipe };
 }

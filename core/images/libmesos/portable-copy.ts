@@ -3,11 +3,10 @@ import { existsSync } from "node:fs";
 import { chmod, mkdir, mkdtemp, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import * as path from "node:path";
 import { docker } from "../../engine/docker";
-import { PreconditionError } from "../../engine/precondition";
+import { isError, PreconditionError } from "../../base/errors";
 import { cacheDir } from "../../system/paths";
 import type { ImageOptions } from "../registry/look-up";
 import { apacheImage, apacheReference } from "../sources/apache/apache";
-import { isError } from "../../engine/error-message";
 
 /**
  * Unused copies of libmesos are deleted after this many days. Each takes about 80 MB, and every new version

@@ -2,7 +2,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { text } from "node:stream/consumers";
 import { proxySettings } from "./settings";
-import { isError } from "../../engine/error-message";
+import { isError } from "../../base/errors";
 
 export interface Download {
   readonly status: number;

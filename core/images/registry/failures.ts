@@ -1,4 +1,4 @@
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { proxySettings } from "../proxy/settings";
 import { registryHost } from "./login";
 import { nearTags } from "./similar-tags";

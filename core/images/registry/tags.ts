@@ -1,5 +1,5 @@
 import { isHosted } from "../../config/images/docker-names";
-import { errorMessage, isError } from "../../engine/error-message";
+import { errorMessage, isError } from "../../base/errors";
 import { download, type Download } from "../proxy/download";
 import { basic, hub, registryHost, type Registry } from "./login";
 

@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import * as path from "node:path";
 import { docker, DockerError, NoEngineError } from "../../engine/docker";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { contentHash } from "../content-hash";
 import { findImage, loadedImages, withLoadRetry } from "../engine-images";
 import { type WorkOptions, dockerStream } from "../../engine/docker-stream";

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { isLoopback } from "../../config/images/image-rules";
 import { referencesFor } from "../../config/images/references";
 import type { ClusterdSource } from "../../config/spec";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { clusterdKey, clusterdPackages, clusterdVersions } from "../../mesos/images/clusterd";
 import { packageRoot } from "../../system/paths";
 import { BuildError } from "../build/build-error";

@@ -1,8 +1,8 @@
 import { realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
-import { printable } from "../../config/problems/wording";
+import { printable } from "../../base/text";
 import type { DebSource } from "../../config/spec";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { packageRoot } from "../../system/paths";
 import { BuildError } from "../build/build-error";
 import { contentHash } from "../content-hash";

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { LoadBalancerSpec } from "../../config/spec";
 import { marathonLbImage } from "../../mesos/services/load-balancers";
 import { packageRoot } from "../../system/paths";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { unavailable } from "../registry/failures";
 import { isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
 import { buildOnNode } from "../node-base";

@@ -6,7 +6,7 @@ import type { MesosDnsSpec } from "../../config/spec";
 import { customImageExample, missingImageFinding } from "../../config/services/mesos-dns-config";
 import { isPatchedMesosDns, mesosDnsBuilt, mesosDnsImages } from "../../mesos/services/mesos-dns";
 import { packageRoot } from "../../system/paths";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { runDownloadJob } from "../build/download-job";
 import { packageFunctions } from "../build/package-functions";
 import { baseImage, presentBase } from "../debian-base";

@@ -5,7 +5,7 @@ import type { MountSpec } from "../../config/spec";
 import { contentHash, filesBelow } from "../content-hash";
 import { allFiles, unignoredFiles } from "./build-context";
 import type { Source } from "./user-image";
-import { isError } from "../../engine/error-message";
+import { isError } from "../../base/errors";
 
 /**
  * Hashes the user's files that an image is made from. Unlike the image's id, the hash is the same on every machine.

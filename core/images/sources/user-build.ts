@@ -1,7 +1,7 @@
 import { lstat, readFile, realpath, stat, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { OwnImage } from "../../config/spec";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { withContextFolder } from "../build/context";
 import { contentHash } from "../content-hash";
 import { build } from "../engine-images";

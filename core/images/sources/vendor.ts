@@ -1,5 +1,5 @@
 import { repositoriesFor } from "../../config/images/references";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { apacheLibrary } from "../../mesos/images/apache";
 import { nearestOf, sourceHas } from "../../mesos/images/availability";

@@ -8,7 +8,7 @@ import {
   zookeeperRelease,
   type ZookeeperRelease,
 } from "../../mesos/services/zookeeper-jars";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { packageRoot } from "../../system/paths";
 import { packageFunctions } from "../build/package-functions";
 import { baseImage, presentBase } from "../debian-base";

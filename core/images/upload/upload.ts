@@ -5,8 +5,8 @@ import { docker, DockerError, DockerTimeoutError, NoEngineError } from "../../en
 import { inspectImages } from "../../engine/docker-queries";
 import { dockerSource } from "../../engine/docker-source";
 import { dockerStream, type WorkOptions } from "../../engine/docker-stream";
-import { errorMessage } from "../../engine/error-message";
-import { inBatches } from "../../system/in-batches";
+import { errorMessage } from "../../base/errors";
+import { inBatches } from "../../base/collections";
 import { stateDir } from "../../system/paths";
 import { ownProcess } from "../../system/process-name";
 import { findImage, loadedImages, withLoadRetry } from "../engine-images";

@@ -5,7 +5,7 @@ import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { nameRule } from "../../config/fields/name";
-import { PreconditionError } from "../../engine/precondition";
+import { PreconditionError } from "../../base/errors";
 import { isDiskFull, spareLocksFolder } from "../../system/full-disk";
 import {
   holderText,

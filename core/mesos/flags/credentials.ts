@@ -1,4 +1,5 @@
 import { atLeast, inRange } from "../versions";
+import { isMapping } from "../../base/json";
 
 export interface Credential {
   readonly principal: string;
@@ -76,12 +77,14 @@ export function readsCredentials(version: string, count: "list" | "one", text: s
       const { length } = parseCredentials(text);
       return readsTextCredentials(version) && (count === "one" ? length === 1 : length > 0);
     }
-    const listed = count === "one" ? [value] : isRecord(value) && value.credentials;
+    const listed = count === "one" ? [value] : isMapping(value) && value.credentials;
     const isSecret = (secret: unknown): boolean =>
       typeof secret === "string" && (!hasSecretsInBase64(version) || isEncodedText(secret));
     return (
       Array.isArray(listed) &&
-      listed.every((item: unknown) => isRecord(item) && isWord(item.principal) && isSecret(item.secret ?? ""))
+      listed.every(
+        (item: unknown) => isMapping(item) && isWord(item.principal) && isSecret(item.secret ?? ""),
+      )
     );
   } catch (error) {
     if (error instanceof CredentialsError) return false;
@@ -96,10 +99,10 @@ export function readsCredentials(version: string, count: "list" | "one", text: s
 export function parseCredentials(text: string): Credential[] {
   const value = parsed(text);
   if (value !== undefined) {
-    const listed = isRecord(value) && "credentials" in value ? value.credentials : [value];
+    const listed = isMapping(value) && "credentials" in value ? value.credentials : [value];
     if (!Array.isArray(listed)) throw new CredentialsError("its `credentials` is not a list");
     return listed.map((item: unknown, i) => {
-      if (isRecord(item) && isWord(item.principal) && isWord(item.secret)) {
+      if (isMapping(item) && isWord(item.principal) && isWord(item.secret)) {
         return { principal: item.principal, secret: item.secret };
       }
       throw new CredentialsError(
@@ -135,10 +138,6 @@ function parsed(text: string): unknown {
 function isEncodedText(secret: string): boolean {
   const bytes = Buffer.from(secret, "base64");
   return bytes.toString("base64") === secret && /^[ -~]*$/.test(bytes.toString("latin1"));
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function isWord(value: unknown): value is string {

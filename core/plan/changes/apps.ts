@@ -2,7 +2,7 @@ import type { SecretFilter } from "../hidden/filter";
 import { hideInJson } from "../hidden/in-json";
 import type { AppPlan, ClusterPlan } from "../types";
 import { changedValues } from "./changed-values";
-import { same } from "./same";
+import { same } from "../../base/same";
 import type { Consequence, Described, Operation, Reason, ResourceOperation } from "./types";
 import { COMMAND } from "../logical-names";
 

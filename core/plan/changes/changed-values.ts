@@ -1,7 +1,7 @@
-import { isMapping } from "../../config/problems/document-part";
+import { isMapping } from "../../base/json";
 import type { SecretFilter } from "../hidden/filter";
 import { hideInJson } from "../hidden/in-json";
-import { same } from "./same";
+import { same } from "../../base/same";
 
 /** A value on both sides of a change. Undefined stands for a value that is missing. */
 type Sides = readonly [before: unknown, after: unknown];

@@ -15,11 +15,11 @@ import { operationsBetween, renewedHosts } from "./operations";
 import { effectOnService, rerunJobs } from "./effects/services";
 import { ownersOf, type Owner } from "./owners";
 import { reasonsOf } from "./reasons";
-import { same } from "./same";
+import { same } from "../../base/same";
 import { stepsOf } from "./steps";
 import type { Change, Consequence, Described, Effect, PlanChanges, Reason, ResourceOperation } from "./types";
 import { hostChanges, vacatedHosts } from "./hosts";
-import { list } from "./wording";
+import { list } from "../../base/text";
 import { effectOnZookeeper } from "./effects/zookeeper";
 
 /**

@@ -2,7 +2,7 @@ import type { ClusterPlan, HostSetupPlan } from "../types";
 import { tasksOn } from "./losses/nodes";
 import type { Loss } from "./losses/types";
 import type { Change, Consequence } from "./types";
-import { list } from "./wording";
+import { list } from "../../base/text";
 import { readdressedHosts, sshHostsOf } from "../hosts/moves";
 import { isSameHost } from "../logical-names";
 

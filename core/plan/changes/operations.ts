@@ -5,7 +5,7 @@ import type { ClusterPlan, ContainerPlan, HostPlan, RetirementPlan, TaskRemovalP
 import { asCreated } from "../living-containers";
 import { appOperation } from "./apps";
 import { changesInPlace, differences } from "./differences";
-import { same } from "./same";
+import { same } from "../../base/same";
 import type { Operation, ResourceOperation } from "./types";
 import { hostNetworks } from "../host-networks";
 

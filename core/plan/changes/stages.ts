@@ -3,7 +3,7 @@
 import { asCreated, asRecreated, changingPrograms } from "../living-containers";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "../types";
 import { ownerName } from "./owners";
-import { same } from "./same";
+import { same } from "../../base/same";
 
 /** Masters or agents that change in one update. */
 export interface Stage {

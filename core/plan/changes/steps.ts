@@ -1,6 +1,6 @@
 import type { ClusterPlan } from "../types";
 import type { Operation, ResourceKind, ResourceOperation } from "./types";
-import { count, list } from "./wording";
+import { count, list } from "../../base/text";
 import { subjectOf } from "../logical-names";
 
 /**

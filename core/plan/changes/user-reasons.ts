@@ -5,7 +5,7 @@ import { LABEL } from "../labels";
 import { howChanged } from "./changed-values";
 import { differences } from "./differences";
 import type { Owner } from "./owners";
-import { same } from "./same";
+import { same } from "../../base/same";
 import type { Reason } from "./types";
 
 /** The key of Compose behind each field of a container's plan. */

@@ -1,6 +1,7 @@
 import { absoluteId, isGroup, TASK_IMAGE, type AppToken } from "../../config/services/apps";
 import type { AppSpec, ClusterSpec, JsonObject, JsonValue } from "../../config/spec";
-import { isMapping, valueAt } from "../../config/problems/document-part";
+import { valueAt } from "../../config/problems/document-part";
+import { isMapping } from "../../base/json";
 import { withPlaceholders } from "./app-secrets";
 import { authorityFile } from "./tls-settings";
 import type { AppPlan, ClusterPlan, ContainerPlan } from "../types";

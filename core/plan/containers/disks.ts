@@ -1,6 +1,6 @@
 // Gives an agent a volume for each PATH and MOUNT disk in its resources. Mesos exits if a MOUNT disk is not a mount point,
 // and a PATH disk would end with the container. Source: apache/mesos src/slave/slave.cpp.
-import { shortDigest } from "../../config/short-digest";
+import { shortDigest } from "../../base/short-digest";
 import { offeredBy } from "../agent-identity";
 import { disksOf } from "../agent-resources";
 import type { ContainerPlan, VolumePlan } from "../types";

@@ -13,7 +13,7 @@ import { common, type Planned, published, type ServiceContext } from "./containe
 import { authorityUpload, withCertificate } from "./security";
 import { authorityFile, certificateFile, keyFile } from "./tls-settings";
 import { credentialOf, generatedUpload } from "../generated";
-import { shortDigest } from "../../config/short-digest";
+import { shortDigest } from "../../base/short-digest";
 
 /** The config file's path. Mesos-DNS images look for the file in their working directory. */
 const configFile = "/config.json";

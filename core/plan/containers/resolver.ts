@@ -1,7 +1,7 @@
 // Mesos-DNS cannot simply be the first nameserver of tasks: on a shared host its port is not 53, and every other name
 // would wait for it while it is down. So dnsmasq forwards the cluster's domain to it, and the rest to the nameservers that
 // Docker gives any container.
-import { shortDigest } from "../../config/short-digest";
+import { shortDigest } from "../../base/short-digest";
 import type { ClusterSpec } from "../../config/spec";
 import { nodeKey } from "../addresses-and-ports";
 import { imageOf, type PlanInputs } from "../inputs";

@@ -20,7 +20,7 @@ import { avoidingVarRun } from "../var-run";
 import { common, readinessNode, type Labels } from "./container";
 import { withTls } from "./security";
 import { authorityFile } from "./tls-settings";
-import { shortDigest } from "../../config/short-digest";
+import { shortDigest } from "../../base/short-digest";
 
 type Variables = Readonly<Record<string, string>>;
 

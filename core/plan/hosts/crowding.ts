@@ -1,6 +1,6 @@
 // Nodes stay on their hosts, so a cluster that once had too few hosts keeps a majority on one of them.
 import { majorityOf } from "../../mesos/majority";
-import { list } from "../changes/wording";
+import { list } from "../../base/text";
 import type { RemoteHost } from "../inputs";
 import type { ClusterPlan, ContainerPlan, SshHostPlan } from "../types";
 import { hostName, sshHostsOf } from "./moves";

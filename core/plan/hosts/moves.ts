@@ -1,6 +1,6 @@
 // Decides how the nodes of a running cluster get to other hosts. Previews, refusals and the update itself all read this.
 import { majorityOf } from "../../mesos/majority";
-import { count, list } from "../changes/wording";
+import { count, list } from "../../base/text";
 import type { ClusterPlan, HostPlan, ReadinessNode, SshHostPlan } from "../types";
 import { hostId, isSameHost } from "../logical-names";
 

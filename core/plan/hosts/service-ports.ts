@@ -1,9 +1,10 @@
 // The load balancer serves each app on its service ports, at the address of its host.
 import type { Range } from "../../config/compatibility/port-ranges";
 import { placedApps } from "../../config/compatibility/placed-apps";
-import { isMapping, valueAt, type Mapping } from "../../config/problems/document-part";
+import { valueAt } from "../../config/problems/document-part";
+import { isMapping, type Mapping } from "../../base/json";
 import type { ClusterSpec } from "../../config/spec";
-import { list } from "../changes/wording";
+import { list } from "../../base/text";
 import type { ClusterPlan, ContainerPlan, SshHostPlan } from "../types";
 import { anyPorts } from "./firewall";
 

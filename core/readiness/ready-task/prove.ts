@@ -1,5 +1,5 @@
-import { errorMessage } from "../../engine/error-message";
-import { printable } from "../../config/problems/wording";
+import { errorMessage } from "../../base/errors";
+import { printable } from "../../base/text";
 import { getAsUser } from "../../engine/authorized-get";
 import { inspectContainers } from "../../engine/docker-queries";
 import { type HostLinks, linkOf } from "../../engine/hosts";

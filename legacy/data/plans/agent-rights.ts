@@ -3,7 +3,7 @@ import { planCluster } from "../../../core/plan/cluster";
 import { renewalNotes, retainedContainers } from "./container-settings";
 import type { PlanInputs } from "../../../core/plan/inputs";
 import { rightsOf, usesCgroupRoot } from "../../../core/mesos/agent-features";
-import { same } from "../../../core/plan/changes/same";
+import { same } from "../../../core/base/same";
 import { plannedFlags } from "../../../core/plan/containers/agent-rights";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 

@@ -1,7 +1,7 @@
 // A new certificate replaces its master. So the names of Mesos-DNS are added to a running master's certificate only on
 // request, whether an earlier release left them out or the user has added Mesos-DNS since.
 import { mesosDnsMasterNames } from "../../../core/mesos/services/mesos-dns";
-import { same } from "../../../core/plan/changes/same";
+import { same } from "../../../core/base/same";
 import { certificateFile } from "../../../core/plan/containers/tls-settings";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/plan/types";
 import { renewalAdvice } from "./withheld-features";

@@ -1,5 +1,5 @@
 import { withoutEmpty } from "../../../core/config/containers/without-empty";
-import { same } from "../../../core/plan/changes/same";
+import { same } from "../../../core/base/same";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 
 /**

@@ -1,4 +1,4 @@
-import { printableLines } from "../../../core/config/problems/wording";
+import { printableLines } from "../../../core/base/text";
 import type { DangerId } from "../../../core/mesos/dangers";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { logicalName } from "../../../core/plan/logical-names";

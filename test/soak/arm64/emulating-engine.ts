@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
-import { waitFor } from "../../../core/readiness/wait";
+import { waitFor } from "../../../core/base/wait";
 import { rig, script } from "./rig";
 
 /** An x86-64 engine that emulates arm64: the mirror image of a Mac. It runs in a user namespace. */

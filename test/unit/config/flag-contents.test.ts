@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { readContents } from "../../../core/system/secrets";
 import type { ClusterSpec, FlagValue } from "../../../core/config/spec";
 import { planCluster } from "../../../core/plan/cluster";

@@ -8,7 +8,7 @@ import { sightingsIn } from "../../../automation/drills/sightings";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { nothingEarlier } from "../../../core/plan/drills/earlier";
 import { scene } from "../claims/scene";
 import { exchangeOf, gap, type Sent, subscribe, update } from "../claims/wire";

@@ -4,7 +4,7 @@ import { mock } from "node:test";
 import type { ContainerState } from "../../../core/engine/container-state";
 import type { Destination } from "../../../core/engine/host-link";
 import { LocalLink } from "../../../core/engine/local-link";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 
 describe("the link to the local engine", function () {
   this.timeout(10_000);

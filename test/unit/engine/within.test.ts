@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { getEventListeners } from "node:events";
-import { within } from "../../../core/engine/within";
+import { within } from "../../../core/base/wait";
 
 const never = new Promise<never>(() => undefined);
 

@@ -6,7 +6,7 @@ import { allVersions } from "../../../core/mesos/versions";
 import { changesBetween, emptyPlan } from "../../../core/plan/changes/changes";
 import { keptLines, lossLines } from "../../../core/plan/changes/losses/text";
 import { editedPlan } from "../../../core/plan/edited-plan";
-import { same } from "../../../core/plan/changes/same";
+import { same } from "../../../core/base/same";
 import type { PlanChanges } from "../../../core/plan/changes/types";
 import { planCluster } from "../../../core/plan/cluster";
 import { imageOf } from "../../../core/plan/inputs";

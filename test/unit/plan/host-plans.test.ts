@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { chainOf, firewallRules, type FirewallPlan } from "../../../core/plan/hosts/firewall";
 import { planGcp } from "../../../core/plan/hosts/gcp";
 import { hostNeeds } from "../../../core/plan/hosts/needs";
-import { shellVariables } from "../../../core/plan/hosts/shell";
+import { shellVariables } from "../../../core/base/shell";
 import { agentGroup, clusterSpec } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
 

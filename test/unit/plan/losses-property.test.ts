@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import type { Held } from "../../../core/plan/changes/losses/types";
-import { same } from "../../../core/plan/changes/same";
+import { same } from "../../../core/base/same";
 import { asCreated } from "../../../core/plan/living-containers";
 import { logicalName } from "../../../core/plan/logical-names";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "../../../core/plan/types";

@@ -5,7 +5,7 @@ import type { ReadinessNode } from "../../../core/plan/types";
 import { judge } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import { describeCulprit } from "../../../core/readiness/prove";
-import { gentlePause, waitFor } from "../../../core/readiness/wait";
+import { gentlePause, waitFor } from "../../../core/base/wait";
 import { cluster, clusterFile } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 

@@ -7,7 +7,7 @@ import { hideInResult } from "../../../automation/runs/hide-secrets";
 import type { CellResult } from "../../../automation/report/run-report";
 import { filterOf } from "../../../core/engine/redact";
 import { CellTimeline } from "../../../automation/runs/results/timeline";
-import { PreconditionError } from "../../../core/engine/precondition";
+import { PreconditionError } from "../../../core/base/errors";
 import { readReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { cellResult } from "./fixtures";

@@ -4,7 +4,7 @@ import { cellName } from "../../../core/system/names";
 import { runExitCode } from "../../../automation/runs/results/verdicts";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
-import { printable } from "../../../core/config/problems/wording";
+import { printable } from "../../../core/base/text";
 import { cellResult as cell, runReport } from "./fixtures";
 
 describe("runExitCode", () => {

@@ -9,7 +9,7 @@ import { clusterSpec } from "../../../components/program/cluster-spec";
 import type { StackState } from "../../../core/pulumi/state";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { changesBetween } from "../../../core/plan/changes/changes";
-import { same } from "../../../core/plan/changes/same";
+import { same } from "../../../core/base/same";
 import { preparedCluster } from "../../../core/plan/prepared-cluster";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { planAgain, stateOf, type StoredStack, storedStacks } from "../../fixtures/stored/stacks";

@@ -1,5 +1,5 @@
 // Runs the real scheduler on a fake clock, with cells that only take time.
-import { aborted } from "../../../core/engine/aborted";
+import { aborted } from "../../../core/base/wait";
 import type { Capacity } from "../../../core/checks/capacity";
 import type { Overlap } from "../../../automation/runs/scheduling/next-step";
 import {

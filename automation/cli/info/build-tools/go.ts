@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { shellWord } from "../../../../core/plan/hosts/shell";
+import { shellWord } from "../../../../core/base/shell";
 import { out, type Detector, type Project } from "./project";
 
 /** The usual build tags of tests that need a cluster. Without its tag, a test file is silently left out. */

@@ -2,8 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { errorMessage } from "../../../../core/engine/error-message";
-import { PreconditionError } from "../../../../core/engine/precondition";
+import { errorMessage, PreconditionError } from "../../../../core/base/errors";
 import { runChild } from "../../../../core/system/child-process";
 import { guardedFolder } from "../../../../core/system/temp-folders";
 import { chromiumProfile, firefoxProfile, type Visit } from "./profiles";

@@ -1,6 +1,6 @@
 // The claim `outcome`: Mesos did the same for the framework as without the fault. Pure.
 import type { DrillSpec } from "../../../../core/config/drills/drill-spec";
-import { count } from "../../../../core/plan/changes/wording";
+import { count } from "../../../../core/base/text";
 import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { failed, type Finding, notChecked, passed } from "../facts";

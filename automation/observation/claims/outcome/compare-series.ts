@@ -1,5 +1,5 @@
 // Compares work that was still going on when the baselines ended, so that its total says nothing. Pure.
-import { groupBy } from "../../../../core/plan/group-by";
+import { groupBy } from "../../../../core/base/collections";
 import type { Circumstances, Difference } from "./difference";
 import { hasRun, type Launch } from "./launches";
 import { quoted, wordsOf, type Work, workName } from "./work";

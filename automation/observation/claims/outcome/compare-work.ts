@@ -1,5 +1,5 @@
 // Compares the tasks of one piece of work with those of the baselines. Pure.
-import { count } from "../../../../core/plan/changes/wording";
+import { count } from "../../../../core/base/text";
 import { outOfSeries, stalled } from "./compare-series";
 import { type Circumstances, type Difference, type Part, timerMargin } from "./difference";
 import { afterUptime } from "./fault";

@@ -1,6 +1,6 @@
 // The one comparison of a step with its baselines. Pure.
 import type { DifferenceKind } from "../../../../core/config/drills/drill-spec";
-import { count } from "../../../../core/plan/changes/wording";
+import { count } from "../../../../core/base/text";
 import { compareWork } from "./compare-work";
 import { type Checkpoints, coursesOf } from "./course";
 import type { Circumstances, Difference, Part } from "./difference";

@@ -1,6 +1,6 @@
 // Derives the fate of each launched task from Mesos' updates and state, never from what the framework believes.
 import { isLost, type OperatorState, type OperatorTask } from "../../../../core/readiness/operator-state";
-import { groupBy } from "../../../../core/plan/group-by";
+import { groupBy } from "../../../../core/base/collections";
 import { listAt, textAt, valueAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, launchedIn, statusIn, tasksIn } from "../fields";

@@ -1,5 +1,5 @@
 // Decides which tasks of two baselines and a step are the same piece of work. Pure.
-import { groupBy } from "../../../../core/plan/group-by";
+import { groupBy } from "../../../../core/base/collections";
 import { shown } from "../facts";
 import type { Footprint } from "./footprint";
 import { hasRun, type Launch } from "./launches";

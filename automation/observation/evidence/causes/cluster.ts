@@ -1,4 +1,4 @@
-import { count } from "../../../../core/plan/changes/wording";
+import { count } from "../../../../core/base/text";
 import { majorityOf } from "../../../../core/mesos/majority";
 import { isVersion } from "../../../../core/mesos/versions";
 import { admitsAgent } from "../../../../core/mesos/changes/wire";

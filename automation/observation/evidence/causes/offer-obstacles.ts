@@ -8,7 +8,7 @@ import {
   quotasIn,
   withheldBy,
 } from "../../../../core/mesos/allocation";
-import { list } from "../../../../core/plan/changes/wording";
+import { list } from "../../../../core/base/text";
 import { oneLine } from "../../../report/text";
 import { textAt } from "../../exchange/json";
 import { amountIn, type OfferHistory } from "./offer-history";

@@ -1,4 +1,4 @@
-import { errorMessage } from "../../../../core/engine/error-message";
+import { errorMessage } from "../../../../core/base/errors";
 import type { ClusterPlan } from "../../../../core/plan/types";
 import type { Reach } from "../recording";
 import type { AgentTraffic } from "./agent-traffic";

@@ -1,4 +1,4 @@
-import { errorMessage } from "../../../../core/engine/error-message";
+import { errorMessage } from "../../../../core/base/errors";
 import { excerpt } from "../mask";
 import { type Gap, type Message, noKeyLog } from "../message";
 import { Connection, type Observer, type Part } from "./connection";

@@ -1,4 +1,4 @@
-import { errorMessage } from "../../../../core/engine/error-message";
+import { errorMessage } from "../../../../core/base/errors";
 import { filterOf, type Secrets } from "../../../../core/engine/redact";
 import type { Gap, Message, Versions } from "../message";
 import { RecordFile } from "./record-file";

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { containerStates } from "../../../../core/engine/container-state";
 import { inspectContainers } from "../../../../core/engine/docker-queries";
-import { errorMessage } from "../../../../core/engine/error-message";
+import { errorMessage } from "../../../../core/base/errors";
 import type { HostLink } from "../../../../core/engine/hosts";
 import type { ReadinessNode } from "../../../../core/plan/types";
 import { observeNode } from "../../../../core/readiness/observe";

@@ -1,5 +1,5 @@
 import { gunzipSync } from "node:zlib";
-import { isObject } from "../json";
+import { isMapping } from "../../../../core/base/json";
 import type { Json, JsonObject, Message } from "../message";
 import { maxBody, Records } from "./body";
 import { type Part, pidOf } from "./connection";
@@ -74,7 +74,7 @@ export class Translator {
       message,
       problem: matters || typeof this.definitions === "string" ? content.problem : undefined,
       size,
-      source: isObject(content.value) ? content.source : undefined,
+      source: isMapping(content.value) ? content.source : undefined,
     };
   }
 
@@ -183,7 +183,7 @@ export class Translator {
   #decodeStream(bytes: Buffer, definition: string | undefined): Content {
     const records = new Records().add(bytes) ?? [];
     const calls = records.map((record) => this.#decodeOne(record.bytes ?? Buffer.alloc(0), definition));
-    if (calls.length > 0 && calls.every(({ value }) => isObject(value)))
+    if (calls.length > 0 && calls.every(({ value }) => isMapping(value)))
       return { value: calls.map(({ value }) => value ?? null) };
     return { problem: calls.find(({ problem }) => problem)?.problem ?? "a message is not valid RecordIO" };
   }

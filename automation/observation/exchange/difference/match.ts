@@ -1,4 +1,4 @@
-import { groupBy } from "../../../../core/plan/group-by";
+import { groupBy } from "../../../../core/base/collections";
 import { isRoutine, type Action, type Reply } from "./action";
 import type { Activity } from "./actions";
 

@@ -7,7 +7,8 @@ import {
 import type { Exchange, Json } from "../message";
 import type { Action } from "./action";
 import type { Activity } from "./actions";
-import { deepest, isObject, textAt } from "../json";
+import { deepest, textAt } from "../json";
+import { isMapping } from "../../../../core/base/json";
 import { opposite, type Side, type Sides } from "./match";
 
 /** A field or a value that the test sent, and that only one of the two releases knows. */
@@ -68,7 +69,7 @@ export class Releases {
     const walk = (value: Json | undefined, depth: number): void => {
       if (depth > deepest) return;
       if (Array.isArray(value)) for (const item of value as Json[]) walk(item, depth + 1);
-      if (!isObject(value)) return;
+      if (!isMapping(value)) return;
       for (const key in value) {
         const inner = value[key];
         // The libmesos driver fills in an empty message for an argument that the framework left out.

@@ -1,4 +1,5 @@
-import { deepest, isObject } from "../json";
+import { deepest } from "../json";
+import { isMapping } from "../../../../core/base/json";
 import { excerpt, withoutIds } from "../mask";
 import type { Json, JsonObject } from "../message";
 
@@ -90,11 +91,13 @@ function orderOf({ named = [] }: Shape, { named: others = [] }: Shape): string[]
 
 /** Mesos lists tasks, executors and frameworks by the hash of their ids or by when they ended, so their order is chance. */
 function hasFixedPlace(item: Json): boolean {
-  return nameOf(item) !== "" && isObject(item) && (item.id ?? item.task_id ?? item.executor_id) === undefined;
+  return (
+    nameOf(item) !== "" && isMapping(item) && (item.id ?? item.task_id ?? item.executor_id) === undefined
+  );
 }
 
 function nameOf(item: Json | undefined): string {
-  const name = isObject(item) ? (item.name ?? item.key) : undefined;
+  const name = isMapping(item) ? (item.name ?? item.key) : undefined;
   return typeof name === "string" ? name : "";
 }
 
@@ -106,7 +109,7 @@ function add(shape: Shape, value: Json | undefined, depth: number): Shape {
   if (depth > deepest) return shape;
   if (typeof value === "string") {
     if (/^[A-Z][A-Z_]{2,60}$/.test(value)) (shape.constants ??= new Set()).add(value);
-  } else if (isObject(value)) {
+  } else if (isMapping(value)) {
     shape.objects++;
     shape.fields ??= new Map();
     for (const key in value) {

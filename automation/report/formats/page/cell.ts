@@ -1,6 +1,6 @@
 import { claimList } from "./drill";
 import { exchangeSections, type ExchangeParts, type Records } from "./exchange";
-import { joinRemedy } from "../../../../core/config/problems/wording";
+import { capitalized, clip, joinRemedy } from "../../../../core/base/text";
 import { address, anchor, verdictWord } from "./matrix";
 import { phaseSummary } from "./timeline";
 import { markup, type Markup } from "../markup";
@@ -19,7 +19,7 @@ import {
   troubleHeading,
   unknownCause,
 } from "../../summary";
-import { capitalized, clip, duration, oneLine, readable, readableLine } from "../../text";
+import { duration, oneLine, readable, readableLine } from "../../text";
 
 const longestName = 200;
 const longestLine = 1000;

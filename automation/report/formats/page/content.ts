@@ -1,4 +1,4 @@
-import { printable } from "../../../../core/config/problems/wording";
+import { printable } from "../../../../core/base/text";
 import { deepest } from "../../../observation/exchange/json";
 import { withoutIds } from "../../../observation/exchange/mask";
 import type { Json, JsonObject, Message } from "../../../observation/exchange/message";

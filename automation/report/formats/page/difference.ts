@@ -10,7 +10,8 @@ import {
   untiedHeading,
 } from "../../explanation";
 import type { CellDifference, CellResult } from "../../run-report";
-import { capitalized, oneLine } from "../../text";
+import { oneLine } from "../../text";
+import { capitalized } from "../../../../core/base/text";
 import { markup, type Markup } from "../markup";
 
 const longestLine = 1000;

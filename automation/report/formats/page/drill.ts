@@ -1,7 +1,8 @@
 import { claimCounts, claimMark, drillSummary, failedClaims, outcomeWord } from "../../claims";
 import type { CellResult, Claim, DrillResult, Lane } from "../../run-report";
 import { marks, needsReason, standingOf } from "../../summary";
-import { clip, duration, oneLine, readable } from "../../text";
+import { duration, oneLine, readable } from "../../text";
+import { clip } from "../../../../core/base/text";
 import { anchor } from "./matrix";
 import { place, type Span, timeScale } from "./scale";
 import { markup, type Markup } from "../markup";

@@ -7,7 +7,8 @@ import { casesOf, findingLabel, testStart, tiedFindings } from "../../explanatio
 import { placeFault } from "../../fault-moment";
 import type { CellResult, DrillResult } from "../../run-report";
 import { needsReason, standingOf } from "../../summary";
-import { capitalized, oneLine } from "../../text";
+import { oneLine } from "../../text";
+import { capitalized } from "../../../../core/base/text";
 import { differenceBox } from "./difference";
 import { address, anchor } from "./matrix";
 import { type Column, count, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";

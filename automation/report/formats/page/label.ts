@@ -1,6 +1,6 @@
 import { listAt, textAt, valueAt } from "../../../observation/exchange/json";
 import type { Json, Message } from "../../../observation/exchange/message";
-import { groupBy } from "../../../../core/plan/group-by";
+import { groupBy } from "../../../../core/base/collections";
 
 /** The label of a message's arrow. */
 export interface Label {

@@ -5,7 +5,7 @@ import { askEach, askNode } from "../../../../core/readiness/ask";
 import { buildIn } from "../../../../core/readiness/observe";
 import { located } from "../../../../core/inventory/host-addresses";
 import type { Build } from "../../../report/run-report";
-import { clip } from "../../../report/text";
+import { clip } from "../../../../core/base/text";
 import { type Warning, warningsWith } from "../../../report/warnings";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";

@@ -1,4 +1,4 @@
-import { aborted } from "../../../../core/engine/aborted";
+import { aborted } from "../../../../core/base/wait";
 import { type DrillSpec, isAtMessage } from "../../../../core/config/drills/drill-spec";
 import { momentYaml } from "../../../../core/config/drills/message-moment";
 import { failureMessage } from "../../../../core/engine/failure";

@@ -1,4 +1,4 @@
-import { type PollResult, waitFor } from "../../../../core/readiness/wait";
+import { type PollResult, waitFor } from "../../../../core/base/wait";
 import { secretsToHide } from "../../../../core/security/keys";
 import { warningsWith } from "../../../report/warnings";
 import type { Cell } from "../cell";

@@ -4,7 +4,7 @@ import { PassThrough } from "node:stream";
 import { apacheLibrary, apacheVersions, type ApacheLibrary } from "../../../mesos/images/apache";
 import { DockerError, NoEngineError } from "../../../engine/docker";
 import { dockerStream } from "../../../engine/docker-stream";
-import { PreconditionError } from "../../../engine/precondition";
+import { PreconditionError } from "../../../base/errors";
 import { packageRoot } from "../../../system/paths";
 import { packageFunctions } from "../../build/package-functions";
 import { commit } from "../../commit";

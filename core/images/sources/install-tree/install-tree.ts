@@ -6,7 +6,7 @@ import { isReusable } from "../../../../legacy/data/install-tree";
 import type { MesosRole } from "../../../mesos/flags/flags";
 import { agentProgram, masterProgram } from "../../../plan/containers/flags";
 import { packageRoot } from "../../../system/paths";
-import { PreconditionError } from "../../../engine/precondition";
+import { PreconditionError } from "../../../base/errors";
 import { baseImage } from "../../debian-base";
 import { contentHash } from "../../content-hash";
 import { findImage } from "../../engine-images";

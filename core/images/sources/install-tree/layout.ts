@@ -1,6 +1,6 @@
 import { realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
-import { PreconditionError } from "../../../engine/precondition";
+import { PreconditionError } from "../../../base/errors";
 import { filesBelow } from "../../content-hash";
 import { machineOf } from "./elf";
 

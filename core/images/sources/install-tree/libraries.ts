@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { PreconditionError } from "../../../engine/precondition";
+import { PreconditionError } from "../../../base/errors";
 import { runProgram } from "../../../engine/program";
 
 /** The shared libraries that some binaries need from this machine. */

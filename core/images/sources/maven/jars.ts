@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { WorkOptions } from "../../../engine/docker-stream";
-import { PreconditionError } from "../../../engine/precondition";
+import { PreconditionError } from "../../../base/errors";
 import type { Jar } from "../../../mesos/services/zookeeper-jars";
 import { packageRoot } from "../../../system/paths";
 import { runDownloadJob } from "../../build/download-job";

@@ -3,7 +3,7 @@ import { upgradesBetween } from "../../../mesos/upgrades";
 import { appliesTo, lost } from "./masters";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
-import { list } from "../wording";
+import { list } from "../../../base/text";
 
 /** Describes how changes to the agents affect offers and clients. */
 export function effectOnAgents(owner: Owner): Effect {

@@ -7,7 +7,7 @@ import { flagOf } from "../../agent-identity";
 import { whyPathIsFixed, zookeeperPathIn } from "../../zookeeper-path";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
-import { count, list } from "../wording";
+import { count, list } from "../../../base/text";
 import { effectOfSuccession } from "./moves";
 
 /** Describes how changes to the masters affect leadership and clients. */

@@ -2,7 +2,7 @@ import { majorityOf } from "../../../mesos/majority";
 import { hostName } from "../../hosts/moves";
 import type { Owner } from "../owners";
 import type { Effect, Reason } from "../types";
-import { list } from "../wording";
+import { list } from "../../../base/text";
 
 export function moveReasons({ moves }: Owner): Reason[] {
   return moves.map(({ key, from, to }) => ({

@@ -3,7 +3,7 @@ import type { ClusterPlan, Role } from "../../types";
 import { withDependencies } from "../../user-dependencies";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
-import { list } from "../wording";
+import { list } from "../../../base/text";
 
 const downtimeConsequences: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
   "leader-proxy": [

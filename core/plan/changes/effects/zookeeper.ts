@@ -2,7 +2,7 @@ import { majorityOf } from "../../../mesos/majority";
 import type { DangerId } from "../../../mesos/dangers";
 import { changesMembers, type Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
-import { count, list } from "../wording";
+import { count, list } from "../../../base/text";
 import { effectOfSuccession } from "./moves";
 
 /** Describes how changes to the ZooKeeper servers affect the quorum. */

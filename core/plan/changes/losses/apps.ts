@@ -4,7 +4,7 @@ import { COMMAND } from "../../logical-names";
 import { marathonEnd } from "../../marathon-end";
 import type { AppPlan } from "../../types";
 import type { Owner } from "../owners";
-import { same } from "../same";
+import { same } from "../../../base/same";
 import type { Transition } from "./nodes";
 import type { Held, Impact, Loss } from "./types";
 

@@ -1,5 +1,5 @@
 // Collects what an update loses and keeps, and attaches it to the changes that cause it.
-import { groupBy } from "../../group-by";
+import { groupBy } from "../../../base/collections";
 import type { ClusterPlan } from "../../types";
 import { operationsBetween } from "../operations";
 import { type Owner, ownersOf } from "../owners";

@@ -14,7 +14,7 @@ import { differences } from "../differences";
 import { renewedHosts } from "../operations";
 import { changesMesos, ownerName } from "../owners";
 import type { Operation, ResourceKind, ResourceOperation } from "../types";
-import { list } from "../wording";
+import { list } from "../../../base/text";
 import { heldIn, heldInVolume, type Place } from "./holdings";
 import type { Held, Holding, Impact, Loss } from "./types";
 

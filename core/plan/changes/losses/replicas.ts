@@ -6,7 +6,7 @@ import { isVersion } from "../../../mesos/versions";
 import { flagOf } from "../../agent-identity";
 import type { ContainerPlan } from "../../types";
 import { changesMembers, type Owner } from "../owners";
-import { count } from "../wording";
+import { count } from "../../../base/text";
 import type { Impact, Loss } from "./types";
 
 /** `kept` if a rule says that the data survives, or else why it may not. */

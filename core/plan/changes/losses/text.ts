@@ -1,6 +1,6 @@
 // Puts losses into words. The terminal, the comment, Pulumi's warning and the refusal of `up` all use these sentences.
-import { groupBy } from "../../group-by";
-import { list } from "../wording";
+import { groupBy } from "../../../base/collections";
+import { list } from "../../../base/text";
 import type { Held, Holding, Loss } from "./types";
 
 /** In the order in which they are listed: data first, because it does not come back. */

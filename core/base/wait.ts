@@ -1,3 +1,4 @@
+import { addAbortListener, once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 
 /** The result of one poll. */
@@ -46,4 +47,33 @@ export async function waitFor<T>(
  */
 export function gentlePause(usualMilliseconds: number, pollMilliseconds: number): number {
   return Math.min(Math.max(usualMilliseconds, 9 * pollMilliseconds), 4 * usualMilliseconds);
+}
+
+/**
+ * Waits for `work`, but no longer than `seconds`, which may be infinite. The work itself is not cancelled.
+ * @param otherwise gives the result, or throws, if the time runs out or the signal aborts first
+ */
+export async function within<T, Late>(
+  work: Promise<T>,
+  seconds: number,
+  otherwise: () => Late,
+  signal?: AbortSignal,
+): Promise<T | Late> {
+  let timer: NodeJS.Timeout | undefined;
+  let listener: Disposable | undefined;
+  const late = new Promise<void>((resolve) => {
+    if (Number.isFinite(seconds)) timer = setTimeout(resolve, seconds * 1000);
+    listener = signal && addAbortListener(signal, () => resolve());
+  });
+  try {
+    return await Promise.race([work, late.then(otherwise)]);
+  } finally {
+    clearTimeout(timer);
+    listener?.[Symbol.dispose]();
+  }
+}
+
+/** Resolves when the signal is aborted, or at once if it already is. */
+export async function aborted(signal: AbortSignal): Promise<void> {
+  if (!signal.aborted) await once(signal, "abort");
 }

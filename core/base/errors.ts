@@ -10,3 +10,8 @@ export function isError(value: unknown): value is Error {
     /^\[object (?:Error|DOMException)\]$/.test(Object.prototype.toString.call(value))
   );
 }
+
+/** Thrown if this machine lacks a prerequisite. The message includes the remedy, and the command exits with code 3. */
+export class PreconditionError extends Error {
+  override readonly name = "PreconditionError";
+}

@@ -1,0 +1,59 @@
+/** Joins names for a message: `agent-1`, `agent-1 and agent-2`, `agent-1, agent-2 and 7 more`. */
+export function list(names: readonly string[], limit = 6): string {
+  if (names.length <= 1) return names[0] ?? "";
+  if (names.length <= limit) return `${names.slice(0, -1).join(", ")} and ${names.at(-1) ?? ""}`;
+  return `${names.slice(0, limit - 1).join(", ")} and ${names.length - limit + 1} more`;
+}
+
+/** Formats a count with its noun: `1 agent`, `3 agents`. */
+export function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
+}
+
+/** Joins alternatives: `a`, `a or b`, `a, b or c`. */
+export function oneOf(words: readonly string[]): string {
+  const last = words.at(-1) ?? "";
+  return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} or ${last}`;
+}
+
+/**
+ * Escapes everything that a terminal would interpret or hide: control and format characters (escape
+ * sequences, bidirectional overrides, zero-width characters), line separators and lone surrogates.
+ */
+export function printable(text: string): string {
+  return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu, (char) => {
+    const code = char.codePointAt(0) ?? 0;
+    return code > 0xff ? `\\u{${code.toString(16)}}` : `\\x${code.toString(16).padStart(2, "0")}`;
+  });
+}
+
+/** Escapes terminal control characters in a text, but keeps its line breaks. */
+export function printableLines(text: string): string {
+  return text.split("\n").map(printable).join("\n");
+}
+
+/** Formats a problem with its remedy indented below it, so that consecutive problems are easy to tell apart. */
+export function withRemedy(problem: string, ...remedy: readonly string[]): string {
+  return [problem, ...remedy].join("\n  ");
+}
+
+/** Joins a problem and its remedy into a single line, for output that cannot span several lines. */
+export function joinRemedy(text: string): string {
+  return text.replace(/:\n\s*/g, ": ").replace(/\n\s*/g, "; ");
+}
+
+/** Indents every line of a message, for nesting it under a heading. */
+export function indented(text: string): string {
+  return `  ${text.replaceAll("\n", "\n  ")}`;
+}
+
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** Truncates to `longest` characters, ending with `…`. */
+export function clip(text: string, longest: number): string {
+  if (text.length <= longest) return text;
+  // Do not split a surrogate pair.
+  return `${text.slice(0, longest - 1).replace(/[\ud800-\udbff]$/, "")}…`;
+}
