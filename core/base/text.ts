@@ -7,7 +7,12 @@ export function list(names: readonly string[], limit = 6): string {
 
 /** Formats a count with its noun: `1 agent`, `3 agents`. */
 export function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? "" : "s"}`;
+  return `${number} ${plural(number, noun)}`;
+}
+
+/** Picks the form that agrees with a number: `plural(n, "claim")`, `plural(n, "is", "are")`. */
+export function plural(number: number, one: string, several = `${one}s`): string {
+  return number === 1 ? one : several;
 }
 
 /** Joins alternatives: `a`, `a or b`, `a, b or c`. */
