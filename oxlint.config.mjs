@@ -19,7 +19,7 @@ const layers = [
 /** Each folder of legacy/ serves a range of layers. Only those may import it, and it imports nothing above them. */
 const legacy = {
   "legacy/data/plans": ["core/plan", "core/plan"],
-  "legacy/data": ["core/inventory", "core/change"],
+  "legacy/data": ["core/pulumi", "core/change"],
   "legacy/resources": ["components", "components"],
   "legacy/api": ["components", "automation/runs"],
 };

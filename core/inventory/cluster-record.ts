@@ -22,10 +22,10 @@ export interface ClusterRecord {
   readonly target: ClusterSpec["target"]["kind"];
   /**
    * The address of a local cluster's Docker engine. The engines of a remote cluster are in its host record. Absent in
-   * records from earlier releases.
+   * records up to 0.3.
    */
   readonly engine?: string | undefined;
-  /** The backend of the cluster's stack, from `pointerTo`. Absent in records from earlier releases. */
+  /** The backend of the cluster's stack, from `pointerTo`. Absent in records up to 0.6. */
   readonly backend?: string | undefined;
   /** The stack's `organization/project/name`, once the stack has been seen. */
   readonly stack?: string | undefined;

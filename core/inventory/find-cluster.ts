@@ -1,7 +1,7 @@
 // Every command finds its cluster here. The stack's state is the truth, the record points to it and caches it, and the
 // engines show what is left of it.
 import { PreconditionError } from "../base/errors";
-import { namesNoEngine } from "../../legacy/data/records";
+import { namesNoEngine, otherEngineProblem } from "./own-engine";
 import { identityIn } from "../plan/identity";
 import { backendAt, backendText, defaultBackend, localBackend } from "../pulumi/backend-choice";
 import { withoutPassword } from "../pulumi/backend-url";
@@ -13,7 +13,6 @@ import { unseenText, type UnseenStack } from "../plan/guards/unseen";
 import { type FindOptions, findStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
 import { type RecordedHost, recordedHosts } from "./host-record";
 import { labelledClusters } from "./labelled-clusters";
-import { otherEngineProblem } from "./own-engine";
 import { programPlan } from "./program-record";
 import { lookFor, namesakeText, type Sighting } from "./sighting";
 import { printable } from "../base/text";

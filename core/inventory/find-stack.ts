@@ -1,5 +1,4 @@
 // The first half of `findCluster`: which backend has a cluster's stack, and what that stack and the record say.
-import { presumedBackend } from "../../legacy/data/records";
 import { isUnseen, type UnseenStack } from "../plan/guards/unseen";
 import { identityOf, type Proof, proofWith } from "../plan/identity";
 import {
@@ -132,7 +131,9 @@ async function chooseStack(name: string, options: FindOptions): Promise<StackOfC
 async function recordedBackend(name: string): Promise<string | undefined> {
   const record = readRecord(name);
   if (record === undefined) return undefined;
-  return record.backend === undefined ? presumedBackend(name) : backendWithPassword(record.backend);
+  if (record.backend !== undefined) return backendWithPassword(record.backend);
+  // Most stacks whose record names no backend are in ours.
+  return (await locateStack(name, { url: localBackend() })).kind === "found" ? localBackend() : undefined;
 }
 
 async function search(

@@ -1,11 +1,10 @@
-import { namesNoEngine } from "../../legacy/data/records";
+import { namesNoEngine, otherEngineOf, selectedEngine } from "./own-engine";
 import { mesosKind, type MesosKind } from "../plan/mesos-kind";
 import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { stackNames } from "../pulumi/stack-folder";
 import { isPool, readRecord, type ClusterRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 import { holdersOf } from "./holds/hold";
-import { otherEngineOf, selectedEngine } from "./own-engine";
 import type { FoundCluster } from "./find-cluster";
 import { identityOf, ownershipIn } from "../plan/identity";
 import type { Identity } from "../plan/inputs";

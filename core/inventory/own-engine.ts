@@ -1,10 +1,10 @@
 import { realpathSync } from "node:fs";
 import { clientAddress } from "../engine/docker-address";
 import { PreconditionError } from "../base/errors";
-import { requireKnownEngine } from "../../legacy/data/records";
 import { localHost } from "../plan/host-choice";
 import { shellWord } from "../base/shell";
 import { readRecord } from "./cluster-record";
+import { leftoversOf } from "./engine-labels";
 import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { readWarm } from "./warm-record";
 import { identityOf } from "../plan/identity";
@@ -25,7 +25,7 @@ export function otherEngineOf(
   seen: LabelledCluster | undefined,
 ): string | undefined {
   const record = readRecord(name);
-  const engine = record?.engine ?? readWarm(name)?.engine;
+  const engine = recordedEngine(name);
   if (engine === undefined || resolved(engine) === selected) return undefined;
   return seen !== undefined && record !== undefined && identityOf(seen) === identityOf(record.ownership)
     ? undefined
@@ -54,7 +54,23 @@ export async function otherEngineProblem(name: string): Promise<string | undefin
 /** @throws PreconditionError unless a removal on the selected engine would really remove the cluster */
 export async function requireRemovableHere(name: string): Promise<void> {
   await requireOwnEngine(name);
-  await requireKnownEngine(name);
+  if (!namesNoEngine(name) || (await leftoversOf(name)).length > 0) return;
+  throw new PreconditionError(
+    [
+      `this Docker engine has nothing of ${name}, and its record names no engine`,
+      "if it runs on another engine, select that one and run this again",
+      `if it is gone: mesos-matrix down ${name} --forget-host ${localHost}`,
+    ].join("\n"),
+  );
+}
+
+/** Whether this is a local cluster whose engine was not recorded, so that it may run on any. */
+export function namesNoEngine(name: string): boolean {
+  return readRecord(name)?.target === "local" && recordedEngine(name) === undefined;
+}
+
+function recordedEngine(name: string): string | undefined {
+  return readRecord(name)?.engine ?? readWarm(name)?.engine;
 }
 
 /** Follows symbolic links, because tools that provide an engine point /var/run/docker.sock at their own socket. */

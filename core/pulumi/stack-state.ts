@@ -2,6 +2,7 @@
 // backend has shortcuts, because we choose Pulumi's settings for it.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { withPresentHelpers } from "../../legacy/data/moved-helpers";
 import { failureMessage } from "../engine/failure";
 import { newestCopy } from "../plan/guards/recovery";
 import { isNearlyFull } from "../system/full-disk";
@@ -168,6 +169,14 @@ export async function editState(
   if (deployment !== undefined)
     await change(stack, ["stack", "import"], JSON.stringify({ ...exported, deployment }));
   return deployment !== undefined;
+}
+
+/**
+ * Points a stack's commands at this installation, if the Node or the helper program that they name is gone. Pulumi
+ * deletes a command with the paths in the state, so it could not otherwise remove what an earlier installation created.
+ */
+export async function followMovedHelpers(stack: KnownStack): Promise<void> {
+  if (withPresentHelpers(stack.state) !== undefined) await editState(stack, withPresentHelpers);
 }
 
 /** Replaces a damaged state with the copy that `readStack` gave. */

@@ -1,21 +1,12 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../core/system/paths";
-import { editState, type KnownStack } from "../../core/pulumi/stack-state";
 import type { StackState, StateResource } from "../../core/pulumi/state";
 
 type Properties = NonNullable<StateResource["inputs"]>;
 
-/**
- * Points a stack's commands at this installation, if the Node or the helper program that they name is gone. Pulumi
- * deletes a command with the paths in the state, so it could not otherwise remove what an earlier installation created.
- */
-export async function followMovedHelpers(stack: KnownStack): Promise<void> {
-  if (withPresentHelpers(stack.state) !== undefined) await editState(stack, withPresentHelpers);
-}
-
 /** Returns the state with the paths of this installation for those that are gone, or undefined if none is. */
-function withPresentHelpers(state: StackState): StackState | undefined {
+export function withPresentHelpers(state: StackState): StackState | undefined {
   const { resources = [] } = state;
   const changed = resources.map((resource) => {
     if (resource.type !== "command:local:Command") return resource;

@@ -1,12 +1,11 @@
 import { existsSync } from "node:fs";
-import { namesNoEngine } from "../../../legacy/data/records";
+import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import { PreconditionError } from "../../../core/base/errors";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
 import { unlessDiskFull } from "../../../core/system/full-disk";
 import { changeRecord } from "../../../core/inventory/cluster-record";
 import { holdCluster, removeStaleHolds } from "../../../core/inventory/holds/hold";
-import { selectedEngine, requireRemovableHere } from "../../../core/inventory/own-engine";
 import { changeWarm } from "../../../core/inventory/warm-record";
 import { removeStackFolder, stackFolder } from "../../../core/pulumi/stack-folder";
 import { isPulumiFailure } from "../../../core/pulumi/failure";

@@ -20,15 +20,15 @@ import { lookFor, type Namesake, type Sighting, withoutStateCommand } from "../.
 import { forgetWarm } from "../../../core/inventory/warm-record";
 import { defaultBackend, pointerTo } from "../../../core/pulumi/backend-choice";
 import { isRefusal } from "../../../core/pulumi/failure";
-import { followMovedHelpers } from "../../../legacy/data/moved-helpers";
-import { removeStackFolder, stackNames } from "../../../core/pulumi/stack-folder";
 import {
   claimStack,
   destroyStack,
+  followMovedHelpers,
   type KnownStack,
   removeStack,
   restoreState,
 } from "../../../core/pulumi/stack-state";
+import { removeStackFolder, stackNames } from "../../../core/pulumi/stack-folder";
 import { dockerIdsIn } from "../../../core/pulumi/state";
 import { attachedTo, detachOthers } from "./attached";
 import { deleteMachines } from "./deleted-machines";

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { exportState, type KnownStack } from "../../../core/pulumi/stack-state";
+import { exportState, followMovedHelpers, type KnownStack } from "../../../core/pulumi/stack-state";
 import { pulumiProgram } from "../../../core/engine/pulumi-cli";
 import { dropHosts } from "../../../automation/clusters/removal/destroy-stack";
-import { followMovedHelpers } from "../../../legacy/data/moved-helpers";
 import { openStack } from "../../../core/pulumi/stack";
 import type { StackState } from "../../../core/pulumi/state";
 import { Scratch } from "../../helpers/harness";
