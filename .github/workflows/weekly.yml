@@ -12,6 +12,7 @@ jobs:
           - .ci/official-pulumi
           - .ci/docker-hub
           - .ci/full-stack
+          - npm run test:mutation
           - .ci/on-debian .ci/run --allow-skips
           - .ci/on-debian npm run test:release
           - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 1/6
