@@ -5,6 +5,7 @@ import { block, good, warn, type Finding } from "./finding";
 import type { Engine, Machine } from "./machine";
 import { podmanFindings } from "./podman";
 import { setUpCommand } from "../../core/system/set-up-command";
+import { count } from "../../core/base/text";
 
 const GIB = 2 ** 30;
 const oldestNode = "22.12.0";
@@ -166,7 +167,7 @@ function selinux(engine: Engine): Finding[] {
 
 function engineSize({ cpus, memory: bytes }: Engine): Finding[] {
   if (cpus === undefined || bytes === undefined) return [];
-  const summary = `the engine has ${cpus} ${cpus === 1 ? "processor" : "processors"} and ${(bytes / GIB).toFixed(1)} GiB of memory`;
+  const summary = `the engine has ${count(cpus, "processor")} and ${(bytes / GIB).toFixed(1)} GiB of memory`;
   const why = "that leaves little room for tasks; give its virtual machine at least 2 GiB";
   return [bytes < 1.5 * GIB ? warn("engine-size", summary, why, "") : good("engine-size", summary)];
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statfsSync } from "node:fs";
+import { existsSync, statfsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { findCompose } from "../../core/config/compose/run";
@@ -10,6 +10,8 @@ import { cgroupV1Boot } from "../../core/mesos/host-needs";
 import { firstAnswerSeconds } from "../../core/checks/engine-review";
 import { availableMemory } from "../../core/system/available-memory";
 import { stateDir } from "../../core/system/paths";
+import { parseJson } from "../../core/base/json";
+import { tryReadText } from "../../core/system/try-read";
 
 /** Facts about this machine that matter to clusters. Undefined means that a value could not be determined. */
 export interface Machine {
@@ -111,7 +113,7 @@ export async function inspectMachine(): Promise<Machine> {
     }),
     limits: Object.fromEntries(
       kernelLimits.flatMap((name) => {
-        const value = Number(readText(`/proc/sys/${name.replaceAll(".", "/")}`) ?? NaN);
+        const value = Number(tryReadText(`/proc/sys/${name.replaceAll(".", "/")}`) ?? NaN);
         return Number.isFinite(value) ? [[name, value]] : [];
       }),
     ),
@@ -182,12 +184,9 @@ async function outputOf(program: string, args: readonly string[]): Promise<strin
 }
 
 function parsedList(text: string): Readonly<Record<string, unknown>>[] {
-  try {
-    const value: unknown = JSON.parse(text);
-    return Array.isArray(value) ? (value as Readonly<Record<string, unknown>>[]) : [];
-  } catch {
-    return []; // Treat unexpected output as an empty list of plugins.
-  }
+  const value = parseJson(text);
+  // Treat unexpected output as an empty list of plugins.
+  return Array.isArray(value) ? (value as Readonly<Record<string, unknown>>[]) : [];
 }
 
 /** Returns the free space in the folder, or in its nearest existing ancestor if the folder is missing. */
@@ -203,14 +202,6 @@ function freeBytes(folder: string): number | undefined {
 }
 
 function openFiles(): number | undefined {
-  const value = /^Max open files\s+(\d+)/m.exec(readText("/proc/self/limits") ?? "")?.[1];
+  const value = /^Max open files\s+(\d+)/m.exec(tryReadText("/proc/self/limits") ?? "")?.[1];
   return value === undefined ? undefined : Number(value);
-}
-
-function readText(file: string): string | undefined {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return undefined;
-  }
 }

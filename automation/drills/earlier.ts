@@ -1,7 +1,7 @@
 // While a test runs, a file next to the cluster's record lists what was there before it. The `kill` and `drill`
 // commands read that file too, so they work in a test whose build tool drops our environment variables.
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { withHosts } from "../../core/engine/hosts";
 import { PreconditionError } from "../../core/base/errors";
@@ -13,6 +13,7 @@ import { livenessOf, ownProcess } from "../../core/system/process-name";
 import { replaceFile } from "../../core/system/replace-file";
 import { leaderView } from "./leader-view";
 import { poll } from "./poll";
+import { tryReadJson } from "../../core/system/try-read";
 
 interface Entry {
   readonly process: string;
@@ -76,11 +77,7 @@ export function readEarlier(cluster: string): Earlier {
 
 /** Returns undefined if the test has just ended and removed its file. */
 function readEntry(file: string): Entry | undefined {
-  try {
-    return JSON.parse(readFileSync(file, "utf8")) as Entry;
-  } catch {
-    return undefined;
-  }
+  return tryReadJson(file) as Entry | undefined;
 }
 
 function folderOf(cluster: string): string {

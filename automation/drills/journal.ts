@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import type { NodeFault } from "../../core/plan/drills/faults";
 import type { HostPlan } from "../../core/plan/types";
@@ -7,6 +7,7 @@ import { journalFolder } from "../../core/inventory/fault-log";
 import { livenessOf, isFromAnotherBoot, ownProcess } from "../../core/system/process-name";
 import { replaceFile } from "../../core/system/replace-file";
 import type { FaultSite } from "./network-tools";
+import { tryReadJson } from "../../core/system/try-read";
 
 /**
  * Everything that another process needs to undo a drill's faults. The entry is written before the faults are
@@ -32,11 +33,7 @@ export function writeEntry(entry: Omit<JournalEntry, "process">): string {
 
 /** Reads a journal entry. Returns undefined if another process has removed it. */
 export function readEntry(file: string): JournalEntry | undefined {
-  try {
-    return JSON.parse(readFileSync(file, "utf8")) as JournalEntry;
-  } catch {
-    return undefined;
-  }
+  return tryReadJson(file) as JournalEntry | undefined;
 }
 
 /**

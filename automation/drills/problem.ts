@@ -3,6 +3,7 @@ import type { DrillResult } from "../report/run-report";
 import { groupBy } from "../../core/base/collections";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import { clusterNotReady } from "./moment";
+import { plural } from "../../core/base/text";
 
 /** Why a drill did not pass. */
 export interface DrillProblem {
@@ -46,11 +47,11 @@ export function drillDoubt(result: DrillResult | undefined): string | undefined 
   if (unverified.length === 0) return undefined;
   const lines = [...groupBy(unverified, ({ message }) => message)].map(
     ([message, claims]) =>
-      `the ${claims.length === 1 ? "claim" : "claims"} ${claims.map(({ id }) => id).join(", ")} ${message}`,
+      `the ${plural(claims.length, "claim")} ${claims.map(({ id }) => id).join(", ")} ${message}`,
   );
   // Waiving could hide a bug, so it is not suggested if there is a way to get the evidence.
   if (unverified.some(({ remedy }) => remedy !== undefined)) return lines.join("\n");
-  return [...lines, `to accept that, waive ${unverified.length === 1 ? "the claim" : "those claims"}`].join(
+  return [...lines, `to accept that, waive ${plural(unverified.length, "the claim", "those claims")}`].join(
     "\n",
   );
 }

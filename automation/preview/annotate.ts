@@ -1,6 +1,6 @@
 import { formatPath, type Path } from "../../core/config/problems/fault";
 import { readSource, type Source } from "../../core/config/yaml/source";
-import { valueAt } from "../../core/config/problems/document-part";
+import { valueAt } from "../../core/base/json";
 import { type ConfigError, problemText } from "../../core/config/problems/problem";
 import { stackKey, stackOf } from "../../core/config/load";
 import { baseNotes, headline } from "./formats/summary";

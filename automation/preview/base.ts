@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import * as path from "node:path";
 import { type AnyFile, readConfigText, stackOf } from "../../core/config/load";
 import { ConfigError } from "../../core/config/problems/problem";
-import { PreconditionError } from "../../core/base/errors";
+import { orUndefined, PreconditionError } from "../../core/base/errors";
 import { CommitTree } from "./files/commit-tree";
 import { diskTree, type FileTree } from "./files/file-tree";
 import { isInside } from "../../core/base/paths";
@@ -66,11 +66,7 @@ export async function openBase(
 }
 
 function existsAsFile(file: string): boolean {
-  try {
-    return !statSync(file).isDirectory();
-  } catch {
-    return false;
-  }
+  return orUndefined(() => statSync(file))?.isDirectory() === false;
 }
 
 /** Tells an earlier copy of the config from a file that only shares its name with a branch, such as a program `main`. */

@@ -3,8 +3,7 @@ import { realpathSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { stackKey, stackOf } from "../../core/config/load";
-import { valueAt } from "../../core/config/problems/document-part";
-import { isMapping } from "../../core/base/json";
+import { isMapping, stringsOf, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { projectNames } from "../../core/config/stack/project-config";
 import { readSource } from "../../core/config/yaml/source";
@@ -54,7 +53,8 @@ export async function changedProgram(
   const all = [...new Set([...now.keys(), ...old.keys()])].sort();
   const configs = sides.map((side) => path.relative(side.top, side.file));
   const changed = all.filter((name) => now.get(name)?.id !== old.get(name)?.id && !configs.includes(name));
-  const given = [stack, ...stringsOf(await otherSettings(after))];
+  const texts = stringsOf(await otherSettings(after)).filter((text) => text !== "");
+  const given = [stack, ...texts];
   const files =
     changed.length === 0
       ? new Set()
@@ -98,9 +98,4 @@ async function otherSettings({ tree, file }: Side): Promise<unknown> {
     if (error instanceof ConfigError || error instanceof UnreadableError) return undefined;
     throw error;
   }
-}
-
-function stringsOf(value: unknown): string[] {
-  if (typeof value === "object") return Object.values(value ?? {}).flatMap(stringsOf);
-  return typeof value === "string" && value !== "" ? [value] : [];
 }

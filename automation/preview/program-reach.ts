@@ -2,7 +2,7 @@
 import { lstatSync, readFileSync, readlinkSync } from "node:fs";
 import * as path from "node:path";
 import { stackOf } from "../../core/config/load";
-import { valueAt } from "../../core/config/problems/document-part";
+import { valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { projectNames } from "../../core/config/stack/project-config";
 import { readSource } from "../../core/config/yaml/source";

@@ -21,8 +21,7 @@ import {
   stackOf,
   withNamedFiles,
 } from "../../core/config/load";
-import { valueAt } from "../../core/config/problems/document-part";
-import { isMapping } from "../../core/base/json";
+import { isMapping, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { readSource } from "../../core/config/yaml/source";

@@ -2,13 +2,9 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { clusterOfStackFile, readConfigText, stackKey } from "../../core/config/load";
 import { projectNames } from "../../core/config/stack/project-config";
-import { valueAt } from "../../core/config/problems/document-part";
+import { valueAt } from "../../core/base/json";
 import { readSource } from "../../core/config/yaml/source";
-
-/** A stack's name without its organization and project, as its config file and its program know it. */
-export function shortName(stack: string): string {
-  return stack.slice(stack.lastIndexOf("/") + 1);
-}
+import { shortName } from "../../core/pulumi/stack-name";
 
 /** Returns the path of a stack's config, which need not exist. Pulumi gives it the extension of the project's file. */
 export function stackFile(stack: string, folder = process.cwd()): string {

@@ -1,5 +1,5 @@
 import { count, list } from "../../core/base/text";
-import { groupBy } from "../../core/base/collections";
+import { groupBy, sum } from "../../core/base/collections";
 import type { CellAgent, CellResult } from "./run-report";
 import { oneLine } from "./text";
 
@@ -49,5 +49,5 @@ function byVersion(agents: readonly CellAgent[]): string[] {
 }
 
 export function tasksOn(agents: readonly CellAgent[]): number {
-  return agents.reduce((sum, { tasks }) => sum + tasks, 0);
+  return sum(agents.map(({ tasks }) => tasks));
 }

@@ -1,4 +1,4 @@
-import { list } from "../../core/base/text";
+import { list, plural } from "../../core/base/text";
 import type { CellResult } from "./run-report";
 import { isInside } from "../../core/base/paths";
 
@@ -17,7 +17,7 @@ function sharedFiles(failed: Compared, passed: Compared): string[] {
   const shared = here.filter((one) => there.some((other) => isInside(one, other) || isInside(other, one)));
   if (shared.length === 0) return [];
   return [
-    `the cells share the writable ${shared.length === 1 ? "mount" : "mounts"} ${list(shared, 3)}\n` +
+    `the cells share the writable ${plural(shared.length, "mount")} ${list(shared, 3)}\n` +
       "  one may have found another's data: mount it read-only, or leave it out\n" +
       "  a named volume, or a disk without a mount, is a cell's own",
   ];

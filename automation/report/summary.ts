@@ -1,4 +1,4 @@
-import { count } from "../../core/base/text";
+import { count, plural } from "../../core/base/text";
 import { groupBy } from "../../core/base/collections";
 import { strayTasksText } from "./agents";
 import { failedClaims, waivers } from "./claims";
@@ -38,15 +38,15 @@ export const marks: Readonly<Record<Standing, string>> = {
 /** Summarizes a run, such as `20 of 24 cells passed`. */
 export function headline({ cells, total }: RunReport): string {
   if (cells.length === 0 && total > 0)
-    return `nothing to do here: none of the run's ${counted(total)} belongs to this part`;
+    return `nothing to do here: none of the run's ${count(total, "cell")} belongs to this part`;
   const passed = cells.filter((cell) => standingOf(cell) === "passed").length;
   const stopped = cells.filter((cell) => cell.verdict === "interrupted").length;
-  const rest = stopped === 0 ? "" : `, ${stopped} ${stopped === 1 ? "was" : "were"} interrupted`;
+  const rest = stopped === 0 ? "" : `, ${stopped} ${plural(stopped, "was", "were")} interrupted`;
   const doubted = doubts.map((doubt) => {
     const { length } = cells.filter((cell) => standingOf(cell) === doubt);
     return length === 0 ? "" : `, ${length} ${doubt}`;
   });
-  return `${passed} of ${counted(cells.length)} passed${doubted.join("")}${rest}`;
+  return `${passed} of ${count(cells.length, "cell")} passed${doubted.join("")}${rest}`;
 }
 
 /** The tone and the symbol of a run's headline. */
@@ -98,7 +98,9 @@ export function terminalRemarks(report: RunReport): string[] {
 
 function simulatorNote(cells: readonly CellResult[]): string[] {
   const { length } = cells.filter((cell) => cell.simulated);
-  return length === 0 ? [] : [`${length} of ${counted(cells.length)} ran the simulator, not a real Mesos`];
+  return length === 0
+    ? []
+    : [`${length} of ${count(cells.length, "cell")} ran the simulator, not a real Mesos`];
 }
 
 /** Describes the parts of a cell that are ours, and not Mesos' own. */
@@ -120,12 +122,12 @@ function background(cells: readonly CellResult[]): string[] {
     const { length } = cells.filter((cell) => ran(cell) && cell.setup?.ownParts.some((one) => one === part));
     return length === 0 || part === "simulator"
       ? []
-      : `${length} of ${counted(cells.length)} ran with ${text}`;
+      : `${length} of ${count(cells.length, "cell")} ran with ${text}`;
   });
   return [
-    ...(real > 0 ? [`${real} of ${counted(cells.length)} ran a real Mesos`] : []),
+    ...(real > 0 ? [`${real} of ${count(cells.length, "cell")} ran a real Mesos`] : []),
     ...ours,
-    ...(reused > 0 ? [`${reused} of ${counted(cells.length)} reused a warm cluster`] : []),
+    ...(reused > 0 ? [`${reused} of ${count(cells.length, "cell")} reused a warm cluster`] : []),
     ...sameCommits(cells),
   ];
 }
@@ -135,7 +137,7 @@ function limitations(report: RunReport): string[] {
   const { cells, total } = report;
   return [
     ...(cells.length < total
-      ? [`not in this report: ${total - cells.length} of the run's ${counted(total)}`]
+      ? [`not in this report: ${total - cells.length} of the run's ${count(total, "cell")}`]
       : []),
     ...allowed(cells),
     ...strayTasks(cells),
@@ -239,7 +241,9 @@ function unreadFiles(cells: readonly CellResult[]): string[] {
 }
 
 function named(cells: readonly CellResult[]): string {
-  return cells.length > 3 ? counted(cells.length) : cells.map(({ displayName }) => displayName).join(", ");
+  return cells.length > 3
+    ? count(cells.length, "cell")
+    : cells.map(({ displayName }) => displayName).join(", ");
 }
 
 /**
@@ -265,7 +269,7 @@ function withoutFramework(cells: readonly CellResult[]): string[] {
 /** Builds the warning for the `idle` cells of a run, followed by any remedies. */
 export function noFrameworkNotes(idle: readonly CellResult[], cells: readonly CellResult[]): string[] {
   const skipped = Math.max(...idle.map(({ tests }) => unrunCases(tests)));
-  const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
+  const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${plural(skipped, "was", "were")} skipped`;
   const { containers = [], service } = idle[0]?.setup ?? {};
   const others = containers.filter((name) => name !== service);
   const key =
@@ -302,16 +306,16 @@ function didNotLoad({ tests }: CellResult): boolean {
 export const noJunit = "test.junit: no file matches";
 
 function withoutJunit(cells: readonly CellResult[]): string[] {
-  const count = cells.filter(
+  const without = cells.filter(
     (cell) => cell.verdict !== "interrupted" && warningTexts(cell, "no-junit").length > 0,
   ).length;
   const orService = cells.some(({ setup }) => setup?.service)
     ? ", or give their absolute path in the service"
     : "";
-  return count === 0
+  return without === 0
     ? []
     : [
-        `${noJunit} in ${counted(count)}\n  have the test write its JUnit files into the folder MESOS_MATRIX_OUT${orService}`,
+        `${noJunit} in ${count(without, "cell")}\n  have the test write its JUnit files into the folder MESOS_MATRIX_OUT${orService}`,
       ];
 }
 
@@ -330,7 +334,7 @@ function unexplained(cells: readonly CellResult[]): string[] {
   const [first, second] = unknown;
   if (first === undefined) return [];
   const [which, its] =
-    second === undefined ? [first.displayName, "its"] : [`the ${counted(unknown.length)}`, "their"];
+    second === undefined ? [first.displayName, "its"] : [`the ${count(unknown.length, "cell")}`, "their"];
   return [`more details on ${which} are in ${its} logs: see test.log and story.txt`];
 }
 
@@ -424,9 +428,5 @@ function allowed(cells: readonly CellResult[]): string[] {
   for (const text of cells.flatMap((cell) => warningTexts(cell, "allowed-rule"))) {
     counts.set(text, (counts.get(text) ?? 0) + 1);
   }
-  return [...counts].map(([text, count]) => `in ${count} of ${counted(cells.length)}, ${text}`);
-}
-
-function counted(cells: number): string {
-  return `${cells} ${cells === 1 ? "cell" : "cells"}`;
+  return [...counts].map(([text, times]) => `in ${times} of ${count(cells.length, "cell")}, ${text}`);
 }

@@ -1,6 +1,6 @@
 import { noteLine, refusedCell } from "../../core/config/compatibility/review";
 import type { MatrixSpec } from "../../core/config/spec";
-import { printableLines } from "../../core/base/text";
+import { plural, printableLines } from "../../core/base/text";
 import type { RunOptions } from "./run";
 import { longestFirst } from "./scheduling/order";
 import { candidates } from "../../core/plan/subnet-choice";
@@ -64,7 +64,7 @@ export function plannedRunText({ matrix, total, slots, memory, notes, cells }: P
   const fitting = Math.max(1, Math.min(slots, starting.length, Math.floor(memory / largest)));
   const of = cells.length < total ? ` of ${total}` : "";
   return [
-    `${matrix}: ${cells.length}${of} ${total === 1 ? "cell" : "cells"}, ${fitting} at once; nothing is started`,
+    `${matrix}: ${cells.length}${of} ${plural(total, "cell")}, ${fitting} at once; nothing is started`,
     ...cells.map(({ displayName, refused, seconds, sweep }) => {
       const last = seconds === null ? "" : `  ${seconds.toFixed(0)} s the last time`;
       const before = sweep === true ? "  becomes one cell per step, which shards then divide" : last;

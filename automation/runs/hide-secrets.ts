@@ -1,6 +1,5 @@
 // Hides secrets in results and files. A value may be written before we learn that it is one to hide, so they are filtered
 // when their cell ends, and again when the run does.
-import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { errorMessage } from "../../core/base/errors";
@@ -17,6 +16,7 @@ import type { Judgement, Progress, VerdictPolicy } from "../worker/protocol";
 import { matchingPaths } from "./junit/glob";
 import { judgeAttempt } from "./cell/judge";
 import { redactedJunit } from "./junit/junit-redact";
+import { tryReadFolder } from "../../core/system/try-read";
 
 const textFile = /\.log$|^(?:zookeeper\.txt|engine-events\.jsonl)$/;
 const wordedFile = /^(?:story|exit-codes)\.txt$/;
@@ -216,13 +216,9 @@ function inRecord(bytes: Buffer, filter: SecretFilter): Buffer {
 
 /** Lists the regular files below a folder. Links are not followed, and a folder that cannot be read counts as empty. */
 function filesBelow(folder: string, inner = ""): string[] {
-  try {
-    return readdirSync(path.join(folder, inner), { withFileTypes: true }).flatMap((entry) => {
-      const file = path.join(inner, entry.name);
-      if (entry.isDirectory()) return filesBelow(folder, file);
-      return entry.isFile() ? [file] : [];
-    });
-  } catch {
-    return [];
-  }
+  return tryReadFolder(path.join(folder, inner)).flatMap((entry) => {
+    const file = path.join(inner, entry.name);
+    if (entry.isDirectory()) return filesBelow(folder, file);
+    return entry.isFile() ? [file] : [];
+  });
 }

@@ -5,6 +5,7 @@ import { keepCluster } from "../../core/inventory/lease";
 import { newOwnership } from "../../core/inventory/ownership";
 import { cellName } from "../../core/system/names";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
+import { count } from "../../core/base/text";
 
 /** The module that creates the cloud machines. Tests may substitute a different module. */
 export const hostsProgram = path.join(__dirname, "..", "..", "components", "hosts", "declare-machines.js");
@@ -95,9 +96,7 @@ async function makePool(
 ): Promise<Pool> {
   const { matrix, run, program, say, signal, giveUp } = options;
   const name = cellName(matrix, words, run);
-  say(
-    `creating ${target.count} ${target.count === 1 ? "machine" : "machines"} for the cells of this run: ${name}`,
-  );
+  say(`creating ${count(target.count, "machine")} for the cells of this run: ${name}`);
   const ownership = newOwnership(
     { name, ttl: target.ttl, readyTimeout: 0 },
     { kind: "process", run, cell: words },

@@ -1,5 +1,6 @@
 import { widthOf, wrapped } from "./wrap";
 import { columnsOf, truncateToWidth } from "./columns";
+import { sum } from "../../core/base/collections";
 
 export interface Terminal {
   readonly columns: number;
@@ -28,7 +29,7 @@ export class Footer {
    */
   #erase(): string {
     const { columns } = this.terminal;
-    const rows = this.#widths.reduce((sum, width) => sum + Math.max(1, Math.ceil(width / columns)), 0);
+    const rows = sum(this.#widths.map((width) => Math.max(1, Math.ceil(width / columns))));
     return rows === 0 ? "" : `\r${"\u001b[1A\u001b[2K".repeat(rows)}`;
   }
 }

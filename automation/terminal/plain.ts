@@ -1,5 +1,5 @@
 import { readableLine } from "../report/text";
-import { joinRemedy, printable, printableLines } from "../../core/base/text";
+import { count, joinRemedy, printable, printableLines } from "../../core/base/text";
 import type { RunEvent, View } from "../runs/events";
 import { finishedLine, retryLine, shownPhase, type ShownPhase, ShownVerdicts } from "./lines";
 
@@ -52,7 +52,7 @@ export function plainView(write: (text: string) => void, verbose = false): View 
         case "prepared":
           return;
         case "started":
-          write(`${event.total} ${event.total === 1 ? "cell" : "cells"}\n`);
+          write(`${count(event.total, "cell")}\n`);
           return;
         case "retry":
           running.delete(event.cell);

@@ -3,6 +3,7 @@ import { runMatrix, type RunOptions } from "../runs/run";
 import type { RunReport } from "../report/run-report";
 import type { Interruption } from "./interruption";
 import { chooseView, type ViewOptions } from "./view";
+import { count, plural } from "../../core/base/text";
 
 /** Runs a matrix with a progress display, and handles interruptions. */
 export async function runWithProgress(
@@ -17,7 +18,8 @@ export async function runWithProgress(
   interruption.say = (text) => view.show({ kind: "note", text: reword(text) });
   interruption.cleaning = () => {
     if (clusters.size === 0) return "no cluster runs";
-    const [what, them] = clusters.size === 1 ? ["1 cluster", "it"] : [`${clusters.size} clusters`, "them"];
+    const what = count(clusters.size, "cluster");
+    const them = plural(clusters.size, "it", "them");
     if (work.reuse === true) return `ending the tests on ${what}; Ctrl-C again stops at once`;
     return `removing ${what}; Ctrl-C again leaves ${them} to mesos-matrix gc`;
   };

@@ -1,3 +1,5 @@
+import { sum } from "../../core/base/collections";
+
 /**
  * Estimates the seconds until the last cell finishes, based on the cells that have finished. Returns undefined
  * if no cell has finished yet.
@@ -12,9 +14,9 @@ export function secondsLeft(cells: {
 }): number | undefined {
   const { times, running, waiting, slots } = cells;
   if (times.length === 0) return undefined;
-  const usual = times.reduce((sum, seconds) => sum + seconds, 0) / times.length;
+  const usual = sum(times) / times.length;
   const rest = running.map((seconds) => Math.max(0, usual - seconds));
-  const work = rest.reduce((sum, seconds) => sum + seconds, 0) + waiting * usual;
+  const work = sum(rest) + waiting * usual;
   // The estimate must be at least the time that the slowest remaining cell needs, because running cells in
   // parallel does not make any one of them faster.
   return Math.max(work / slots, ...rest, waiting > 0 ? usual : 0);

@@ -9,8 +9,7 @@ import {
   stackOf,
   withFiles,
 } from "../../core/config/load";
-import { valueAt } from "../../core/config/problems/document-part";
-import { type Mapping } from "../../core/base/json";
+import { type Mapping, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { kindOf } from "../../core/config/problems/wrong-kind";
 import type { ClusterSpec } from "../../core/config/spec";

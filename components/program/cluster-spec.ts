@@ -1,6 +1,6 @@
 /* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
 import { type ClusterOverrides, parseCluster } from "../../core/config/cluster-file";
-import { valueAt } from "../../core/config/problems/document-part";
+import { isMapping, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { show } from "../../core/config/problems/wording";
 import type { ClusterSpec } from "../../core/config/spec";
@@ -13,7 +13,6 @@ import {
   text,
   withoutLines,
 } from "../../core/system/argument-checks";
-import { isMapping } from "../../core/base/json";
 import { loadClusterOrStack } from "./cluster-in-file";
 import type { ClusterConfig } from "../../legacy/api/config-types";
 import type { ClusterSettings } from "../settings/cluster.generated";

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ClusterSource, PlannedCluster } from "../deployment";
 import type { GcpHosts } from "../hosts/gcp-hosts";
 import { settled } from "../known-value";
-import { valueAt } from "../../core/config/problems/document-part";
+import { valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { expectedFailure } from "../../core/engine/failure";
 import type { ClusterInputs } from "../../core/plan/cluster-inputs";

@@ -1,6 +1,6 @@
 import { loadSettings } from "../../core/config/load";
-import { startsWith, valueAt } from "../../core/config/problems/document-part";
-import { isMapping } from "../../core/base/json";
+import { startsWith } from "../../core/config/problems/document-part";
+import { isMapping, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { isClusterSpec, parseSettings, type Settings } from "../../core/config/settings";
 import type { ClusterSpec } from "../../core/config/spec";

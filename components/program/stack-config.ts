@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { diskFiles, loadStackConfig, readConfigText, stackKey, withFiles } from "../../core/config/load";
-import { valueAt } from "../../core/config/problems/document-part";
+import { parseJson, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { encryptedPaths } from "../../core/config/stack/encrypted-values";
 import {
@@ -10,7 +10,6 @@ import {
   parseGivenConfig,
   type GivenConfig,
 } from "../../core/config/stack/program-config";
-import { jsonValue } from "../../core/config/stack/stack";
 import { readSource } from "../../core/config/yaml/source";
 import { expectedFailure } from "../../core/engine/failure";
 import type { ClusterArgs } from "../settings/args";
@@ -56,7 +55,7 @@ function clusterOfStack(): { readonly name: string; readonly value: unknown; rea
   const name = pulumi.getStack();
   const values = pulumi.runtime.allConfig();
   // The SDK has no public function that tells whether a key is secret.
-  const secretKeys = jsonValue(process.env.PULUMI_CONFIG_SECRET_KEYS ?? "");
+  const secretKeys = parseJson(process.env.PULUMI_CONFIG_SECRET_KEYS ?? "");
   const given = {
     key: stackKey,
     values,
@@ -64,7 +63,7 @@ function clusterOfStack(): { readonly name: string; readonly value: unknown; rea
   };
   const usual = path.resolve(`Pulumi.${name}.yaml`);
   const file = [process.env[configFileVariable] ?? "", usual].find((one) => one !== "" && holds(one, given));
-  const decrypted = jsonValue(values[stackKey] ?? "");
+  const decrypted = parseJson(values[stackKey] ?? "");
   if (file === undefined)
     return {
       name: withFiles(parseGivenConfig(given, name), diskFiles(usual), stackKey).name,
@@ -73,7 +72,7 @@ function clusterOfStack(): { readonly name: string; readonly value: unknown; rea
   const spec = loadStackConfig({ file, projectKey: stackKey, decrypted, name });
   const written = valueAt(readSource(readConfigText(file), file).value, ["config", stackKey]);
   // Prefer the file's values, because Pulumi reads some as YAML 1.1 does. The copy separates an alias from its anchor.
-  const value = jsonValue(typeof written === "string" ? written : JSON.stringify(written));
+  const value = parseJson(typeof written === "string" ? written : JSON.stringify(written));
   for (const secret of encryptedPaths(written)) {
     const parent = valueAt(value, secret.slice(0, -1)) as Record<string, unknown>;
     parent[String(secret.at(-1))] = pulumi.secret(valueAt(decrypted, secret));

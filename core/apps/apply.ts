@@ -1,11 +1,10 @@
 // Brings Marathon's apps in line with a plan. All apps are sent before any is waited for, because one may become healthy
 // only when another runs.
 import type { JsonObject } from "../config/spec";
-import { valueAt } from "../config/problems/document-part";
-import { stringsOf } from "../config/problems/scalars";
+import { stringsOf, valueAt } from "../base/json";
 import { variablesOf } from "../config/services/app-env";
 import { redact } from "../engine/redact";
-import { list } from "../base/text";
+import { list, plural } from "../base/text";
 import type { AppPlan } from "../plan/types";
 import { waitFor } from "../base/wait";
 import { appDefinitions, appIds, requestBody } from "../config/services/app-definition";
@@ -169,5 +168,5 @@ function progressLine(unhealthy: readonly AppState[]): string {
 }
 
 function withVerb(ids: readonly string[]): string {
-  return `${list(ids)} ${ids.length === 1 ? "is" : "are"}`;
+  return `${list(ids)} ${plural(ids.length, "is", "are")}`;
 }

@@ -5,6 +5,7 @@ import { containerStates } from "../engine/container-state";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import { directAgent, type Route } from "../engine/http-get";
 import { type FailedTask, readStderr } from "./stderr";
+import { parseJson } from "../base/json";
 
 export interface Answer {
   readonly status: number;
@@ -93,9 +94,6 @@ function send(route: Route, method: string, path: string, body: unknown): Promis
 }
 
 function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+  const value = parseJson(text);
+  return value === undefined ? text : value;
 }

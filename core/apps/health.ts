@@ -1,5 +1,6 @@
 import { obstacleOf, type QueueEntry } from "./queue";
 import type { FailedTask } from "./stderr";
+import { plural } from "../base/text";
 
 interface ShownTask {
   readonly id?: string;
@@ -96,7 +97,7 @@ export function stateOf(id: string, app: ShownApp, queued?: QueueEntry): AppStat
   const count =
     old === 0
       ? `${good} of ${instances} instances ${verb}`
-      : `${current.filter(isGood).length} of ${instances} new instances ${verb}, ${old} old ${old === 1 ? "one still runs" : "ones still run"}`;
+      : `${current.filter(isGood).length} of ${instances} new instances ${verb}, ${old} old ${plural(old, "one still runs", "ones still run")}`;
   const obstacle = queued === undefined ? undefined : obstacleOf(queued, old > 0);
   const unfinished =
     !healthy && good >= instances && old === 0 ? "its deployment has not finished" : undefined;

@@ -1,3 +1,5 @@
+import { count } from "../base/text";
+
 /** An entry of `/v2/queue`: an app that has tasks to launch. Releases before 1.4 do not say why offers were declined. */
 export interface QueueEntry {
   readonly app?: { readonly id?: string };
@@ -43,7 +45,7 @@ export function obstacleOf({ delay, processedOffersSummary }: QueueEntry, isRepl
     ({ declined }) => declined > 0,
   );
   const reasons = declines.map(
-    ({ reason, declined }) => `${REASONS[reason] ?? reason} on ${declined} agent${declined === 1 ? "" : "s"}`,
+    ({ reason, declined }) => `${REASONS[reason] ?? reason} on ${count(declined, "agent")}`,
   );
   const isShortage =
     declines.length === 0 || declines.some(({ reason }) => reason.startsWith("Insufficient"));

@@ -8,6 +8,10 @@ export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string): Map<
   return groups;
 }
 
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}
+
 /** Runs a query on a few items at a time, because an engine may have thousands of images, and each takes a connection. */
 export async function inBatches<T, R>(
   all: readonly T[],

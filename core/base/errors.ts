@@ -11,6 +11,15 @@ export function isError(value: unknown): value is Error {
   );
 }
 
+/** Returns the result of `work`, or undefined if it throws. For cases in which the reason does not matter. */
+export function orUndefined<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
+
 /** Thrown if this machine lacks a prerequisite. The message includes the remedy, and the command exits with code 3. */
 export class PreconditionError extends Error {
   override readonly name = "PreconditionError";

@@ -77,3 +77,9 @@ export async function within<T, Late>(
 export async function aborted(signal: AbortSignal): Promise<void> {
   if (!signal.aborted) await once(signal, "abort");
 }
+
+/** Like `Promise.all`, but fails only after all the work has ended, so that a cleanup misses nothing still being created. */
+export async function allWhenSettled<T>(work: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(work);
+  return Promise.all(work);
+}

@@ -3,7 +3,7 @@
 import { marathonOf } from "../apps/client";
 import { appDefinitions } from "../config/services/app-definition";
 import { tryRequest, type AppClient } from "../apps/requests";
-import { valueAt } from "../config/problems/document-part";
+import { valueAt } from "../base/json";
 import type { ClusterSpec, JsonObject } from "../config/spec";
 import { inspectContainers, inspectImages, listContainers } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker-stream";

@@ -24,11 +24,12 @@ import { buildEnv, buildFlags } from "./flags/spec-values";
 import { buildTarget, targetFaults } from "./targets/target";
 import { unlistedVersionFaults } from "./fields/unlisted-versions";
 import { withoutTagPrefixes } from "./fields/version-tags";
-import { valueAt, type View, viewAt } from "./problems/document-part";
-import { isMapping } from "../base/json";
+import { type View, viewAt } from "./problems/document-part";
+import { isMapping, valueAt } from "../base/json";
 import { containerFaults } from "./containers/container-rules";
 import { emptyVariables } from "./containers/variables";
 import { buildContainers } from "./containers/containers";
+import { sum } from "../base/collections";
 
 const READY_TIMEOUT = 120;
 /** Clusters with Marathon need a longer readiness timeout. On a busy machine, two instances took 113 s to start. */
@@ -142,11 +143,7 @@ export function buildCluster(
     // By default, create as many machines as there are agents, masters or ZooKeeper servers, whichever is largest.
     target: buildTarget(
       input.target,
-      Math.max(
-        servers,
-        masters.count,
-        agents.reduce((sum, { count }) => sum + count, 0),
-      ),
+      Math.max(servers, masters.count, sum(agents.map(({ count }) => count))),
     ),
     registry: buildRegistry(input.registry, secretAt(["registry", "password"])),
     zookeeper: {

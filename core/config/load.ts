@@ -39,11 +39,12 @@ import {
   type WrittenValue,
 } from "./stack/project-config";
 import { inheritedCluster, parseStackConfig, type StackOptions } from "./stack/stack";
-import { valueAt } from "./problems/document-part";
+import { valueAt } from "../base/json";
 import { kindOf } from "./problems/wrong-kind";
 import { printable } from "../base/text";
 import { newestRelease } from "../mesos/versions";
 import { withTurnsForSharedResults } from "./test-service";
+import { orUndefined } from "../base/errors";
 
 /** The size limit for a config file. Even a matrix with thousands of cells needs less than a tenth of this. */
 const MAX_BYTES = 1024 * 1024;
@@ -388,14 +389,9 @@ function similarFileHint(file: string): string {
 }
 
 function neighbours(folder: string): string[] {
-  try {
-    return readdirSync(folder)
-      .filter((name) => /\.ya?ml$/.test(name))
-      .slice(0, 1000);
-  } catch {
-    // The file's folder cannot be read either, so there are no similar names to suggest.
-    return [];
-  }
+  // If the file's folder cannot be read either, there are no similar names to suggest.
+  const names = orUndefined(() => readdirSync(folder)) ?? [];
+  return names.filter((name) => /\.ya?ml$/.test(name)).slice(0, 1000);
 }
 
 function refused(file: string, message: string, cure: string, cause?: unknown): ConfigError {

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { mesosDnsKeyType } from "../mesos/services/mesos-dns";
-import { valueAt, type View } from "./problems/document-part";
+import { type View } from "./problems/document-part";
+import { valueAt } from "../base/json";
 import type { Path } from "./problems/fault";
 import { asBoolean, asNumber, mapScalars, type Scalar } from "./problems/scalars";
 import { alternativesOf, isExtension, schemasAt, withoutUnknownKeys } from "./problems/schema-walk";

@@ -8,8 +8,8 @@ import { buildOwnImage } from "./images/image-source";
 import { mesosDnsFaults } from "./services/mesos-dns-config";
 import type { AppSpec, ClusterSpec, JsonObject, MarathonSpec } from "./spec";
 import { buildEnv, buildFlags } from "./flags/spec-values";
-import { valueAt, type View } from "./problems/document-part";
-import { isMapping } from "../base/json";
+import { type View } from "./problems/document-part";
+import { isMapping, valueAt } from "../base/json";
 
 const APPS_TIMEOUT = 300;
 

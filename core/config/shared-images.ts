@@ -1,7 +1,7 @@
 import type { ClusterInput } from "./cluster-schema";
 import { type Fault, formatPath, type Path } from "./problems/fault";
-import { valueAt, type View } from "./problems/document-part";
-import { isMapping } from "../base/json";
+import { type View } from "./problems/document-part";
+import { isMapping, valueAt } from "../base/json";
 
 /** An image used by one part of a cluster, and the version that it must contain. */
 export interface ImageUse {

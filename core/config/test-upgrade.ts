@@ -8,6 +8,7 @@ import type { View } from "./problems/document-part";
 import { show } from "./problems/wording";
 import type { CellSpec, ClusterSpec, MastersSpec, RuleNote, UpgradeTarget } from "./spec";
 import { targetName } from "./upgrade-target";
+import { plural } from "../base/text";
 
 /** Validates the target Mesos version of `test.upgrade`. */
 export function upgradeRule(version: string): Finding | undefined {
@@ -86,6 +87,6 @@ export function upgradeNotes(cells: readonly CellSpec[], to: string): string[] {
   if (same.length === 0) return [];
   const names = same.map(({ displayName }) => displayName).join(", ");
   return [
-    `test.upgrade changes nothing in ${names}, which ${same.length === 1 ? "is" : "are"} Mesos ${to} from the start`,
+    `test.upgrade changes nothing in ${names}, which ${plural(same.length, "is", "are")} Mesos ${to} from the start`,
   ];
 }

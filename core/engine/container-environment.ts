@@ -1,7 +1,6 @@
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
-import { clientConfigFolder, defaultSocket } from "./docker-address";
+import { defaultSocket } from "./docker-address";
 import { inspectImages } from "./docker-queries";
+import { clientConfig } from "./client-config";
 
 /**
  * Returns the environment variables that a container gets implicitly, from its image and from the proxy settings in the
@@ -10,25 +9,16 @@ import { inspectImages } from "./docker-queries";
 export async function impliedEnvironment(image: string): Promise<Record<string, string>> {
   const [inspected] = await inspectImages([image]);
   const own = (inspected?.Config?.Env ?? []).map((entry) => /^([^=]*)=?(.*)$/s.exec(entry)?.slice(1) ?? []);
-  return { ...(Object.fromEntries(own) as Record<string, string>), ...clientProxies() };
+  return { ...(Object.fromEntries(own) as Record<string, string>), ...(await clientProxies()) };
 }
-
-type Proxies = Readonly<Record<string, Readonly<Record<string, unknown>> | undefined>>;
 
 /**
  * Reads the proxy variables from the docker client's config: `httpProxy` becomes `http_proxy` and `HTTP_PROXY`, and so
  * on. Source: docker/cli cli/config/configfile/file.go.
  */
-function clientProxies(): Record<string, string> {
+async function clientProxies(): Promise<Record<string, string>> {
   const { DOCKER_HOST = `unix://${defaultSocket}` } = process.env;
-  let proxies: Proxies | undefined;
-  try {
-    ({ proxies } = JSON.parse(readFileSync(path.join(clientConfigFolder(), "config.json"), "utf8")) as {
-      proxies?: Proxies;
-    });
-  } catch {
-    return {};
-  }
+  const { proxies } = await clientConfig();
   const settings = proxies?.[DOCKER_HOST] ?? proxies?.default ?? {};
   return Object.fromEntries(
     Object.entries(settings).flatMap(([key, value]) => {

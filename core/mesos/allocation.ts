@@ -1,3 +1,5 @@
+import { sum } from "../base/collections";
+
 // Finds the reasons why Mesos' allocator does not offer an agent to a framework, from a master's /state and metrics.
 
 export const kinds = ["cpus", "mem"] as const;
@@ -121,7 +123,6 @@ export interface Holdback extends Quota {
  * Source: apache/mesos docs/quota.md.
  */
 export function withheldBy(quotas: readonly Quota[], agents: readonly OfferedAgent[]): Holdback[] {
-  const sum = (amounts: readonly number[]): number => amounts.reduce((total, one) => total + one, 0);
   return kinds.flatMap((kind) => {
     const unmet = ({ role, guarantee, allocated }: Quota): number =>
       guarantee -

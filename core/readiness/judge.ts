@@ -71,7 +71,7 @@ export function judge(all: readonly NodeObservation[]): Judgement {
       : [
           {
             node: leader.node,
-            condition: `the leading master counts ${agents.length === 1 ? "1 agent" : `${agents.length} agents`} (master/slaves_active is still ${active})`,
+            condition: `the leading master counts ${count(agents.length, "agent")} (master/slaves_active is still ${active})`,
           },
         ]),
     ...unmetMarathonConditions(marathons, leader, masters),

@@ -4,11 +4,17 @@ import { hideSecretsOf } from "../engine/container-log";
 import { docker, DockerError } from "../engine/docker";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
-import { isUserFailure, startableNodes, unmetUserConditions } from "./judge-user";
-import { withOutdatedJobs, withUnawaitedJobs } from "./judge-user";
+import {
+  isUserFailure,
+  startableNodes,
+  unmetUserConditions,
+  withOutdatedJobs,
+  withUnawaitedJobs,
+} from "./judge-user";
 import type { Missing, NodeObservation, Unready } from "./observation";
 import { observe } from "./observe";
 import { waitFor } from "../base/wait";
+import { sum } from "../base/collections";
 
 /**
  * Which of the user's containers a readiness check starts. Only `all` restarts one that has exited, which in a cell or
@@ -57,7 +63,7 @@ export async function awaitUserContainers(
       const seen = starts === "none" ? observed : withUnawaitedJobs(withOutdatedJobs(observed), mayStart);
       const due = starts === "none" ? [] : startableNodes(seen, started, starts === "all");
       await Promise.all(due.map(start));
-      const restartsNow = seen.reduce((sum, { container }) => sum + (container?.restarts ?? 0), 0);
+      const restartsNow = sum(seen.map(({ container }) => container?.restarts ?? 0));
       if (due.length > 0 || restartsNow > (restarts ?? restartsNow))
         settled = performance.now() + settleMilliseconds;
       restarts = restartsNow;

@@ -1,6 +1,7 @@
 import { mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot, stateDir } from "./paths";
+import { orUndefined } from "../base/errors";
 
 /**
  * Links this package into the state folder, where a stack's commands look last (core/engine/helper-command.ts). They need the
@@ -9,19 +10,11 @@ import { packageRoot, stateDir } from "./paths";
  */
 export function linkInstallation(): void {
   const link = path.join(stateDir(), "installation");
-  if (targetOf(link) === packageRoot) return;
+  if (orUndefined(() => readlinkSync(link)) === packageRoot) return;
   // Replace the link atomically, because another stack's commands may be using it.
   const draft = `${link}.${process.pid}`;
   mkdirSync(stateDir(), { recursive: true, mode: 0o700 });
   rmSync(draft, { force: true });
   symlinkSync(packageRoot, draft);
   renameSync(draft, link);
-}
-
-function targetOf(link: string): string | undefined {
-  try {
-    return readlinkSync(link);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,9 +1,11 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { ownVariables, stateVariable } from "./child-process";
 import { isConnectedTo } from "./process-connections";
 import { parentOf } from "./process-name";
 import { stateDir } from "./paths";
+import { orUndefined } from "../base/errors";
+import { tryReadText } from "./try-read";
 
 /** This variable is set to the cluster's name in a worker and all its descendants. See `markWorker`. */
 export const workerVariable = "MESOS_MATRIX_WORKER";
@@ -152,11 +154,8 @@ function markedProcesses(): MarkedProcess[] {
 }
 
 function processes(): number[] {
-  try {
-    return readdirSync("/proc").map(Number).filter(Number.isInteger);
-  } catch {
-    return [];
-  }
+  const names = orUndefined(() => readdirSync("/proc")) ?? [];
+  return names.map(Number).filter(Number.isInteger);
 }
 
 /**
@@ -164,9 +163,5 @@ function processes(): number[] {
  * another user.
  */
 function read(file: string): string[] {
-  try {
-    return readFileSync(file, "utf8").split("\0");
-  } catch {
-    return [];
-  }
+  return tryReadText(file)?.split("\0") ?? [];
 }

@@ -4,6 +4,7 @@ import { PreconditionError } from "../base/errors";
 import { unlessDiskFull } from "./full-disk";
 import { launchScript } from "./launch";
 import { livenessOf, isFromAnotherBoot, ownProcess, pidOf } from "./process-name";
+import { parseJson } from "../base/json";
 
 /** The contents of a lock file. */
 export interface LockHolder {
@@ -143,13 +144,9 @@ function isDead({ process: name, host, since }: LockHolder): boolean {
 
 /** Parses a lock file's contents. Returns undefined if they are corrupt. */
 function parseHolder(text: string): LockHolder | undefined {
-  try {
-    const { process: name, pid, host, since, work } = JSON.parse(text) as Partial<LockHolder>;
-    if (typeof name !== "string" || !/^\d+\.\d+@\S+$/.test(name)) return undefined;
-    return { process: name, pid: pid ?? pidOf(name), host: host ?? "", since: since ?? "", work: work ?? "" };
-  } catch {
-    return undefined;
-  }
+  const { process: name, pid, host, since, work } = (parseJson(text) ?? {}) as Partial<LockHolder>;
+  if (typeof name !== "string" || !/^\d+\.\d+@\S+$/.test(name)) return undefined;
+  return { process: name, pid: pid ?? pidOf(name), host: host ?? "", since: since ?? "", work: work ?? "" };
 }
 
 /** Describes the process that holds the lock. If that process cannot be checked, adds advice on what to do. */

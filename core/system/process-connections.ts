@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readdirSync, readlinkSync } from "node:fs";
 import * as os from "node:os";
+import { orUndefined } from "../base/errors";
+import { tryReadText } from "./try-read";
 
 /**
  * Whether a process has a TCP connection to one of the addresses. Works only on Linux.
@@ -9,12 +11,13 @@ export function isConnectedTo(pid: number, addresses: readonly string[]): boolea
   const wanted = addresses.map(inKernelNotation);
   // The JVM connects to IPv4 addresses from IPv6 sockets, whose peer addresses end with the IPv4 address.
   const sockets = ["tcp", "tcp6"]
-    .flatMap((table) => attempt(() => readFileSync(`/proc/${pid}/net/${table}`, "utf8"))?.split("\n") ?? [])
+    .flatMap((table) => tryReadText(`/proc/${pid}/net/${table}`)?.split("\n") ?? [])
     .map((row) => row.trim().split(/\s+/))
     .filter(([, , peer = ""]) => wanted.some((address) => peer.endsWith(address)))
     .map((columns) => `socket:[${columns[9] ?? ""}]`);
-  return (attempt(() => readdirSync(`/proc/${pid}/fd`)) ?? []).some((fd) =>
-    sockets.includes(attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),
+  // The process may exit or close a file at any moment.
+  return (orUndefined(() => readdirSync(`/proc/${pid}/fd`)) ?? []).some((fd) =>
+    sockets.includes(orUndefined(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),
   );
 }
 
@@ -24,13 +27,4 @@ function inKernelNotation(address: string): string {
   const bytes = Buffer.from(host.split(".").map(Number));
   if (os.endianness() === "LE") bytes.reverse();
   return `${bytes.toString("hex")}:${Number(port).toString(16).padStart(4, "0")}`.toUpperCase();
-}
-
-/** Returns undefined if the process has exited or closed the file in the meantime. */
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { stateDir } from "./paths";
+import { tryReadText } from "./try-read";
 
 /** How long a reservation lasts. This is long enough for the reserved resource to appear on the Docker engine. */
 const reservationSeconds = 300;
@@ -18,7 +19,7 @@ export function reserve(kind: string, thing: string, cluster: string): boolean {
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-    return holderOf(file) === cluster;
+    return tryReadText(file) === cluster;
   }
 }
 
@@ -32,20 +33,12 @@ export function release(kind: string, cluster: string): void {
   if (!existsSync(path.join(stateDir(), kind))) return;
   const folder = freshFolder(kind);
   for (const thing of readdirSync(folder)) {
-    if (holderOf(path.join(folder, thing)) === cluster) rmSync(path.join(folder, thing), { force: true });
-  }
-}
-
-function holderOf(file: string): string | undefined {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return undefined;
+    if (tryReadText(path.join(folder, thing)) === cluster) rmSync(path.join(folder, thing), { force: true });
   }
 }
 
 export function reservedByOther(kind: string, thing: string, cluster: string): boolean {
-  return (holderOf(path.join(freshFolder(kind), thing)) ?? cluster) !== cluster;
+  return (tryReadText(path.join(freshFolder(kind), thing)) ?? cluster) !== cluster;
 }
 
 /** Returns the folder for `kind`, after deleting expired reservations. */

@@ -1,7 +1,7 @@
 import { getServers } from "node:dns";
-import { readFileSync } from "node:fs";
 import { isIPv4 } from "node:net";
 import type { UsedRange } from "../plan/subnet-choice";
+import { tryReadText } from "./try-read";
 
 /**
  * Lists this machine's IPv4 routes (from all routing tables) and the addresses of its name servers. A cluster's
@@ -20,13 +20,9 @@ export function machineRanges(): UsedRange[] {
  * main table, and `ip` may not be installed.
  */
 function routingTables(): string {
-  try {
-    return readFileSync("/proc/net/fib_trie", "utf8");
-  } catch {
-    // The file exists only on Linux. On other systems the routes do not matter, because Docker runs in a virtual
-    // machine that has its own routes.
-    return "";
-  }
+  // The file exists only on Linux. On other systems the routes do not matter, because Docker runs in a virtual
+  // machine that has its own routes.
+  return tryReadText("/proc/net/fib_trie") ?? "";
 }
 
 /**

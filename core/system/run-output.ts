@@ -1,7 +1,8 @@
 // Recognises what runs have written, wherever `--out` put it and whichever release wrote it.
-import { closeSync, openSync, readdirSync, readSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 import * as path from "node:path";
 import { defaultOut } from "./paths";
+import { tryReadFolder } from "./try-read";
 
 /** Whether a folder is named after a run, and has that run's report. A report that the user copied elsewhere is theirs. */
 export function isRunFolder(folder: string): boolean {
@@ -32,14 +33,10 @@ function isLock(file: string): boolean {
 }
 
 function entriesOf(folder: string): { readonly file: string; readonly isFolder: boolean }[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).map((entry) => ({
-      file: path.join(folder, entry.name),
-      isFolder: entry.isDirectory(),
-    }));
-  } catch {
-    return [];
-  }
+  return tryReadFolder(folder).map((entry) => ({
+    file: path.join(folder, entry.name),
+    isFolder: entry.isDirectory(),
+  }));
 }
 
 function firstBytes(file: string): string {

@@ -1,9 +1,10 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { isNearlyFull, spareRoot } from "./full-disk";
 import { startGuard } from "./guard";
 import { livenessOf, ownProcess } from "./process-name";
+import { tryReadText } from "./try-read";
 
 const prefix = "mesos-matrix-";
 /**
@@ -55,7 +56,7 @@ export function abandonedTempFolders(): string[] {
     .filter((entry) => entry.isDirectory() && entry.name.startsWith(prefix))
     .map(({ name }) => path.join(parent, name))
     .filter((folder) => {
-      const owner = ownerOf(folder);
+      const owner = tryReadText(path.join(folder, marker));
       return owner !== undefined && livenessOf(owner) === "dead";
     })
     .sort();
@@ -63,12 +64,4 @@ export function abandonedTempFolders(): string[] {
 
 export function removeTempFolder(folder: string): void {
   rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
-}
-
-function ownerOf(folder: string): string | undefined {
-  try {
-    return readFileSync(path.join(folder, marker), "utf8");
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,5 @@
 import { usableName } from "../../core/config/containers/names";
-import { stringsOf } from "../../core/config/problems/scalars";
+import { stringsOf } from "../../core/base/json";
 import type { ClusterSpec } from "../../core/config/spec";
 import { flowEntries } from "../../core/config/yaml/flow-text";
 import { PreconditionError } from "../../core/base/errors";

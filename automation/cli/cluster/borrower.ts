@@ -3,6 +3,7 @@
 import { readlinkSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { livenessOf, parentOf, processName } from "../../../core/system/process-name";
+import { orUndefined } from "../../../core/base/errors";
 
 /** How a loan ended: the borrower wrote the line `passed` or another line, closed the pipe, or died. */
 export type LoanEnd = "passed" | "failed" | "closed" | "died";
@@ -51,9 +52,5 @@ function callerPids(): number[] {
 }
 
 function inputPipeOf(pid: number): string | undefined {
-  try {
-    return /^(?:pipe|socket):.*/.exec(readlinkSync(`/proc/${pid}/fd/0`))?.[0];
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => /^(?:pipe|socket):.*/.exec(readlinkSync(`/proc/${pid}/fd/0`))?.[0]);
 }

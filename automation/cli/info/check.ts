@@ -13,6 +13,7 @@ import { checkCertificates } from "../../../core/system/certificates";
 import { readContents } from "../../../core/system/secrets";
 import { buildNotes, clusterNotes, matrixNotes, notesOfCell } from "../../../core/plan/notes";
 import { contentsOf, type Content } from "../../../core/plan/contents";
+import { sum } from "../../../core/base/collections";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with
@@ -65,7 +66,7 @@ function addressFixes(clusters: readonly ClusterSpec[]): Record<string, unknown>
 }
 
 function clusterLines(cluster: ClusterSpec): string[] {
-  const agents = cluster.agents.reduce((sum, group) => sum + group.count, 0);
+  const agents = sum(cluster.agents.map((group) => group.count));
   const parts = [
     `Mesos ${cluster.masters.version}`,
     count(cluster.zookeeper.count, "ZooKeeper server"),

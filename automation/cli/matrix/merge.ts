@@ -1,4 +1,3 @@
-import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError } from "../../../core/config/problems/problem";
 import {
@@ -11,6 +10,7 @@ import {
 import { withDifferences } from "../../runs/results/differences";
 import { mergeReports } from "../../runs/results/merge";
 import { printReport } from "./report";
+import { tryReadFolder } from "../../../core/system/try-read";
 
 export interface MergeCommandOptions {
   readonly out: string;
@@ -42,14 +42,8 @@ export function mergeCommand(folders: readonly string[], options: MergeCommandOp
 
 /** Rejects a non-empty output folder, because merging into it could mix the files of two runs. */
 function requireEmptyFolder(out: string): void {
-  let names: readonly string[];
-  try {
-    names = readdirSync(out);
-  } catch {
-    // Assume that the folder does not exist yet. Any other problem is reported later, when the folder is created.
-    return;
-  }
-  if (names.length === 0) return;
+  // If the folder cannot be read, assume that it does not exist yet. Any other problem is reported when it is created.
+  if (tryReadFolder(out).length === 0) return;
   const place = { file: out, line: 0, column: 0 };
   throw new ConfigError([{ place, path: "", message: "is not empty", cure: "name a new folder with --out" }]);
 }

@@ -11,6 +11,7 @@ import { answerLines, hasLead, tiedFindings } from "../../report/explanation";
 import type { CellResult } from "../../report/run-report";
 import { defaultOut } from "../../../core/system/paths";
 import { currentCommandLine } from "../typed";
+import { plural } from "../../../core/base/text";
 
 interface FinishedRun extends Pick<RunOptions, "keep"> {
   readonly file: string;
@@ -118,8 +119,8 @@ export function compareStep(
 export function warmNote(cells: readonly Pick<CellResult, "cluster">[]): string[] {
   // The cells of a sweep may share their clusters.
   const clusters = new Set(cells.flatMap(({ cluster }) => cluster ?? []));
-  const count = [...clusters].filter((cluster) => readWarm(cluster) !== undefined).length;
-  if (count === 0) return [];
-  const what = count === 1 ? "1 cluster stays" : `${count} clusters stay`;
+  const warm = [...clusters].filter((cluster) => readWarm(cluster) !== undefined).length;
+  if (warm === 0) return [];
+  const what = `${warm} ${plural(warm, "cluster stays", "clusters stay")}`;
   return [`${what} warm; to remove all warm clusters: mesos-matrix down --warm`];
 }

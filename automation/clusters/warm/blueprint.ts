@@ -13,6 +13,7 @@ import { logSettings } from "../../../core/plan/log-rotation";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { replaceFile } from "../../../core/system/replace-file";
+import { allWhenSettled } from "../../../core/base/wait";
 
 /**
  * The settings of a cluster's containers and volumes before its first test. Secrets are not included: a reset
@@ -88,7 +89,7 @@ export async function buildFrom(
   files: ReadonlyMap<string, Buffer>,
   secrets: ReadonlyMap<string, readonly string[]> = new Map(),
 ): Promise<void> {
-  await allOrThrow(blueprint.volumes.map((volume) => engineRequest("POST", "/volumes/create", volume)));
+  await allWhenSettled(blueprint.volumes.map((volume) => engineRequest("POST", "/volumes/create", volume)));
   const start = async (container: ContainerPlan, networkOwner?: string): Promise<void> => {
     const settings = blueprint.containers[container.name];
     if (settings === undefined) throw new Error(`the blueprint lacks ${container.name}`);
@@ -105,9 +106,9 @@ export async function buildFrom(
     if (archive !== undefined) await engineRequest("PUT", `/containers/${Id}/archive?path=/`, archive);
     if (container.role !== "user") await engineRequest("POST", `/containers/${Id}/start`, undefined);
     const guests = plan.containers.filter(({ networkOf }) => networkOf === container.key);
-    await allOrThrow(guests.map((guest) => start(guest, Id)));
+    await allWhenSettled(guests.map((guest) => start(guest, Id)));
   };
-  await allOrThrow(
+  await allWhenSettled(
     plan.containers.filter(({ networkOf }) => networkOf === undefined).map((one) => start(one)),
   );
 }
@@ -145,14 +146,6 @@ function creationBody(
     HostConfig: { ...HostConfig, NetworkMode: network },
     NetworkingConfig: { EndpointsConfig: { [network]: endpoint } },
   };
-}
-
-/**
- * Waits for all requests even if one fails. Otherwise the cleanup that follows would miss resources that are
- * still being created.
- */
-async function allOrThrow(requests: readonly Promise<unknown>[]): Promise<void> {
-  for (const end of await Promise.allSettled(requests)) if (end.status === "rejected") throw end.reason;
 }
 
 function fileOf(cluster: string): string {

@@ -32,6 +32,7 @@ import { evictionOrder, hasRoomForReset, resetWaits } from "./policy";
 import { removeWarm } from "./remove-warm";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 import { watchZookeeper } from "./zookeeper-watch";
+import { sum } from "../../../core/base/collections";
 
 /** Cells with the same `family` share their warm clusters. */
 type WarmCell = CellSpec & { readonly family?: string };
@@ -176,7 +177,7 @@ export class WarmClusters {
   async #create(cell: WarmCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const { matrix, test, idleTimeout } = this.options;
     const { cluster, family: displayName = cell.displayName } = cell;
-    const needed = (): number => [...this.#running.values()].reduce((a, b) => a + b, cellMemory(cluster));
+    const needed = (): number => sum([cellMemory(cluster), ...this.#running.values()]);
     const onEngine = (await engineMemory()) - containerMemory(cluster);
     while (needed() + memoryOf(this.#idle()) > this.memory || memoryOf(this.#all()) > onEngine) {
       if (!(await this.#evict(() => true, "memory", progress))) break;
@@ -265,7 +266,7 @@ export class WarmClusters {
 }
 
 function memoryOf(clusters: readonly WarmRecord[]): number {
-  return clusters.reduce((sum, { memory }) => sum + memory, 0);
+  return sum(clusters.map(({ memory }) => memory));
 }
 
 function subnetOf(cluster: string): string | undefined {

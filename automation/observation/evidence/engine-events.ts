@@ -1,12 +1,14 @@
 import { LABEL } from "../../../core/plan/labels";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
-import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
+import { appendFileSync, mkdirSync } from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { apiVariable, docker } from "../../../core/engine/docker";
 import { startProgram } from "../../../core/engine/program";
 import type { EngineEvent } from "./evidence";
+import { parseJson } from "../../../core/base/json";
+import { tryReadText } from "../../../core/system/try-read";
 
 /** Docker's events for a cell's containers, one JSON object per line. Stored next to the cell's logs. */
 export const engineEventsFile = "engine-events.jsonl";
@@ -75,13 +77,7 @@ export function listenToEngine(
 
 /** Reads a cluster's recorded events, skipping truncated lines. Returns an empty list if the file is missing. */
 export function readEngineEvents(file: string): EngineEvent[] {
-  let text: string;
-  try {
-    text = readFileSync(file, "utf8");
-  } catch {
-    return [];
-  }
-  return eventsIn(text);
+  return eventsIn(tryReadText(file) ?? "");
 }
 
 /**
@@ -122,9 +118,5 @@ function clusterOf(line: string): string | undefined {
 }
 
 function parsed(line: string): RawEvent | undefined {
-  try {
-    return JSON.parse(line) as RawEvent;
-  } catch {
-    return undefined;
-  }
+  return parseJson(line) as RawEvent | undefined;
 }

@@ -1,5 +1,7 @@
-import { closeSync, fstatSync, openSync, readdirSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import * as path from "node:path";
+import { orUndefined } from "../../../core/base/errors";
+import { tryReadFolder } from "../../../core/system/try-read";
 
 /** How many bytes are read from the end of a log file to find its last lines. */
 const window = 64 * 1024;
@@ -12,7 +14,7 @@ export function filesOf(folder: string): string[] {
   const open = [""];
   while (open.length > 0 && found.length < maxFiles) {
     const at = open.shift() ?? "";
-    const entries = readable(() => readdirSync(path.join(folder, at), { withFileTypes: true })) ?? [];
+    const entries = tryReadFolder(path.join(folder, at));
     for (const entry of entries) {
       const name = at === "" ? entry.name : `${at}/${entry.name}`;
       if (entry.isDirectory()) open.push(name);
@@ -24,7 +26,7 @@ export function filesOf(folder: string): string[] {
 
 /** The last lines of a file, or none if it is unreadable. Invalid UTF-8 becomes replacement characters. */
 export function tail(file: string, lines: number): string[] {
-  const text = readable(() => {
+  const text = orUndefined(() => {
     const fd = openSync(file, "r");
     try {
       const { size } = fstatSync(fd);
@@ -40,12 +42,4 @@ export function tail(file: string, lines: number): string[] {
   });
   if (text === undefined || text === "") return [];
   return text.replace(/\n$/, "").split("\n").slice(-lines);
-}
-
-function readable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

@@ -27,6 +27,7 @@ import { containerStatusOf } from "./inspect";
 import { withoutOwnRequests } from "./own-requests";
 import { taskOutputs } from "./task-output";
 import { zookeeperTree } from "./zookeeper-tree";
+import { parseJson } from "../../../core/base/json";
 
 /** Only the last lines of each container's log are kept, since a log may be too large for a report. */
 const maxLines = 20_000;
@@ -174,7 +175,7 @@ async function inspectNode(
     const body = await answerOf(request);
     if (body === undefined) return undefined;
     answers.set(`${folder}/${key}.json`, body);
-    return parsed(body);
+    return parseJson(body);
   };
   const since = container.role === "zookeeper" ? emptiedAt(plan.cluster) : undefined;
   const [log, state, metrics] = await Promise.all([
@@ -269,13 +270,5 @@ async function treeOf({ containers }: ClusterPlan, links: HostLinks): Promise<st
   } catch (error) {
     const own = servers.map(({ address, port }) => `${address}:${port}`);
     return [`ZooKeeper at ${own.join(",")} does not answer from here: ${errorMessage(error)}`];
-  }
-}
-
-function parsed(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
   }
 }

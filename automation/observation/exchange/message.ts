@@ -1,6 +1,7 @@
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
+import { isMapping, parseJson } from "../../../core/base/json";
 
 /** The name of the record in a cell's folder. docs/reports.md describes its format. */
 export const exchangeFile = "exchange.jsonl";
@@ -165,19 +166,16 @@ const isNumber = (value: unknown): boolean => typeof value === "number";
 const isText = (value: unknown): boolean => typeof value === "string";
 
 function parseLine(text: string): ExchangeLine | undefined {
-  try {
-    const line = JSON.parse(text.trim()) as Readonly<Record<string, unknown>>;
-    const isMessage = ["call", "event", "request", "response"].includes(line.kind as string);
-    const valid = isMessage
-      ? [line.id, line.connection].every(isNumber) &&
-        [line.at, line.master, line.protocol, line.type].every(isText)
-      : line.kind === "gap"
-        ? isNumber(line.after) && isText(line.reason) && isText(line.text)
-        : line.kind === "header" || line.kind === "end";
-    return valid ? (line as unknown as ExchangeLine) : undefined;
-  } catch {
-    return undefined;
-  }
+  const line = parseJson(text.trim());
+  if (!isMapping(line)) return undefined;
+  const isMessage = ["call", "event", "request", "response"].includes(line.kind as string);
+  const valid = isMessage
+    ? [line.id, line.connection].every(isNumber) &&
+      [line.at, line.master, line.protocol, line.type].every(isText)
+    : line.kind === "gap"
+      ? isNumber(line.after) && isText(line.reason) && isText(line.text)
+      : line.kind === "header" || line.kind === "end";
+  return valid ? (line as unknown as ExchangeLine) : undefined;
 }
 
 function* linesOf(descriptor: number): Generator<string> {

@@ -2,7 +2,7 @@
 // relies on what the masters say, and not on the plan.
 import type { ClusterPlan } from "../../../core/plan/types";
 import type { CellAgent } from "../../report/run-report";
-import { groupBy } from "../../../core/base/collections";
+import { groupBy, sum } from "../../../core/base/collections";
 import { listAt, textAt, valueAt } from "../exchange/json";
 import type { Json, Message } from "../exchange/message";
 
@@ -87,7 +87,7 @@ export class AgentCensus {
         return {
           name,
           ...(version === undefined ? {} : { version }),
-          tasks: group.reduce((sum, one) => sum + one.tasks, 0),
+          tasks: sum(group.map((one) => one.tasks)),
           ...(isOwn ? {} : { foreign: true }),
           ...(version === undefined || this.#versions.has(version) ? {} : { otherVersion: true }),
         };

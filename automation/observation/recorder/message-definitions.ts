@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { buffer } from "node:stream/consumers";
 import { docker } from "../../../core/engine/docker";
@@ -10,6 +10,7 @@ import type { ClusterPlan } from "../../../core/plan/types";
 import type { Definitions } from "../exchange/capture/protobuf";
 import { cacheDir } from "../../../core/system/paths";
 import { replaceFile } from "../../../core/system/replace-file";
+import { tryReadJson } from "../../../core/system/try-read";
 
 /** Prints Mesos' library, or the master if it is linked statically. Debug sections come last, and are cut off. */
 const printLibrary = `
@@ -72,11 +73,7 @@ async function extract(key: string, image: string, cluster: string): Promise<Def
 }
 
 function cached(key: string): Definitions | undefined {
-  try {
-    return JSON.parse(readFileSync(fileOf(key), "utf8")) as Definitions;
-  } catch {
-    return undefined;
-  }
+  return tryReadJson(fileOf(key)) as Definitions | undefined;
 }
 
 function fileOf(key: string): string {

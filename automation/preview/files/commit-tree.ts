@@ -3,7 +3,8 @@ import * as path from "node:path";
 import { decodeText } from "../../../core/config/load";
 import { diskTree, type Entry, type FileTree, type Found, modes, UnreadableError } from "./file-tree";
 import { type Git, isCheckout } from "./git";
-import { isVersioned, statOf } from "./work-tree";
+import { isVersioned } from "./work-tree";
+import { tryLstat } from "../../../core/system/try-read";
 
 /** Linux gives up on a path after this many links. */
 const maxLinks = 40;
@@ -110,7 +111,7 @@ export class CommitTree implements FileTree {
   #onDisk(file: string): Node | undefined {
     if (file === this.#top.folder)
       return { path: file, mode: modes.folder, source: { git: this.#top, id: this.#commit } };
-    const stat = statOf(file);
+    const stat = tryLstat(file);
     if (stat === undefined) return undefined;
     const mode = stat.isSymbolicLink() ? modes.link : stat.isDirectory() ? modes.folder : modes.file;
     return { path: file, mode, source: "disk" };

@@ -1,6 +1,7 @@
 import { type Dirent, readdirSync } from "node:fs";
 import * as path from "node:path";
 import type { Listing } from "./file-tree";
+import { orUndefined } from "../../../core/base/errors";
 
 /**
  * Finds what a folder on disk has besides the files in its listing, which is what git ignores there. A folder without
@@ -28,9 +29,5 @@ function mayHaveContents(entry: Dirent): boolean {
 
 /** Returns undefined for an unreadable folder, such as one that a container created as root. */
 function entriesOf(folder: string): Dirent[] | undefined {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => readdirSync(folder, { withFileTypes: true }));
 }

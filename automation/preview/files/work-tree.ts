@@ -1,8 +1,8 @@
-import { lstatSync, type Stats } from "node:fs";
 import * as path from "node:path";
 import { diskTree, type Entry, fileMode, type FileTree, linkEntry, modes } from "./file-tree";
 import { isInside } from "../../../core/base/paths";
 import { checkoutOf, type Git, GitError, isCheckout } from "./git";
+import { tryLstat } from "../../../core/system/try-read";
 
 /**
  * The work tree as `git add --all` would commit it: with untracked files, without ignored ones, and with line endings
@@ -60,7 +60,7 @@ async function listed(git: Git, root: string): Promise<Map<string, Entry>> {
       /^([^?]) (\d+) (\w+) \d\t(.*)$/s.exec(record) ?? [];
     const file = path.resolve(git.folder, name);
     // H is a file that matches the index, unless it is listed again as C. S is outside a sparse checkout.
-    const matches = tag === "H" || (tag.toUpperCase() === "S" && statOf(file) === undefined);
+    const matches = tag === "H" || (tag.toUpperCase() === "S" && tryLstat(file) === undefined);
     if (mode === modes.submodule ? !isCheckout(file) : matches)
       listing.set(path.relative(root, file), { mode, id });
     else changed.add(file);
@@ -76,7 +76,7 @@ async function entriesOnDisk(git: Git, files: readonly string[]): Promise<Map<st
   const regular: [file: string, mode: string][] = [];
   let algorithm: string | undefined;
   for (const file of files) {
-    const stat = statOf(file);
+    const stat = tryLstat(file);
     if (stat?.isFile() === true) regular.push([file, fileMode(stat.mode)]);
     else if (stat?.isSymbolicLink() === true) {
       algorithm ??= await git.text(["rev-parse", "--show-object-format"]);
@@ -91,15 +91,6 @@ async function entriesOnDisk(git: Git, files: readonly string[]): Promise<Map<st
   const ids = (await git.text(["hash-object", "--stdin-paths"], input)).split("\n");
   for (const [i, [file, mode]] of regular.entries()) entries.set(file, { mode, id: ids[i] ?? "" });
   return entries;
-}
-
-/** Inspects a path without following a final link. Returns undefined if it is missing or inaccessible. */
-export function statOf(file: string): Stats | undefined {
-  try {
-    return lstatSync(file);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Quotes a path for `--stdin-paths`, which has no `-z`. */

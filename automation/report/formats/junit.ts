@@ -6,6 +6,7 @@ import { explanation } from "../explanation";
 import { headline, remarks, sameCommits, standingOf, type Standing } from "../summary";
 import { testedLines } from "../tested";
 import { oneLine, readable } from "../text";
+import { sum } from "../../../core/base/collections";
 
 type Cases = Pick<CellTests, "total" | "cases">;
 
@@ -47,7 +48,7 @@ const longestLine = 2000;
 export function junitReport(report: RunReport): string {
   const { cells } = report;
   const count = (kind: Kind): number => cells.filter((cell) => kindOf(cell) === kind).length;
-  const time = cells.reduce((sum, cell) => sum + cell.seconds, 0).toFixed(3);
+  const time = sum(cells.map((cell) => cell.seconds)).toFixed(3);
   const matrix = oneLine(report.matrix, longestMessage);
   const isUnexplained = report.exitCode !== 0 && count("failure") + count("error") === 0;
   const ofRun = isUnexplained ? [runCase(report, matrix)] : [];
@@ -61,7 +62,7 @@ export function junitReport(report: RunReport): string {
     return own === undefined ? [] : [{ cell, tests: own }];
   });
   const all = (own: number, of: (tests: Cases) => number): number =>
-    inner.reduce((sum, { tests: one }) => sum + of(one), own);
+    own + sum(inner.map(({ tests: one }) => of(one)));
   const properties = {
     run: report.run,
     summary: headline(report),
@@ -100,7 +101,7 @@ function casesOf({ tests, drill }: CellResult): Cases | undefined {
  */
 function innerSuite(cell: CellResult, tests: Cases): Markup {
   const name = oneLine(cell.displayName, longestMessage);
-  const time = tests.cases.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3);
+  const time = sum(tests.cases.map(({ seconds }) => seconds)).toFixed(3);
   const left = tests.total - tests.cases.length;
   const note =
     left === 0 ? markup`` : markup`    <system-out>${left} more cases are left out here</system-out>\n`;

@@ -21,6 +21,7 @@ import { fingerprint } from "../results/cell-basics";
 import { confoundersOf } from "../../report/confounders";
 import { differenceOf } from "../results/differences";
 import { hadFramework, judgeContact } from "../results/verdicts";
+import { sum } from "../../../core/base/collections";
 
 const axis = "mesos";
 
@@ -124,7 +125,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   const tested = new Map<string, Tested>();
   // Compute the budget of test runs from the number of tags rather than commits. Several tags can share a commit,
   // so this leaves spare runs, which let the search try releases before release candidates.
-  const versions = series.slice(1).reduce((sum, { alike }) => sum + 1 + alike.length, 0);
+  const versions = sum(series.slice(1).map(({ alike }) => 1 + alike.length));
   const budget = maxProbes(versions);
   let cells = 0;
   const printsOf = (version: string): string[] =>

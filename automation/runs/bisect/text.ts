@@ -1,4 +1,4 @@
-import { clip, printableLines } from "../../../core/base/text";
+import { clip, count, plural, printableLines } from "../../../core/base/text";
 import { comparisonLines, confounderLines, withoutPreamble } from "../../report/explanation";
 import { marks, standingOf } from "../../report/summary";
 import type { Bisection } from "./bisect";
@@ -23,15 +23,14 @@ export function bisectionText(result: Bisection, columns = 80): string {
     return `${begin}  ${clip(reason, Math.max(1, columns - begin.length - 2))}`.trimEnd();
   });
   const reused = tested.filter((one) => one.reused).length;
-  const ran = cells === 0 ? "no cell ran" : `${cells} ${cells === 1 ? "cell" : "cells"} ran`;
-  const verdicts =
-    reused === 1 ? "1 verdict comes from an earlier run" : `${reused} verdicts come from earlier runs`;
+  const ran = cells === 0 ? "no cell ran" : `${count(cells, "cell")} ran`;
+  const verdicts = `${reused} ${plural(reused, "verdict comes from an earlier run", "verdicts come from earlier runs")}`;
   const old = reused === 0 ? "" : `; ${verdicts} (to test again, add --fresh)`;
   return [
     ...table,
     "",
     ...answerLines(result),
-    `${ran} to search ${versions} ${versions === 1 ? "version" : "releases and candidates"}${old}`,
+    `${ran} to search ${versions} ${plural(versions, "version", "releases and candidates")}${old}`,
   ]
     .map(printableLines)
     .join("\n");

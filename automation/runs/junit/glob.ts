@@ -1,5 +1,6 @@
-import { type Dirent, globSync, opendirSync, readdirSync, statSync } from "node:fs";
+import { globSync, opendirSync, statSync } from "node:fs";
 import * as path from "node:path";
+import { tryReadFolder } from "../../../core/system/try-read";
 
 /**
  * Lists the paths below a folder that match a pattern. The library may run on Node 20, which has no `globSync`.
@@ -9,7 +10,7 @@ export function matchingPaths(folder: string, pattern: string, skipped?: string)
   if (typeof globSync === "function")
     return globSync(pattern, { cwd: folder, exclude: (name) => path.basename(name) === skipped });
   const below = (inner: string): string[] =>
-    entriesOf(path.join(folder, inner)).flatMap((entry) => {
+    tryReadFolder(path.join(folder, inner)).flatMap((entry) => {
       const file = path.join(inner, entry.name);
       if (entry.name === skipped) return [];
       return entry.isDirectory() ? [file, ...below(file)] : [file];
@@ -40,14 +41,5 @@ function isUnreadableFolder(file: string): boolean {
     return false;
   } catch {
     return isFolder;
-  }
-}
-
-/** Like `globSync`, treats a folder that cannot be read as empty. */
-function entriesOf(folder: string): Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return [];
   }
 }

@@ -3,7 +3,8 @@ import { errorMessage } from "../../../core/base/errors";
 import type { CellTests, TestCase, UnreadFile } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
 import { matchingPaths, unreadableFolders } from "./glob";
-import { limitedReader, reportedFiles, statOf, unreadableFolder } from "./junit-files";
+import { limitedReader, reportedFiles, unreadableFolder } from "./junit-files";
+import { tryLstat } from "../../../core/system/try-read";
 import { readJunit } from "./junit-read";
 
 /** The maximum number of test cases in a cell's report. If there are more, passed cases are dropped first. */
@@ -25,7 +26,7 @@ export interface CollectedTests {
 export function collectTests(folder: string, glob: string, succeeded = true): CollectedTests {
   const read = limitedReader();
   const found = matchingPaths(folder, glob)
-    .filter((file) => statOf(path.join(folder, file))?.isDirectory() !== true)
+    .filter((file) => tryLstat(path.join(folder, file))?.isDirectory() !== true)
     .sort();
   const unread = unreadableFolders(folder, glob).map((file) => ({ file, reason: unreadableFolder }));
   const warnings = found.length + unread.length === 0 ? [`${noJunit} ${glob} below ${folder}`] : [];
@@ -33,7 +34,7 @@ export function collectTests(folder: string, glob: string, succeeded = true): Co
   for (const file of found) {
     try {
       const full = path.join(folder, file);
-      const written = Math.min(statOf(full)?.mtimeMs ?? Infinity, Date.now());
+      const written = Math.min(tryLstat(full)?.mtimeMs ?? Infinity, Date.now());
       tests = withFile(tests, readJunit(read(full), succeeded, written));
     } catch (error) {
       unread.push({ file, reason: errorMessage(error) });

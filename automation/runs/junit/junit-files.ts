@@ -1,7 +1,8 @@
-import { closeSync, constants, lstatSync, openSync, readSync, type Stats } from "node:fs";
+import { closeSync, constants, lstatSync, openSync, readSync } from "node:fs";
 import { errorMessage } from "../../../core/base/errors";
 import type { UnreadFile } from "../../report/run-report";
 import { shownText } from "./junit-text";
+import { plural } from "../../../core/base/text";
 
 const mebibyte = 1024 * 1024;
 
@@ -37,19 +38,10 @@ export function limitedReader(): (file: string) => Buffer {
   };
 }
 
-/** Like `lstatSync`, but returns undefined after any error. Reading the file then reports the cause. */
-export function statOf(file: string): Stats | undefined {
-  try {
-    return lstatSync(file);
-  } catch {
-    return undefined;
-  }
-}
-
 /** Shortens a list of unread files for a report. The last entry says how many were left out. */
 export function reportedFiles(unread: readonly UnreadFile[]): UnreadFile[] {
   const more = unread.length - maxNamed;
-  const rest = `; ${more} more ${more === 1 ? "file was" : "files were"} not read either`;
+  const rest = `; ${more} more ${plural(more, "file was", "files were")} not read either`;
   return unread.slice(0, maxNamed).map(({ file, reason }, index) => ({
     file,
     reason: shownText(reason, longestReason) + (more > 0 && index === maxNamed - 1 ? rest : ""),

@@ -4,7 +4,8 @@ import type { TestSpec } from "../../../core/config/spec";
 import { errorMessage } from "../../../core/base/errors";
 import type { UnreadFile } from "../../report/run-report";
 import { matchingPaths, unreadableFolders } from "./glob";
-import { limitedReader, reportedFiles, statOf, unreadableFolder } from "./junit-files";
+import { limitedReader, reportedFiles, unreadableFolder } from "./junit-files";
+import { tryLstat } from "../../../core/system/try-read";
 import { decoded } from "./junit-text";
 
 /**
@@ -21,12 +22,12 @@ export function trackProjectJunit(
   const stamps = (files: readonly string[]): [string, string][] =>
     files.flatMap((file) => {
       const full = path.join(project, file);
-      const stat = statOf(full);
+      const stat = tryLstat(full);
       return full.startsWith(results) ? [] : [[file, `${stat?.mtimeMs} ${stat?.size}`]];
     });
   const files = (): string[] =>
     matchingPaths(project, junit, "node_modules")
-      .filter((file) => statOf(path.join(project, file))?.isDirectory() !== true)
+      .filter((file) => tryLstat(path.join(project, file))?.isDirectory() !== true)
       .sort();
   const folders = (): string[] => unreadableFolders(project, junit, "node_modules");
   const before = new Map(stamps([...files(), ...folders()]));
@@ -42,7 +43,7 @@ export function trackProjectJunit(
         const content = read(original);
         // The copy is filtered with the cell's other files, which is impossible if it cannot be decoded.
         decoded(content);
-        writeCopy(path.join(out, file), content, statOf(original)?.mtime);
+        writeCopy(path.join(out, file), content, tryLstat(original)?.mtime);
       } catch (error) {
         unread.push({ file, reason: errorMessage(error) });
       }

@@ -4,6 +4,7 @@ import { casesOfSuite, failures, flakes, hasFailed, hiddenFailures } from "./jun
 import { shownText } from "./junit-text";
 import { secondsIn, startsOfCases } from "./junit-times";
 import { parseJunit, type XmlElement } from "./junit-xml";
+import { count } from "../../../core/base/text";
 
 const longestName = 300;
 const longestMessage = 4000;
@@ -79,7 +80,7 @@ function addCases(cases: TestCase[], element: XmlElement, outerSuite: string, re
   }
   if ((name !== "testsuite" && name !== "testsuites") || cases.slice(first).some(hasFailed)) return;
   const hidden = hiddenFailures(element);
-  const message = `the JUnit file counts ${hidden} ${hidden === 1 ? "failure" : "failures"} that no test case shows`;
+  const message = `the JUnit file counts ${count(hidden, "failure")} that no test case shows`;
   if (hidden > 0) cases.push(outsideCases({ outcome: "error", message, detail: "" }));
 }
 

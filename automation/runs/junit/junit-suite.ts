@@ -1,6 +1,7 @@
 // Handles results that need the whole suite: reruns, tests that never ran, and failures that no test case shows.
 import type { TestCase } from "../../report/run-report";
 import type { XmlElement } from "./junit-xml";
+import { sum } from "../../../core/base/collections";
 
 type Entry = readonly [XmlElement, TestCase];
 
@@ -47,9 +48,8 @@ export function casesOfSuite(
 export function hiddenFailures(suite: XmlElement): number {
   const counted = positive(suite.attributes.failures) + positive(suite.attributes.errors);
   // Node's runner writes its totals as comments. They leave out todo tests, so there is nothing to subtract.
-  const commented = suite.comments.reduce(
-    (sum, comment) => sum + positive(/^ (?:fail|cancelled) (\d+) $/.exec(comment)?.[1]),
-    0,
+  const commented = sum(
+    suite.comments.map((comment) => positive(/^ (?:fail|cancelled) (\d+) $/.exec(comment)?.[1])),
   );
   return Math.max(counted === 0 ? 0 : counted - failureElements(suite), commented);
 }
@@ -87,7 +87,7 @@ function withoutBlankAttempts(same: readonly Entry[]): readonly Entry[] {
 
 function failureElements({ name, children }: XmlElement): number {
   if (failures.has(name) || flakes.has(name)) return 1;
-  return children.reduce((sum, child) => sum + failureElements(child), 0);
+  return sum(children.map(failureElements));
 }
 
 function positive(text: string | undefined): number {

@@ -1,4 +1,5 @@
 import type { XmlElement } from "./junit-xml";
+import { sum } from "../../../core/base/collections";
 
 /** Durations are rounded, and a file's time is that of the kernel's last tick. */
 const toleranceMilliseconds = 50;
@@ -24,7 +25,7 @@ export function startsOfCases(root: XmlElement, written: number): Map<XmlElement
     if ([...stamps.values()].every(Number.isFinite))
       children.sort((a, b) => (stamps.get(a) ?? 0) - (stamps.get(b) ?? 0));
     const start = children.reduceRight((next, child) => latestStart(child, next), end);
-    const inside = children.reduce((sum, child) => sum + secondsIn(child.attributes.time) * 1000, 0);
+    const inside = sum(children.map((child) => secondsIn(child.attributes.time) * 1000));
     return duration > 0 && inside > 1.05 * duration + toleranceMilliseconds ? NaN : start;
   };
   const first = latestStart(root, written);

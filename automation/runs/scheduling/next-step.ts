@@ -1,5 +1,6 @@
 // The scheduler's decisions. They are pure, and schedule.ts carries them out.
 import type { Capacity, Needs } from "../../../core/checks/capacity";
+import { sum } from "../../../core/base/collections";
 
 /**
  * Which work on a cell's cluster may happen outside its turn: its start (`ahead`) and its removal, only its `removal`,
@@ -83,8 +84,8 @@ function fits(job: Job, started: readonly Job[], capacity: Capacity): boolean {
   return (
     started.length === 0 ||
     (all.length <= clusters &&
-      sum(all, (one) => one.memory) <= memory &&
-      sum(all, (one) => one.engineMemory ?? 0) <= engineMemory)
+      sum(all.map((one) => one.memory)) <= memory &&
+      sum(all.map((one) => one.engineMemory ?? 0)) <= engineMemory)
   );
 }
 
@@ -94,7 +95,7 @@ function mayStartAhead(job: Job, situation: Situation<Job>, { slots }: Capacity)
   return (
     [...started, job].every(({ overlap }) => overlap === "ahead") &&
     started.filter(({ turn }) => turn !== "held").length < slots &&
-    sum([...starting, job], ({ memory }) => memory) <= (load?.freeMemory ?? 0) &&
+    sum([...starting, job].map(({ memory }) => memory)) <= (load?.freeMemory ?? 0) &&
     hasSpareProcessors(situation)
   );
 }
@@ -119,9 +120,5 @@ function hasSpareProcessors({ started, queue, load }: Situation<Job>): boolean {
     if (stage === "starting") return perStart;
     return since > load.since && ["preparing", "testing", "removing"].includes(stage) ? 1 : 0;
   };
-  return load.idle - sum([...started, ...queue], unmeasured) >= perStart;
-}
-
-function sum(jobs: readonly Job[], amount: (job: Job) => number): number {
-  return jobs.reduce((total, job) => total + amount(job), 0);
+  return load.idle - sum([...started, ...queue].map(unmeasured)) >= perStart;
 }

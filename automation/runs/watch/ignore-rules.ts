@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import ignore, { type Ignore } from "ignore";
 import { runProgram } from "../../../core/engine/program";
+import { tryReadText } from "../../../core/system/try-read";
 
 /** The ignore files that apply to a folder, in descending order of precedence. */
 export type IgnoreRules = readonly { readonly base: string; readonly patterns: Ignore }[];
@@ -78,11 +79,8 @@ async function usersIgnoreFile(): Promise<string> {
 
 /** Reads the rules in an ignore file. A missing or unreadable file is skipped, as it is by git. */
 function rulesIn(file: string, base: string): IgnoreRules {
-  try {
-    return [{ base, patterns: parsed(readFileSync(file, "utf8")) }];
-  } catch {
-    return [];
-  }
+  const text = tryReadText(file);
+  return text === undefined ? [] : [{ base, patterns: parsed(text) }];
 }
 
 function parsed(text: string): Ignore {

@@ -2,8 +2,8 @@ import type { Axis } from "./axes";
 import { buildKeys } from "./axis-builds";
 import { formatPath, type Fault, type Path } from "../problems/fault";
 import type { CellSpec } from "../spec";
-import { valueAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 

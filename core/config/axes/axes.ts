@@ -5,8 +5,8 @@ import { expandRange, isRange, takesVersions } from "./axis-ranges";
 import { IMAGES } from "../fields/field-rules";
 import { sourceName } from "../images/image-source";
 import { type Fault, type Finding, formatPath, type Path } from "../problems/fault";
-import { startsWith, valueAt, type View, viewAt } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { startsWith, type View, viewAt } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 

@@ -1,5 +1,5 @@
-import { valueAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 import type { Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { show } from "../problems/wording";

@@ -3,8 +3,7 @@ import { clusterSchema } from "../cluster-schema";
 import { type Finding, formatPath, type Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../problems/schema-walk";
-import { valueAt } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { isMapping, valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 
 const SHORT: Readonly<Record<string, Path>> = {

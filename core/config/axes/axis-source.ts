@@ -1,8 +1,8 @@
 import { sourceHas } from "../../mesos/images/availability";
 import type { Path } from "../problems/fault";
 import { sourceName } from "../images/image-source";
-import { startsWith, valueAt } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { startsWith } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 
 /** The source of the images for a version axis. A version range skips any version that the source does not provide. */
 export interface AxisSource {

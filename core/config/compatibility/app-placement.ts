@@ -4,6 +4,8 @@ import { mappedPorts, ownPorts, runningApps, type PlacedApp } from "./placed-app
 import { namesPorts, portRanges, type Range } from "./port-ranges";
 import type { ClusterRule, Hit } from "./rule";
 import { agentSetting, resourcesOf } from "./settings";
+import { orUndefined } from "../../base/errors";
+import { sum } from "../../base/collections";
 
 /** Rules that detect Marathon apps that cannot run on any of the cluster's agents. */
 export const appPlacementRules: readonly ClusterRule[] = [
@@ -67,7 +69,7 @@ function maxTasksFor(field: string, operator: string, value: string, agents: Clu
   const isHost = namesHost(field);
   if (field.startsWith("@") && !isHost) return Infinity;
   const values = agents.flatMap(({ attributes }) => attributes[field] ?? []);
-  const groups = isHost ? agents.reduce((sum, { count }) => sum + count, 0) : new Set(values).size;
+  const groups = isHost ? sum(agents.map(({ count }) => count)) : new Set(values).size;
   if (operator === "UNIQUE") return groups;
   if (operator === "MAX_PER") return groups * (Number(value) || Infinity);
   // Assume no limit, because host names are not known until the cluster starts.
@@ -87,11 +89,7 @@ function maxTasksFor(field: string, operator: string, value: string, agents: Clu
  * JavaScript cannot parse the expression.
  */
 function matches(text: string, expression: string): boolean | undefined {
-  try {
-    return new RegExp(`^(?:${expression})$`, "s").test(text);
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => new RegExp(`^(?:${expression})$`, "s").test(text));
 }
 
 function missingPorts({ path, id, app }: PlacedApp, spec: ClusterSpec): Hit[] {

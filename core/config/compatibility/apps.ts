@@ -5,6 +5,7 @@ import { mappedPorts, ownPorts, placedApps, runningApps, type PlacedApp } from "
 import { scalar } from "./port-ranges";
 import type { ClusterRule, Hit } from "./rule";
 import { resourcesOf, usesDocker } from "./settings";
+import { sum } from "../../base/collections";
 
 /** Describes what each of the load balancers' reserved ports is used for (see core/plan/containers/load-balancer.ts). */
 const BALANCER_PORTS: Readonly<Record<number, string>> = {
@@ -100,7 +101,7 @@ function shortage({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): H
   // Add a small epsilon for floating-point error, so that three tasks of 0.1 CPUs fit into 0.3 CPUs.
   const on = (text: string | undefined): number =>
     Math.min(...wants.map(({ name, asked }) => Math.floor(scalar(text, name) / asked + 1e-6)));
-  const room = spec.agents.reduce((sum, { count }, i) => sum + count * on(offers[i]), 0);
+  const room = sum(spec.agents.map(({ count }, i) => count * on(offers[i])));
   if (room >= instances) return [];
   const each = wants.map(({ asked, unit }) => `${asked} ${unit}`).join(" and ");
   return [

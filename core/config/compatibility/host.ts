@@ -16,6 +16,7 @@ import { namesPorts, overlap, portRanges, scalar } from "./port-ranges";
 import type { ClusterRule, Hit, HostFacts } from "./rule";
 import { type Judge, judgedGroups } from "./agent-groups";
 import { agentFlags, agentSetting, cgroupMountOf, usesDocker } from "./settings";
+import { sum } from "../../base/collections";
 
 const agentResources = {
   fact: "without --resources, an agent offers all CPUs and memory of the machine, regardless of its container's limits",
@@ -291,12 +292,12 @@ function exceeding(spec: ClusterSpec, host: HostFacts): Hit[] {
   ] as const;
   return limits.flatMap(([name, limit]): Hit[] => {
     if (limit === undefined) return [];
-    const sum = spec.agents.reduce((all, group) => all + group.count * scalar(group.resources, name), 0);
-    if (sum <= limit) return [];
+    const total = sum(spec.agents.map((group) => group.count * scalar(group.resources, name)));
+    if (total <= limit) return [];
     return [
       {
         path: ["agents"],
-        why: `the agents offer ${name}:${sum} in total, but the machine has only ${limit}`,
+        why: `the agents offer ${name}:${total} in total, but the machine has only ${limit}`,
         cure: "offer less if your tasks really use what they ask for",
       },
     ];

@@ -1,7 +1,7 @@
 import { type Fault, formatPath, type Path } from "../problems/fault";
 import type { ClusterSpec, RuleNote } from "../spec";
-import { valueAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 import { indented, printable, withRemedy } from "../../base/text";
 import { explainHint } from "../problems/problem";
 import { clusterRules } from "./rules";

@@ -2,7 +2,7 @@
 import { hostEntries } from "../containers/compose-syntax";
 import { withoutEmpty } from "../containers/without-empty";
 import { zookeeperPathOf } from "../fields/zookeeper-path";
-import { stringsOf } from "../problems/scalars";
+import { type Mapping, stringsOf } from "../../base/json";
 import type { ClusterSpec, ContainerSpec } from "../spec";
 import {
   correctedPair,
@@ -12,7 +12,6 @@ import {
   type StaleAddress,
 } from "./addresses";
 import { isIp, isMachine, serviceAt } from "./service-facts";
-import type { Mapping } from "../../base/json";
 
 /** Whether the Compose files spell out a text. Anything else may come from the shell or an env file. */
 type IsWritten = (text: string) => boolean;

@@ -2,9 +2,9 @@
 import { withoutEmpty } from "../containers/without-empty";
 import { isServiceHost, usableName } from "../containers/names";
 import { emptyVariables, unescaped } from "../containers/variables";
-import { valueAt, type View } from "../problems/document-part";
+import { type View } from "../problems/document-part";
+import { stringsOf, valueAt } from "../../base/json";
 import type { Fault, Path } from "../problems/fault";
-import { stringsOf } from "../problems/scalars";
 import { show } from "../problems/wording";
 import { hasDockerSocket } from "../mounted-paths";
 import type { ClusterSpec, ContainerSpec } from "../spec";

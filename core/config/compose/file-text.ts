@@ -2,9 +2,7 @@
 // Compose reports the mistakes, so a broken file only gives empty answers here.
 import { dirname, resolve } from "node:path";
 import { parseDocument } from "yaml";
-import { valueAt } from "../problems/document-part";
-import { isMapping } from "../../base/json";
-import { stringsOf } from "../problems/scalars";
+import { isMapping, stringsOf, valueAt } from "../../base/json";
 import { isFormat1 } from "./format-1";
 
 /** A file that Compose reads. */

@@ -1,9 +1,8 @@
 // Converts Compose's first file format, which has the services at the top level, and which Compose 2 no longer reads.
 // Source: docker/docs, compose-file/compose-versioning.md, "Version 1 to 2.x".
 import { resolve } from "node:path";
-import { valueAt } from "../problems/document-part";
-import { isMapping, type Mapping } from "../../base/json";
-import { mapScalars, stringsOf } from "../problems/scalars";
+import { isMapping, type Mapping, stringsOf, valueAt } from "../../base/json";
+import { mapScalars } from "../problems/scalars";
 
 const currentKey = /^(?:services|version|name|include|networks|volumes|secrets|configs|models)$/;
 

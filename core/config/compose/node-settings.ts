@@ -7,6 +7,7 @@ import { defaultZookeeperPath } from "../fields/zookeeper-path";
 import { mesosPath, type ServiceWithRole } from "./roles";
 import { droppedSettings, mountOf, type Dropped } from "./dropped-settings";
 import type { Mapping } from "../../base/json";
+import { sum } from "../../base/collections";
 
 export interface NodeSettings {
   /** The cluster's `zookeeper`, `masters` and `agents`, as far as the file has them. */
@@ -66,7 +67,7 @@ export function nodeSettings(all: readonly ServiceWithRole[], context: SettingsC
   const ensemble = (role: string): Mapping | undefined => {
     const [first] = having(role);
     if (first === undefined) return undefined;
-    const wanted = having(role).reduce((sum, { replicas }) => sum + replicas, 0);
+    const wanted = sum(having(role).map(({ replicas }) => replicas));
     const count = [wanted, 3].find((n) => context.accepts({ [role]: { count: n } })) ?? 1;
     if (count !== wanted) dropped.get(first.service)?.leftOut.unshift(`the count of ${wanted}`);
     return { count, ...nodeKeys(first, carried, context) };

@@ -4,9 +4,7 @@ import { containerSchema } from "../containers/container-schema";
 import { dependenciesOf, portsOf } from "../containers/containers";
 import { withoutEmpty } from "../containers/without-empty";
 import { hasDockerSocket } from "../mounted-paths";
-import { valueAt } from "../problems/document-part";
-import { isMapping, type Mapping } from "../../base/json";
-import { stringsOf } from "../problems/scalars";
+import { isMapping, type Mapping, stringsOf, valueAt } from "../../base/json";
 
 /** Merges variables by name, volumes by target, and other mappings by key. Null unsets a key or an entry. */
 export function overridden(service: Mapping, own: unknown): unknown {

@@ -1,4 +1,4 @@
-import { valueAt } from "../problems/document-part";
+import { valueAt } from "../../base/json";
 import { formatPath, type Fault } from "../problems/fault";
 import { ConfigError, type Place, type Problem } from "../problems/problem";
 import { readSource } from "../yaml/source";

@@ -2,7 +2,7 @@
 import { usableName } from "../containers/names";
 import { withoutEmpty } from "../containers/without-empty";
 import { zookeeperPathOf } from "../fields/zookeeper-path";
-import { stringsOf } from "../problems/scalars";
+import { stringsOf } from "../../base/json";
 import type { ClusterSpec, ComposeReview, NodeNames } from "../spec";
 import { flowEntries } from "../yaml/flow-text";
 import { addressAdvice } from "./address-advice";
@@ -12,6 +12,7 @@ import { isZookeeper, mesosPath } from "./roles";
 import { entryKey, missingRoles, rolesOf, type Selection } from "./selection";
 import { wordsIn } from "./service-facts";
 import type { Service } from "./services";
+import { sum } from "../../base/collections";
 
 /** On a host, the clusters share an address and differ in their ports, so `master:5050` could be another cell's. */
 export function withNodeNames(spec: ClusterSpec, { all, isListOnly }: Selection): ClusterSpec {
@@ -110,8 +111,8 @@ function roleNotes(spec: ClusterSpec, selection: Selection): string[] {
   const { all, chosen, replaced, inline, isListOnly } = selection;
   if (replaced.length === 0) return [];
   const having = (role: string): Selection["all"] => all.filter((one) => one.role === role);
-  const agents = having("agents").reduce((sum, { replicas }) => sum + replicas, 0);
-  const ours = spec.agents.reduce((sum, { count }) => sum + count, 0);
+  const agents = sum(having("agents").map(({ replicas }) => replicas));
+  const ours = sum(spec.agents.map(({ count }) => count));
   const [master, ...more] = having("masters");
   const isLocal = spec.target.kind === "local";
   const notes = [

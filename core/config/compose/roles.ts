@@ -1,11 +1,11 @@
 // Decides which services of a Compose file are its Mesos and that Mesos' ZooKeeper, which a cluster's nodes replace.
 import { posix } from "node:path";
 import { zookeeperPathRule } from "../fields/zookeeper-path";
-import { valueAt } from "../problems/document-part";
-import { stringsOf } from "../problems/scalars";
+import { stringsOf, valueAt } from "../../base/json";
 import type { NodeRole } from "../spec";
 import { mappingAt } from "./file-text";
 import { mesosProgram, serviceAt, wordsIn, type ServiceFacts } from "./service-facts";
+import { sum } from "../../base/collections";
 
 export const nodeRoles: readonly NodeRole[] = ["masters", "agents", "zookeeper"];
 
@@ -110,7 +110,7 @@ function mesosRole(one: ServiceFacts): NodeRole | undefined {
         ? 2
         : 0,
     ];
-    return { role, score: points.reduce((sum, n) => sum + n) };
+    return { role, score: sum(points) };
   });
   return scores.toSorted((a, b) => b.score - a.score).find(({ score }) => score >= 2)?.role;
 }

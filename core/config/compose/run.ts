@@ -18,7 +18,7 @@ import {
   type NamedFile,
 } from "./file-text";
 import { fromFormat1, isFormat1 } from "./format-1";
-import { valueAt } from "../problems/document-part";
+import { valueAt } from "../../base/json";
 import type { ComposeProject, ComposeRequest, RunCompose } from "./request";
 
 /** Begins a message that quotes Compose, and so may have a value from an env file. */

@@ -1,8 +1,8 @@
 // Sorts a Compose file's services into those that become containers and those that nodes replace.
 import { usableName } from "../containers/names";
 import { withoutEmpty } from "../containers/without-empty";
-import { valueAt, type View } from "../problems/document-part";
-import { type Mapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { type Mapping, valueAt } from "../../base/json";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { show } from "../problems/wording";

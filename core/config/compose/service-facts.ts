@@ -1,7 +1,6 @@
 // Reads from a resolved Compose project what each service runs, and how the others reach it.
 import { resolve } from "node:path";
-import { valueAt } from "../problems/document-part";
-import { stringsOf } from "../problems/scalars";
+import { stringsOf, valueAt } from "../../base/json";
 import { splitCommand, hostEntries } from "../containers/compose-syntax";
 import { unescaped } from "../containers/variables";
 import { mappingAt } from "./file-text";

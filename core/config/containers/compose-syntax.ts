@@ -1,6 +1,7 @@
 // Reads the short forms of a Compose service. Source: compose-spec/compose-spec, 05-services.md.
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
+import { sum } from "../../base/collections";
 
 /** Splits a command into arguments as Compose does, without a shell. Returns undefined if a quote is left open. */
 export function splitCommand(line: string): string[] | undefined {
@@ -20,7 +21,7 @@ export function milliseconds(text: string): number | undefined {
   const part = /(\d{1,6}(?:\.\d{1,6})?)(us|ms|s|m|h)/g;
   if (text === "" || text.replaceAll(part, "") !== "") return undefined;
   const parts = [...text.matchAll(part)].map(([, amount, unit = ""]) => Number(amount) * (units[unit] ?? 0));
-  return Math.ceil(parts.reduce((sum, one) => sum + one, 0));
+  return Math.ceil(sum(parts));
 }
 
 /** Converts a size such as `512m` or `1.5G` to bytes. Returns undefined if it is invalid. */

@@ -1,10 +1,9 @@
 import { posix } from "node:path";
 import { tokenRemedy } from "../fields/tokens";
-import { valueAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { isMapping, stringsOf, valueAt } from "../../base/json";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { stringsOf } from "../problems/scalars";
 import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 import { entriesOf } from "./compose-syntax";

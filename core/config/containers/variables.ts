@@ -1,4 +1,4 @@
-import { valueAt } from "../problems/document-part";
+import { valueAt } from "../../base/json";
 import { asBoolean } from "../problems/scalars";
 import type { ContainerSpec } from "../spec";
 

@@ -1,7 +1,7 @@
 import { isVersion, findVersion, kindOf, nearestVersions } from "../../mesos/versions";
 import { sourceName } from "../images/image-source";
-import { valueAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 import { formatPath, type Fault, type Path } from "../problems/fault";
 import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";

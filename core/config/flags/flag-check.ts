@@ -12,8 +12,8 @@ import { flagText, flagValueFinding } from "./flag-values";
 import { resourceRoleFinding } from "./role-names";
 import { sourceName } from "../images/image-source";
 import { writtenNodes, type WrittenNode } from "../fields/unlisted-versions";
-import { valueAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 

@@ -1,5 +1,5 @@
 import { atLeast } from "../../mesos/versions";
-import { isMapping } from "../../base/json";
+import { isMapping, parseJson } from "../../base/json";
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 
@@ -71,11 +71,7 @@ function listOf(resources: unknown): Readonly<Record<string, unknown>>[] {
       role: role.trim(),
     }));
   }
-  try {
-    return listOf(JSON.parse(resources));
-  } catch {
-    return [];
-  }
+  return listOf(parseJson(resources));
 }
 
 function rolesIn(list: readonly unknown[]): string[] {

@@ -1,4 +1,5 @@
 import type { Path } from "./fault";
+import { valueAt } from "../../base/json";
 
 /** A part of a parsed YAML document. It holds plain values, and can map each one back to its place in the document. */
 export interface View {
@@ -18,16 +19,6 @@ export function viewAt(view: View, prefix: Path, value: unknown = valueAt(view.v
     toDocument: (path) => view.toDocument([...prefix, ...path]),
     textAt: (path) => view.textAt([...prefix, ...path]),
   };
-}
-
-/** The value at `path`, or undefined if it is missing. */
-export function valueAt(value: unknown, path: Path): unknown {
-  let at = value;
-  for (const key of path) {
-    if (typeof at !== "object" || at === null || !Object.hasOwn(at, key)) return undefined;
-    at = (at as Readonly<Record<string | number, unknown>>)[key];
-  }
-  return at;
 }
 
 /** Whether `path` equals `prefix` or is nested under it. */

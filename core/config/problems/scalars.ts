@@ -30,9 +30,3 @@ export function asBoolean(value: Scalar): Scalar {
   if (/^(?:true|yes|on)$/i.test(value)) return true;
   return /^(?:false|no|off)$/i.test(value) ? false : value;
 }
-
-/** Lists the texts in a value, at any depth. */
-export function stringsOf(value: unknown): string[] {
-  if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(stringsOf) : [];
-}

@@ -1,6 +1,6 @@
 import type { Fault } from "./fault";
-import { valueAt, type View } from "./document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "./document-part";
+import { isMapping, valueAt } from "../../base/json";
 
 /** Reports a file with the wrong `kind` as a single error, instead of the many schema errors that it would cause. */
 export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault | undefined {

@@ -2,7 +2,8 @@ import type { z } from "zod";
 import { type Fault, type Finding, formatPath, type Path } from "./fault";
 import { hintOf } from "./hints";
 import { schemasAt } from "./schema-walk";
-import { valueAt, type View } from "./document-part";
+import { type View } from "./document-part";
+import { valueAt } from "../../base/json";
 import { show } from "./wording";
 import { printable } from "../../base/text";
 

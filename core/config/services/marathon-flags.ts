@@ -10,8 +10,8 @@ import { absenceOf } from "../flags/flag-names";
 import { flagText } from "../flags/flag-values";
 import { nearest } from "../problems/nearest";
 import { marathonVersionRule } from "./service-rules";
-import { valueAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 
 /** Marathon flags that are reserved for mesos-matrix, each with advice on what to do instead. */

@@ -9,8 +9,8 @@ import {
 } from "../../mesos/services/mesos-dns";
 import type { Fault, Finding } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { valueAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { type View } from "../problems/document-part";
+import { isMapping, valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 import { mesosDnsVersionRule } from "./service-rules";

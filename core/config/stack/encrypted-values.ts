@@ -1,6 +1,5 @@
 import { type Fault, formatPath, type Path } from "../problems/fault";
-import { valueAt } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { isMapping, valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 import { isVariablePath } from "../services/app-env";
 

@@ -2,13 +2,13 @@
 // Pulumi.yaml. We still want the file, because only it has line numbers and shows which values are secret.
 import { types } from "node:util";
 import { parse } from "yaml";
-import { valueAt, viewAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { viewAt, type View } from "../problems/document-part";
+import { isMapping, parseJson, valueAt } from "../../base/json";
 import { ConfigError } from "../problems/problem";
 import type { ClusterSpec } from "../spec";
 import { readSource } from "../yaml/source";
 import { encryptedPaths } from "./encrypted-values";
-import { jsonValue, parseStackConfig } from "./stack";
+import { parseStackConfig } from "./stack";
 import { stackKeys } from "./stack-keys";
 
 /** The config that Pulumi has passed to the program. */
@@ -33,7 +33,7 @@ export function isSourceOf(text: string, { key, values, hasSecrets }: GivenConfi
   const given = values[key];
   if (encryptedPaths(written.value).length > 0 !== hasSecrets) return false;
   if (given === undefined || typeof written.value === "string") return written.value === given;
-  return agrees(written, jsonValue(given) ?? given);
+  return agrees(written, parseJson(given) ?? given);
 }
 
 /**

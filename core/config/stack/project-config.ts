@@ -1,8 +1,7 @@
 // A stack that has no value for a key gets the one under `config` in its project's Pulumi.yaml. A stack's own value
 // replaces the project's as a whole. Source: pulumi/pulumi sdk/go/common/workspace/config.go.
 import { dirname, join, resolve } from "node:path";
-import { valueAt } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { isMapping, valueAt } from "../../base/json";
 import type { Path } from "../problems/fault";
 import { readSource, type Source } from "../yaml/source";
 

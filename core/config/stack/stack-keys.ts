@@ -1,7 +1,6 @@
 import type { Fault, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { valueAt } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { isMapping, valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 

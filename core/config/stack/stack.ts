@@ -20,8 +20,8 @@ import { hasOwnValue, inheritedValue, type ProjectFile, type WrittenValue } from
 import { readSource, type Source } from "../yaml/source";
 import type { ClusterSpec } from "../spec";
 import { noCluster, noProjectCluster, stackKeys, strayKeys } from "./stack-keys";
-import { valueAt, viewAt, type View } from "../problems/document-part";
-import { isMapping } from "../../base/json";
+import { viewAt, type View } from "../problems/document-part";
+import { isMapping, parseJson, valueAt } from "../../base/json";
 import { refusalsDespiteFaults } from "../partial-review";
 
 /** The inputs for parsing a stack's config file that do not come from the file itself. */
@@ -120,7 +120,7 @@ function parseClusterAt(
  */
 function withJsonParsed(cluster: View, file: string): View & { readonly faults: readonly Fault[] } {
   const { value: text } = cluster;
-  if (typeof text !== "string" || !isMapping(jsonValue(text))) return { ...cluster, faults: [] };
+  if (typeof text !== "string" || !isMapping(parseJson(text))) return { ...cluster, faults: [] };
   // Our reader also finds duplicate keys, and knows that the number 1.1 was typed as 1.10.
   const json = readSource(text, file);
   return {
@@ -128,13 +128,4 @@ function withJsonParsed(cluster: View, file: string): View & { readonly faults: 
     textAt: (path) => json.textAt(path),
     faults: json.faults.map((fault) => ({ ...fault, path: cluster.toDocument(fault.path) })),
   };
-}
-
-/** Returns undefined if the text is not JSON. */
-export function jsonValue(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

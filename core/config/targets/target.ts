@@ -4,7 +4,8 @@ import { buildGcp } from "./gcp-schema";
 import { placements } from "./agent-placement";
 import { targetSchema, type TargetInput } from "./target-schema";
 import type { Placement, SshHostSpec, TargetSpec } from "../spec";
-import { valueAt, type View } from "../problems/document-part";
+import { type View } from "../problems/document-part";
+import { valueAt } from "../../base/json";
 import { show } from "../problems/wording";
 
 type Settings = Exclude<TargetInput, string>;

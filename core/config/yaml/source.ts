@@ -7,7 +7,7 @@ import { NodeFinder } from "./yaml-nodes";
 import { readNodes } from "./yaml-values";
 import { movedLine, type MovedLine } from "./indentation";
 import { refuseFence, withPlainWhitespace } from "./pasted-text";
-import { printable } from "../../base/text";
+import { count, printable } from "../../base/text";
 
 const MAX_SYNTAX_ERRORS = 10;
 
@@ -132,8 +132,7 @@ function bareBraces(line: string): { column: number; message: string; cure: stri
       };
 }
 
-const spaces = (count: number): string =>
-  count === 0 ? "no space" : count === 1 ? "1 space" : `${count} spaces`;
+const spaces = (width: number): string => (width === 0 ? "no space" : count(width, "space"));
 
 function indented({ line, has, wants }: MovedLine, file: string): Problem {
   return {

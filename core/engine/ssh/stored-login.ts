@@ -12,6 +12,8 @@ import { backendVariables, queryStacks } from "../pulumi-cli";
 import { hostRecordFile } from "../state-folder";
 import { HostError } from "./host-error";
 import { pinnedLine, type Reachable, where } from "./login";
+import { parseJson } from "../../base/json";
+import { orUndefined } from "../../base/errors";
 
 /** The contents of a login's files. Stacks store this as JSON. */
 export interface LoginFiles {
@@ -63,11 +65,8 @@ export function withRecordedFiles(login: HostLogin, { cluster }: StoredIn): SshL
 }
 
 export function readHostRecord(cluster: string): SshHostPlan[] {
-  try {
-    return JSON.parse(readFileSync(hostRecordFile(cluster), "utf8")) as SshHostPlan[];
-  } catch {
-    return [];
-  }
+  const text = orUndefined(() => readFileSync(hostRecordFile(cluster), "utf8"));
+  return (parseJson(text ?? "") ?? []) as SshHostPlan[];
 }
 
 /** Whether two logins lead to the same account on the same machine. */

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { clientConfigFolder } from "../../engine/docker-address";
 import { engineInfo } from "../../engine/docker-queries";
 import { tempFolder } from "../../system/temp-folders";
-import { clientConfig } from "../client-config";
+import { clientConfig } from "../../engine/client-config";
 import { proxySettings, type ProxySettings } from "./settings";
 
 /** Returns the proxy settings that containers use for downloads while building an image. */

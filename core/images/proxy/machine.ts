@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as os from "node:os";
+import { orUndefined } from "../../base/errors";
 
 /** The properties of a machine that determine how its package managers download. */
 export interface Machine {
@@ -18,13 +19,7 @@ const systemBundles = [
 const bundleVariables = ["REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS"];
 
 export function thisMachine(): Machine {
-  const read = (file: string): Buffer | undefined => {
-    try {
-      return readFileSync(file);
-    } catch {
-      return undefined;
-    }
-  };
+  const read = (file: string): Buffer | undefined => orUndefined(() => readFileSync(file));
   return { env: process.env, home: os.homedir(), read };
 }
 

@@ -1,15 +1,8 @@
 import { unescape } from "node:querystring";
 import { redaction } from "../../engine/redact";
+import type { ClientProxies } from "../../engine/client-config";
 
 type Variables = Readonly<Record<string, string | undefined>>;
-
-/** An entry of `proxies` in the docker client's config.json. */
-export interface ClientProxies {
-  readonly httpProxy?: string;
-  readonly httpsProxy?: string;
-  readonly allProxy?: string;
-  readonly noProxy?: string;
-}
 
 /** The proxy settings that programs use to reach the internet. */
 export interface ProxySettings {

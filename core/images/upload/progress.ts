@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { replaceFile } from "../../system/replace-file";
 import type { Spool } from "./spool";
+import { sum } from "../../base/collections";
 
 /** The progress of one blob, or of a whole image, on its way to a host. */
 export interface Transfer {
@@ -30,8 +31,8 @@ export function nextLine(
   // Images that wait for the same host may share a layer, which only the first of them sends.
   const byProgress = transfers.toSorted((a, b) => a.sent - b.sent);
   const distinct = [...new Map(byProgress.map((one) => [`${one.host} ${one.digest}`, one])).values()];
-  const total = distinct.reduce((sum, { bytes }) => sum + bytes, 0);
-  const sent = distinct.reduce((sum, one) => sum + one.sent, 0);
+  const total = sum(distinct.map(({ bytes }) => bytes));
+  const sent = sum(distinct.map((one) => one.sent));
   const hosts = [...new Set(distinct.map(({ host }) => host))];
   const to = hosts.length === 1 ? hosts.join() : `${hosts.length} hosts`;
   const [done, queued] = [Math.ceil(sent / 1e6), Math.ceil((total - sent) / 1e6)];

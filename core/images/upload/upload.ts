@@ -16,6 +16,7 @@ import { missingBlobs } from "./layout";
 import { lastPiece, type Piece, pieceOf, type SourceImage, spoolImage } from "./pieces";
 import { UploadProgress } from "./progress";
 import { joinSpool, type Spool } from "./spool";
+import { allWhenSettled } from "../../base/wait";
 
 /** A machine whose engine needs an image. */
 export interface ImageHost {
@@ -77,7 +78,8 @@ async function sendMissing(job: Upload): Promise<string[]> {
   const layout = await spoolImage(image, spool, deadline());
   const prepare = async (): Promise<Piece[]> => {
     const missing = missingBlobs(layout, await layersOnHost(job));
-    const pieces = await allSettled(missing.map((digest) => pieceOf(digest, layout, spool, deadline())));
+    // Fail only when nothing is writing to the spool any more.
+    const pieces = await allWhenSettled(missing.map((digest) => pieceOf(digest, layout, spool, deadline())));
     progress.expect(pieces);
     return pieces;
   };
@@ -156,10 +158,4 @@ async function layersOnHost({ host: { engine }, signal }: Upload): Promise<(read
 function wouldFailAgain(error: unknown): boolean {
   if (error instanceof NoEngineError || error instanceof DockerTimeoutError) return true;
   return error instanceof DockerError && /no space left/i.test(error.message);
-}
-
-/** Like `Promise.all`, but fails only when nothing is writing to the spool any more. */
-async function allSettled<T>(work: readonly Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(work);
-  return Promise.all(work);
 }

@@ -1,3 +1,5 @@
+import { parseJson } from "../../base/json";
+
 /** Why a value is invalid for a flag's type, and what the user probably meant. */
 export interface ValueFault {
   /** A description of what is wrong with the value, worded to complete the sentence "<value> is ...". */
@@ -96,12 +98,8 @@ function isPath(text: string): boolean {
 }
 
 function isJson(text: string): boolean {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null;
-  } catch {
-    return false;
-  }
+  const value = parseJson(text);
+  return typeof value === "object" && value !== null;
 }
 
 function suggestBoolean(text: string): string | undefined {

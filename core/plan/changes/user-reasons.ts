@@ -1,4 +1,4 @@
-import { valueAt } from "../../config/problems/document-part";
+import { valueAt } from "../../base/json";
 import { privateEnvFile } from "../containers/user-containers";
 import type { SecretFilter } from "../hidden/filter";
 import { LABEL } from "../labels";

@@ -1,7 +1,6 @@
 import { absoluteId, isGroup, TASK_IMAGE, type AppToken } from "../../config/services/apps";
 import type { AppSpec, ClusterSpec, JsonObject, JsonValue } from "../../config/spec";
-import { valueAt } from "../../config/problems/document-part";
-import { isMapping } from "../../base/json";
+import { isMapping, valueAt } from "../../base/json";
 import { withPlaceholders } from "./app-secrets";
 import { authorityFile } from "./tls-settings";
 import type { AppPlan, ClusterPlan, ContainerPlan } from "../types";

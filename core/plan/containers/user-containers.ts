@@ -9,7 +9,8 @@ import {
 import { volumeNameAt } from "../../config/containers/container-mounts";
 import type { ContainerSettings } from "../../config/containers/container-settings";
 import { withoutEmpty } from "../../config/containers/without-empty";
-import { mapScalars, stringsOf } from "../../config/problems/scalars";
+import { mapScalars } from "../../config/problems/scalars";
+import { stringsOf } from "../../base/json";
 import type { ClusterSpec, ContainerSpec } from "../../config/spec";
 import { generatedUpload, passwordIn } from "../generated";
 import { imageOf, type PlanInputs } from "../inputs";

@@ -1,5 +1,5 @@
 // Finds the values to hide in Mesos' messages and state, Marathon's apps and our own specs.
-import { stringsOf } from "../../config/problems/scalars";
+import { stringsOf } from "../../base/json";
 import { isMark, type SecretFilter } from "./filter";
 import { hints, secretFlag, secretName } from "./in-text";
 import { jsonIn } from "./values";

@@ -1,5 +1,5 @@
 // Which hidden values are searched for in other text, and what they may look like there.
-import { stringsOf } from "../../config/problems/scalars";
+import { stringsOf } from "../../base/json";
 import { CredentialsError, parseCredentials } from "../../mesos/flags/credentials";
 
 /** Anything shorter would match unrelated text. A declared secret is worth that risk from four characters on. */

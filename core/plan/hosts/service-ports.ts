@@ -1,8 +1,7 @@
 // The load balancer serves each app on its service ports, at the address of its host.
 import type { Range } from "../../config/compatibility/port-ranges";
 import { placedApps } from "../../config/compatibility/placed-apps";
-import { valueAt } from "../../config/problems/document-part";
-import { isMapping, type Mapping } from "../../base/json";
+import { isMapping, type Mapping, valueAt } from "../../base/json";
 import type { ClusterSpec } from "../../config/spec";
 import { list } from "../../base/text";
 import type { ClusterPlan, ContainerPlan, SshHostPlan } from "../types";

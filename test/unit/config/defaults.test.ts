@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { keySubject } from "../../../automation/explain/key-topic";
 import { matrixFileSchema } from "../../../core/config/file-schema";
 import { parseMatrix } from "../../../core/config/matrix";
-import { valueAt } from "../../../core/config/problems/document-part";
+import { valueAt } from "../../../core/base/json";
 import { keysIn } from "../../helpers/docs/key-tables";
 
 /** A spec leaves these open, and a later step or another program applies the default. */

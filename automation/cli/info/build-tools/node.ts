@@ -1,4 +1,5 @@
 import { out, type Detector, type FoundTests, type Project } from "./project";
+import { parseJson } from "../../../../core/base/json";
 
 interface Manifest {
   readonly scripts?: Readonly<Record<string, unknown>>;
@@ -107,9 +108,5 @@ function testScript({ scripts }: Manifest): string | undefined {
 }
 
 function manifestOf(project: Project, file: string): Manifest {
-  try {
-    return { ...(JSON.parse(project.text(file)) as Manifest) };
-  } catch {
-    return {};
-  }
+  return { ...(parseJson(project.text(file)) as Manifest | undefined) };
 }

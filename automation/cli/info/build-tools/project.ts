@@ -1,5 +1,6 @@
-import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync, type Dirent } from "node:fs";
+import { accessSync, constants, existsSync, statSync, type Dirent } from "node:fs";
 import * as path from "node:path";
+import { tryReadFolder, tryReadText } from "../../../../core/system/try-read";
 
 /** How a project's tests run in a matrix. */
 export interface FoundTests {
@@ -54,12 +55,8 @@ export class Project {
 
   /** Returns a file's text with plain line ends, or an empty string if the file is missing or unreadable. */
   text(file: string): string {
-    try {
-      const text = readFileSync(path.join(this.folder, file), "utf8");
-      return text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
-    } catch {
-      return "";
-    }
+    const text = tryReadText(path.join(this.folder, file)) ?? "";
+    return text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
   }
 
   /** Lists the project's own files whose paths match, nearest to the root first. */
@@ -101,10 +98,6 @@ export class Project {
   }
 
   #entries(at: string): Dirent[] {
-    try {
-      return readdirSync(path.join(this.folder, at), { withFileTypes: true });
-    } catch {
-      return [];
-    }
+    return tryReadFolder(path.join(this.folder, at));
   }
 }

@@ -1,4 +1,4 @@
-import { count } from "../../../../core/base/text";
+import { count, plural } from "../../../../core/base/text";
 import { majorityOf } from "../../../../core/mesos/majority";
 import { isVersion } from "../../../../core/mesos/versions";
 import { admitsAgent } from "../../../../core/mesos/changes/wire";
@@ -39,7 +39,7 @@ export const clusterCauses: readonly Cause[] = [
         quorum > masters.length
           ? "so no leading master can recover its registry"
           : "so the replicated log waits for masters that do not exist, or is split";
-      return `${wrong.plan.key} runs with quorum ${quorum}, but ${masters.length} ${masters.length === 1 ? "master needs" : "masters need"} ${majority}, ${why}\n  set the quorum to ${majority}`;
+      return `${wrong.plan.key} runs with quorum ${quorum}, but ${masters.length} ${plural(masters.length, "master needs", "masters need")} ${majority}, ${why}\n  set the quorum to ${majority}`;
     },
   },
   {

@@ -4,6 +4,7 @@ import { oneLine } from "../../../report/text";
 import type { Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
 import { notLoaded } from "./jvm";
+import { plural } from "../../../../core/base/text";
 
 export interface Advice {
   /** The line of the container's log that shows the problem. */
@@ -59,7 +60,7 @@ function readOnlyRemedy(line: string, { plan, fate }: NodeEvidence): string | un
   // The message may have a relative path, or none.
   const suspects = named === undefined ? (/[\s'"]\/\w/.test(line) ? [] : folders) : [named];
   if (suspects.length === 0) return undefined;
-  const which = `${oneLine(suspects.join(", "), 100)} ${suspects.length === 1 ? "is" : "are"}`;
+  const which = `${oneLine(suspects.join(", "), 100)} ${plural(suspects.length, "is", "are")}`;
   return `${which} mounted read-only: in containers.${plan.key}.volumes, use a named volume, or :rw for a folder that all cells share`;
 }
 

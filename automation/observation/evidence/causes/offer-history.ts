@@ -3,6 +3,7 @@ import { detailsOf, launchedIn, offersIn, statusIn } from "../../claims/fields";
 import { isActive } from "../../claims/history";
 import { listAt, textAt, valueAt } from "../../exchange/json";
 import type { Json, Message } from "../../exchange/message";
+import { sum } from "../../../../core/base/collections";
 
 /** A framework that first subscribed during the test, as it was at the end. Times are epoch milliseconds. */
 export interface OfferHistory {
@@ -50,7 +51,7 @@ export function offerHistories(messages: readonly Message[]): OfferHistory[] {
 /** Adds up one scalar resource. */
 export function amountIn(resources: readonly Json[], name: string): number {
   const own = resources.filter((one) => textAt(one, "name") === name);
-  return own.reduce<number>((sum, one) => sum + (Number(valueAt(one, "scalar", "value")) || 0), 0);
+  return sum(own.map((one) => Number(valueAt(one, "scalar", "value")) || 0));
 }
 
 function newHistory(at: number): OfferHistory {

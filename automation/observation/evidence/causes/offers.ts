@@ -14,6 +14,7 @@ import {
   messagesOf,
   nodesWithRole,
 } from "./cause";
+import { sum } from "../../../../core/base/collections";
 
 export const unfitOffers: Cause = {
   id: "offers",
@@ -142,5 +143,5 @@ function misspeltResource(asked: string, offered: string): string | undefined {
 /** Sums the CPUs of all roles in a resource string such as `cpus(allocated: dev):0.1; mem:32`. */
 function cpusIn(text: string): number {
   const parts = text.split(";").filter((part) => part.trim().startsWith("cpus"));
-  return parts.reduce((sum, part) => sum + Number(/:([\d.]+)\s*$/.exec(part)?.[1] ?? 0), 0);
+  return sum(parts.map((part) => Number(/:([\d.]+)\s*$/.exec(part)?.[1] ?? 0)));
 }

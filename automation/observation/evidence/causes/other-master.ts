@@ -2,6 +2,7 @@ import { testNodeIn } from "../../../../core/plan/user-dependencies";
 import type { Contact } from "../../../report/run-report";
 import type { Cause } from "./cause";
 import { usableName } from "../../../../core/config/containers/names";
+import { plural } from "../../../../core/base/text";
 
 /** A failure on another Mesos says as little about the cell's version as a pass does. */
 export const otherMaster: Cause = {
@@ -16,7 +17,7 @@ export const otherMaster: Cause = {
 };
 
 export function ranOwnMaster(names: readonly string[]): string {
-  return `your ${names.length === 1 ? "container" : "containers"} ${names.join(", ")} ran another Mesos master`;
+  return `your ${plural(names.length, "container")} ${names.join(", ")} ran another Mesos master`;
 }
 
 /** @param service the key of `test.service`, which the cell's master cannot replace */

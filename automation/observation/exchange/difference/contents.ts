@@ -6,6 +6,7 @@ import { remark, type Releases } from "./releases";
 import type { Difference } from "./result";
 import { mismatches, type Mismatch } from "./shape";
 import { actionText, replyName } from "./wording";
+import { plural } from "../../../../core/base/text";
 
 type Content = Pick<
   Difference,
@@ -88,7 +89,7 @@ function fields(
   const paths = alike.slice(0, first.text === undefined ? few : 1).map(({ path }) => excerpt(path));
   const what = first.text === undefined ? first.kind : `had ${first.text} in`;
   const rest = all.length - paths.length;
-  const more = rest === 0 ? "" : `, and differed in ${rest} more ${rest === 1 ? "field" : "fields"}`;
+  const more = rest === 0 ? "" : `, and differed in ${rest} more ${plural(rest, "field")}`;
   const text = `${replyName(reply)} ${what} ${paths.join(", ")}${remark(first.change)}${more}`;
 
   // On one release, timing decides what a response or a final update contains, and the order of any list.

@@ -8,10 +8,10 @@ import { placeFault } from "../../fault-moment";
 import type { CellResult, DrillResult } from "../../run-report";
 import { needsReason, standingOf } from "../../summary";
 import { oneLine } from "../../text";
-import { capitalized } from "../../../../core/base/text";
+import { capitalized, plural } from "../../../../core/base/text";
 import { differenceBox } from "./difference";
 import { address, anchor } from "./matrix";
-import { type Column, count, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";
+import { type Column, withCommas, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";
 import { type Fault, type Mark, stepsOf } from "./steps";
 import { markup, type Markup } from "../markup";
 
@@ -121,7 +121,7 @@ function heading(cell: CellResult, { side, name, record }: Column, isPaired: boo
   const word = side === "failed" ? standingOf(cell) : side;
   const verdict = isPaired ? markup`<span class="v-${word} word">${word}</span> ` : "";
   const { length } = record.messages;
-  return markup`<span class="half"><span></span><span class="end"><small>test</small><span>${verdict}<b>${name}</b> <small>${count(length)} ${length === 1 ? "message" : "messages"}</small></span><small>Mesos</small></span></span>`;
+  return markup`<span class="half"><span></span><span class="end"><small>test</small><span>${verdict}<b>${name}</b> <small>${withCommas(length)} ${plural(length, "message")}</small></span><small>Mesos</small></span></span>`;
 }
 
 function gapRemarks({ name, record }: Column): Markup {

@@ -1,6 +1,7 @@
 import { listAt, textAt, valueAt } from "../../../observation/exchange/json";
 import type { Json, Message } from "../../../observation/exchange/message";
 import { groupBy } from "../../../../core/base/collections";
+import { count } from "../../../../core/base/text";
 
 /** The label of a message's arrow. */
 export interface Label {
@@ -52,7 +53,7 @@ function labelOf(message: Message, taskIn: (holder: Json | undefined) => string)
       listed(listAt(content, "tasks").map(taskIn)),
       textAt(content, "framework_info", "name"),
       textAt(content, "message"),
-      offers === 0 ? "" : `${offers} ${offers === 1 ? "offer" : "offers"}`,
+      offers === 0 ? "" : count(offers, "offer"),
     ],
     " ",
   );

@@ -86,7 +86,7 @@ export function sequence(given: Sequence, room: Room): Markup {
     if (!stretch.folded) return render(stretch, Infinity) ?? markup``;
     const omitted = pages.filter((page) => !rendered.has(page));
     const range = { from: omitted[0]?.from ?? 0, to: omitted.at(-1)?.to ?? 0 };
-    const note = markup`<p class="gap omitted">Lines ${count(range.from + 1)} to ${count(range.to)} do not fit in this page; they are in exchange.jsonl.</p>\n`;
+    const note = markup`<p class="gap omitted">Lines ${withCommas(range.from + 1)} to ${withCommas(range.to)} do not fit in this page; they are in exchange.jsonl.</p>\n`;
     const parts = markup`${pages.map((page) => rendered.get(page) ?? (page === omitted[0] ? note : markup``))}`;
     return pages.length === 1 || omitted.length === pages.length ? parts : fold(stretch, parts);
   })}`;
@@ -96,7 +96,7 @@ export function hasPackedSteps({ text }: Markup): boolean {
   return text.includes('<details class="fold" data-packed=');
 }
 
-export function count(number: number): string {
+export function withCommas(number: number): string {
   return String(number).replace(/\B(?=(?:\d{3})+$)/g, ",");
 }
 
@@ -195,10 +195,10 @@ function overview({ from, to }: Stretch, steps: readonly Step[], drawers: readon
     const { title, tone } = first.label(message);
     if (tone === "bad") troubles.set(title, (troubles.get(title) ?? 0) + 1);
   }
-  const bad = [...troubles].slice(0, 4).map(([title, n]) => `${count(n)} × ${oneLine(title, 40)}`);
+  const bad = [...troubles].slice(0, 4).map(([title, n]) => `${withCommas(n)} × ${oneLine(title, 40)}`);
   const idle = steps.slice(from, to).every(({ isIdle }) => isIdle)
     ? ": only declined offers and heartbeats"
     : "";
   const when = times.length === 0 && other !== undefined ? `all in ${other.name}` : times.join(" to ");
-  return markup`Lines ${count(from + 1)} to ${count(to)}${idle} <small>${when}</small> <span class="bad">${bad.join(", ")}</span>`;
+  return markup`Lines ${withCommas(from + 1)} to ${withCommas(to)}${idle} <small>${when}</small> <span class="bad">${bad.join(", ")}</span>`;
 }

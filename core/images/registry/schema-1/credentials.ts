@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { getCACertificates } from "node:tls";
 import { clientConfigFolder } from "../../../engine/docker-address";
 import { runProgram } from "../../../engine/program";
-import { clientConfig, type Login } from "../../client-config";
+import { clientConfig, type Login } from "../../../engine/client-config";
 import { basic, loginKey, registryHost, type Registry } from "../login";
 
 /** The timeout in seconds for a credential helper. It is long enough for the user to answer a keychain prompt. */

@@ -1,12 +1,20 @@
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
-import { clientConfigFolder } from "../engine/docker-address";
-import type { ClientProxies } from "./proxy/settings";
+import { clientConfigFolder } from "./docker-address";
+import { parseJson } from "../base/json";
 
 /** An entry of `auths`. The docker client and skopeo use the same format. */
 export interface Login {
   readonly auth?: string;
   readonly identitytoken?: string;
+}
+
+/** An entry of `proxies` in the docker client's config.json. */
+export interface ClientProxies {
+  readonly httpProxy?: string;
+  readonly httpsProxy?: string;
+  readonly allProxy?: string;
+  readonly noProxy?: string;
 }
 
 /** The docker client's config.json. */
@@ -24,10 +32,6 @@ interface ClientConfig {
 
 /** Reads the docker client's config file. An unreadable file is ignored, just as the client ignores it. */
 export async function clientConfig(): Promise<ClientConfig> {
-  try {
-    const text = await readFile(path.join(clientConfigFolder(), "config.json"), "utf8");
-    return (JSON.parse(text) as ClientConfig | null) ?? {};
-  } catch {
-    return {};
-  }
+  const text = await readFile(path.join(clientConfigFolder(), "config.json"), "utf8").catch(() => "");
+  return parseJson(text) ?? {};
 }

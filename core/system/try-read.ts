@@ -1,0 +1,24 @@
+// For files that another process may remove at any moment, or that another user may own.
+import { type Dirent, lstatSync, readdirSync, readFileSync, type Stats } from "node:fs";
+import { orUndefined } from "../base/errors";
+import { parseJson } from "../base/json";
+
+/** Returns undefined if the file is missing or unreadable. */
+export function tryReadText(file: string): string | undefined {
+  return orUndefined(() => readFileSync(file, "utf8"));
+}
+
+/** Returns undefined if the file is missing, unreadable or not JSON. */
+export function tryReadJson(file: string): unknown {
+  return parseJson(tryReadText(file) ?? "");
+}
+
+/** Lists a folder's entries. A folder that is missing or unreadable counts as empty. */
+export function tryReadFolder(folder: string): Dirent[] {
+  return orUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+}
+
+/** Inspects a path without following a final link. Returns undefined if it is missing or inaccessible. */
+export function tryLstat(file: string): Stats | undefined {
+  return orUndefined(() => lstatSync(file));
+}
