@@ -74,7 +74,7 @@ async function runFile({ file, titles, reload, mutant }) {
 /** Stops at the first failure. @param {string} file @param {string[] | undefined} titles @returns {Promise<Result>} */
 function runMocha(file, titles) {
   return new Promise((resolve) => {
-    const mocha = new Mocha({ bail: true, timeout: 300_000, reporter: class {} });
+    const mocha = new Mocha({ bail: true, timeout: 300_000, reporter: "base" });
     if (titles !== undefined) mocha.grep(startsWithOneOf(titles));
     mocha.addFile(inDist(file));
     /** @type {Result} */
