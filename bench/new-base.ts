@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../core/images/debian-base";
-import { buildReference, builtImage, findImage } from "../core/images/engine-images";
+import { buildReference, inspectBuiltImage, findImage } from "../core/images/engine-images";
 import { recorderContext } from "../automation/observation/recorder/image";
 import { docker } from "../core/engine/docker";
 
@@ -27,7 +27,7 @@ export async function newBase(folder: string): Promise<NewBase> {
   await docker(["build", "--quiet", "--force-rm", "--tag", reference, context], slow);
   // An image that has a container is not pruned.
   const keeper = (await docker(["create", reference, "true"])).trim();
-  const recorder = buildReference(recorderContext((await builtImage(reference)).id));
+  const recorder = buildReference(recorderContext((await inspectBuiltImage(reference)).id));
   const clear = async (): Promise<void> => {
     if ((await findImage(recorder)) !== undefined) await docker(["rmi", recorder], slow);
     await docker(["image", "prune", "--all", "--force", "--filter", `label=${label}`], slow);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { parseMatrix } from "../core/config/matrix";
-import { runMatrix } from "../automation/runs/run";
+import { runMatrixSpec } from "../automation/runs/run";
 import { verdictTable } from "../automation/report/formats/table";
 import { sample, type Sample } from "./soak-sample";
 
@@ -26,7 +26,7 @@ async function main(): Promise<void> {
   const samples: Sample[] = [];
   const ticker = setInterval(() => samples.push(sample()), 1000);
   try {
-    const report = await runMatrix(parseMatrix(matrix(), "soak.yaml"), {
+    const report = await runMatrixSpec(parseMatrix(matrix(), "soak.yaml"), {
       concurrency,
       out,
       onEvent: (event) => {

@@ -5,7 +5,7 @@ import { type Command, CommanderError, InvalidArgumentError } from "commander";
 import { missingVariables } from "../../core/pulumi/environment";
 import type { ViewOptions } from "./progress/choose";
 import { expectedFailure } from "../../core/engine/failure";
-import { Interruption } from "./interruption";
+import { CommandInterruption } from "./interruption";
 import type { Act } from "./options";
 import { ignoreBrokenPipes, rest, configureLogger, warn } from "./messages";
 import { program } from "./program";
@@ -13,7 +13,7 @@ import { program } from "./program";
 async function main(args: readonly string[]): Promise<number> {
   let code = 0;
   ignoreBrokenPipes();
-  const interruption = new Interruption();
+  const interruption = new CommandInterruption();
   Object.assign(process.env, missingVariables());
   // Commander calls this function to run the parsed command. It records the command's exit code.
   const act: Act = async (work) => {
@@ -45,7 +45,7 @@ function applyGlobalOptions(root: Command): void {
 
 const exitCodes = { tool: 1, config: 2, precondition: 3 };
 
-function report(error: unknown, interruption: Interruption): number {
+function report(error: unknown, interruption: CommandInterruption): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   if (interruption.signal.aborted) return 130;
   const expected = expectedFailure(error);

@@ -2,7 +2,7 @@ import * as path from "node:path";
 import { InvalidArgumentError, Option } from "commander";
 import { nameRule } from "../../core/config/fields/name";
 import { ConfigError } from "../../core/config/problems/problem";
-import type { Interruption } from "./interruption";
+import type { Interruption } from "../terminal/interruption";
 import { durationRule, parseDuration, ttlRule } from "../../core/config/fields/duration";
 import type { Rule } from "../../core/config/problems/fault";
 import { parseShard, type Shard } from "../runs/shard";
@@ -33,7 +33,7 @@ export function positive(text: string): number {
   return parseInteger(text, 1);
 }
 
-export function count(text: string): number {
+export function countOption(text: string): number {
   return parseInteger(text, 0);
 }
 
@@ -48,7 +48,7 @@ export function shard(text: string): Shard {
 }
 
 /** Parses `30s` or `5m` to seconds. */
-export function duration(text: string): number {
+export function durationOption(text: string): number {
   return seconds(text, durationRule);
 }
 

@@ -21,16 +21,16 @@ export interface PublicType {
 export type PublicTypes = Readonly<Record<string, PublicType>>;
 
 /** Lists what a value can be, looking through unions, lists and records. */
-export function partsOf(schema: z.core.$ZodType): z.ZodType[] {
+export function innerSchemas(schema: z.core.$ZodType): z.ZodType[] {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable || schema instanceof z.ZodArray)
-    return partsOf(schema.unwrap());
-  if (schema instanceof z.ZodRecord) return partsOf(schema.valueType);
-  return schema instanceof z.ZodUnion ? schema.options.flatMap(partsOf) : [schema as z.ZodType];
+    return innerSchemas(schema.unwrap());
+  if (schema instanceof z.ZodRecord) return innerSchemas(schema.valueType);
+  return schema instanceof z.ZodUnion ? schema.options.flatMap(innerSchemas) : [schema as z.ZodType];
 }
 
 /** Returns the keys of the first mapping in a schema. */
 export function shapeOf(schema: z.ZodType): Readonly<Record<string, z.ZodType>> {
-  return partsOf(schema).find((part) => part instanceof z.ZodObject)?.shape ?? {};
+  return innerSchemas(schema).find((part) => part instanceof z.ZodObject)?.shape ?? {};
 }
 
 /** Returns the schema of a key such as `agents.mounts`. */
@@ -44,6 +44,6 @@ export function keyAt(root: z.ZodType, path: string): z.ZodType {
 
 /** Returns the first mapping that a key holds, or else its first plain value. */
 export function partAt(root: z.ZodType, path: string): z.ZodType {
-  const parts = partsOf(keyAt(root, path));
+  const parts = innerSchemas(keyAt(root, path));
   return parts.find((part) => part instanceof z.ZodObject) ?? parts[0] ?? z.never();
 }

@@ -3,7 +3,7 @@ import { failureMessage } from "../../core/engine/failure";
 import { baseImage } from "../../core/images/debian-base";
 import { installEmulator, NoEmulationError, requireRunnable } from "../../core/images/emulation";
 import { enginePlatform, x86 } from "../../core/images/platform";
-import { good, warn, type Finding } from "./finding";
+import { good, warning, type Finding } from "./finding";
 
 /** Runs an x86-64 program on the engine. Returns undefined if the engine needs no emulation for that. */
 export async function tryEmulation({ say, signal }: WorkOptions): Promise<Finding | undefined> {
@@ -15,8 +15,8 @@ export async function tryEmulation({ say, signal }: WorkOptions): Promise<Findin
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof NoEmulationError))
-      return warn("emulation", "x86-64 emulation could not be tried", failureMessage(error), "");
+      return warning("emulation", "x86-64 emulation could not be tried", failureMessage(error), "");
     const why = "Apache's releases and Marathon need that; Clusterd and the simulator do not";
-    return warn("emulation", "the engine cannot run x86-64 programs", why, installEmulator(x86));
+    return warning("emulation", "the engine cannot run x86-64 programs", why, installEmulator(x86));
   }
 }

@@ -11,7 +11,7 @@ export interface Finding {
   readonly what: string;
   /** Why the finding matters, and which versions it affects. Empty if the check passed. */
   readonly why: string;
-  /** A command that fixes the problem. Empty if the check passed or there is no such command. */
+  /** A command that fixes the problem. Empty if the check passed or there is none. `doctor --json` prints this key. */
   readonly mend: string;
 }
 
@@ -19,10 +19,10 @@ export function good(check: string, what: string): Finding {
   return { check, level: "ok", what, why: "", mend: "" };
 }
 
-export function warn(check: string, what: string, why: string, mend: string): Finding {
+export function warning(check: string, what: string, why: string, mend: string): Finding {
   return { check, level: "warn", what, why, mend };
 }
 
-export function block(check: string, what: string, why: string, mend: string): Finding {
+export function blocker(check: string, what: string, why: string, mend: string): Finding {
   return { check, level: "block", what, why, mend };
 }

@@ -1,7 +1,7 @@
 import { gte, valid } from "semver";
 import { PodmanClientError } from "../../core/engine/podman";
-import { cgroupV1Boot, hostNeeds, refusesOldClients } from "../../core/mesos/host-needs";
-import { block, good, warn, type Finding } from "./finding";
+import { cgroupV1Boot, hostRequirements, refusesOldClients } from "../../core/mesos/host-needs";
+import { blocker, good, warning, type Finding } from "./finding";
 import type { Engine, Machine } from "./machine";
 import { podmanFindings } from "./podman";
 import { setUpCommand } from "../../core/system/set-up-command";
@@ -25,7 +25,7 @@ export function judgeMachine(machine: Machine): Finding[] {
     ...limits(machine),
     machine.ssh
       ? good("ssh", "an ssh client is installed")
-      : warn(
+      : warning(
           "ssh",
           "there is no ssh client",
           "target: ssh and target: gcp need it to reach their hosts",
@@ -33,7 +33,7 @@ export function judgeMachine(machine: Machine): Finding[] {
         ),
     machine.openssl
       ? good("openssl", "openssl is installed")
-      : warn(
+      : warning(
           "openssl",
           "the program openssl is missing",
           "tls: true needs it to sign certificates",
@@ -41,7 +41,7 @@ export function judgeMachine(machine: Machine): Finding[] {
         ),
     machine.compose
       ? good("compose", "Docker Compose is installed")
-      : warn(
+      : warning(
           "compose",
           "Docker Compose 2 or later is missing",
           "containers: needs it to read a Compose file; this package is in Docker's own apt repository",
@@ -53,17 +53,17 @@ export function judgeMachine(machine: Machine): Finding[] {
 function node({ node: version }: Machine): Finding {
   if (gte(version, oldestNode)) return good("node", `Node ${version}`);
   const why = `loading ES modules with require needs Node ${oldestNode} or newer`;
-  return block("node", `Node ${version} is too old`, why, setUpCommand());
+  return blocker("node", `Node ${version} is too old`, why, setUpCommand());
 }
 
 function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[] {
   if (version === undefined) {
-    return [block("pulumi", "there is no Pulumi CLI", "every cluster is a Pulumi stack", setUpCommand())];
+    return [blocker("pulumi", "there is no Pulumi CLI", "every cluster is a Pulumi stack", setUpCommand())];
   }
   const old = valid(version) !== null && !gte(version, oldestPulumi);
   return [
     old
-      ? block(
+      ? blocker(
           "pulumi",
           `the Pulumi CLI ${version} is too old`,
           `mesos-matrix needs ${oldestPulumi} or newer`,
@@ -78,8 +78,8 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
       const what = `the plugin ${name} ${wanted} ${other}`;
       const mend = `pulumi plugin install resource ${name} ${wanted}`;
       return fetchesPlugins
-        ? warn(check, what, "Pulumi downloads it during the first up, which needs internet access", mend)
-        : block(
+        ? warning(check, what, "Pulumi downloads it during the first up, which needs internet access", mend)
+        : blocker(
             check,
             what,
             "it creates the containers, and Pulumi's automatic downloads are off",
@@ -90,7 +90,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
       const check = `plugin-${name}`;
       if (plugins[name]?.includes(wanted) === true) return good(check, `plugin ${name} ${wanted}`);
       if (fetchesPlugins) return good(check, `plugin ${name} ${wanted} is fetched when target: gcp needs it`);
-      return warn(
+      return warning(
         check,
         `the plugin ${name} ${wanted} is not installed`,
         "target: gcp needs it, and Pulumi's automatic downloads are off",
@@ -104,7 +104,7 @@ function dockerFindings(machine: Machine): Finding[] {
   const { client, engine, noEngine, platform } = machine;
   if (client === undefined) {
     return [
-      block(
+      blocker(
         "docker-client",
         "there is no docker client on PATH",
         "every engine is accessed through it",
@@ -113,13 +113,13 @@ function dockerFindings(machine: Machine): Finding[] {
     ];
   }
   if (machine.podmanClient === true)
-    return [block("docker-client", PodmanClientError.problem, PodmanClientError.remedy, "")];
+    return [blocker("docker-client", PodmanClientError.problem, PodmanClientError.remedy, "")];
   const clientIsThere = good("docker-client", `docker client ${client}`);
   if (engine === undefined) {
     const mend = platform === "darwin" ? "open -a Docker" : setUpCommand();
     return [
       clientIsThere,
-      block("docker-engine", `no Docker engine answers: ${noEngine ?? ""}`, "clusters run on it", mend),
+      blocker("docker-engine", `no Docker engine answers: ${noEngine ?? ""}`, "clusters run on it", mend),
     ];
   }
   return [
@@ -129,7 +129,7 @@ function dockerFindings(machine: Machine): Finding[] {
           "docker-engine",
           `${engineName(engine)} ${engine.version}, API ${engine.oldestApi ?? "?"} to ${engine.api}, ${engine.storage}`,
         )
-      : block(
+      : blocker(
           "docker-engine",
           `the Docker engine runs ${engine.os} containers`,
           "Mesos masters and agents run on Linux",
@@ -144,7 +144,7 @@ function dockerFindings(machine: Machine): Finding[] {
     ...engineSize(engine),
     engine.forwarding
       ? good("ip-forwarding", "containers reach other networks")
-      : warn(
+      : warning(
           "ip-forwarding",
           "IPv4 forwarding is off",
           "containers cannot reach other networks, and published ports may not work",
@@ -162,14 +162,14 @@ function selinux(engine: Engine): Finding[] {
   const why =
     "mesos-matrix was never run with it, and does not relabel your folders\n" +
     "if it is enforcing, containers can read the folders of mounts, test.image and libmesos only with this label";
-  return [warn("selinux", "the engine uses SELinux", why, "chcon -R -t container_file_t FOLDER")];
+  return [warning("selinux", "the engine uses SELinux", why, "chcon -R -t container_file_t FOLDER")];
 }
 
 function engineSize({ cpus, memory: bytes }: Engine): Finding[] {
   if (cpus === undefined || bytes === undefined) return [];
   const summary = `the engine has ${count(cpus, "processor")} and ${(bytes / GIB).toFixed(1)} GiB of memory`;
   const why = "that leaves little room for tasks; give its virtual machine at least 2 GiB";
-  return [bytes < 1.5 * GIB ? warn("engine-size", summary, why, "") : good("engine-size", summary)];
+  return [bytes < 1.5 * GIB ? warning("engine-size", summary, why, "") : good("engine-size", summary)];
 }
 
 function oldImages(version: string): Finding {
@@ -187,10 +187,10 @@ function oldClients({ version, oldestApi }: Engine): Finding {
   if (!refusesOldClients(oldestApi)) {
     return good(check, "the docker clients in old images of Mesos can speak to the engine");
   }
-  return warn(
+  return warning(
     check,
     `Docker Engine ${version} speaks API ${oldestApi ?? ""} and newer only`,
-    `affects Docker tasks of agents whose image has a client of 17.05 or older, as images of Mesos up to 1.2 do: ${hostNeeds.dockerApi.fact}`,
+    `affects Docker tasks of agents whose image has a client of 17.05 or older, as images of Mesos up to 1.2 do: ${hostRequirements.dockerApi.fact}`,
     "systemctl edit docker   # [Service] Environment=DOCKER_MIN_API_VERSION=1.24, then systemctl restart docker",
   );
 }
@@ -202,7 +202,7 @@ function cgroup(version: Engine["cgroup"], { bootOptions }: Machine): Finding {
     grubby: `grubby --update-kernel=ALL --args="${options}"   # then reboot`,
     "update-grub": `mkdir -p /etc/default/grub.d && echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX ${options}"' >/etc/default/grub.d/cgroup-v1.cfg && update-grub   # then reboot`,
   };
-  return warn(
+  return warning(
     "cgroup",
     "the engine's machine has cgroup v2",
     "clusters and Docker tasks work, but up to Mesos 1.11 Docker tasks report no usage, and the linux launcher and cgroups/* and namespaces/* isolators are refused\n" +
@@ -217,9 +217,9 @@ function disk({ what, folder, free }: Machine["disks"][number]): Finding {
   const mend =
     what === "Docker's data" ? "docker system prune" : `du -xh --max-depth=2 ${folder} | sort -h | tail`;
   if (free < 0.5 * GIB)
-    return block(check, summary, "that is not enough for one cluster's images and logs", mend);
+    return blocker(check, summary, "that is not enough for one cluster's images and logs", mend);
   return free < 4 * GIB
-    ? warn(
+    ? warning(
         check,
         summary,
         "several clusters of different versions need about 4 GiB: an image for each version",
@@ -232,9 +232,9 @@ function memory({ memory: bytes }: Machine): Finding {
   const summary = `${(bytes / GIB).toFixed(1)} GiB of memory are free`;
   const why =
     "the smallest cluster takes 1.1 GiB while it is being created, and so does each one that is created in parallel";
-  if (bytes < 0.7 * GIB) return block("memory", summary, why, "docker ps   # stop what is not needed");
+  if (bytes < 0.7 * GIB) return blocker("memory", summary, why, "docker ps   # stop what is not needed");
   return bytes < 2 * GIB
-    ? warn("memory", summary, why, "docker ps   # stop what is not needed")
+    ? warning("memory", summary, why, "docker ps   # stop what is not needed")
     : good("memory", summary);
 }
 
@@ -259,14 +259,14 @@ function limits({ limits: found, openFiles }: Machine): Finding[] {
     return [
       value >= least
         ? good(name, `${name} is ${value}`)
-        : warn(name, `${name} is ${value}, less than ${least}`, why, `sysctl -w ${name}=${least}`),
+        : warning(name, `${name} is ${value}, less than ${least}`, why, `sysctl -w ${name}=${least}`),
     ];
   });
   if (openFiles === undefined) return kernel;
   const files =
     openFiles >= 1024
       ? good("open-files", `${openFiles} open files for each process`)
-      : warn(
+      : warning(
           "open-files",
           `${openFiles} open files for each process`,
           "a run of many cells needs more",

@@ -1,26 +1,26 @@
 import { coerce, lt } from "semver";
 import type { PodmanFacts } from "../../core/engine/podman";
-import { warn, type Finding } from "./finding";
+import { warning, type Finding } from "./finding";
 import type { Engine } from "./machine";
 
 const tested = "5.8";
 
 /** Lists what is refused, limited or untested on this Podman. */
 export function podmanFindings({ systemd }: PodmanFacts, { rootless = false, version }: Engine): Finding[] {
-  const withoutSystemd = warn(
+  const withoutSystemd = warning(
     "podman-systemd",
     "Podman does not use systemd",
     `health checks of your containers${rootless ? ", Docker tasks and the drill leader-freezes" : ""} need it, and are refused`,
     `systemctl ${rootless ? "--user " : ""}enable --now podman.socket`,
   );
-  const withoutRoot = warn(
+  const withoutRoot = warning(
     "podman-rootless",
     "a rootless Podman cannot capture packets on this machine's network",
     "requests to agents are not recorded, and a test whose command runs no framework is unverified\n" +
       "for such a test, set test.framework: false, or use root's Podman",
     "",
   );
-  const old = warn(
+  const old = warning(
     "podman-version",
     `Podman ${version} is older than ${tested}`,
     `mesos-matrix was only run on Podman ${tested}, and older versions imitate Docker less closely`,

@@ -22,7 +22,7 @@ import { newRunId } from "../../core/system/names";
 import { packageRoot } from "../../core/system/paths";
 import { ownProcess } from "../../core/system/process-name";
 import { tryEmulation } from "./emulation";
-import { block, good, warn, type Finding } from "./finding";
+import { blocker, good, warning, type Finding } from "./finding";
 import type { TrialPlan } from "./trial-stack";
 
 /** The id of the check that builds a default cluster's images. */
@@ -55,7 +55,7 @@ export async function tryMachine(work: Work): Promise<Finding[]> {
     work.signal.throwIfAborted();
     return action().catch((error: unknown) => {
       work.signal.throwIfAborted();
-      throw new StepFailure(block(check, failed, failureMessage(error), ""));
+      throw new StepFailure(blocker(check, failed, failureMessage(error), ""));
     });
   };
   let image: string | undefined;
@@ -127,7 +127,7 @@ async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Pr
     );
   return routed
     ? good("container-addresses", "reached it at its own address")
-    : warn(
+    : warning(
         "container-addresses",
         "reached it through a relay: this process is not on the engine's network",
         "tests get tunnels on 127.0.0.1; a framework that the master connects back to (libmesos) must run with test.image",
@@ -150,7 +150,7 @@ async function defaultImages(spec: ClusterSpec, work: Work): Promise<Finding> {
 }
 
 function noImages(spec: ClusterSpec, why: string): Finding {
-  return warn(imagesCheck, `${imagesOf(spec)} are not available`, why, "");
+  return warning(imagesCheck, `${imagesOf(spec)} are not available`, why, "");
 }
 
 function imagesOf({ masters }: ClusterSpec): string {

@@ -9,7 +9,7 @@ import { everyEndpoint, type EndpointRow } from "../../core/mesos/api/endpoints"
 import { everyCall } from "../../core/mesos/api/calls";
 import { fieldsAdded } from "../../core/mesos/api/fields";
 import { envRules, type EnvRule } from "../../core/mesos/flags/env-rules";
-import { dockerCliMinimum, hostNeeds, wantsOldDockerCli } from "../../core/mesos/host-needs";
+import { dockerCliMinimum, hostRequirements, wantsOldDockerCli } from "../../core/mesos/host-needs";
 import { apacheLibrary } from "../../core/mesos/images/apache";
 import { clusterdPackages } from "../../core/mesos/images/clusterd";
 import { vendorImage, vendors } from "../../core/mesos/images/images";
@@ -23,7 +23,7 @@ import {
   findVersion,
   inRange,
   isVersion,
-  kindOf,
+  kindOfTag,
   releaseOf,
   rulesOf,
   twinOf,
@@ -95,7 +95,7 @@ function betweenTopic(word: string): Topic | undefined {
 function unlistedTopic(name: string): Topic | undefined {
   const version = versionInName(name);
   if (!isVersion(version)) return undefined;
-  const packages = kindOf(version) === "clusterd" ? "clusterd, " : "";
+  const packages = kindOfTag(version) === "clusterd" ? "clusterd, " : "";
   return {
     kind: "version",
     name,
@@ -284,7 +284,7 @@ function behaviour(tag: string): Fact[] {
   const marathon = marathonLines().filter(
     ({ recommended, minimum }) => atLeast(tag, minimum ?? recommended) && atLeast(tag, recommended),
   );
-  const cli = wantsOldDockerCli(tag) ? hostNeeds.oldDockerCli : undefined;
+  const cli = wantsOldDockerCli(tag) ? hostRequirements.oldDockerCli : undefined;
   return [
     {
       label: "zookeeper",
@@ -294,7 +294,7 @@ function behaviour(tag: string): Fact[] {
     {
       label: "docker",
       text: cli?.fact ?? `its docker containerizer needs a client of ${dockerCliMinimum(tag)} or newer`,
-      source: hostNeeds.oldDockerCli.source,
+      source: hostRequirements.oldDockerCli.source,
     },
     ...(marathon.length === 0
       ? []

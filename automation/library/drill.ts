@@ -56,11 +56,11 @@ export async function drillInProgram(
       onWaiting: say,
     },
   );
-  return resultOf(outcome, strict);
+  return passedDrillResult(outcome, strict);
 }
 
 /** @throws DrillError if the drill did not pass */
-export function resultOf(outcome: DrillOutcome, strict: boolean): DrillResult {
+export function passedDrillResult(outcome: DrillOutcome, strict: boolean): DrillResult {
   const { name, result } = outcome;
   const problem = drillProblem(outcome);
   if (problem !== undefined || result === undefined) throw new DrillError(problem?.reason ?? "", result);

@@ -3,7 +3,7 @@
 import * as path from "node:path";
 import { parseCluster, stemOf } from "../../core/config/cluster-file";
 import { nameRule } from "../../core/config/fields/name";
-import { loadClusterFile, readConfigText, stackOf } from "../../core/config/load";
+import { loadClusterFile, readConfigText, stackOfFile } from "../../core/config/load";
 import { ConfigError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/base/errors";
@@ -239,7 +239,7 @@ function nameInFile(file: string): string {
 
 function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): ClusterSpec {
   // A stack's config is refused, because its cluster belongs to `pulumi up`.
-  const isStack = typeof cluster === "string" && stackOf(cluster) !== undefined;
+  const isStack = typeof cluster === "string" && stackOfFile(cluster) !== undefined;
   const spec = isStack ? loadClusterFile(cluster) : clusterFrom(call, cluster, upOptions);
   // With a default name, two scripts would overwrite each other's cluster.
   if (typeof cluster !== "string" && cluster.name === undefined)

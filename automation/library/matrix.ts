@@ -4,7 +4,7 @@ import { ConfigError, type Problem } from "../../core/config/problems/problem";
 import type { MatrixSpec } from "../../core/config/spec";
 import type { RunReport } from "../report/run-report";
 import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
-import * as runner from "../runs/run";
+import { runMatrixSpec, type RunOptions as RunnerOptions } from "../runs/run";
 import { ignoreBrokenPipes, Interruption } from "../terminal/interruption";
 import { runWithProgress } from "../terminal/run-with-progress";
 import { leftoverLines, summaryFor } from "../terminal/summary";
@@ -37,7 +37,7 @@ export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions 
   const spec = matrixFrom("runMatrix", matrix, runOptions);
   checkArgument("runMatrix", "options", options, runOptions, isMatrixSpec(matrix) ? "warn" : "refuse");
   const reporter = options.reporter ?? "silent";
-  const work: runner.RunOptions = {
+  const work: RunnerOptions = {
     confirm: "runMatrix(matrix, { retries: 1 })",
     ...options,
     idleTimeout: inSeconds(options.idleTimeout),
@@ -48,7 +48,7 @@ export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions 
   };
   try {
     return await (reporter === "silent"
-      ? runner.runMatrix(spec, work)
+      ? runMatrixSpec(spec, work)
       : runInTerminal(spec, work, reporter === "verbose"));
   } catch (error) {
     throw error instanceof ConfigError ? new ConfigError(error.problems.map(inScriptTerms)) : error;
@@ -66,7 +66,7 @@ export function readMatrixFile(path: string): ReleasedMatrix {
 
 async function runInTerminal(
   matrix: MatrixSpec,
-  work: runner.RunOptions,
+  work: RunnerOptions,
   verbose: boolean,
 ): Promise<RunReport> {
   const { stdout, stderr } = process;

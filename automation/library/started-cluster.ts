@@ -7,7 +7,7 @@ import type { DrillResult } from "../report/run-report";
 import {
   argumentProblem,
   checkArgument,
-  count,
+  wholeNumber,
   flag,
   objectOf,
   text,
@@ -117,7 +117,7 @@ export interface KillResult {
 }
 
 const logOptions = objectOf<LogOptions>({
-  tail: count,
+  tail: wholeNumber,
   since: { wanted: "a Date", accepts: (value) => value instanceof Date && !Number.isNaN(value.getTime()) },
 });
 

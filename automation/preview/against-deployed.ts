@@ -1,6 +1,6 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import type { Review } from "../../core/config/compatibility/review";
-import { stackOf } from "../../core/config/load";
+import { stackOfFile } from "../../core/config/load";
 import type { ClusterSpec } from "../../core/config/spec";
 import type { Change, Described, PlanChanges } from "../../core/plan/changes/types";
 import { type Deployed, readdressedIn } from "../../core/plan/cluster-change";
@@ -25,7 +25,7 @@ import { catchRefusal } from "../../core/pulumi/program-refusal";
 import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
 import { configuredOwnership, findStack } from "../../core/pulumi/stack";
 import { projectStack } from "../../core/inventory/project-stack";
-import { type Agreement, compare } from "./agreement";
+import { type Agreement, compareWithPulumi } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
 import { crowdingNotes } from "../../core/plan/hosts/crowding";
 
@@ -61,7 +61,7 @@ export interface Asked {
  * @throws Error if Pulumi's preview disagrees with our comparison
  */
 export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<ClusterComparison> {
-  const named = asked.stack ?? stackOf(asked.file);
+  const named = asked.stack ?? stackOfFile(asked.file);
   const own = named === undefined;
   const source = own ? "cli" : await projectStack(named);
   const deployed =
@@ -143,7 +143,13 @@ export async function agreementOf(
   const hosts = located(plan).hosts.filter((host) => host.kind === "local" || host.login.address !== "");
   const running = await statesOf(hosts, after);
   const hasPlannedChanges = changes.length > 0;
-  const found = compare(operations, pulumi, { after, unknown, running, hasPlannedChanges, vacatedHosts });
+  const found = compareWithPulumi(operations, pulumi, {
+    after,
+    unknown,
+    running,
+    hasPlannedChanges,
+    vacatedHosts,
+  });
   return { ...found, more: found.more.map((change) => withOwnImpact(change, plan, running)) };
 }
 

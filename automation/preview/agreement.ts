@@ -29,7 +29,7 @@ export interface Circumstances {
 }
 
 /** Compares the operations that mesos-matrix predicted with the operations in Pulumi's preview. */
-export function compare(
+export function compareWithPulumi(
   explained: readonly ResourceOperation[],
   pulumi: readonly PulumiOperation[],
   circumstances: Circumstances,

@@ -2,8 +2,8 @@ import { formatPath, type Path } from "../../core/config/problems/fault";
 import { readSource, type Source } from "../../core/config/yaml/source";
 import { valueAt } from "../../core/base/json";
 import { type ConfigError, problemText } from "../../core/config/problems/problem";
-import { stackKey, stackOf } from "../../core/config/load";
-import { baseNotes, headline } from "./formats/summary";
+import { stackKey, stackOfFile } from "../../core/config/load";
+import { baseNotes, previewHeadline } from "./formats/summary";
 import { type Annotation, isEmpty, type PreviewReport } from "./report";
 
 /** A message that refers to a key in the cluster's config, such as `masters.count`. */
@@ -19,7 +19,7 @@ export interface Remark {
  */
 export function annotate(text: string, file: string, remarks: readonly Remark[]): Annotation[] {
   const source = readSource(text, file);
-  const prefix: Path = stackOf(file) === undefined ? ["cluster"] : ["config", stackKey];
+  const prefix: Path = stackOfFile(file) === undefined ? ["cluster"] : ["config", stackKey];
   return remarks.flatMap(({ key, level, message }): Annotation[] => {
     const path = written(source, prefix, pathOf(key));
     if (path === undefined)
@@ -40,7 +40,7 @@ export function withFileAnnotations(report: PreviewReport, file: string): Previe
   const at =
     (level: Annotation["level"]) =>
     (message: string): Annotation => ({ file, line: 1, level, message });
-  const summary = annotations.length > 0 || isEmpty(report) ? [] : [headline(report)];
+  const summary = annotations.length > 0 || isEmpty(report) ? [] : [previewHeadline(report)];
   const reasons = new Set(matrix?.cells.flatMap(({ why }) => why));
   return {
     ...report,

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, readConfigText, stackOf } from "../../core/config/load";
+import { type AnyFile, readConfigText, stackOfFile } from "../../core/config/load";
 import { ConfigError } from "../../core/config/problems/problem";
 import { orUndefined, PreconditionError } from "../../core/base/errors";
 import { CommitTree } from "./files/commit-tree";
@@ -8,7 +8,7 @@ import { diskTree, type FileTree } from "./files/file-tree";
 import { isInside } from "../../core/base/paths";
 import { checkoutOf, Git, GitError } from "./files/git";
 import { movedFrom, stacksGone } from "./files/moved-config";
-import { isIgnored, workTree } from "./files/work-tree";
+import { isIgnoredByGit, workTree } from "./files/work-tree";
 import type { PreviewReport } from "./report";
 import type { Side } from "./side";
 
@@ -52,7 +52,7 @@ export async function openBase(
     file: path.resolve(file),
     cwd: process.cwd(),
     top: git.folder,
-    ignores: (one: string) => isIgnored(git, one),
+    ignores: (one: string) => isIgnoredByGit(git, one),
   };
   const tree = new CommitTree(git, commit);
   const found = await tree.find(after.file);
@@ -61,7 +61,7 @@ export async function openBase(
       ? after.file
       : await movedFrom(git, commit, tree, file, config);
   const before = old === undefined ? undefined : { ...after, tree, file: old };
-  const gone = stackOf(file) === undefined ? [] : await stacksGone(git, commit, old ?? after.file);
+  const gone = stackOfFile(file) === undefined ? [] : await stacksGone(git, commit, old ?? after.file);
   return { name, before, after, revision: tree, kind: "revision", behind, stacksGone: gone };
 }
 

@@ -9,7 +9,7 @@ import { storedPlans } from "../../core/inventory/deployed";
 import { projectStack } from "../../core/inventory/project-stack";
 import { guardedFolder } from "../../core/system/temp-folders";
 import { agreementOf, type Asked } from "./against-deployed";
-import { combine, type ProgramPreview, stepsOf } from "./program-changes";
+import { combine, type ProgramPreview, clusterSteps } from "./program-changes";
 import { notesVariable, readNotes } from "../../components/program/preview-notes";
 import { type PulumiStep, type PulumiSteps, pulumiSteps } from "./pulumi";
 import { errorMessage } from "../../core/base/errors";
@@ -42,7 +42,7 @@ export async function previewProgram(
   // Pulumi reports its steps in no fixed order.
   const steps = found.steps.toSorted((a, b) => (a.urn < b.urn ? -1 : 1));
   const clusters = readNotes(folder.path).planned.map(async (note) => {
-    const own = stepsOf(note.plan.cluster, steps).map(({ operation }) => operation);
+    const own = clusterSteps(note.plan.cluster, steps).map(({ operation }) => operation);
     return { ...note, ...(await agreementOf(note.diff, own, [], note.plan)) };
   });
   const compared = await Promise.all(clusters);
@@ -69,7 +69,7 @@ async function removedClusters(
   declared: readonly string[],
 ): Promise<Change[]> {
   const isRemoved = (cluster: string): boolean =>
-    !declared.includes(cluster) && stepsOf(cluster, steps).length > 0;
+    !declared.includes(cluster) && clusterSteps(cluster, steps).length > 0;
   if (!steps.some(({ urn }) => isRemoved(ownerOf(urn) ?? ""))) return [];
   const plans = (await storedPlans(stack)).filter(({ cluster }) => isRemoved(cluster));
   const distinct = plans.filter((plan) => plans.find(({ cluster }) => cluster === plan.cluster) === plan);

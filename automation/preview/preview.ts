@@ -5,7 +5,7 @@ import {
   diskFiles,
   parseWithoutFiles,
   readConfigText,
-  stackOf,
+  stackOfFile,
   withFiles,
 } from "../../core/config/load";
 import { stemOf } from "../../core/config/cluster-file";
@@ -63,7 +63,7 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   if (missing !== undefined && "movedTo" in missing)
     return preview({ ...request, file: missing.movedTo, stack: undefined });
   const report = missing === undefined ? await previewExisting(request) : previewDeleted(file, missing);
-  return (request.stack ?? stackOf(file)) === undefined ? report : { ...report, isStack: true };
+  return (request.stack ?? stackOfFile(file)) === undefined ? report : { ...report, isStack: true };
 }
 
 function previewDeleted(
@@ -77,7 +77,7 @@ function previewDeleted(
 
 async function previewExisting(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;
-  const stack = request.stack ?? stackOf(file);
+  const stack = request.stack ?? stackOfFile(file);
   let subject = file;
   let base = baseOf(request, "Cluster");
   try {
@@ -222,7 +222,7 @@ async function previewEarlier(
       ...report,
       cluster: clusterPreview(
         after.cluster,
-        compareClusters(after.cluster, versions, stackOf(file) !== undefined),
+        compareClusters(after.cluster, versions, stackOfFile(file) !== undefined),
         yes,
       ),
     };
@@ -240,7 +240,7 @@ function compareClusters(
 ): Compared {
   const old = typeof before === "object" && before.kind === "Cluster" ? before.cluster : undefined;
   // A copy such as old.yaml gets its default name from its file name, but still describes the same cluster.
-  const isCopy = kind === "file" && old?.name === (stackOf(against) ?? stemOf(against));
+  const isCopy = kind === "file" && old?.name === (stackOfFile(against) ?? stemOf(against));
   const compared = againstSpec(isCopy ? { ...old, name: spec.name } : old, spec, clusterFiles, { isStack });
   if (before === "unreadable") return { ...compared, changes: [], steps: [] };
   if (old === undefined) {

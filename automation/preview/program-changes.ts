@@ -7,7 +7,7 @@ import { count } from "../../core/base/text";
 import { ownerOf } from "../../core/plan/logical-names";
 import type { Agreed } from "./against-deployed";
 import type { PlannedNote } from "../../components/program/preview-notes";
-import { fullName, type PulumiStep, type PulumiSteps } from "./pulumi";
+import { nameInUrn, type PulumiStep, type PulumiSteps } from "./pulumi";
 import type { ClusterPreview } from "./report";
 
 /** The preview of a user's program, with all of its clusters in one. */
@@ -30,7 +30,7 @@ export function combine(
 ): ProgramPreview {
   const named = (pick: (cluster: Compared) => readonly string[]): string[] =>
     clusters.flatMap((one) => pick(one).map((line) => `${one.plan.cluster}: ${line}`));
-  const planned = new Set(clusters.flatMap(({ plan }) => stepsOf(plan.cluster, steps)));
+  const planned = new Set(clusters.flatMap(({ plan }) => clusterSteps(plan.cluster, steps)));
   const unplanned = declared - unknown.length - clusters.length;
   const rest = otherChanges(
     steps.filter((step) => !planned.has(step)),
@@ -39,7 +39,7 @@ export function combine(
   );
   const parts = clusters.map((one) => ({
     ...one,
-    changes: reconciled(changesOf(one, stepsOf(one.plan.cluster, steps))),
+    changes: reconciled(changesOf(one, clusterSteps(one.plan.cluster, steps))),
   }));
   // One cluster's `confirm` does not accept the same danger for another.
   const risks = [
@@ -85,12 +85,12 @@ export function combine(
       remarks: declared === 0 ? ["the program declares no cluster"] : named(({ remarks }) => remarks),
       ...(tasksAtRisk.length === 0 ? {} : { tasksAtRisk }),
       ...(unknown.length === 0 ? {} : { unknown }),
-      pulumi: steps.map(({ urn, operation }) => ({ ...operation, name: fullName(urn) })),
+      pulumi: steps.map(({ urn, operation }) => ({ ...operation, name: nameInUrn(urn) })),
     },
   };
 }
 
-export function stepsOf(cluster: string, steps: readonly PulumiStep[]): PulumiStep[] {
+export function clusterSteps(cluster: string, steps: readonly PulumiStep[]): PulumiStep[] {
   return steps.filter(({ urn }) => isOurs(urn) && ownerOf(urn) === cluster);
 }
 
@@ -128,7 +128,7 @@ function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: r
   const other: Change = {
     subject: "other resources",
     reasons: others.map(({ urn, operation }) => ({
-      what: `${operation.operation} ${fullName(urn)}`,
+      what: `${operation.operation} ${nameInUrn(urn)}`,
       key: operation.type,
     })),
     touched: [],

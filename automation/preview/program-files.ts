@@ -2,7 +2,7 @@
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { stackKey, stackOf } from "../../core/config/load";
+import { stackKey, stackOfFile } from "../../core/config/load";
 import { isMapping, stringsOf, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { projectNames } from "../../core/config/stack/project-config";
@@ -25,7 +25,7 @@ export async function changedProgram(
   signal: AbortSignal,
 ): Promise<string[]> {
   const { before, after, kind } = base;
-  const stack = stackOf(after.file);
+  const stack = stackOfFile(after.file);
   if (stack === undefined) return [];
   const settings = async (): Promise<string[]> =>
     before === undefined || isDeepStrictEqual(await otherSettings(before), await otherSettings(after))

@@ -1,7 +1,7 @@
 // Finds the files that a Pulumi program can load, without running it. In doubt, a file counts.
 import { lstatSync, readFileSync, readlinkSync } from "node:fs";
 import * as path from "node:path";
-import { stackOf } from "../../core/config/load";
+import { stackOfFile } from "../../core/config/load";
 import { valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { projectNames } from "../../core/config/stack/project-config";
@@ -43,7 +43,7 @@ function reach(
   const packages = new Map<string, string>();
   for (const file of all) {
     // A stack's config belongs to its own stack, unless the program names that very file.
-    const names = stackOf(file) === undefined ? [...foldersAbove(file), withoutExtension(file)] : [file];
+    const names = stackOfFile(file) === undefined ? [...foldersAbove(file), withoutExtension(file)] : [file];
     for (const name of names) byName.set(name, (byName.get(name) ?? new Set<string>()).add(file));
     const own = isManifest(file) ? /"name"\s*:\s*"([^"]+)"/.exec(read(file))?.[1] : undefined;
     if (own !== undefined) packages.set(own, path.dirname(file));

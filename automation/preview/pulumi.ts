@@ -99,12 +99,12 @@ export async function pulumiSteps(stack: Stack, { refresh, signal }: Options): P
   return {
     steps: [...found.values()],
     declared: clusters.length,
-    unknown: unknown.map(({ urn }) => fullName(urn)).sort(),
+    unknown: unknown.map(({ urn }) => nameInUrn(urn)).sort(),
   };
 }
 
 /** A resource's name as the program has written it. */
-export function fullName(urn: string): string {
+export function nameInUrn(urn: string): string {
   return urn.split("::").slice(3).join("::");
 }
 

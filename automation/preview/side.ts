@@ -18,7 +18,7 @@ import {
   parseWithoutFiles,
   projectAmong,
   stackKey,
-  stackOf,
+  stackOfFile,
   withNamedFiles,
 } from "../../core/config/load";
 import { isMapping, valueAt } from "../../core/base/json";
@@ -230,7 +230,7 @@ function ciphertexts(text: string, file: string): unknown {
     if (typeof value.secure === "string") return value.secure;
     return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, open(child)]));
   };
-  return stackOf(file) === undefined
+  return stackOfFile(file) === undefined
     ? undefined
     : open(valueAt(readSource(text, file).value, ["config", stackKey]));
 }

@@ -17,7 +17,7 @@ export function strayAgents(agents: readonly CellAgent[] = []): CellAgent[] {
 export function strayTasksText(agents: readonly CellAgent[] = []): string | undefined {
   const stray = strayAgents(agents);
   if (stray.length === 0) return undefined;
-  return `${tasksOn(stray)} of ${count(tasksOn(agents), "task")} ran outside the cluster's agents, on ${list(byVersion(stray))}`;
+  return `${taskTotal(stray)} of ${count(taskTotal(agents), "task")} ran outside the cluster's agents, on ${list(byVersion(stray))}`;
 }
 
 /**
@@ -48,6 +48,6 @@ function byVersion(agents: readonly CellAgent[]): string[] {
   });
 }
 
-export function tasksOn(agents: readonly CellAgent[]): number {
+export function taskTotal(agents: readonly CellAgent[]): number {
   return sum(agents.map(({ tasks }) => tasks));
 }

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { MessageMoment } from "../../core/config/drills/drill-spec";
 import { momentText } from "../../core/config/drills/message-moment";
-import { listAt, textAt, valueAt } from "../observation/exchange/json";
+import { listAt, textAt, jsonAt } from "../observation/exchange/json";
 import type { Message } from "../observation/exchange/message";
 import type { DrillResult, FaultMoment, HeldMessage } from "./run-report";
 
@@ -65,8 +65,8 @@ export function isPlaceholder({ id }: Message): boolean {
 }
 
 function identityOf({ kind, type, at, status, body }: Message): HeldMessage {
-  const content = valueAt(body, type.toLowerCase());
-  const subject = valueAt(content, "status") ?? content;
+  const content = jsonAt(body, type.toLowerCase());
+  const subject = jsonAt(content, "status") ?? content;
   const [state, task] = [textAt(subject, "state"), textAt(subject, "task_id", "value")];
   const key =
     textAt(subject, "uuid") ||

@@ -197,7 +197,7 @@ function doubtNotes({ cells }: RunReport): string[] {
     untested: (which: string, fails: boolean): string =>
       [
         `${which}: untested, although the test exited with code 0`,
-        ...untestedHint(cells),
+        ...untestedRemedy(cells),
         ...(fails ? [] : ["--strict or test.untested: fail makes that a failure"]),
       ].join("\n  "),
     unverified: (which: string): string =>
@@ -211,7 +211,7 @@ function doubtNotes({ cells }: RunReport): string[] {
 }
 
 /** A test that skipped itself, or had a framework elsewhere, does need a cluster. Turning the check off would hide that. */
-function untestedHint(cells: readonly CellResult[]): string[] {
+function untestedRemedy(cells: readonly CellResult[]): string[] {
   const untested = cells.filter((cell) => cell.untested);
   const skipped = untested.flatMap(({ tests }) => skippedCases(tests));
   const why = skipped.find(({ message, detail }) => message + detail !== "");

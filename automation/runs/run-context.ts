@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import * as path from "node:path";
 import type { MatrixSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/base/errors";
-import { keyedFilter, newKey } from "../../core/engine/redact";
+import { keyedFilter, newRedactionKey } from "../../core/engine/redact";
 import type { SecretFilter } from "../../core/plan/hidden/filter";
 import type { BaselineFacts } from "../observation/claims/baseline-facts";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
@@ -71,7 +71,7 @@ export async function openRun(matrix: MatrixSpec, given: RunOptions): Promise<Ru
     lock?.release();
     throw error;
   }
-  const key = newKey();
+  const key = newRedactionKey();
   const workers = new WorkerPool();
   const frameworkSeen = new AbortController();
   // Every running cell listens.

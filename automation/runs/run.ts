@@ -33,7 +33,7 @@ export type { RunOptions };
  * @throws ConfigError if no cell is selected, or a file is missing or invalid after `test.build`
  * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
  */
-export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
+export async function runMatrixSpec(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
   await using opened = await openRun(matrix, options);
   try {
     using run = await prepareRun(opened);

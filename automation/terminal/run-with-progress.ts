@@ -1,5 +1,5 @@
 import type { MatrixSpec } from "../../core/config/spec";
-import { runMatrix, type RunOptions } from "../runs/run";
+import { runMatrixSpec, type RunOptions } from "../runs/run";
 import type { RunReport } from "../report/run-report";
 import type { Interruption } from "./interruption";
 import { chooseView, type ViewOptions } from "./view";
@@ -25,7 +25,7 @@ export async function runWithProgress(
   };
   view.show({ kind: "images", text: "looking for images" });
   try {
-    return await runMatrix(matrix, {
+    return await runMatrixSpec(matrix, {
       ...work,
       signal,
       giveUp,

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HostConnection } from "./connection";
 import { engineAddress } from "../../core/engine/docker-address";
-import { filesOf, type LoginFiles } from "../../core/engine/ssh/stored-login";
+import { readLoginFiles, type LoginFiles } from "../../core/engine/ssh/stored-login";
 import { needsNoPassphrase } from "../../core/engine/ssh/tools";
 import { localHost } from "../../core/plan/host-choice";
 import { portableLogin } from "../../core/plan/hosts/logins";
@@ -43,7 +43,7 @@ export async function connections({
  * agent, so it must not replace a stored key with which other machines can log in.
  */
 export async function filesToStore(own: SshHostPlan, stored: HostLogin): Promise<LoginFiles> {
-  const files = await filesOf(own);
+  const files = await readLoginFiles(own);
   const { identity } = own.login;
   if (identity === undefined || (await needsNoPassphrase(identity))) return files;
   const { privateKey, certificate } = (await earlierFiles(stored)) ?? {};

@@ -6,12 +6,12 @@ import {
   loadClusterFile,
   parseWithoutFiles,
   readConfigText,
-  stackOf,
+  stackOfFile,
   withFiles,
 } from "../../core/config/load";
 import { type Mapping, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
-import { kindOf } from "../../core/config/problems/wrong-kind";
+import { documentKind } from "../../core/config/problems/wrong-kind";
 import type { ClusterSpec } from "../../core/config/spec";
 import { encryptedPaths } from "../../core/config/stack/encrypted-values";
 import { readSource } from "../../core/config/yaml/source";
@@ -19,8 +19,8 @@ import { argumentProblem, withoutLines } from "../../core/system/argument-checks
 
 /** Like `loadClusterFile`, but also reads a `Pulumi.<stack>.yaml`. @throws ConfigError */
 export function loadClusterOrStack(file: string, overrides?: ClusterOverrides): ClusterSpec {
-  const stack = stackOf(file);
-  if (stack === undefined || kindOf(readSource(readConfigText(file), file).value) !== undefined)
+  const stack = stackOfFile(file);
+  if (stack === undefined || documentKind(readSource(readConfigText(file), file).value) !== undefined)
     return loadClusterFile(file, overrides);
   const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster: settingsIn(file) });
   const spec = withoutLines(file, () => parseCluster(text, file, { defaultName: stack, overrides }));
@@ -40,7 +40,7 @@ export function settingsIn(file: string): Mapping {
       ),
     ]);
   const { source, path: place } =
-    stackOf(file) === undefined
+    stackOfFile(file) === undefined
       ? { source: readSource(text, file), path: ["cluster"] }
       : clusterOfStackFile(file);
   const written = valueAt(source.value, place);

@@ -2,7 +2,7 @@
 // only when another runs.
 import type { JsonObject } from "../config/spec";
 import { stringsOf, valueAt } from "../base/json";
-import { variablesOf } from "../config/services/app-env";
+import { appVariables } from "../config/services/app-env";
 import { redact } from "../engine/redact";
 import { list, plural } from "../base/text";
 import type { AppPlan } from "../plan/types";
@@ -12,7 +12,7 @@ import { changedSettings, resetsFor } from "./drift";
 import { Steadiness, type AppState } from "./health";
 import { explanations, statesOf } from "./observe";
 import { removeStrays } from "./remove";
-import { AppError, pauseMilliseconds, refusal, request, type AppClient } from "./requests";
+import { AppError, pauseMilliseconds, refusalText, request, type AppClient } from "./requests";
 
 type Say = (line: string) => void;
 
@@ -46,7 +46,7 @@ export function applyApps(
 }
 
 /** Restores the entries that were changed or removed in Marathon, and waits until all are healthy. */
-export function keepApps(client: AppClient, apps: readonly AppPlan[], say: Say): Promise<void> {
+export function restoreApps(client: AppClient, apps: readonly AppPlan[], say: Say): Promise<void> {
   return sendAndWait(client, apps, say, async (app) => {
     await removeStrays(client, app, say);
     const drift = await appDrift(client, app);
@@ -125,10 +125,10 @@ async function send(
     kind === "group" ? `/v2/groups${id}?force=true` : `/v2/apps${id}?force=true&partialUpdate=false`;
   const answer = await request(client, "PUT", path, { ...resets, ...requestBody(definition) });
   if (answer.status < 300) return [];
-  const secrets = variablesOf(definition).flatMap(({ name, value }) =>
+  const secrets = appVariables(definition).flatMap(({ name, value }) =>
     secretEnv.includes(name) ? stringsOf(value) : [],
   );
-  return [`Marathon refuses ${id}: ${redact(refusal(answer), secrets)}`];
+  return [`Marathon refuses ${id}: ${redact(refusalText(answer), secrets)}`];
 }
 
 async function waitUntilHealthy(client: AppClient, apps: readonly AppPlan[], say: Say): Promise<void> {

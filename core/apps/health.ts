@@ -36,7 +36,7 @@ export interface AppState {
   readonly healthy: boolean;
   readonly text: string;
   /** What the user can do if the app does not become healthy. */
-  readonly advice?: string | undefined;
+  readonly remedy?: string | undefined;
   /** The app's task ids. Set only for apps without health checks, whose health is judged by task uptime. */
   readonly tasks: string | undefined;
   /** Whether Marathon has no such app. */
@@ -73,7 +73,7 @@ export class Steadiness {
  * Returns whether all instances of an app are running and healthy, along with a progress message.
  * @param queued the app's entry in `/v2/queue`, if it has one
  */
-export function stateOf(id: string, app: ShownApp, queued?: QueueEntry): AppState {
+export function appState(id: string, app: ShownApp, queued?: QueueEntry): AppState {
   const {
     instances = 0,
     tasksRunning = 0,
@@ -109,7 +109,7 @@ export function stateOf(id: string, app: ShownApp, queued?: QueueEntry): AppStat
     good,
     failure: taskId === undefined || failed < changed ? undefined : { taskId, host, env: app.env ?? {} },
     text: `${id}: ${count}${lastFailure(app)}${why === undefined ? "" : `; ${why}`}`,
-    advice: obstacle?.advice,
+    remedy: obstacle?.remedy,
     tasks: isChecked
       ? undefined
       : tasks

@@ -1,6 +1,6 @@
-import { stateOf, type AppState, type ShownApp } from "./health";
+import { appState, type AppState, type ShownApp } from "./health";
 import type { QueueEntry } from "./queue";
-import { refusal, tryRequest, type AppClient } from "./requests";
+import { refusalText, tryRequest, type AppClient } from "./requests";
 import { stderrQuote } from "./stderr";
 
 export type ObservedApp = AppState & { readonly id: string };
@@ -13,8 +13,8 @@ export async function statesOf(client: AppClient, ids: readonly string[]): Promi
     const unseen = { healthy: false, tasks: undefined };
     // Leave the error out of the progress line, because its text keeps changing while Marathon restarts.
     if (answer instanceof Error || answer.status >= 500) {
-      const advice = answer instanceof Error ? answer.message : refusal(answer);
-      return { ...unseen, text: `${id}: waiting for a leading Marathon`, advice };
+      const remedy = answer instanceof Error ? answer.message : refusalText(answer);
+      return { ...unseen, text: `${id}: waiting for a leading Marathon`, remedy };
     }
     if (answer.status !== 200)
       return {
@@ -23,11 +23,11 @@ export async function statesOf(client: AppClient, ids: readonly string[]): Promi
         isMissing: answer.status === 404,
       };
     const { app } = answer.body as { app: ShownApp };
-    const state = stateOf(id, app);
+    const state = appState(id, app);
     if (state.healthy) return state;
     queue ??= launchQueue(client);
     const queued = (await queue).find((entry) => entry.app?.id === id);
-    return stateOf(id, app, queued);
+    return appState(id, app, queued);
   };
   return Promise.all(ids.map(async (id) => ({ id, ...(await observe(id)) })));
 }
@@ -46,7 +46,7 @@ export async function explanations(
     const secrets = secretEnv.map((name) => failure?.env[name]).filter((value) => typeof value === "string");
     return text === undefined ? [] : [stderrQuote(id, text, secrets)];
   });
-  return [...new Set(states.flatMap(({ advice }) => advice ?? [])), ...(await Promise.all(quotes)).flat()];
+  return [...new Set(states.flatMap(({ remedy }) => remedy ?? [])), ...(await Promise.all(quotes)).flat()];
 }
 
 async function launchQueue(client: AppClient): Promise<readonly QueueEntry[]> {

@@ -13,8 +13,8 @@ export interface QueueEntry {
 export interface Obstacle {
   /** The reason shown in the progress line. It must not contain numbers that keep changing. */
   readonly reason: string | undefined;
-  /** The advice shown in the error if the deployment times out. */
-  readonly advice: string;
+  /** The remedy shown in the error if the deployment times out. */
+  readonly remedy: string;
 }
 
 /**
@@ -38,8 +38,8 @@ const REASONS: Readonly<Record<string, string>> = {
 export function obstacleOf({ delay, processedOffersSummary }: QueueEntry, isReplacing: boolean): Obstacle {
   if (delay?.overdue === false) {
     const time = delay.timeLeftSeconds === undefined ? "" : ` by ${delay.timeLeftSeconds} s`;
-    const advice = `Marathon delays the next launch${time} (backoffSeconds)`;
-    return { reason: undefined, advice };
+    const remedy = `Marathon delays the next launch${time} (backoffSeconds)`;
+    return { reason: undefined, remedy };
   }
   const declines = (processedOffersSummary?.rejectSummaryLastOffers ?? []).filter(
     ({ declined }) => declined > 0,
@@ -54,7 +54,7 @@ export function obstacleOf({ delay, processedOffersSummary }: QueueEntry, isRepl
       reasons.length === 0
         ? "Marathon waits for an offer that fits"
         : `Marathon declines offers: ${reasons.join(", ")}`,
-    advice: !isShortage
+    remedy: !isShortage
       ? "check the app's constraints and acceptedResourceRoles, or add agents that meet them"
       : isReplacing
         ? "new tasks start before old ones stop: give the agents room for both, or write upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 }"

@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import type { AppPlan } from "../plan/types";
 import { waitFor } from "../base/wait";
 import { appIds, groupIds } from "../config/services/app-definition";
-import { AppError, pauseMilliseconds, refusal, request, tryRequest, type AppClient } from "./requests";
+import { AppError, pauseMilliseconds, refusalText, request, tryRequest, type AppClient } from "./requests";
 
 type Target = Pick<AppPlan, "id" | "kind">;
 
@@ -94,7 +94,7 @@ async function remove(
 ): Promise<void> {
   const answer = await request(client, "DELETE", `/v2/${kind}s${id}?force=true`);
   if (answer.status === 404) return;
-  if (answer.status >= 300) throw new AppError(`Marathon did not remove ${id}: ${refusal(answer)}`);
+  if (answer.status >= 300) throw new AppError(`Marathon did not remove ${id}: ${refusalText(answer)}`);
   const { deploymentId } = answer.body as { deploymentId?: string };
   const outcome = await waitFor(
     async () => {

@@ -29,7 +29,7 @@ export async function request(
     { timeoutSeconds: answerSeconds, pauseMilliseconds },
   );
   if (ended === "ready" && !(value instanceof Error)) return value;
-  const why = value instanceof Error ? value.message : refusal(value);
+  const why = value instanceof Error ? value.message : refusalText(value);
   throw new AppError(`${method} ${path} got no answer for ${answerSeconds} s: ${why}`);
 }
 
@@ -46,7 +46,7 @@ export function tryRequest(
 }
 
 /** Formats Marathon's error response: its message, followed by any errors for individual fields. */
-export function refusal({ status, body }: Answer): string {
+export function refusalText({ status, body }: Answer): string {
   if (typeof body !== "object" || body === null) return `${status} ${String(body)}`.trim();
   const { message, details = [] } = body as {
     message?: string | null;

@@ -1,4 +1,4 @@
-import { applyApps, keepApps as restoreApps } from "../apps/apply";
+import { applyApps, restoreApps } from "../apps/apply";
 import { marathonOf } from "../apps/client";
 import { deleteLeftApps } from "../apps/remove";
 import { AppError, tryRequest, type AppClient } from "../apps/requests";

@@ -4,7 +4,7 @@ import { subnetBits } from "../plan/subnet";
 import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../plan/subnet-choice";
 import { listNetworks } from "../engine/docker-queries";
 import { PreconditionError } from "../base/errors";
-import { block, release, reserve } from "../system/reservation";
+import { blockResource, release, reserve } from "../system/reservation";
 import { machineRanges } from "../system/routes";
 
 const reservations = "subnets";
@@ -41,7 +41,7 @@ export async function chooseSubnet({ name, target }: Pick<ClusterSpec, "name" | 
 
 /** Keeps clusters out of a subnet that the engine has refused. The network that uses it may not be listed yet. */
 export function avoidSubnet(subnet: string): void {
-  block(reservations, fileName(subnet));
+  blockResource(reservations, fileName(subnet));
 }
 
 function fileName(subnet: string): string {

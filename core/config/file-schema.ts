@@ -66,7 +66,7 @@ const testSchema = field(
         samples: [["npm", "test"]],
         wanted: "a list of strings, the program and its arguments, since no shell reads it",
         example: "[node, my-test.js]",
-        remedyFor: argumentListHint,
+        remedyFor: argumentListRemedy,
       }),
       service: optional(z.string().min(1), {
         about:
@@ -81,7 +81,7 @@ const testSchema = field(
         otherwise: "none",
         wanted: "a list of strings: a command that runs once, before any cluster is created",
         example: "[mvn, test-compile]",
-        remedyFor: argumentListHint,
+        remedyFor: argumentListRemedy,
       }),
       image: optional(z.union([withRule(z.string(), referenceRule), testBuild]), {
         about: "The test's Docker image, or `{ build: FOLDER }`.",
@@ -374,7 +374,7 @@ function commandRule(command: readonly string[]): Finding | undefined {
  * Suggests an argument list for a command that was written as one string, using `sh -c` if the command contains shell
  * syntax.
  */
-function argumentListHint(value: unknown): string | undefined {
+function argumentListRemedy(value: unknown): string | undefined {
   if (typeof value !== "string" || value.trim() === "" || value.length > 300) return undefined;
   const line = value.trim();
   const words = /[|&;<>$`"'\\*?(){}~#\n]/.test(line) ? ["sh", "-c", line] : line.split(/\s+/);
@@ -383,6 +383,6 @@ function argumentListHint(value: unknown): string | undefined {
 
 function commandOnly(value: unknown): string | undefined {
   if (Array.isArray(value)) return "{ command: [...] } with this list";
-  const words = argumentListHint(value);
+  const words = argumentListRemedy(value);
   return words === undefined ? undefined : `{ command: ${words} }`;
 }

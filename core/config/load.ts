@@ -40,7 +40,7 @@ import {
 } from "./stack/project-config";
 import { inheritedCluster, parseStackConfig, type StackOptions } from "./stack/stack";
 import { valueAt } from "../base/json";
-import { kindOf } from "./problems/wrong-kind";
+import { documentKind } from "./problems/wrong-kind";
 import { printable } from "../base/text";
 import { newestRelease } from "../mesos/versions";
 import { withTurnsForSharedResults } from "./test-service";
@@ -145,7 +145,7 @@ export function parseWithoutFiles(
   compose = composeOnDisk(path),
   project = (): ProjectFile | undefined => projectOnDisk(path),
 ): AnyFile {
-  const stack = stackOf(path);
+  const stack = stackOfFile(path);
   if (stack !== undefined) {
     const cluster = parseStackConfig(text, shown, {
       key: stackKey,
@@ -189,7 +189,7 @@ export function withNamedFiles(config: AnyFile, files: Files, shown: string): An
 
 /** Whether a file describes a single cluster. If `kind` is missing or invalid, infers this from the top-level keys. */
 function isCluster(document: unknown): boolean {
-  const kind = kindOf(document);
+  const kind = documentKind(document);
   if (kind !== undefined) return kind === "Cluster";
   const has = (key: string): boolean => valueAt(document, [key]) !== undefined;
   return has("cluster") && !has("axes") && !has("test");
@@ -199,7 +199,7 @@ function isCluster(document: unknown): boolean {
 export const stackKey = "mesos-matrix:cluster";
 
 /** Returns the stack name for a file named `Pulumi.<stack>.yaml`, and undefined for any other file. */
-export function stackOf(path: string): string | undefined {
+export function stackOfFile(path: string): string | undefined {
   return /^Pulumi\.(.+)\.ya?ml$/.exec(basename(path))?.[1];
 }
 
@@ -219,7 +219,7 @@ export async function projectAmong(
   stackFile: string,
   read: (file: string) => Promise<string | undefined>,
 ): Promise<ProjectFile | undefined> {
-  if (stackOf(stackFile) === undefined || hasOwnValue(readSource(text, stackFile).value, stackKey))
+  if (stackOfFile(stackFile) === undefined || hasOwnValue(readSource(text, stackFile).value, stackKey))
     return undefined;
   for (const file of projectCandidates(stackFile)) {
     const found = await read(file);
@@ -370,7 +370,7 @@ function open(file: string): number {
     return openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? "";
-    if (code === "ENOENT") throw refused(file, "there is no such file", similarFileHint(file));
+    if (code === "ENOENT") throw refused(file, "there is no such file", similarFileRemedy(file));
     throw refused(
       file,
       `the file cannot be read (${WHY[code] ?? code})`,
@@ -381,7 +381,7 @@ function open(file: string): number {
 }
 
 /** Builds the hint for a missing file, which suggests a similarly named file in the same folder. */
-function similarFileHint(file: string): string {
+function similarFileRemedy(file: string): string {
   const found = nearest(basename(file), neighbours(dirname(file)));
   return found === undefined
     ? "check the path and the directory you are in"

@@ -24,7 +24,7 @@ import { viewAt } from "./problems/document-part";
 import { isMapping } from "../base/json";
 import {
   afterUpgrade,
-  buildTarget,
+  buildUpgradeTarget,
   upgradedCluster,
   upgradeFaults,
   upgradeNotes,
@@ -41,7 +41,7 @@ import { builtImage } from "./containers/containers";
 import { withComposeFile } from "./compose/expand";
 import type { WithCompose } from "./compose/request";
 import { composeOnDisk } from "./compose/run";
-import { serviceFaults, serviceSettings, withTestService } from "./test-service";
+import { testServiceFaults, serviceSettings, withTestService } from "./test-service";
 import { refusalsOfEveryCell } from "./partial-review";
 
 const TEST_TIMEOUT = 600;
@@ -81,7 +81,7 @@ export function parseMatrix(
     : [];
   const besideUnlisted = options.besideUnlisted ?? unlistedNodes(views.map(({ view }) => view));
   const upgradeTo = frame.output?.test.upgrade?.to;
-  const target = upgradeTo === undefined ? undefined : buildTarget(upgradeTo);
+  const target = upgradeTo === undefined ? undefined : buildUpgradeTarget(upgradeTo);
   for (const { cell, view, complete } of views) {
     const { input, faults: wrong, missing } = checkCluster(view, matrixFileSchema, { besideUnlisted });
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));
@@ -109,7 +109,7 @@ export function parseMatrix(
   faults.push(...drillFaults({ axes, cells: specs, test, timeout }, source));
   const service = test?.service;
   if (service !== undefined)
-    faults.push(...specs.flatMap((spec) => serviceFaults(service, spec)).slice(0, 1));
+    faults.push(...specs.flatMap((spec) => testServiceFaults(service, spec)).slice(0, 1));
   if (faults.length === 0) faults.push(...equivalentValues(axes, specs));
   if (typeof upgradeTo === "string") faults.push(...upgradeFaults(specs, source));
   if (faults.length > 0 || frame.output === undefined) {
@@ -185,7 +185,10 @@ function testSpec({
     ...(upgrade === undefined
       ? {}
       : {
-          upgrade: { ...buildTarget(upgrade.to), after: parseDuration(upgrade.after ?? "") ?? UPGRADE_AFTER },
+          upgrade: {
+            ...buildUpgradeTarget(upgrade.to),
+            after: parseDuration(upgrade.after ?? "") ?? UPGRADE_AFTER,
+          },
         }),
     ...buildMounts(mounts),
   };

@@ -27,7 +27,10 @@ export function serviceSettings(
 }
 
 /** Checks that a cell has the service, and can run it as its test. */
-export function serviceFaults(written: string, { cluster: { containers = [] }, drill }: CellSpec): Fault[] {
+export function testServiceFaults(
+  written: string,
+  { cluster: { containers = [] }, drill }: CellSpec,
+): Fault[] {
   const fault = (message: string, cure: string): Fault[] => [
     { path: ["test", "service"], at: "value", message, cure },
   ];

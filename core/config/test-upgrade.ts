@@ -23,7 +23,7 @@ export function upgradeRule(version: string): Finding | undefined {
 }
 
 /** Converts the validated value of `test.upgrade.to`. */
-export function buildTarget(to: string | UpgradeBuildInput): UpgradeTarget {
+export function buildUpgradeTarget(to: string | UpgradeBuildInput): UpgradeTarget {
   if (typeof to === "string") return { to };
   const { commit, image = "apache" } = to;
   const version = to.version ?? to.base ?? "";

@@ -31,7 +31,7 @@ interface ClientConfig {
 }
 
 /** Reads the docker client's config file. An unreadable file is ignored, just as the client ignores it. */
-export async function clientConfig(): Promise<ClientConfig> {
+export async function readClientConfig(): Promise<ClientConfig> {
   const text = await readFile(path.join(clientConfigFolder(), "config.json"), "utf8").catch(() => "");
   return parseJson(text) ?? {};
 }

@@ -1,6 +1,6 @@
 import { defaultSocket } from "./docker-address";
 import { inspectImages } from "./docker-queries";
-import { clientConfig } from "./client-config";
+import { readClientConfig } from "./client-config";
 
 /**
  * Returns the environment variables that a container gets implicitly, from its image and from the proxy settings in the
@@ -18,7 +18,7 @@ export async function impliedEnvironment(image: string): Promise<Record<string, 
  */
 async function clientProxies(): Promise<Record<string, string>> {
   const { DOCKER_HOST = `unix://${defaultSocket}` } = process.env;
-  const { proxies } = await clientConfig();
+  const { proxies } = await readClientConfig();
   const settings = proxies?.[DOCKER_HOST] ?? proxies?.default ?? {};
   return Object.fromEntries(
     Object.entries(settings).flatMap(([key, value]) => {

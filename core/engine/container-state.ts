@@ -36,7 +36,7 @@ export async function containerStates(
   const missing = [...owners].filter((id) => inspected.every(({ Id }) => Id !== id));
   const others = missing.length === 0 ? [] : await inspectContainers(missing, options);
   const complete = withSharedPorts([...inspected, ...others]).slice(0, inspected.length);
-  return new Map(complete.map((c) => [c.Name.replace(/^\//, ""), stateOf(c)]));
+  return new Map(complete.map((c) => [c.Name.replace(/^\//, ""), containerStateOf(c)]));
 }
 
 /** Copies the published ports of each container to any containers that share its network namespace. */
@@ -52,7 +52,7 @@ function networkOwnerOf({ HostConfig }: DockerContainer): string | undefined {
   return /^container:(.+)/.exec(HostConfig.NetworkMode)?.[1];
 }
 
-export function stateOf(container: DockerContainer): ContainerState {
+export function containerStateOf(container: DockerContainer): ContainerState {
   const published: Record<number, number> = {};
   const publishedUdp: Record<number, number> = {};
   for (const [port, bindings] of Object.entries(container.NetworkSettings.Ports)) {

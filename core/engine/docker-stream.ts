@@ -8,7 +8,7 @@ import {
   type DockerOptions,
   dockerArgs,
 } from "./docker";
-import { collect, startProgram } from "./program";
+import { collectOutput, startProgram } from "./program";
 
 /** Options for a long-running docker command whose output is reported line by line. */
 export interface StreamOptions extends Pick<DockerOptions, "engine" | "config" | "signal" | "both" | "env"> {
@@ -32,7 +32,7 @@ export async function dockerStream(args: readonly string[], options: StreamOptio
     timeout,
     signal,
   });
-  const stdout = collect(child.stdout);
+  const stdout = collectOutput(child.stdout);
   for (const stream of options.both === true ? (["stdout", "stderr"] as const) : (["stdout"] as const)) {
     const input = child[stream];
     if (input !== null) createInterface({ input }).on("line", (line) => options.onLine?.(line, stream));

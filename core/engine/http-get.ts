@@ -22,7 +22,7 @@ const httpTimeout = 3000;
  */
 export const directAgent = new Agent({ keepAlive: true, timeout: 5000 });
 
-export function placeOf(route: Route): RequestOptions {
+export function requestOptionsOf(route: Route): RequestOptions {
   const protocol = route.tls === undefined ? "http:" : "https:";
   return "port" in route
     ? { protocol, host: "127.0.0.1", port: route.port }
@@ -39,7 +39,7 @@ export function httpGet(
   const agent = route.tls?.pooled ?? directAgent;
   return new Promise((resolve, reject) => {
     const all = { "User-Agent": ownUserAgent, ...headers };
-    const request = get({ ...placeOf(route), path, headers: all, signal, agent }, (response) => {
+    const request = get({ ...requestOptionsOf(route), path, headers: all, signal, agent }, (response) => {
       let body = "";
       response.setEncoding("utf8");
       response.on("data", (chunk: string) => (body += chunk));

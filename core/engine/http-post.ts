@@ -1,5 +1,5 @@
 import { type IncomingMessage, request } from "node:http";
-import { placeOf, type Route } from "./http-get";
+import { requestOptionsOf, type Route } from "./http-get";
 import { ownUserAgent } from "../plan/own-requests";
 
 /**
@@ -20,7 +20,7 @@ export function httpPost(
   const usual = { "Content-Type": type, Accept: "application/json", "User-Agent": ownUserAgent };
   return new Promise((resolve, reject) => {
     request(
-      { ...placeOf(route), path, method: "POST", headers: { ...usual, ...headers }, signal, agent },
+      { ...requestOptionsOf(route), path, method: "POST", headers: { ...usual, ...headers }, signal, agent },
       resolve,
     )
       .on("error", reject)

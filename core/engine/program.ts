@@ -52,7 +52,7 @@ export function startProgram(
   if (child.pid !== undefined) running.add(child.once("exit", () => running.delete(child)));
   // Ignore write errors on stdin. They mean that the program exited early, and its exit code and stderr say why.
   child.stdin?.on("error", () => undefined);
-  const stderr = collect(child.stderr, keep);
+  const stderr = collectOutput(child.stderr, keep);
   const kill = (): void => {
     child.kill("SIGKILL");
     // Close the pipes explicitly, because the program's child processes (such as buildx) could keep them open.
@@ -97,7 +97,7 @@ export async function runProgram(
   const keep = 256 * 1024 * 1024;
   const stdio: StdioOptions = [input === undefined ? "ignore" : "pipe", "pipe", "pipe"];
   const { child, ended } = startProgram(program, args, { ...options, stdio, keep });
-  const stdout = collect(child.stdout, keep);
+  const stdout = collectOutput(child.stdout, keep);
   child.stdin?.end(input);
   return { ...(await ended), stdout: stdout() };
 }
@@ -106,7 +106,7 @@ export async function runProgram(
  * Buffers the tail of an output stream, and returns a function that reads it as text. Other listeners on the stream
  * still receive raw bytes.
  */
-export function collect(output: NodeJS.ReadableStream | null, keep = 64 * 1024): () => string {
+export function collectOutput(output: NodeJS.ReadableStream | null, keep = 64 * 1024): () => string {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
   let text = "";
   output?.on("data", (chunk: Buffer) => {

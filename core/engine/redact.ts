@@ -5,7 +5,7 @@ import { SecretFilter } from "../plan/hidden/filter";
 export type Secrets = SecretFilter | readonly string[];
 
 /** Returns a key for a run's marks. It must stay in memory, because with it a short value could be guessed. */
-export function newKey(): string {
+export function newRedactionKey(): string {
   return randomBytes(32).toString("hex");
 }
 

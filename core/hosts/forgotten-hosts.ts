@@ -1,6 +1,6 @@
 // A host that ssh cannot reach may still run its nodes. Its master then keeps its ZooKeeper session, and leads on.
 import { withLinks } from "../engine/hosts";
-import { openPorts } from "../engine/ssh/closed-ports";
+import { reachablePorts } from "../engine/ssh/closed-ports";
 import { HostError } from "../engine/ssh/host-error";
 import { recordedHosts } from "../inventory/host-record";
 import { list } from "../base/text";
@@ -67,7 +67,7 @@ async function stillTakingPart(
 
 /** Undefined if the host cannot be asked. */
 function answeringAmong(places: readonly string[], from: SshHostPlan): Promise<string[] | undefined> {
-  return withLinks([from], async ([link]) => link && openPorts(link, places)).catch((error: unknown) => {
+  return withLinks([from], async ([link]) => link && reachablePorts(link, places)).catch((error: unknown) => {
     if (!(error instanceof HostError)) throw error;
     return undefined;
   });

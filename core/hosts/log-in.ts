@@ -4,7 +4,7 @@ import type { WorkOptions } from "../engine/docker-stream";
 import { isDenial, type LoginError, SshLink } from "../engine/ssh/link";
 import type { Reachable } from "../engine/ssh/login";
 import { type SshSettings, sshSettings } from "../engine/ssh/settings";
-import { hasFiles, isSameLogin } from "../engine/ssh/stored-login";
+import { hasLoginFiles, isSameLogin } from "../engine/ssh/stored-login";
 import { ownFiles, portableLogin } from "../plan/hosts/logins";
 import type { HostLogin } from "../plan/types";
 import { recordedHosts } from "../inventory/host-record";
@@ -58,7 +58,7 @@ async function withOwnOrStoredKey(
   const { key, login } = host;
   const stored = ownFiles(login).length === 0 ? undefined : storedLogin(cluster, login);
   try {
-    if (stored === undefined || hasFiles(login)) return await SshLink.open(host, signal);
+    if (stored === undefined || hasLoginFiles(login)) return await SshLink.open(host, signal);
   } catch (error) {
     if (stored === undefined || !isDenial(error)) throw error;
   }

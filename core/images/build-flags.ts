@@ -70,8 +70,8 @@ export function reviewFlags(spec: ClusterSpec, images: Images): { refusals: stri
       .filter(({ flag }) => !NO_FLAGS.includes(flag) && !hasFlag(images[name], flag.replace(/^no-/, "")))
       .map(({ variable, flag }) => {
         const near = nearest(flag, images[name]?.flags ?? []);
-        const hint = near === undefined ? "" : `\n  did you mean MESOS_${near.toUpperCase()}?`;
-        return `warning: ${name}.env: ${show(variable)} is not a flag of ${imageOf(images, name).reference}, and is ignored${hint}`;
+        const remedy = near === undefined ? "" : `\n  did you mean MESOS_${near.toUpperCase()}?`;
+        return `warning: ${name}.env: ${show(variable)} is not a flag of ${imageOf(images, name).reference}, and is ignored${remedy}`;
       });
   });
   return { refusals, warnings };

@@ -143,11 +143,11 @@ export interface BuiltImage extends EngineImage {
 /** Builds an image, even if the engine already has it. @throws BuildError */
 export async function build(request: DockerBuild, options: WorkOptions): Promise<BuiltImage> {
   await dockerBuild(request, options);
-  return builtImage(request.reference);
+  return inspectBuiltImage(request.reference);
 }
 
 /** Inspects an image that was just built. */
-export async function builtImage(reference: string): Promise<BuiltImage> {
+export async function inspectBuiltImage(reference: string): Promise<BuiltImage> {
   const built = await findImage(reference);
   if (built !== undefined) return { reference, ...built };
   throw new PreconditionError(

@@ -34,7 +34,7 @@ import { taskImage } from "./sources/task";
 import { hasFiles, pathOf, prefersTwin, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../plan/containers/user-containers";
-import { withoutEmpty } from "../config/containers/without-empty";
+import { withoutEmptyFields } from "../config/containers/without-empty";
 import { imageFor } from "./sources/container-image";
 
 export interface ResolveOptions extends WorkOptions {
@@ -218,7 +218,11 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ...(usesTaskImage(spec) ? [beside("apps", { version: undefined }, taskImage)] : []),
     ...(spec.containers ?? []).map((container) => {
       const { name, image, platform, extendsEntrypoint, copies } = container;
-      const more = withoutEmpty({ platform, extendsEntrypoint, copies: copies?.map(({ target }) => target) });
+      const more = withoutEmptyFields({
+        platform,
+        extendsEntrypoint,
+        copies: copies?.map(({ target }) => target),
+      });
       const question = ["container", image, ...Object.entries(more)];
       const find: ImageRequest["find"] = async (options) => ({
         ...(await imageFor(container, options)),

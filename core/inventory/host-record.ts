@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { hasFiles, hostsInState, isSameLogin, readHostRecord } from "../engine/ssh/stored-login";
+import { hasLoginFiles, hostsInState, isSameLogin, readHostRecord } from "../engine/ssh/stored-login";
 import { hostRecordFile } from "../engine/state-folder";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { replaceFile } from "../system/replace-file";
@@ -38,7 +38,7 @@ export function noteStoredHosts(cluster: string, resources: Parameters<typeof ho
             isSameHost(one, host) &&
             one.ip === host.ip &&
             isSameLogin(one.login, host.login) &&
-            hasFiles(one.login),
+            hasLoginFiles(one.login),
         ),
     )
     .map((host): RecordedHost => (host.until === undefined ? host : { ...host, made: true }));

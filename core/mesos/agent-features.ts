@@ -16,7 +16,7 @@ export interface UsedFeature extends AgentFeature {
 }
 
 /** Splits the value of a list flag, such as `isolation`, into its entries. */
-export function listed({ value }: AgentFlags, flag: string): string[] {
+export function flagEntries({ value }: AgentFlags, flag: string): string[] {
   return (value(flag) ?? "")
     .split(",")
     .map((name) => name.trim())
@@ -25,21 +25,23 @@ export function listed({ value }: AgentFlags, flag: string): string[] {
 
 /** Whether the agent uses the Mesos containerizer. If it does not, its launcher and isolators are ignored. */
 export function usesMesosContainerizer(agent: AgentFlags): boolean {
-  return agent.value("containerizers") === undefined || listed(agent, "containerizers").includes("mesos");
+  return (
+    agent.value("containerizers") === undefined || flagEntries(agent, "containerizers").includes("mesos")
+  );
 }
 
 /** Lists the isolators, launcher and other features (see core/mesos/isolators.ts) that an agent's flags enable. */
 export function featuresOf(agent: AgentFlags): UsedFeature[] {
-  const docker = listed(agent, "containerizers").includes("docker");
+  const docker = flagEntries(agent, "containerizers").includes("docker");
   const features: UsedFeature[] = docker
     ? [{ ...otherFeatures.dockerContainerizer, setting: "containerizers docker" }]
     : [];
   if (!usesMesosContainerizer(agent)) return features;
-  for (const name of listed(agent, "isolation")) {
+  for (const name of flagEntries(agent, "isolation")) {
     const row = findIsolator(name);
     if (row !== undefined) features.push({ ...row, setting: `isolation ${name}` });
   }
-  const providers = listed(agent, "image_providers").join(",");
+  const providers = flagEntries(agent, "image_providers").join(",");
   if (providers !== "")
     features.push({ ...otherFeatures.imageProviders, setting: `image_providers ${providers}` });
   const cni = otherFeatures.cniNetworks.flags.find((flag) => agent.value(flag) !== undefined);

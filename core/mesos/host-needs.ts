@@ -2,7 +2,7 @@ import { atLeast, inRange } from "./versions";
 import type { Fact } from "./fact";
 
 /** Requirements on the machine that hosts the containers. */
-export const hostNeeds = {
+export const hostRequirements = {
   dockerOnCgroupV2: {
     fact: "the Docker containerizer exits unless it finds the cgroup v1 hierarchy `cpu`, so on cgroup v2 mesos-matrix preloads a library that shows it an empty one; tasks run with the limits that Docker gives them, but the agent reports no usage statistics for them and cannot change their limits while they run",
     source: "apache/mesos src/docker/docker.cpp, src/slave/containerizer/docker.cpp",

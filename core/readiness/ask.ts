@@ -96,7 +96,7 @@ export async function askNode<T>(
     const to = await queryTarget(seen, links);
     if (to === undefined) return unreachable(node, `port ${node.port} is not published`);
     const response = await send(to, request, signal);
-    if (response.status === 200) return { value: contentOf(request, response) as T };
+    if (response.status === 200) return { value: parseResponse(request, response) as T };
     return { failure: `${node.key} answered ${request} with ${describeStatus(response.status)}` };
   } catch (error) {
     return unreachable(node, error);
@@ -123,7 +123,7 @@ export async function send(to: Asked, request: NodeRequest, signal?: AbortSignal
 }
 
 /** Parses a successful response. The operator API wraps its result in a field named after the call. */
-export function contentOf(request: NodeRequest, { body }: HttpAnswer): unknown {
+export function parseResponse(request: NodeRequest, { body }: HttpAnswer): unknown {
   const content = JSON.parse(body) as Readonly<Record<string, unknown>>;
   return request.startsWith("/") ? content : (content[request.toLowerCase()] ?? {});
 }

@@ -43,7 +43,7 @@ export const idleCommand: Choice = ["", "sh", "-c", "exec sleep infinity"];
  * a copy of the registry. Without the copy, the registry would be lost or no leader could be elected.
  * @param cluster the planned number of masters, and the current leader
  */
-export function stepsOf<Change extends ProgramChange>(
+export function rolloutSteps<Change extends ProgramChange>(
   changes: readonly Change[],
   cluster: { readonly masters: number; readonly leader: string | undefined; readonly agentsFirst?: boolean },
 ): RolloutStep<Change>[] {

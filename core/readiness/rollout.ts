@@ -23,7 +23,7 @@ import {
   type ProgramChange,
   type RolloutStep,
   runningNodes,
-  stepsOf,
+  rolloutSteps,
 } from "./rollout-steps";
 import { waitFor } from "../base/wait";
 import { joinMembers } from "./zookeeper-members";
@@ -97,7 +97,7 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
         return { kind: "not-ready", message: refusal, missing: [refusal], blame: undefined };
       const masters = plan.nodes.filter(({ role }) => role === "master").length;
       let pending = changes;
-      for (const step of stepsOf(changes, { masters, leader, agentsFirst })) {
+      for (const step of rolloutSteps(changes, { masters, leader, agentsFirst })) {
         pending = pending.filter(({ node }) => step.changes.every((change) => change.node !== node));
         const awake = { ...plan, nodes: runningNodes(plan.nodes, pending) };
         const agent = step.changes.find(({ node }) => node.role === "agent")?.node;

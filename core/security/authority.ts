@@ -23,7 +23,7 @@ export async function requireOpenssl(specs: readonly ClusterSpec[]): Promise<voi
 }
 
 /** Creates a private key. It is an RSA key, because all of Mesos' default ciphers need one. */
-export async function newKey(): Promise<string> {
+export async function newPrivateKey(): Promise<string> {
   const { privateKey } = await promisify(generateKeyPair)("rsa", { modulusLength: 2048 });
   return privateKey.export({ type: "pkcs8", format: "pem" }).toString();
 }

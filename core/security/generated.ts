@@ -2,7 +2,7 @@ import { recipesOf, withPasswords } from "../plan/generated";
 import type { PreparedCluster } from "../plan/prepared-cluster";
 import type { Recipe } from "../plan/types";
 import { readGenerated } from "../inventory/deployed";
-import { authorityCertificate, newKey, nodeCertificate, type Authority } from "./authority";
+import { authorityCertificate, newPrivateKey, nodeCertificate, type Authority } from "./authority";
 import { newPassword } from "./passwords";
 
 type Texts = Readonly<Record<string, string>>;
@@ -29,11 +29,11 @@ export async function generate({ spec, plan }: PreparedCluster, stored: Texts): 
   const password = (name: string): string =>
     (values[`password ${name}`] ??= stored[`password ${name}`] ?? spec.passwords?.[name] ?? newPassword());
   const authority = async (): Promise<Authority> => {
-    const key = await value("authority key", newKey);
+    const key = await value("authority key", newPrivateKey);
     return { key, certificate: await value("authority", () => authorityCertificate(plan.cluster, key)) };
   };
   // All nodes share one key, because each new key would take a fraction of a second.
-  const key = (): Promise<string> => value("key", newKey);
+  const key = (): Promise<string> => value("key", newPrivateKey);
   const textOf = async (recipe: Recipe): Promise<string> => {
     if (recipe.kind === "text") return withPasswords(recipe.template, password);
     if (recipe.kind === "authority") return (await authority()).certificate;

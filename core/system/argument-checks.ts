@@ -27,7 +27,7 @@ export const text: Kind = {
 };
 export const flag: Kind = { wanted: "true or false", accepts: (value) => typeof value === "boolean" };
 export const callback: Kind = { wanted: "a function", accepts: (value) => typeof value === "function" };
-export const count: Kind = { wanted: "a whole number from 0", accepts: (value) => isWhole(value, 0) };
+export const wholeNumber: Kind = { wanted: "a whole number from 0", accepts: (value) => isWhole(value, 0) };
 export const seconds: Kind = {
   wanted: 'a number of seconds, or a time such as "5m"',
   accepts: (value) =>

@@ -24,7 +24,7 @@ export function reserve(kind: string, thing: string, cluster: string): boolean {
 }
 
 /** Keeps every cluster from reserving a resource for a while, even the one that has reserved it. */
-export function block(kind: string, thing: string): void {
+export function blockResource(kind: string, thing: string): void {
   writeFileSync(path.join(freshFolder(kind), thing), "");
 }
 

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { pluginVersions } from "../../core/pulumi/plugins";
 import { packageRoot } from "../../core/system/paths";
-import { collect, startProgram } from "../../core/engine/program";
+import { collectOutput, startProgram } from "../../core/engine/program";
 import { cli, Scratch, uniqueName } from "../helpers/harness";
 import { until } from "../helpers/until";
 
@@ -48,7 +48,10 @@ describe("downloading Pulumi's plugins", () => {
     const code = `require(process.argv[1]).installPlugins([process.argv[2]], { say: console.log })`;
     const module = path.join(__dirname, "..", "..", "core", "pulumi", "plugins.js");
     const { child, ended } = startProgram(process.execPath, ["-e", code, module, target], { env });
-    return { said: collect(child.stdout), done: ended.then((end) => assert.equal(end.code, 0, end.stderr)) };
+    return {
+      said: collectOutput(child.stdout),
+      done: ended.then((end) => assert.equal(end.code, 0, end.stderr)),
+    };
   }
 
   it("asks for the versions that the providers' SDKs need", () => {

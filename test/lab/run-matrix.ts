@@ -1,6 +1,6 @@
 import * as path from "node:path";
-import { Interruption } from "../../automation/cli/interruption";
-import { runMatrix } from "../../automation/runs/run";
+import { CommandInterruption } from "../../automation/cli/interruption";
+import { runMatrixSpec } from "../../automation/runs/run";
 import { loadMatrixFile } from "../../core/config/load";
 import { plainView } from "../../automation/terminal/plain";
 
@@ -10,10 +10,10 @@ import { plainView } from "../../automation/terminal/plain";
  * Usage: run-matrix.js FILE OUT
  */
 async function main(file: string, out: string): Promise<number> {
-  const interruption = new Interruption();
+  const interruption = new CommandInterruption();
   const view = plainView((text) => process.stderr.write(text));
   const { signal, giveUp } = interruption;
-  const report = await runMatrix(loadMatrixFile(file), {
+  const report = await runMatrixSpec(loadMatrixFile(file), {
     ...{ out, signal, giveUp, concurrency: 3 },
     hostsProgram: path.join(__dirname, "hosts-program.js"),
     onEvent: (event) => view.show(event),

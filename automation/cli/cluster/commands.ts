@@ -4,8 +4,8 @@ import { defaultOut } from "../../../core/system/paths";
 import {
   type Act,
   checkedName,
-  count,
-  duration,
+  countOption,
+  durationOption,
   durationText,
   json,
   positive,
@@ -105,7 +105,7 @@ export function addClusterCommands(root: Command, act: Act): void {
         "--idle-timeout <time>",
         "remove a warm cluster after this long without a test (default: 30m); implies --reuse",
       )
-        .argParser(duration)
+        .argParser(durationOption)
         .implies({ reuse: true }),
     )
     .option("--evidence <folder>", "save the cluster's logs and state there, unless the line was `passed`")
@@ -190,7 +190,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .argument("<name>", "name of the cluster")
     .argument("[node]", "leader for the leading master, or a node such as agent-1 (default: all)")
     .option("-f, --follow", "keep printing new lines, until Ctrl-C or until the cluster is removed")
-    .option("--tail <n>", "only the last n lines of each container", count)
+    .option("--tail <n>", "only the last n lines of each container", countOption)
     .option("--since <time>", "only newer lines: 10m (ten minutes), or 2026-01-31T12:00:00Z", since)
     .addOption(json)
     .action((name: string, node: string | undefined, options: LogsCommandOptions) =>
@@ -212,7 +212,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option(
       "--timeout <time>",
       "maximum wait, such as 30s or 5m (default: the cluster's readyTimeout, then its appsTimeout)",
-      duration,
+      durationOption,
     )
     .addOption(json)
     .action((name: string, options: { timeout?: number; json?: boolean }) =>

@@ -12,7 +12,7 @@ import { reachCluster } from "../../clusters/access/connect";
 import { containerRows } from "../../clusters/access/container-endpoints";
 import { urlOf, webServices, type Endpoints } from "../../clusters/access/endpoints";
 import { runChild, shellCode } from "../../../core/system/child-process";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { print, say, warn } from "../messages";
 import { rowFormat } from "./ready-text";
 import { startPage } from "./start-page";

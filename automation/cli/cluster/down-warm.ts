@@ -2,7 +2,7 @@ import { clientAddress } from "../../../core/engine/docker-address";
 import { holdWhenIdle, ignoreHeld } from "../../../core/inventory/holds/hold";
 import { allWarm } from "../../../core/inventory/warm-record";
 import { removeWarm } from "../../clusters/warm/remove-warm";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { print, rest, say, warn, working } from "../messages";
 
 interface Outcome {

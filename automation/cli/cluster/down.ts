@@ -2,7 +2,7 @@ import { InvalidArgumentError } from "commander";
 import type { ClusterSpec } from "../../../core/config/spec";
 import type { DownOptions } from "../../clusters/removal/take-down";
 import { destroyCluster, removeInWorker } from "../../worker/destroy";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { print, rest, say, warn, working } from "../messages";
 import { avoidFullTmpdir } from "../../../core/system/temp-folders";
 
@@ -48,9 +48,9 @@ async function specOf(
   if (file === undefined) return undefined;
   if (withoutState !== true)
     throw new InvalidArgumentError("--file needs --without-state, because a stack knows its hosts");
-  const { loadClusterFile, loadStackConfig, stackKey, stackOf } =
+  const { loadClusterFile, loadStackConfig, stackKey, stackOfFile } =
     await import("../../../core/config/load.js");
-  return stackOf(file) === undefined
+  return stackOfFile(file) === undefined
     ? loadClusterFile(file, { name })
     : loadStackConfig({ file, projectKey: stackKey, decrypted: undefined, name });
 }

@@ -5,7 +5,7 @@ import { recordedRegistry } from "../../drills/registry";
 import { drillCluster, momentSeconds } from "../../drills/running-cluster";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { claimCounts, claimLines, drillSummary } from "../../report/claims";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, rest, say, warn, working } from "../messages";
 
 export interface DrillCommandOptions extends Omit<DrillInput, "name"> {

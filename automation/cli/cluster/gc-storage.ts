@@ -9,7 +9,7 @@ import { stackNames } from "../../../core/pulumi/stack-folder";
 import { oldRuns, removeRun, runBytes } from "../../runs/results/old-runs";
 import { lockHolderOf, type LockHolder } from "../../../core/system/lock-file";
 import { defaultOut } from "../../../core/system/paths";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, print, say, warn } from "../messages";
 
 export interface StorageOptions {

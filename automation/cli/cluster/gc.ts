@@ -10,7 +10,7 @@ import { requireOwnEngine } from "../../../core/inventory/own-engine";
 import { abandonedTempFolders, avoidFullTmpdir, removeTempFolder } from "../../../core/system/temp-folders";
 import { remove } from "./down";
 import { showStorage, type StorageOptions } from "./gc-storage";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { print, say } from "../messages";
 import { identityOf } from "../../../core/plan/identity";
 import { type Confirmed, confirmGarbage } from "../../../core/inventory/confirm-garbage";

@@ -2,7 +2,7 @@ import { marathonFailover } from "../../../core/mesos/services/marathon-exit-cod
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { requireHoldable } from "../../../core/inventory/holds/hold";
 import { killNode } from "../../operations/kill";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, commandCaller, warn } from "../messages";
 
 export interface KillCommandOptions {

@@ -6,7 +6,7 @@ import { expectedFailure } from "../../../core/engine/failure";
 import { ClusterError } from "../../library/lending/cluster-error";
 import { lendCluster, type LendOptions, type Loan } from "../../library/lending/lend";
 import { defaultIdleTimeout } from "../../clusters/warm/policy";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { rest, say, warn } from "../messages";
 import { withInvokedName } from "../typed";
 import { watchBorrower } from "./borrower";

@@ -1,6 +1,6 @@
 import { downLinesNow } from "../../../core/checks/stopped-nodes";
 import { type LogLine, readLogs } from "../../operations/logs";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { commandCaller, warn } from "../messages";
 
 export interface LogsCommandOptions {

@@ -5,7 +5,7 @@ import { preview } from "../../preview/preview";
 import { previewExitCode, type PreviewReport } from "../../preview/report";
 import { stackFile } from "../../preview/stack-source";
 import { textPreview } from "../../preview/formats/text";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { print, say } from "../messages";
 import type { previewFormats } from "../options";
 

@@ -1,7 +1,7 @@
 import { visibleDeployment } from "../../../core/inventory/deployed";
 import { requireHoldable } from "../../../core/inventory/holds/hold";
 import { startNodes } from "../../operations/start";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, commandCaller, warn } from "../messages";
 
 /**

@@ -17,7 +17,7 @@ import { findEndpoints } from "../../clusters/access/endpoints";
 import { appStatuses, awaitApps } from "../../../core/change/app-readiness";
 import { findOpenPorts } from "../../../core/hosts/open-ports";
 import { reachablePart, visibleDeployment } from "../../../core/inventory/deployed";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { hostStatus } from "./host-status";
 import { readyText } from "./ready-text";

@@ -6,7 +6,7 @@ import { leftoversOf } from "../../../core/inventory/engine-labels";
 import { holdCluster } from "../../../core/inventory/holds/hold";
 import { applyUp, planUp, readyEndpoints, type PlannedUp } from "../../operations/up";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, commandCaller, say, warn, working } from "../messages";
 import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";

@@ -13,7 +13,7 @@ import { readRecord } from "../../../core/inventory/cluster-record";
 import { deployedPlan, readDeployed } from "../../../core/inventory/deployed";
 import { requireHoldable } from "../../../core/inventory/holds/hold";
 import { requireNeverWarm } from "../../clusters/warm/blueprint";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { print, say, warn } from "../messages";
 import { clusterOf } from "./cluster-options";
 import { upCommand } from "./up";

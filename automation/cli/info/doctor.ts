@@ -3,7 +3,7 @@ import type { Finding } from "../../doctor/finding";
 import { judgeMachine } from "../../doctor/findings";
 import { inspectMachine } from "../../doctor/machine";
 import { imagesCheck, tryMachine } from "../../doctor/trial";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, rest, working } from "../messages";
 
 const marks = { ok: "✓", warn: "!", block: "✗" } as const;

@@ -6,7 +6,7 @@ import { earlierReports } from "../../runs/bisect/earlier-results";
 import { newestChange } from "../../runs/bisect/newest-change";
 import type { CellResult, RunReport } from "../../report/run-report";
 import type { ViewOptions } from "../../terminal/view";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, say } from "../messages";
 import { widthOf } from "../../terminal/wrap";
 import { warmNote } from "./next-steps";

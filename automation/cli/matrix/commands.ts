@@ -4,8 +4,8 @@ import {
   type Act,
   collect,
   concurrency,
-  count,
-  duration,
+  countOption,
+  durationOption,
   json,
   positive,
   refresh,
@@ -24,7 +24,7 @@ export function addMatrixCommands(root: Command, act: Act): void {
     "--retry <n>",
     "run a cell that did not pass up to n more times; if it then passes, it is flaky",
   )
-    .argParser(count)
+    .argParser(countOption)
     .default(0);
   const out = new Option("--out <dir>", "folder for reports and logs; each run gets a subfolder").default(
     defaultOut,
@@ -37,7 +37,7 @@ export function addMatrixCommands(root: Command, act: Act): void {
     "--idle-timeout <time>",
     "remove a reusable cluster after this long without a test (default: 30m); implies --reuse",
   )
-    .argParser(duration)
+    .argParser(durationOption)
     .implies({ reuse: true });
   root
     .command("run")

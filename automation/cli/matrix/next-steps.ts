@@ -24,7 +24,7 @@ interface FinishedRun extends Pick<RunOptions, "keep"> {
 }
 
 /** Suggests at most one command to run next if some cells failed. */
-export function nextStep(
+export function suggestedCommand(
   cells: readonly CellResult[],
   run: FinishedRun,
   given = process.argv.slice(2),

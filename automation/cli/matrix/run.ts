@@ -8,9 +8,9 @@ import { chooseCells } from "../../runs/selection";
 import type { Shard } from "../../runs/shard";
 import { leftoverLines } from "../../terminal/summary";
 import type { ViewOptions } from "../../terminal/view";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { answer, say, warn } from "../messages";
-import { confirmCommand, nextStep, warmNote } from "./next-steps";
+import { confirmCommand, suggestedCommand, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "../../terminal/run-with-progress";
 
@@ -86,6 +86,6 @@ export async function runCommand(
   if (interruption.giveUp.aborted) (await leftoverLines(report)).forEach(warn);
   const earlier = matrix.test.record === false ? [] : (work.select?.failedIn?.cells ?? []);
   warmNote(report.cells).forEach(say);
-  nextStep(report.cells, { ...options, file, earlier }).forEach(say);
+  suggestedCommand(report.cells, { ...options, file, earlier }).forEach(say);
   return report.exitCode;
 }

@@ -15,7 +15,7 @@ const remedies: Readonly<Record<Owner | "named", string>> = {
 export const notRunNote = "nothing was tested, so the verdicts above are out of date";
 
 export function outdatedNote(files: readonly string[]): string {
-  return `this round may be out of date: ${listed(files)} changed`;
+  return `this round may be out of date: ${fileList(files)} changed`;
 }
 
 export function untestedNote(
@@ -27,7 +27,7 @@ export function untestedNote(
   const sorted = files.toSorted((a, b) => isUsers(b) - isUsers(a));
   const [first = ""] = sorted;
   return [
-    `the verdicts above may be out of date: ${listed(sorted)} changed`,
+    `the verdicts above may be out of date: ${fileList(sorted)} changed`,
     "  files change with every round, so no further round starts",
     "  if you saved a file, save it again",
     `  ${remedies[project.isNamed(first) ? "named" : project.ownerOf(first)]}`,
@@ -48,7 +48,7 @@ export function gapNote(gap: Gap): string {
 }
 
 /** Formats a list of files, such as `src/a.ts, src/b.ts, src/c.ts and 4 more`. */
-export function listed(files: readonly string[]): string {
+export function fileList(files: readonly string[]): string {
   const names = files.slice(0, maxNamed).map(shown);
   return names.join(", ") + (files.length > maxNamed ? ` and ${files.length - maxNamed} more` : "");
 }

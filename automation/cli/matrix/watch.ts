@@ -9,13 +9,13 @@ import { type ProjectListeners, ProjectWatcher } from "../../runs/watch/project-
 import { RoundFolders } from "../../runs/watch/round-folders";
 import { isJudged, type Round, WatchSession } from "../../runs/watch/session";
 import type { CellResult } from "../../report/run-report";
-import type { Interruption } from "../interruption";
+import type { Interruption } from "../../terminal/interruption";
 import { say, warn } from "../messages";
 import type { ViewOptions } from "../../terminal/view";
 import { warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { keysHint, listenToKeys } from "./watch-keys";
-import { gapNote, listed, notRunNote, outdatedNote, untestedNote } from "./watch-messages";
+import { gapNote, fileList, notRunNote, outdatedNote, untestedNote } from "./watch-messages";
 import { runWithProgress } from "../../terminal/run-with-progress";
 
 /** The options of `mesos-matrix run --watch`. */
@@ -55,7 +55,7 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
     refreshImages = false;
     blankLine(command.options);
     // Print this even with --quiet, because it marks the verdicts above as old.
-    if (round.changed.length > 0) warn(`changed: ${listed(round.changed)}`);
+    if (round.changed.length > 0) warn(`changed: ${fileList(round.changed)}`);
     await watcher.followMatrix();
     const matrix = loadMatrixFile(command.file);
     session.isBuilding = matrix.test.build !== undefined;

@@ -10,7 +10,7 @@ import { logicalName } from "../../../core/plan/logical-names";
 import { judge } from "../../../core/readiness/judge";
 import { observe } from "../../../core/readiness/observe";
 import { registryRefusal } from "../../../core/readiness/registry-refusal";
-import { stepsOf as orderOf } from "../../../core/readiness/rollout-steps";
+import { rolloutSteps as orderOf } from "../../../core/readiness/rollout-steps";
 import { located } from "../../../core/inventory/host-addresses";
 import { findStages } from "./in-stages";
 

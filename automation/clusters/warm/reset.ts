@@ -14,7 +14,7 @@ import { emptyZookeeper, soleZookeeper } from "./empty-zookeeper";
 import { awaitSignature, mountedFiles, signatureFrom } from "./signature";
 import { turnToReset } from "./slots";
 import { findStandby, startStandby } from "./standby-recorders";
-import { secretVariables, uploadArchives } from "./uploads";
+import { readSecretVariables, uploadArchives } from "./uploads";
 
 /** The facts about a cluster's last test that let a reset save work. */
 export interface LastTest {
@@ -77,7 +77,7 @@ async function replaceContainers(
   options: ResetOptions,
 ): Promise<void> {
   const name = plan.cluster;
-  const [files, secrets] = await Promise.all([uploadArchives(plan), secretVariables(plan)]);
+  const [files, secrets] = await Promise.all([uploadArchives(plan), readSecretVariables(plan)]);
 
   endLeftoverProcesses(name);
   using _turn = await turnToReset(options.signal);

@@ -33,7 +33,7 @@ export async function uploadArchives({ containers }: ClusterPlan): Promise<Map<s
 }
 
 /** Returns each container's secret variables as `NAME=value`, by container name. Call this while they still exist. */
-export async function secretVariables({ containers }: ClusterPlan): Promise<Map<string, string[]>> {
+export async function readSecretVariables({ containers }: ClusterPlan): Promise<Map<string, string[]>> {
   const of = async ({ name, secretEnv = {}, privateEnv }: ContainerPlan): Promise<string[]> => [
     ...(await Promise.all(
       Object.entries(secretEnv).map(async ([variable, file]) => `${variable}=${await fileText(name, file)}`),

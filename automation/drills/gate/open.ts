@@ -7,7 +7,7 @@ import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import { messageDefinitions } from "../../observation/recorder/message-definitions";
 import type { FaultSite } from "../network-tools";
 import { Gate } from "./gate";
-import { identityOf, TlsSockets } from "./tls-sockets";
+import { readTlsIdentity, TlsSockets } from "./tls-sockets";
 import { Wire } from "./wire";
 
 /** A gate in front of a master. Disposing of it ends the connections that still pass through it. */
@@ -33,7 +33,7 @@ export async function openGate(
   const definitions = await messageDefinitions(plan).catch(errorMessage);
   const container = plan.containers.find(({ key, env }) => key === master.key && tlsMode(env) !== "off");
   const identity =
-    container && mesosKind([container]) !== "simulated" ? await identityOf(container) : undefined;
+    container && mesosKind([container]) !== "simulated" ? await readTlsIdentity(container) : undefined;
   const wire = await Wire.start(plan, master, tools[master.host] ?? "");
   const tls = identity && new TlsSockets(wire, identity, (line) => wire.logKey(line));
   const gate = new Gate(moment, tls ?? wire, definitions);

@@ -18,7 +18,7 @@ export interface Identity {
   readonly ca: string | undefined;
 }
 
-export async function identityOf({ name, env }: ContainerPlan): Promise<Identity> {
+export async function readTlsIdentity({ name, env }: ContainerPlan): Promise<Identity> {
   const read = (setting: string): Promise<string> => fileText(name, sslSetting(env, setting) ?? "");
   const asksClients = requiresClientCertificates(env) && sslSetting(env, "CA_FILE") !== undefined;
   const [key, cert, ca] = await Promise.all([

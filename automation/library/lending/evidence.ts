@@ -2,7 +2,7 @@ import { cpSync, lstatSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../../core/base/errors";
 import { failureMessage } from "../../../core/engine/failure";
-import { keyedFilter, newKey } from "../../../core/engine/redact";
+import { keyedFilter, newRedactionKey } from "../../../core/engine/redact";
 import { contentsOf } from "../../../core/plan/contents";
 import type { SecretFilter } from "../../../core/plan/hidden/filter";
 import { learnPlan, learnVariablesOf } from "../../../core/plan/hidden/in-cluster";
@@ -50,7 +50,7 @@ export async function saveEvidence(
   try {
     const { secrets } = readContents(contentsOf(spec).filter(({ secret }) => secret));
     const reachable = located(plan);
-    const filter = keyedFilter(newKey()).declare([
+    const filter = keyedFilter(newRedactionKey()).declare([
       ...Object.values(secrets),
       ...generatedSecrets(spec),
       ...keys,

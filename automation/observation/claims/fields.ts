@@ -1,4 +1,4 @@
-import { listAt, textAt, valueAt } from "../exchange/json";
+import { listAt, textAt, jsonAt } from "../exchange/json";
 import type { Json, Message } from "../exchange/message";
 
 export interface TaskStatus {
@@ -14,7 +14,7 @@ export interface TaskStatus {
 /** Returns the status in an UPDATE event, and undefined for any other message. */
 export function statusIn({ kind, type, body }: Message): TaskStatus | undefined {
   if (kind !== "event" || type !== "UPDATE") return undefined;
-  const status = valueAt(body, "update", "status");
+  const status = jsonAt(body, "update", "status");
   return {
     task: textAt(status, "task_id", "value"),
     agent: textAt(status, "agent_id", "value"),
@@ -45,7 +45,7 @@ export function launchedIn(
 /** Returns the ids of the tasks that a call or an event names. */
 export function tasksIn(message: Message): string[] {
   const details = detailsOf(message);
-  const named = [details, valueAt(details, "status"), ...listAt(details, "tasks")];
+  const named = [details, jsonAt(details, "status"), ...listAt(details, "tasks")];
   return [
     ...launchedIn(message).map(({ id }) => id),
     ...named.map((one) => textAt(one, "task_id", "value")).filter((id) => id !== ""),
@@ -55,13 +55,13 @@ export function tasksIn(message: Message): string[] {
 /** Returns the ids of the offers that an OFFERS event makes, or that an ACCEPT, a DECLINE or a RESCIND ends. */
 export function offersIn(message: Message): string[] {
   const details = detailsOf(message);
-  const made = listAt(details, "offers").map((offer) => valueAt(offer, "id"));
-  return [...made, ...listAt(details, "offer_ids"), valueAt(details, "offer_id")]
+  const made = listAt(details, "offers").map((offer) => jsonAt(offer, "id"));
+  return [...made, ...listAt(details, "offer_ids"), jsonAt(details, "offer_id")]
     .map((id) => textAt(id, "value"))
     .filter((id) => id !== "");
 }
 
 /** The v1 API puts the contents of a call or an event in a field named after its type. */
 export function detailsOf({ type, body }: Message): Json | undefined {
-  return valueAt(body, type.toLowerCase());
+  return jsonAt(body, type.toLowerCase());
 }

@@ -1,7 +1,7 @@
 import type { Asked } from "../../../core/engine/authorized-get";
 import type { HostLinks } from "../../../core/engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../../../core/plan/types";
-import { askNode, contentOf, type NodeRequest, queryTarget, send } from "../../../core/readiness/ask";
+import { askNode, parseResponse, type NodeRequest, queryTarget, send } from "../../../core/readiness/ask";
 import { judge } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import { observe, observeContainers } from "../../../core/readiness/observe";
@@ -90,5 +90,5 @@ export function tasksOfAgent({ get_tasks, get_frameworks }: OperatorState): Oper
 
 async function call<T>(asked: Asked, request: NodeRequest, signal?: AbortSignal): Promise<T | undefined> {
   const response = await send(asked, request, signal);
-  return response.status === 200 ? (contentOf(request, response) as T) : undefined;
+  return response.status === 200 ? (parseResponse(request, response) as T) : undefined;
 }

@@ -4,7 +4,7 @@ import type { FailedTask } from "../../report/run-report";
 import { oneLine } from "../../report/text";
 import { groupBy } from "../../../core/base/collections";
 import { statusIn } from "../claims/fields";
-import { valueAt } from "../exchange/json";
+import { jsonAt } from "../exchange/json";
 import { withoutIds } from "../exchange/mask";
 import type { Message } from "../exchange/message";
 import type { Evidence, TaskOutput } from "./evidence";
@@ -54,7 +54,7 @@ export function failedTasksIn(
 function recordedEnd(message: Message): TaskEnd[] {
   const status = statusIn(message);
   if (status === undefined || status.reason === "REASON_RECONCILIATION") return [];
-  if (status.state === "TASK_KILLED" && valueAt(message.body, "update", "status", "healthy") === false)
+  if (status.state === "TASK_KILLED" && jsonAt(message.body, "update", "status", "healthy") === false)
     return [{ ...status, reason: status.reason || "unhealthy" }];
   return badState.test(status.state) ? [status] : [];
 }

@@ -9,7 +9,7 @@ const window = 64 * 1024;
 const maxFiles = 500;
 
 /** Lists the regular files under the folder, sorted and with forward slashes. Links are not followed. */
-export function filesOf(folder: string): string[] {
+export function regularFilesIn(folder: string): string[] {
   const found: string[] = [];
   const open = [""];
   while (open.length > 0 && found.length < maxFiles) {

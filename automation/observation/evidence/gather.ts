@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { errorMessage } from "../../../core/base/errors";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
-import { containerStates, stateOf, withSharedPorts } from "../../../core/engine/container-state";
+import { containerStates, containerStateOf, withSharedPorts } from "../../../core/engine/container-state";
 import { timedLines } from "../../../core/engine/docker";
 import { inspectContainers } from "../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../core/engine/docker-types";
@@ -154,7 +154,7 @@ async function inspectNode(
   const route =
     about === undefined || described === undefined
       ? undefined
-      : await link.route(about, stateOf(described)).catch(() => undefined);
+      : await link.route(about, containerStateOf(described)).catch(() => undefined);
   const answerOf = async (request: NodeRequest): Promise<string | undefined> => {
     if (about === undefined || ["zookeeper", "user"].includes(about.role)) return undefined;
     if (described?.State.Status !== "running") return undefined;

@@ -13,10 +13,10 @@ import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 import type { LikelyCause, KeptEvidence } from "./facts";
 import { likelyCause } from "./causes/table";
 import { taskFile, type Evidence, type TestEvidence } from "./evidence";
-import { filesOf, tail } from "./files";
+import { regularFilesIn, tail } from "./files";
 import { gather, type EvidenceSource, type Gathered } from "./gather";
 import { hideInEvidence } from "./hide";
-import { mergeByTime, shortened, storyOf } from "./story";
+import { mergeByTime, withoutMiddle, storyOf } from "./story";
 import { exchangeFile, readExchange } from "../exchange/message";
 import { failedTasksIn } from "./failed-tasks";
 
@@ -77,7 +77,7 @@ export async function keepEvidence(
   return {
     ...(failedTasks.length === 0 ? {} : { failedTasks }),
     cause: { ...cause, text: clip(cause.text, maxCauseLength) },
-    story: shortened(story, maxEvents),
+    story: withoutMiddle(story, maxEvents),
     warnings,
   };
 }
@@ -95,7 +95,7 @@ function testLogs({ plan, out }: EvidenceSource): NonNullable<Evidence["testLogs
   const isOurs = (file: string): boolean =>
     /^(?:test\.log$|cell\.log$|task-.*-std(?:out|err)\.log$)/.test(file) ||
     plan.containers.some(({ name }) => file === `${name}.log`);
-  return filesOf(out)
+  return regularFilesIn(out)
     .filter((file) => file.endsWith(".log") && !isOurs(file))
     .map((file) => ({
       file,

@@ -117,7 +117,7 @@ export function mergeByTime(one: readonly CellEvent[], other: readonly CellEvent
 }
 
 /** Shortens the list to `limit` events by replacing the events in the middle with a placeholder. */
-export function shortened(events: readonly CellEvent[], limit: number): CellEvent[] {
+export function withoutMiddle(events: readonly CellEvent[], limit: number): CellEvent[] {
   if (events.length <= limit) return [...events];
   const head = events.slice(0, Math.floor(limit / 2));
   const tail = events.slice(events.length - (limit - head.length - 1));

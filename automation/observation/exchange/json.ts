@@ -3,19 +3,19 @@ import { isMapping } from "../../../core/base/json";
 
 // A body is whatever a client sent, so every access must tolerate any shape.
 
-export function valueAt(value: Json | undefined, ...path: string[]): Json | undefined {
+export function jsonAt(value: Json | undefined, ...path: string[]): Json | undefined {
   let found = value;
   for (const key of path) found = isMapping(found) ? found[key] : undefined;
   return found;
 }
 
 export function textAt(value: Json | undefined, ...path: string[]): string {
-  const found = valueAt(value, ...path);
+  const found = jsonAt(value, ...path);
   return typeof found === "string" ? found : "";
 }
 
 export function listAt(value: Json | undefined, ...path: string[]): readonly Json[] {
-  const found = valueAt(value, ...path);
+  const found = jsonAt(value, ...path);
   return Array.isArray(found) ? (found as readonly Json[]) : [];
 }
 

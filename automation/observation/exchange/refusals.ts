@@ -17,7 +17,7 @@ export interface Refusal {
 const mostRefusals = 30;
 
 /** Lists every 4xx and 5xx response and every ERROR event of a record, the latest first. Repeats count as one. */
-export function refusalsIn({ messages }: Exchange): Refusal[] {
+export function refusedRequests({ messages }: Exchange): Refusal[] {
   const refused = messages.filter(isRefusal).reverse();
   const wanted = new Set(refused.map(({ inReplyTo }) => inReplyTo));
   const requests = new Map(messages.filter(({ id }) => wanted.has(id)).map((one) => [one.id, one]));

@@ -3,7 +3,7 @@
 import type { ClusterPlan } from "../../../core/plan/types";
 import type { CellAgent } from "../../report/run-report";
 import { groupBy, sum } from "../../../core/base/collections";
-import { listAt, textAt, valueAt } from "../exchange/json";
+import { listAt, textAt, jsonAt } from "../exchange/json";
 import type { Json, Message } from "../exchange/message";
 
 interface Sighting {
@@ -58,8 +58,8 @@ export class AgentCensus {
     if (kind !== "event") return false;
     const known = this.#agents.size;
     for (const offer of listAt(body, "offers", "offers")) {
-      const at = valueAt(offer, "url", "address");
-      const address = `${textAt(at, "ip")}:${Number(valueAt(at, "port"))}`;
+      const at = jsonAt(offer, "url", "address");
+      const address = `${textAt(at, "ip")}:${Number(jsonAt(at, "port"))}`;
       this.#addAgent(textAt(offer, "agent_id", "value"), /^[\d.]{7,15}:\d{1,5}$/.exec(address)?.[0]);
     }
     const status = (...path: string[]): string => textAt(body, "update", "status", ...path);

@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, parseWithoutFiles, stackOf } from "../../../core/config/load";
+import { type AnyFile, parseWithoutFiles, stackOfFile } from "../../../core/config/load";
 import { ConfigError } from "../../../core/config/problems/problem";
 import { diskTree, type FileTree } from "./file-tree";
 import type { Git } from "./git";
@@ -65,7 +65,9 @@ export async function stacksGone(git: Git, commit: string, file: string): Promis
   const gone = await git.records([...diff, "--name-only", "--diff-filter=D", commit, "--"]);
   return gone
     .map((name) => path.join(git.folder, name))
-    .filter((one) => one !== file && stackOf(one) !== undefined && path.dirname(one) === path.dirname(file));
+    .filter(
+      (one) => one !== file && stackOfFile(one) !== undefined && path.dirname(one) === path.dirname(file),
+    );
 }
 
 function likeliest(names: readonly string[], file: string): string[] {

@@ -27,7 +27,7 @@ export async function isVersioned(top: Git, file: string): Promise<boolean> {
 }
 
 /** Whether git's ignore rules match a path, which need not exist. */
-export async function isIgnored(top: Git, file: string): Promise<boolean> {
+export async function isIgnoredByGit(top: Git, file: string): Promise<boolean> {
   // This command refuses literal pathspecs. It also fails if the path is not ignored, or is outside the repository.
   return top.bytes(["--no-literal-pathspecs", "check-ignore", "--quiet", "--", file]).then(
     () => true,

@@ -6,7 +6,7 @@ import { code, codeBlock } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";
 import type { PulumiOperation } from "../pulumi";
 import type { ClusterPreview, MatrixPreview, PreviewReport } from "../report";
-import { baseNotes, dangerAdvice, effectLines, headline, signs } from "./summary";
+import { baseNotes, dangerRemedies, effectLines, previewHeadline, operationSigns } from "./summary";
 
 /** How many changes are shown expanded. Any further changes are collapsed. */
 const openChanges = 20;
@@ -22,7 +22,7 @@ const reserve = 600;
  */
 export function markdownPreview(report: PreviewReport, limit = commentLimit): string {
   const head = [
-    `## mesos-matrix: ${prose(headline(report), longestHeadline)}`,
+    `## mesos-matrix: ${prose(previewHeadline(report), longestHeadline)}`,
     "",
     ...report.doubts.flatMap((doubt) => [`> ❓ incomplete information: ${prose(doubt)}`, ""]),
     ...fit(
@@ -52,16 +52,16 @@ function partsOf(report: PreviewReport): { changes: string[]; tail: string[] } {
   if (problems.length > 0) return { changes: problems.map((problem) => `- ${prose(problem)}\n`), tail: [] };
   if (matrix !== undefined) return { changes: matrixItems(matrix), tail: [] };
   if (cluster === undefined) return { changes: [], tail: [] };
-  const advice = dangerAdvice(report).map((line) => `\n> ⚠️ ${line}\n`);
+  const remedies = dangerRemedies(report).map((line) => `\n> ⚠️ ${line}\n`);
   return {
     changes: cluster.changes.map((change) => item(change, cluster)),
-    tail: [...advice, ...tailOf(cluster)],
+    tail: [...remedies, ...tailOf(cluster)],
   };
 }
 
 function item(change: Change, { dangers }: ClusterPreview): string {
   const marks = dangers.filter(({ id }) => change.dangers.includes(id));
-  const touched = change.touched.map(({ operation, key }) => `${signs[operation]} ${key}`);
+  const touched = change.touched.map(({ operation, key }) => `${operationSigns[operation]} ${key}`);
   return [
     `\n### ${marks.length > 0 ? "⚠️ " : ""}${word(change.subject)}\n`,
     ...change.reasons.map(({ what, key }) => `- ${word(what)} — ${word(key)}`),
@@ -97,7 +97,7 @@ function tailOf({ steps, notes, remarks, pulumi, changes }: ClusterPreview): str
 
 function pulumiLine({ operation, type, name, properties }: PulumiOperation): string {
   const differing = properties.length === 0 ? "" : ` [${properties.join(", ")}]`;
-  return oneLine(`${signs[operation]} ${type} ${name}${differing}`, longestLine);
+  return oneLine(`${operationSigns[operation]} ${type} ${name}${differing}`, longestLine);
 }
 
 function matrixItems({ cells }: MatrixPreview): string[] {

@@ -1,11 +1,11 @@
-import { stackOf } from "../../../core/config/load";
+import { stackOfFile } from "../../../core/config/load";
 import { keptLines, lossLines, lossSummary } from "../../../core/plan/changes/losses/text";
 import type { Change, Operation } from "../../../core/plan/changes/types";
 import { count } from "../../../core/base/text";
 import { isEmpty, type PreviewReport } from "../report";
 
 /** The symbol for each operation, the same as in Pulumi's preview. */
-export const signs: Readonly<Record<Operation, string>> = {
+export const operationSigns: Readonly<Record<Operation, string>> = {
   create: "+",
   replace: "±",
   update: "~",
@@ -16,7 +16,7 @@ export const signs: Readonly<Record<Operation, string>> = {
  * Summarises a preview in one sentence, which may contain user input. The CI examples recognise a harmless preview by
  * its ending, `: no change` or `; nothing is lost`, so no other headline may end that way.
  */
-export function headline(report: PreviewReport): string {
+export function previewHeadline(report: PreviewReport): string {
   const { subject, against, cluster, problems } = report;
   if (problems.length > 0) return `${subject}: ${count(problems.length, "problem")}`;
   const isBehind = report.behind?.showsOwnChanges === false;
@@ -86,7 +86,7 @@ function findings({ cluster, matrix, unreadable }: PreviewReport): string | unde
 /** Returns notes about the base, one line each. The lines may contain user input. */
 export function baseNotes(report: PreviewReport): string[] {
   const { subject, movedFrom, behind, deleted, matrix, stacksGone = [], notCompared = [] } = report;
-  const [was, is] = [movedFrom ?? subject, subject].map(stackOf);
+  const [was, is] = [movedFrom ?? subject, subject].map(stackOfFile);
   const removal = is === undefined ? "mesos-matrix down" : "pulumi destroy";
   return [
     ...(behind === undefined ? [] : [behindNote(behind)]),
@@ -112,7 +112,7 @@ function behindNote({ branch, commits, showsOwnChanges }: NonNullable<PreviewRep
 }
 
 /** Says how unconfirmed dangers affect the update. Returns no line if there are none. */
-export function dangerAdvice({ cluster, isStack }: PreviewReport): string[] {
+export function dangerRemedies({ cluster, isStack }: PreviewReport): string[] {
   const open = (cluster?.dangers ?? []).filter(({ confirmed }) => !confirmed).map(({ id }) => id);
   if (open.length === 0) return [];
   return isStack === true

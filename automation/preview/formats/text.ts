@@ -3,17 +3,17 @@ import { count, indented, printableLines } from "../../../core/base/text";
 import type { Change } from "../../../core/plan/changes/types";
 import type { PulumiOperation } from "../pulumi";
 import { type ClusterPreview, isEmpty, type MatrixPreview, type PreviewReport } from "../report";
-import { baseNotes, dangerAdvice, effectLines, headline, signs } from "./summary";
+import { baseNotes, dangerRemedies, effectLines, previewHeadline, operationSigns } from "./summary";
 
 /** Formats a preview for a terminal, with control characters escaped. */
 export function textPreview(report: PreviewReport): string {
   const lines = [
-    headline(report),
+    previewHeadline(report),
     ...report.doubts.map((doubt) => `incomplete information: ${doubt}`),
     ...baseNotes(report),
     ...report.problems,
     ...(report.cluster === undefined ? [] : clusterLines(report.cluster, isEmpty(report))),
-    ...dangerAdvice(report).flatMap((line) => ["", line.replaceAll("`", "")]),
+    ...dangerRemedies(report).flatMap((line) => ["", line.replaceAll("`", "")]),
     ...(report.matrix === undefined ? [] : matrixLines(report.matrix)),
   ];
   return `${printableLines(lines.join("\n"))}\n`;
@@ -36,7 +36,7 @@ function changeLines(change: Change, { dangers }: ClusterPreview): string[] {
   return [
     subject,
     ...reasons.map(({ what, key }) => `  ${what}   (${key})`),
-    ...touched.map(({ operation, key }) => `  ${signs[operation]} ${key}`),
+    ...touched.map(({ operation, key }) => `  ${operationSigns[operation]} ${key}`),
     ...dangers
       .filter(({ id }) => change.dangers.includes(id))
       .map(({ id, title, confirmed }) => `  ! ${title} (${id}${confirmed ? ", confirmed" : ""})`),
@@ -49,7 +49,7 @@ function pulumiLines(pulumi: readonly PulumiOperation[]): string[] {
     `Pulumi would change ${count(pulumi.length, "resource")}:`,
     ...pulumi.map(
       ({ operation, type, name, properties }) =>
-        `  ${signs[operation]} ${type} ${name}${properties.length === 0 ? "" : ` [${properties.join(", ")}]`}`,
+        `  ${operationSigns[operation]} ${type} ${name}${properties.length === 0 ? "" : ` [${properties.join(", ")}]`}`,
     ),
   ];
 }

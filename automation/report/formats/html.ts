@@ -2,7 +2,7 @@ import { joinRemedy } from "../../../core/base/text";
 import { createHash } from "node:crypto";
 import { answers, cellSections } from "./page/cell";
 import type { Records } from "./page/exchange";
-import { script } from "./page/script";
+import { pageScript } from "./page/script";
 import { hasPackedSteps } from "./page/sequence";
 import { matrixOverview } from "./page/matrix";
 import { changesSection, testedSection } from "./page/tested";
@@ -26,7 +26,7 @@ export function htmlReport(report: RunReport, records: Records = () => undefined
   const simulated = report.cells.some((cell) => cell.simulated);
   const { why, passed } = cellSections(report, records);
   const isPacked = [why, passed].some(hasPackedSteps);
-  const scripts = isPacked ? ` script-src ${hashOf(script)};` : "";
+  const scripts = isPacked ? ` script-src ${hashOf(pageScript)};` : "";
   const policy = `default-src 'none'; style-src ${hashOf(stylesheet)};${scripts} base-uri 'none'; form-action 'none'`;
   return markup`<!doctype html>
 <html lang="en">
@@ -56,7 +56,7 @@ ${why}
 ${changesSection(report.cells)}${testedSection(report.cells)}${timeline(report)}
 ${passed}
 </main>
-<footer><p>Written by mesos-matrix; the data is in <a href="report.json">report.json</a>.</p></footer>${isPacked ? markup`\n<script>${script}</script>` : ""}
+<footer><p>Written by mesos-matrix; the data is in <a href="report.json">report.json</a>.</p></footer>${isPacked ? markup`\n<script>${pageScript}</script>` : ""}
 </body>
 </html>
 `.text;

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { filesOf, tail } from "../../observation/evidence/files";
+import { regularFilesIn, tail } from "../../observation/evidence/files";
 import type { CellResult } from "../../report/run-report";
 
 /** How many lines of the test's output, and of each container's log, are included in a report. */
@@ -12,7 +12,7 @@ export function keptFiles(
   verdict: CellResult["verdict"],
 ): Pick<CellResult, "testTail" | "logs" | "evidence"> {
   const cell = path.basename(folder);
-  const evidence = filesOf(folder).map((file) => `${cell}/${file}`);
+  const evidence = regularFilesIn(folder).map((file) => `${cell}/${file}`);
   const passed = verdict === "passed";
   const logs = evidence.filter((file) => file.endsWith(".log") && path.posix.basename(file) !== "test.log");
   return {

@@ -7,7 +7,7 @@ import { isUnlisted, isVersion, twinOf } from "../../../core/mesos/versions";
 import { oneOf } from "../../../core/base/text";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
-import { maxProbes, nextStep, type Found, type VersionStatus } from "./search";
+import { maxProbes, nextSearchStep, type Found, type VersionStatus } from "./search";
 import { isNewer, seriesBetween, type Member } from "./series";
 import {
   earlierVerdict,
@@ -158,7 +158,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     exitCode: answer.kind === "found" ? 0 : answer.kind === "interrupted" ? 130 : 1,
   });
   for (;;) {
-    const step = nextStep(series, versionStatuses(series, tested), budget - inside(series, tested));
+    const step = nextSearchStep(series, versionStatuses(series, tested), budget - inside(series, tested));
     let version: string;
     if (step.kind === "probe") ({ version } = step);
     else {

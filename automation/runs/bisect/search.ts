@@ -36,7 +36,7 @@ export type Step =
  * @param budget the number of tests allowed in addition to `good` and `bad`; if that is too few, the search
  * uses as few as possible
  */
-export function nextStep(
+export function nextSearchStep(
   series: readonly Member[],
   known: ReadonlyMap<string, VersionStatus>,
   budget: number,

@@ -3,7 +3,7 @@ import { clip, count } from "../../../core/base/text";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import { executorRemedy } from "../../observation/claims/tasks";
 import { otherAgentRule } from "../../../core/config/compatibility/observed";
-import { strayTasksText, tasksOn } from "../../report/agents";
+import { strayTasksText, taskTotal } from "../../report/agents";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
 import { oneLine } from "../../report/text";
@@ -217,7 +217,7 @@ function otherMesos({ otherMasters, contact }: TestOutcome, policy: VerdictPolic
 function otherAgents(agents: AttemptFacts["agents"] = [], policy: VerdictPolicy): Doubt[] {
   const text = strayTasksText(agents);
   if (text === undefined || policy.allow?.includes(otherAgentRule.id) === true) return [];
-  const isAll = tasksOn(agents.filter(({ otherVersion }) => otherVersion)) === tasksOn(agents);
+  const isAll = taskTotal(agents.filter(({ otherVersion }) => otherVersion)) === taskTotal(agents);
   const remedy = `if a Compose service is that agent, list it under containers.agents, so that ours replace it; to test with it, write allow: [${otherAgentRule.id}]`;
   return [
     { mark: isAll ? "untested" : "unverified", text: lines(text, remedy), fails: failsUntested(policy) },

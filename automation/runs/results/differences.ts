@@ -7,7 +7,7 @@ import { findVersion } from "../../../core/mesos/versions";
 import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
 import type { Attempt } from "../../observation/exchange/difference/cases";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
-import { refusalsIn } from "../../observation/exchange/refusals";
+import { refusedRequests } from "../../observation/exchange/refusals";
 import { confoundersOf } from "../../report/confounders";
 import {
   blamesVersion,
@@ -47,7 +47,7 @@ export function withDifferences(report: RunReport, confirm?: string): RunReport 
         : undefined;
     const compared = nearest && differenceOf({ cell, out }, { cell: nearest, out }, own);
     if (isPass(cell) && compared !== undefined) return { ...cell, changes: compared };
-    const refusals = own?.exchange === undefined ? [] : refusalsIn(own.exchange);
+    const refusals = own?.exchange === undefined ? [] : refusedRequests(own.exchange);
     const { difference, changes, ...rest } = { ...cell, ...(refusals.length === 0 ? {} : { refusals }) };
     if (compared !== undefined) return { ...rest, difference: compared, cause: causeBeside(compared, cell) };
     // A merge may reveal that one of the two cells which a shard compared was not tested.

@@ -1,7 +1,7 @@
 import { apacheLibrary } from "../../mesos/images/apache";
 import { apacheLimits } from "../../mesos/images/apache-limits";
 import { clusterdVersions } from "../../mesos/images/clusterd";
-import { nearestOf, realSources } from "../../mesos/images/availability";
+import { nearestVersionsOf, realSources } from "../../mesos/images/availability";
 import type { ClusterSpec } from "../spec";
 import { oneOf } from "../../base/text";
 import type { ClusterRule, Hit } from "./rule";
@@ -22,7 +22,7 @@ export const apacheRules: readonly ClusterRule[] = [
     check: (spec) =>
       onApache(spec).flatMap(({ version, path }): Hit[] => {
         if (apacheLibrary(version) !== undefined) return [];
-        const near = nearestOf("apache", version, 1)[0] ?? "";
+        const near = nearestVersionsOf("apache", version, 1)[0] ?? "";
         const others = [
           ...realSources(version),
           "your own image (custom, archive, build, deb, installTree)",

@@ -1,13 +1,13 @@
 import {
   dockerOnCgroupV2,
-  hostNeeds,
+  hostRequirements,
   hybridCgroupsRemedy,
   launcherNeedsCgroupV1,
   needsCgroupV1,
   refusesOldClients,
   wantsOldDockerCli,
 } from "../../mesos/host-needs";
-import { listed, rightsOf } from "../../mesos/agent-features";
+import { flagEntries, rightsOf } from "../../mesos/agent-features";
 import { imageTraits } from "../../mesos/images/image-quirks";
 import { atLeast } from "../../mesos/versions";
 import type { ClusterSpec } from "../spec";
@@ -29,7 +29,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "docker-cgroup-v2",
     title: "on cgroup v2, agents report no usage statistics for Docker tasks",
     verdict: "warn",
-    ...hostNeeds.dockerOnCgroupV2,
+    ...hostRequirements.dockerOnCgroupV2,
     check: (spec, host) =>
       dockerGroups(spec, (group) => {
         if (host.cgroup !== "v2" || supportsCgroupV2(spec, group)) return undefined;
@@ -49,7 +49,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "docker-needs-cgroup-v1",
     title: "agents need cgroup v1 if they use cgroup isolators or the Linux launcher",
     verdict: "unknown",
-    ...hostNeeds.cgroupV1Isolation,
+    ...hostRequirements.cgroupV1Isolation,
     check: (spec, host) =>
       judgedGroups(spec, (group) => {
         if (group.image.kind === "simulator" && !usesDocker(spec, group)) return undefined;
@@ -68,7 +68,7 @@ export const hostRules: readonly ClusterRule[] = [
     title:
       "cgroup and namespace isolators and the Linux launcher do not start on cgroup v2, except on master and in Clusterd 0.5.1 or newer",
     verdict: "refuse",
-    ...hostNeeds.cgroupV1Isolation,
+    ...hostRequirements.cgroupV1Isolation,
     check: (spec, host) =>
       judgedGroups(spec, (group) => {
         const setting = host.cgroup === "v2" ? settingForCgroupV1(spec, group) : undefined;
@@ -81,7 +81,7 @@ export const hostRules: readonly ClusterRule[] = [
     title: "agents of master and of Clusterd 0.5.1 or newer exit if they see both cgroup versions",
     // Not a refusal, because a candidate may have lifted this limit.
     verdict: "warn",
-    ...hostNeeds.hybridCgroups,
+    ...hostRequirements.hybridCgroups,
     check: (spec, host) =>
       judgedGroups(spec, (group) => {
         if (host.hybridCgroups !== true || launcherNeedsCgroupV1(group.version)) return undefined;
@@ -98,7 +98,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "docker-client-too-new",
     title: "agents up to 0.22.1 accept no docker client from 1.8 on",
     verdict: "warn",
-    ...hostNeeds.oldDockerCli,
+    ...hostRequirements.oldDockerCli,
     check: (spec) =>
       // Warn only if the user sets `--docker`. If that flag is not set, we avoid the problem by installing a wrapper
       // that mimics an old docker client.
@@ -115,7 +115,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "docker-client-too-old",
     title: "this Docker engine does not support docker clients from before 2017",
     verdict: "warn",
-    ...hostNeeds.dockerApi,
+    ...hostRequirements.dockerApi,
     check: (spec, { engine = "", oldestApi }) =>
       dockerGroups(spec, ({ image, version }) =>
         refusesOldClients(oldestApi) &&
@@ -132,7 +132,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "docker-orphans",
     title: "agents before 0.23 on one Docker engine remove each other's tasks",
     verdict: "refuse",
-    ...hostNeeds.killsOrphans,
+    ...hostRequirements.killsOrphans,
     check: (spec) =>
       dockerGroups(spec, ({ version }) =>
         agentsOnOneEngine(spec) > 1 && !atLeast(version, "0.23.0-rc1")
@@ -147,7 +147,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "docker-orphans-default",
     title: "agents on one Docker engine need docker_kill_orphans=false",
     verdict: "warn",
-    ...hostNeeds.killsOrphans,
+    ...hostRequirements.killsOrphans,
     check: (spec) =>
       dockerGroups(spec, (group) =>
         agentsOnOneEngine(spec) > 1 &&
@@ -238,7 +238,9 @@ export function supportsCgroupV2(spec: ClusterSpec, group: ClusterSpec["agents"]
 /** Finds an agent group's first setting that requires cgroup v1, and formats it for an error message. */
 function settingForCgroupV1(spec: ClusterSpec, group: ClusterSpec["agents"][number]): string | undefined {
   const { version, image } = group;
-  const isolator = listed(agentFlags(spec, group), "isolation").find((name) => needsCgroupV1(name, version));
+  const isolator = flagEntries(agentFlags(spec, group), "isolation").find((name) =>
+    needsCgroupV1(name, version),
+  );
   if (isolator !== undefined) return `isolation ${isolator} in Mesos ${version}`;
   const linux = image.kind !== "simulator" && agentSetting(spec, group, "launcher") === "linux";
   return linux && launcherNeedsCgroupV1(version) ? `launcher linux in Mesos ${version}` : undefined;

@@ -1,6 +1,6 @@
 import { imageTraits, misspeltTag } from "../../mesos/images/image-quirks";
-import { hostNeeds } from "../../mesos/host-needs";
-import { nearestOf } from "../../mesos/images/availability";
+import { hostRequirements } from "../../mesos/host-needs";
+import { nearestVersionsOf } from "../../mesos/images/availability";
 import { isVendor, vendorImage } from "../../mesos/images/images";
 import { allVersions, releaseOf } from "../../mesos/versions";
 import type { MesosRole } from "../../mesos/flags/flags";
@@ -26,10 +26,10 @@ export const imageRules: readonly ClusterRule[] = [
         if (!isVendor(image.kind)) return [];
         if (vendorImage(image.kind, role, version) !== undefined) return [];
         if ("usual" in image) {
-          const cure = `use ${nearestOf(undefined, version).join(", ")}, your own build, or image: simulator`;
+          const cure = `use ${nearestVersionsOf(undefined, version).join(", ")}, your own build, or image: simulator`;
           return [{ path, why: `no real image of Mesos ${version} is known`, cure }];
         }
-        const cure = `use ${oneOf(nearestOf(image.kind, version))} from ${image.kind}, ${otherSources}`;
+        const cure = `use ${oneOf(nearestVersionsOf(image.kind, version))} from ${image.kind}, ${otherSources}`;
         return [{ path, why: `no tag of ${image.kind} is known for Mesos ${version}`, cure }];
       }),
   },
@@ -122,7 +122,7 @@ export const retiredImageRules: readonly RuleInfo[] = ["image-schema-1", "image-
     title: "images from before 2016 are converted if the engine refuses them",
     verdict: "warn",
     retired: true,
-    ...hostNeeds.schema1,
+    ...hostRequirements.schema1,
   }),
 );
 

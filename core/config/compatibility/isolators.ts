@@ -1,7 +1,7 @@
 import {
   featuresOf,
   isCgroupIsolator,
-  listed,
+  flagEntries,
   rightsOf,
   type UsedFeature,
   usesCgroupRoot,
@@ -46,7 +46,7 @@ export const isolatorRules: readonly ClusterRule[] = [
     source: isolatorSource,
     check: (spec) =>
       spec.agents.flatMap((group, i) =>
-        listed(agentFlags(spec, group), "isolation").flatMap((name): Hit[] => {
+        flagEntries(agentFlags(spec, group), "isolation").flatMap((name): Hit[] => {
           const since = isolatorSince(name);
           if (since === undefined || isUnlisted(group) || atLeast(group.version, `${since}-rc1`)) return [];
           const why = `Mesos ${group.version} has no isolator ${name}, which was added in ${since}`;
@@ -149,7 +149,7 @@ export const isolatorRules: readonly ClusterRule[] = [
     source: isolatorSource,
     check: (spec) =>
       eachFeature(spec, ({ setting, isolators: others = {}, flags = [] }, group) => {
-        const enabled = listed(agentFlags(spec, group), "isolation");
+        const enabled = flagEntries(agentFlags(spec, group), "isolation");
         const [isolator] =
           Object.entries(others).find(
             ([name, since]) => atLeast(group.version, `${since}-rc1`) && !enabled.includes(name),
@@ -284,7 +284,7 @@ function withoutLinuxLauncher(spec: ClusterSpec, { forImages }: { readonly forIm
 function missingFromApache(spec: ClusterSpec, group: AgentGroupSpec): ReturnType<Judge> {
   const flags = agentFlags(spec, group);
   if (group.image.kind !== "apache" || !usesMesosContainerizer(flags)) return undefined;
-  const unknown = listed(flags, "isolation").find((name) => findIsolator(name) === undefined);
+  const unknown = flagEntries(flags, "isolation").find((name) => findIsolator(name) === undefined);
   // Accept unknown isolator names if the agent loads modules, because a module can add any isolator.
   const hasModules = ["modules", "modules_dir"].some((flag) => flags.value(flag) !== undefined);
   if (unknown !== undefined && !hasModules) {

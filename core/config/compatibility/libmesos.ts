@@ -1,5 +1,5 @@
 import { apacheLibrary } from "../../mesos/images/apache";
-import { nearestOf } from "../../mesos/images/availability";
+import { nearestVersionsOf } from "../../mesos/images/availability";
 import type { ClusterRule } from "./rule";
 
 /** Rules about the libmesos native library that is provided to tests. */
@@ -17,7 +17,7 @@ export const libmesosRules: readonly ClusterRule[] = [
             {
               path: ["libmesos"],
               why: `no libmesos was published for Mesos ${libmesos}`,
-              cure: `write libmesos: "${nearestOf("apache", libmesos, 1)[0] ?? ""}", the nearest release`,
+              cure: `write libmesos: "${nearestVersionsOf("apache", libmesos, 1)[0] ?? ""}", the nearest release`,
             },
           ],
   },

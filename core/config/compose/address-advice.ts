@@ -1,13 +1,13 @@
 // Turns a container's stale addresses into warnings, and into the keys that correct them.
 import { hostEntries } from "../containers/compose-syntax";
-import { withoutEmpty } from "../containers/without-empty";
+import { withoutEmptyFields } from "../containers/without-empty";
 import { zookeeperPathOf } from "../fields/zookeeper-path";
 import { type Mapping, stringsOf } from "../../base/json";
 import type { ClusterSpec, ContainerSpec } from "../spec";
 import {
   correctedPair,
   staleAddresses,
-  withReplacements,
+  withAddressesReplaced,
   type AddressContext,
   type StaleAddress,
 } from "./addresses";
@@ -64,7 +64,7 @@ export function addressAdvice(
   ].filter(({ found }) => found.length > 0);
   const keysOf = (settings: readonly Setting[]): Mapping =>
     Object.fromEntries(settings.filter(isCorrected).map(({ key, value }) => [key, value]));
-  const keys = { ...withoutEmpty({ environment: keysOf(variables) }), ...keysOf(others) };
+  const keys = { ...withoutEmptyFields({ environment: keysOf(variables) }), ...keysOf(others) };
   // The spec's entrypoint may include the command, which must not then run twice.
   const hasCommand =
     "entrypoint" in keys && container.command.length === 0 && stringsOf(context.own.keys.command).length > 0;
@@ -76,7 +76,7 @@ export function addressAdvice(
 
 function setting(key: string, text: string, context: AddressContext, isWritten: IsWritten): Setting {
   const found = staleAddresses(text, key, context);
-  const value = withReplacements(text, found);
+  const value = withAddressesReplaced(text, found);
   const ours = zookeeperPathOf(context.spec);
   const withoutOurPath = (address: string): string =>
     address.endsWith(ours) ? address.slice(0, -ours.length) : address;
@@ -89,7 +89,7 @@ function setting(key: string, text: string, context: AddressContext, isWritten: 
         .replace(/^\S*?:\/\//, "")
         .replace(/^([^@/]*@)?[^/]*/, "$1 ")} `,
   }));
-  const parts = withReplacements(text, kept).split(/[\s"'\\]+|\$\{MESOS_MATRIX_\w+\}|\$\$/);
+  const parts = withAddressesReplaced(text, kept).split(/[\s"'\\]+|\$\{MESOS_MATRIX_\w+\}|\$\$/);
   const isPublic = parts.every((part) => part === "" || isWritten(part));
   return { key, found, value: isPublic ? value : undefined };
 }

@@ -47,7 +47,7 @@ export function staleAddresses(text: string, key: string, context: AddressContex
   });
 }
 
-export function withReplacements(text: string, found: readonly StaleAddress[]): string {
+export function withAddressesReplaced(text: string, found: readonly StaleAddress[]): string {
   return found.reduceRight(
     (result, { at, address, replacement = address }) =>
       result.slice(0, at) + replacement + result.slice(at + address.length),

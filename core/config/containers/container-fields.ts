@@ -8,12 +8,12 @@ import { milliseconds } from "./compose-syntax";
 
 export const anyText = "text, in quotes where YAML would read something else";
 
-export const text = (rule: Rule<string>, wanted: string, example: string): z.ZodString =>
+export const textField = (rule: Rule<string>, wanted: string, example: string): z.ZodString =>
   field(withRule(z.string(), rule), { wanted, example });
 
-export const flag = (wanted: string): z.ZodBoolean => field(z.boolean(), { wanted, example: "true" });
+export const booleanField = (wanted: string): z.ZodBoolean => field(z.boolean(), { wanted, example: "true" });
 
-export const duration = field(withRule(z.string(), durationRule), {
+export const durationField = field(withRule(z.string(), durationRule), {
   wanted: "a time with its unit, such as 500ms, 5s or 1m30s",
   example: "5s",
   type: "Duration",
@@ -24,11 +24,18 @@ export function namedTexts(
   nameRule: Rule<string>,
   what: string,
 ): z.ZodUnion<readonly [z.ZodRecord<z.ZodString, z.ZodString>, z.ZodArray<z.ZodString>]> {
-  const line = text((one) => nameRule(one.split("=")[0] ?? "") ?? processTextRule(one), "NAME=value", "a=b");
-  return field(z.union([recordWithKeyRule(text(processTextRule, anyText, '"b"'), nameRule), z.array(line)]), {
-    wanted: `${what}, as a mapping or a list of NAME=value`,
-    example: "{ a: b }",
-  });
+  const line = textField(
+    (one) => nameRule(one.split("=")[0] ?? "") ?? processTextRule(one),
+    "NAME=value",
+    "a=b",
+  );
+  return field(
+    z.union([recordWithKeyRule(textField(processTextRule, anyText, '"b"'), nameRule), z.array(line)]),
+    {
+      wanted: `${what}, as a mapping or a list of NAME=value`,
+      example: "{ a: b }",
+    },
+  );
 }
 
 export function wordRule(one: string): Finding | undefined {

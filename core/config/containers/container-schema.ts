@@ -2,14 +2,14 @@ import { z } from "zod";
 import { envNameRule } from "../fields/env-names";
 import { filePathRule, processTextRule } from "../fields/field-rules";
 import { secretSourceSchema } from "../fields/field-schemas";
-import { targetRule } from "../fields/mounts";
+import { mountTargetRule } from "../fields/mounts";
 import { referenceRule } from "../images/docker-names";
 import { buildArgNameRule, filled, placeholderRule, sourcePathRule } from "../images/image-rules";
 import type { Finding } from "../problems/fault";
 import { field, optional, required, recordWithKeyRule, withRule, type Hint } from "../problems/hints";
 import { show } from "../problems/wording";
 import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
-import { anyText, duration, flag, namedTexts, text, wordRule } from "./container-fields";
+import { anyText, durationField, booleanField, namedTexts, textField, wordRule } from "./container-fields";
 import {
   deploySchema,
   ignoredShape,
@@ -21,9 +21,9 @@ import { conditions } from "./container-spec";
 import { aliasRule, containerNameRule, otherKeyRemedy } from "./names";
 import { variablesIn } from "./variables";
 
-const word = text(processTextRule, anyText, '"8080"');
+const word = textField(processTextRule, anyText, '"8080"');
 const path = (example: string): z.ZodString =>
-  text((one) => noVariableRule(one) ?? sourcePathRule(one), "a path", example);
+  textField((one) => noVariableRule(one) ?? sourcePathRule(one), "a path", example);
 
 const command = field(z.union([withRule(z.string(), lineRule), z.array(word), z.null()]), {
   wanted: "a command, as text or as a list of arguments",
@@ -40,17 +40,17 @@ export const buildSchema = field(
         about: "The Dockerfile's path.",
         default: "Dockerfile",
       }),
-      dockerfile_inline: optional(text(inlineRule, "the text of a Dockerfile", '"FROM postgres:16"'), {
+      dockerfile_inline: optional(textField(inlineRule, "the text of a Dockerfile", '"FROM postgres:16"'), {
         about: "The text of a Dockerfile, instead of `dockerfile`.",
       }),
-      target: optional(text(wordRule, "the name of a stage in the Dockerfile", "runtime"), {
+      target: optional(textField(wordRule, "the name of a stage in the Dockerfile", "runtime"), {
         about: "The stage to build.",
         otherwise: "the last",
       }),
       args: optional(
         z.union([
-          recordWithKeyRule(text(argumentValueRule, anyText, '"{version}"'), buildArgNameRule),
-          z.array(text(argumentRule, "NAME=value", "MODE=debug")),
+          recordWithKeyRule(textField(argumentValueRule, anyText, '"{version}"'), buildArgNameRule),
+          z.array(textField(argumentRule, "NAME=value", "MODE=debug")),
         ]),
         {
           about: "The Dockerfile's `ARG`s, by name or as `NAME=value`.",
@@ -73,7 +73,7 @@ const environment = field(
       }),
       nameRule,
     ),
-    z.array(text((line) => nameRule(line.split("=")[0] ?? "") ?? valueRule(line), "NAME=value", "A=b")),
+    z.array(textField((line) => nameRule(line.split("=")[0] ?? "") ?? valueRule(line), "NAME=value", "A=b")),
   ]),
   { wanted: "variables, as a mapping or a list of NAME=value", example: "{ POSTGRES_DB: tasks }" },
 );
@@ -88,13 +88,13 @@ const volume = field(
           wanted: "volume or bind",
           example: "volume",
         }),
-        source: optional(text(filePathRule, "a volume's name, or a path on the machine", "rows"), {
+        source: optional(textField(filePathRule, "a volume's name, or a path on the machine", "rows"), {
           about: "The volume's name, or the path on the machine. Required for `bind`.",
         }),
-        target: required(text(targetRule, "the path at which the container sees it", "/data"), {
+        target: required(textField(mountTargetRule, "the path at which the container sees it", "/data"), {
           about: "The path in the container.",
         }),
-        read_only: optional(flag("true, or false if the container may write there"), {
+        read_only: optional(booleanField("true, or false if the container may write there"), {
           about: "Whether the container may only read.",
           default: false,
         }),
@@ -113,8 +113,8 @@ const port = field(
     z.strictObject({
       target: field(portNumber, portHint),
       published: field(z.union([z.string(), z.int()]), portHint).optional(),
-      host_ip: text(wordRule, "an address of the machine", "127.0.0.1").optional(),
-      protocol: text(wordRule, "tcp or udp", "tcp").optional(),
+      host_ip: textField(wordRule, "an address of the machine", "127.0.0.1").optional(),
+      protocol: textField(wordRule, "tcp or udp", "tcp").optional(),
       mode: field(z.enum(["host", "ingress"]), {
         wanted: "host or ingress, which differ only in a swarm",
         example: "host",
@@ -132,16 +132,16 @@ const healthcheck = field(
       wanted: "a shell command, or a list that begins with CMD or CMD-SHELL",
       example: "pg_isready",
     }),
-    interval: optional(duration, {
+    interval: optional(durationField, {
       about: "The time between two checks.",
       otherwise: "every second, with 90 s to pass",
     }),
-    timeout: optional(duration, { about: "How long one check may take.", default: "30s" }),
-    start_period: optional(duration, {
+    timeout: optional(durationField, { about: "How long one check may take.", default: "30s" }),
+    start_period: optional(durationField, {
       about: "The time after the start in which failures do not count.",
       otherwise: '"90s", or "0s" with an interval',
     }),
-    start_interval: optional(duration, {
+    start_interval: optional(durationField, {
       about: "Accepted for Compose's sake, but ignored: `interval` also applies during `start_period`.",
       otherwise: "none",
     }),
@@ -151,7 +151,7 @@ const healthcheck = field(
       wanted: "a whole number above 0",
       example: "3",
     }),
-    disable: optional(flag("true to turn off the image's health check"), {
+    disable: optional(booleanField("true to turn off the image's health check"), {
       about: "Whether to turn off the image's check.",
       default: false,
     }),
@@ -162,17 +162,17 @@ const healthcheck = field(
 const condition = field(z.enum(conditions), { wanted: conditions.join(", or "), example: "service_healthy" });
 const dependsOn = field(
   z.union([
-    z.array(text(wordRule, "the name of another container", "db")),
+    z.array(textField(wordRule, "the name of another container", "db")),
     z.record(
       z.string(),
       field(
         z.strictObject({
           condition: required(condition, { about: "The state of the other container to wait for." }),
-          required: optional(flag("true"), {
+          required: optional(booleanField("true"), {
             about: "Whether the other container must exist.",
             default: true,
           }),
-          restart: flag("true").optional(),
+          restart: booleanField("true").optional(),
         }),
         {
           wanted: "a mapping with the condition",
@@ -186,7 +186,7 @@ const dependsOn = field(
 
 const container = field(
   z.strictObject({
-    image: optional(text(imageRule, "the name of a Docker image", '"postgres:16"'), {
+    image: optional(textField(imageRule, "the name of a Docker image", '"postgres:16"'), {
       about: "The Docker image, in which `{version}` stands for the masters' version. Give this or `build`.",
     }),
     build: optional(buildSchema, {
@@ -220,11 +220,11 @@ const container = field(
       otherwise: "the image's own",
     }),
     depends_on: optional(dependsOn, { about: "The containers that must start first.", otherwise: "none" }),
-    user: optional(text(wordRule, "a user, or user:group", "postgres"), {
+    user: optional(textField(wordRule, "a user, or user:group", "postgres"), {
       about: "The user, or `user:group`.",
       otherwise: "the image's own",
     }),
-    job: optional(flag("true if the test must wait until the container has exited with 0"), {
+    job: optional(booleanField("true if the test must wait until the container has exited with 0"), {
       about: "Whether to wait until the container has exited with 0.",
       default: false,
     }),
@@ -235,7 +235,7 @@ const container = field(
       wanted: "no, always, on-failure or unless-stopped",
       example: "on-failure",
     }),
-    platform: optional(text(wordRule, "the image's platform", "linux/amd64"), {
+    platform: optional(textField(wordRule, "the image's platform", "linux/amd64"), {
       about: "The image's platform, such as `linux/amd64`.",
       otherwise: "the engine's own",
     }),
@@ -243,7 +243,7 @@ const container = field(
       about: "Docker labels, by name or as `name=value`.",
       otherwise: "none",
     }),
-    container_name: optional(text(aliasRule, "another name for the container", "postgres"), {
+    container_name: optional(textField(aliasRule, "another name for the container", "postgres"), {
       about: "A further host name for the container.",
       otherwise: "none",
     }),
@@ -252,7 +252,7 @@ const container = field(
       otherwise: "none",
       type: "readonly string[] | Readonly<Record<string, unknown>>",
     }),
-    links: optional(z.array(text(linkRule, "a container, or container:alias", "db:database")), {
+    links: optional(z.array(textField(linkRule, "a container, or container:alias", "db:database")), {
       about: "Other containers, each optionally with a further host name: `db:database`.",
       otherwise: "none",
       wanted: "a list of containers",
@@ -370,7 +370,8 @@ function healthTestRule([kind, ...rest]: readonly string[]): Finding | undefined
 
 function shortVolumeRule(written: string): Finding | undefined {
   const entry = volumeIn(written);
-  if (entry !== undefined) return processTextRule(written) ?? targetRule(entry.target) ?? volumeRule(entry);
+  if (entry !== undefined)
+    return processTextRule(written) ?? mountTargetRule(entry.target) ?? volumeRule(entry);
   return (
     noVariableRule(written) ?? {
       message: `${show(written)} is not SOURCE:/TARGET, with an optional :ro or :rw`,

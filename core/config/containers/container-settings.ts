@@ -5,14 +5,14 @@ import type { Finding } from "../problems/fault";
 import { field, optional, withRule } from "../problems/hints";
 import { show } from "../problems/wording";
 import { bytes } from "./compose-syntax";
-import { anyText, duration, flag, namedTexts, text, wordRule } from "./container-fields";
+import { anyText, durationField, booleanField, namedTexts, textField, wordRule } from "./container-fields";
 import { aliasRule } from "./names";
 
-const word = text(wordRule, anyText, '"text"');
+const word = textField(wordRule, anyText, '"text"');
 const words = field(z.array(word), { wanted: "a list of texts", example: "[one, two]" });
 const wordOrWords = field(z.union([word, words]), { wanted: "a text, or a list of texts", example: "[one]" });
 const count = field(z.int(), { wanted: "a whole number", example: "1024" });
-const yesOrNo = flag("true or false");
+const yesOrNo = booleanField("true or false");
 const size = field(z.union([withRule(z.string(), sizeRule), z.int()]), {
   wanted: "a size, such as 512m",
   example: "512m",
@@ -22,7 +22,7 @@ const device = z.strictObject({ source: word, target: word.optional(), permissio
 
 const settings = z.strictObject({
   working_dir: optional(word, { about: "The command's working directory.", otherwise: "the image's own" }),
-  hostname: optional(text(aliasRule, "a host name", "db"), {
+  hostname: optional(textField(aliasRule, "a host name", "db"), {
     about: "The container's host name.",
     otherwise: "its name under containers",
   }),
@@ -31,7 +31,7 @@ const settings = z.strictObject({
     about: "The signal that stops the container.",
     otherwise: "the image's own",
   }),
-  stop_grace_period: optional(duration, {
+  stop_grace_period: optional(durationField, {
     about: "How long the container may take to stop before it is killed.",
     default: "5s",
   }),
@@ -129,7 +129,7 @@ const withoutEffect = [
 ] as const;
 
 const namespace = (what: string, cure: string): z.ZodOptional<z.ZodString> =>
-  text(
+  textField(
     (mode) =>
       /^(?:host$|container:)/.test(mode)
         ? { message: `with ${show(mode)}, all cells would share ${what}`, cure }
@@ -173,7 +173,7 @@ export const networksSchema = field(
       z.string(),
       z.union([
         z.null(),
-        z.looseObject({ aliases: z.array(text(aliasRule, "a host name", "db")).optional() }),
+        z.looseObject({ aliases: z.array(textField(aliasRule, "a host name", "db")).optional() }),
       ]),
     ),
   ]),

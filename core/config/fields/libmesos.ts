@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { apacheLibrary, apacheVersions } from "../../mesos/images/apache";
-import { nearestOf } from "../../mesos/images/availability";
+import { nearestVersionsOf } from "../../mesos/images/availability";
 import { atLeast, isUnlisted, isVersion, twinOf, type MesosBuild } from "../../mesos/versions";
 import type { Rule } from "../problems/fault";
 import { field, withRule } from "../problems/hints";
@@ -14,7 +14,7 @@ const libmesosRule: Rule<string> = (version) => {
   const patches = apacheVersions().filter((release) => release.startsWith(`${version}.`));
   if (patches.length > 0)
     return { message: `${show(version)} is not a full version`, cure: `write ${oneOf(patches.map(show))}` };
-  const near = !isVersion(version) ? apacheVersions() : nearestOf("apache", version, 2);
+  const near = !isVersion(version) ? apacheVersions() : nearestVersionsOf("apache", version, 2);
   return {
     message: `the Apache Mesos project published no library for ${show(version)}`,
     cure: `write ${oneOf(near)}`,

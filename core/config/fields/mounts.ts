@@ -20,7 +20,7 @@ export const mountsSchema = field(
             wanted: "the path of a folder or file on the machine",
             example: "shared",
           }),
-          target: required(withRule(z.string(), targetRule), {
+          target: required(withRule(z.string(), mountTargetRule), {
             about: "The path in the container.",
             wanted: "the path at which the container sees it",
             example: "/shared",
@@ -60,7 +60,7 @@ export function buildMounts(input: z.output<typeof mountsSchema> | undefined): {
   return { mounts: input.map(({ readOnly = true, ...places }) => ({ ...places, readOnly })) };
 }
 
-export function targetRule(target: string): ReturnType<Rule<string>> {
+export function mountTargetRule(target: string): ReturnType<Rule<string>> {
   const place = posix.normalize(`${target}/`);
   if (!place.startsWith("/") || place === "/" || target.includes("\0"))
     return {

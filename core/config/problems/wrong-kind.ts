@@ -5,7 +5,7 @@ import { isMapping, valueAt } from "../../base/json";
 /** Reports a file with the wrong `kind` as a single error, instead of the many schema errors that it would cause. */
 export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault | undefined {
   if (!isMapping(value)) return undefined;
-  if (wanted === "Matrix" && kindOf(value) === "Cluster") {
+  if (wanted === "Matrix" && documentKind(value) === "Cluster") {
     return {
       path: ["kind"],
       at: "value",
@@ -13,7 +13,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault 
       cure: "use `mesos-matrix up` for one cluster, or write kind: Matrix and add axes: and test:",
     };
   }
-  if (wanted === "Cluster" && kindOf(value) === "Matrix") {
+  if (wanted === "Cluster" && documentKind(value) === "Matrix") {
     return {
       path: ["kind"],
       at: "value",
@@ -33,7 +33,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault 
 }
 
 /** Returns a document's `kind`, ignoring letter case, or undefined if it is neither Cluster nor Matrix. */
-export function kindOf(document: unknown): "Cluster" | "Matrix" | undefined {
+export function documentKind(document: unknown): "Cluster" | "Matrix" | undefined {
   const kind = valueAt(document, ["kind"]);
   return (["Cluster", "Matrix"] as const).find(
     (one) => typeof kind === "string" && one.toLowerCase() === kind.toLowerCase(),

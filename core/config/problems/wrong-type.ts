@@ -42,7 +42,7 @@ export function wrongType(path: Path, schema: z.ZodType, view: View): Fault {
     path,
     at,
     message: `${describeValue(value, typed)}, but ${wanted}`,
-    cure: cure ?? quotingHint(value, typed, schemas, keyed) ?? example,
+    cure: cure ?? quotingRemedy(value, typed, schemas, keyed) ?? example,
   };
 }
 
@@ -60,7 +60,7 @@ function describeValue(value: unknown, typed: string): string {
 }
 
 /** Suggests quoting a value, if it would have the right type as a string. */
-function quotingHint(
+function quotingRemedy(
   value: unknown,
   typed: string,
   schemas: readonly z.ZodType[],

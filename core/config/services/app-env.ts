@@ -36,7 +36,7 @@ export function mapVariables(
 }
 
 /** Lists the variables of an app, or of all apps in a group. */
-export function variablesOf(app: Mapping): AppVariable[] {
+export function appVariables(app: Mapping): AppVariable[] {
   const found: AppVariable[] = [];
   mapVariables(app, (variable) => found.push(variable));
   return found;

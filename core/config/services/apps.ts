@@ -2,7 +2,7 @@ import type { Finding, Path } from "../problems/fault";
 import { isMapping } from "../../base/json";
 import { show } from "../problems/wording";
 import { tokenRemedy, unknownTokens } from "../fields/tokens";
-import { isAppSecret, isVariablePath, variablesOf } from "./app-env";
+import { isAppSecret, isVariablePath, appVariables } from "./app-env";
 import { envNameRule } from "../fields/env-names";
 import { filePathRule } from "../fields/field-rules";
 import { writtenApps } from "./exported-apps";
@@ -142,7 +142,7 @@ function tokenFindings(value: unknown, path: Path): AppFinding[] {
 }
 
 function secretFindings(app: Readonly<Record<string, unknown>>): AppFinding[] {
-  return variablesOf(app).flatMap(({ value, path }): AppFinding[] => {
+  return appVariables(app).flatMap(({ value, path }): AppFinding[] => {
     if (!isAppSecret(value)) return [];
     const [[key, source] = [], ...others] = Object.entries(value.secret);
     const rule = key === "env" ? envNameRule : key === "file" ? filePathRule : undefined;

@@ -24,7 +24,7 @@ export async function closedPorts(link: Pick<SshLink, "try">, places: readonly s
 }
 
 /** Returns the addresses that accept a connection from the host. Undefined if bash is not installed there. */
-export async function openPorts(
+export async function reachablePorts(
   link: Pick<SshLink, "try">,
   places: readonly string[],
 ): Promise<string[] | undefined> {

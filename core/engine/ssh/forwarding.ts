@@ -1,5 +1,6 @@
 import { connect } from "node:net";
-import { engineSocket, HostError, type SshLink } from "./link";
+import { HostError, type SshLink } from "./link";
+import { defaultSocket } from "../docker-address";
 import { where } from "./login";
 
 /** Tries to forward a connection to a port of the host. Nothing needs to listen there. */
@@ -24,13 +25,13 @@ export async function engineProblem(link: SshLink): Promise<HostError | undefine
 async function engineObstacle(link: SshLink): Promise<string> {
   const { user } = link.host.login;
   const succeeds = async (...argv: string[]): Promise<boolean> => (await link.try(...argv)).code === 0;
-  if (!(await succeeds("test", "-S", engineSocket)))
-    return `it has no ${engineSocket}\n  run Docker's engine there as root, on its usual socket`;
-  if (!(await succeeds("test", "-w", engineSocket)))
-    return `the user ${user} may not use ${engineSocket}\n  run usermod -aG docker ${user} there`;
-  if (!(await succeeds("timeout", "10", "docker", "--host", `unix://${engineSocket}`, "version")))
+  if (!(await succeeds("test", "-S", defaultSocket)))
+    return `it has no ${defaultSocket}\n  run Docker's engine there as root, on its usual socket`;
+  if (!(await succeeds("test", "-w", defaultSocket)))
+    return `the user ${user} may not use ${defaultSocket}\n  run usermod -aG docker ${user} there`;
+  if (!(await succeeds("timeout", "10", "docker", "--host", `unix://${defaultSocket}`, "version")))
     return "its Docker engine does not answer\n  start it";
-  return `its sshd refuses to forward ${engineSocket}\n  set AllowStreamLocalForwarding yes and AllowTcpForwarding yes in its sshd_config`;
+  return `its sshd refuses to forward ${defaultSocket}\n  set AllowStreamLocalForwarding yes and AllowTcpForwarding yes in its sshd_config`;
 }
 
 /** Sends a request to a forwarded socket, and returns whether anything came back. */

@@ -11,7 +11,14 @@ import { pathOption, type Reachable, sshOptions, sshDestination, where } from ".
 import { type CommandResult, type RunOptions, ShellSession } from "./session";
 import { type SshSettings, sshSettings } from "./settings";
 import { SharedLogins } from "./shared-logins";
-import { filesOf, forgetFiles, type LoginFiles, withFiles, withRecordedFiles } from "./stored-login";
+import {
+  readLoginFiles,
+  forgetFiles,
+  type LoginFiles,
+  withLoginFiles,
+  withRecordedFiles,
+} from "./stored-login";
+import { defaultSocket } from "../docker-address";
 
 export { HostError };
 
@@ -31,8 +38,6 @@ export function isDenial(error: unknown): error is LoginError {
 }
 
 const loginSeconds = 40;
-
-export const engineSocket = "/var/run/docker.sock";
 
 const logins = new SharedLogins<SshLink>();
 
@@ -73,7 +78,7 @@ export class SshLink {
     given: LoginFiles,
   ): Promise<SshLink> {
     const open = (login: SshLogin, files: LoginFiles): Promise<SshLink> =>
-      withFiles(login, files, (usable) => SshLink.#open(host, usable, signal));
+      withLoginFiles(login, files, (usable) => SshLink.#open(host, usable, signal));
     const { login } = host;
     if (login.stored === undefined) return open(login, given);
     const recorded = withRecordedFiles(login, login.stored);
@@ -83,7 +88,7 @@ export class SshLink {
       // Another machine may have stored a newer key than the one that this machine recorded.
       if (!isDenial(error)) throw error;
     }
-    return open(login, await filesOf(host)).catch((error: unknown) => {
+    return open(login, await readLoginFiles(host)).catch((error: unknown) => {
       forgetFiles(login);
       throw error;
     });
@@ -126,7 +131,7 @@ export class SshLink {
       const answer = await session.run(":", { timeout: loginSeconds, signal });
       signal?.throwIfAborted();
       if (typeof answer === "string") throw await link.#loginError(login, settings, answer === "timeout");
-      await link.#forward("-L", `${link.engineSocket}:${engineSocket}`);
+      await link.#forward("-L", `${link.engineSocket}:${defaultSocket}`);
       return link;
     } catch (error) {
       await link.close();
@@ -195,7 +200,7 @@ export class SshLink {
 
   /** Whether this login can still use the engine. A connection that does not answer in time is ended. */
   async isUsable(signal: AbortSignal | undefined): Promise<boolean> {
-    const answer = await this.session.run(`test -w ${engineSocket}`, { timeout: 15, signal });
+    const answer = await this.session.run(`test -w ${defaultSocket}`, { timeout: 15, signal });
     return typeof answer !== "string" && answer.code === 0;
   }
 

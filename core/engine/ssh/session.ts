@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
-import { collect, startProgram } from "../program";
+import { collectOutput, startProgram } from "../program";
 
 export interface CommandResult {
   readonly code: number;
@@ -41,7 +41,7 @@ export class ShellSession {
   constructor(program: string, args: readonly string[]) {
     const { child } = startProgram(program, args, { stdio: "pipe", detached: true });
     this.#child = child;
-    this.#stderr = collect(child.stderr, 20_000);
+    this.#stderr = collectOutput(child.stderr, 20_000);
     child.stdout?.setEncoding("utf8").on("data", (text: string) => {
       this.#unread += text;
       this.#onData?.();

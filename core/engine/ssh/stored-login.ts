@@ -61,7 +61,7 @@ export function hostsInState(resources: readonly Resource[], cluster: string): S
 /** Returns a stored login with the paths that this machine has recorded for it, if those files exist. */
 export function withRecordedFiles(login: HostLogin, { cluster }: StoredIn): SshLogin | undefined {
   const own = readHostRecord(cluster).find((one) => isSameLogin(one.login, login))?.login;
-  return own !== undefined && own.stored === undefined && hasFiles(own) ? own : undefined;
+  return own !== undefined && own.stored === undefined && hasLoginFiles(own) ? own : undefined;
 }
 
 export function readHostRecord(cluster: string): SshHostPlan[] {
@@ -74,7 +74,7 @@ export function isSameLogin(one: SshLogin, other: SshLogin): boolean {
   return (["address", "port", "user", "hostKey"] as const).every((key) => one[key] === other[key]);
 }
 
-export function hasFiles(login: SshLogin): boolean {
+export function hasLoginFiles(login: SshLogin): boolean {
   return ownFiles(login).every((file) => existsSync(file));
 }
 
@@ -82,7 +82,7 @@ export function hasFiles(login: SshLogin): boolean {
  * Reads a login's files from the stack that it names, or else from this machine.
  * @throws HostError if the stack's state cannot be read, or lacks them
  */
-export async function filesOf(host: Reachable): Promise<LoginFiles> {
+export async function readLoginFiles(host: Reachable): Promise<LoginFiles> {
   const { login } = host;
   const { identity, hostKey, knownHosts, stored } = login;
   if (stored === undefined) {
@@ -105,13 +105,13 @@ export function knownFiles(login: HostLogin): LoginFiles | undefined {
   return known.get(keyOf(login));
 }
 
-/** Makes the next `filesOf` read the state again, because another machine may have stored a new key. */
+/** Makes the next `readLoginFiles` read the state again, because another machine may have stored a new key. */
 export function forgetFiles(login: HostLogin): void {
   known.delete(keyOf(login));
 }
 
 /** ssh reads keys only from files, so those that came as text are written to a private folder while `work` logs in. */
-export async function withFiles<T>(
+export async function withLoginFiles<T>(
   login: SshLogin,
   files: LoginFiles,
   work: (login: SshLogin) => Promise<T>,

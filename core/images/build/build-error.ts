@@ -23,10 +23,10 @@ function describe({ step, exitCode, output }: BuildFailure, remedy: string | und
     step === undefined
       ? output
       : [`step ${step.position} failed${code}: ${step.instruction}`, ...output.map((line) => `  ${line}`)];
-  const indented = lines.map((line) => `\n  ${shortened(line, longestLine)}`).join("");
+  const indented = lines.map((line) => `\n  ${withEllipsis(line, longestLine)}`).join("");
   return remedy === undefined ? indented : `${indented}\n${remedy}`;
 }
 
-export function shortened(text: string, length: number): string {
+export function withEllipsis(text: string, length: number): string {
   return text.length > length ? `${text.slice(0, length - 3)}...` : text;
 }

@@ -9,7 +9,7 @@ import { installEmulator, requireRunnable } from "../emulation";
 import { enginePlatform, samePlatform } from "../platform";
 import { containerProxy } from "../proxy/container-proxy";
 import { proxyRemedy, type ProxySettings } from "../proxy/settings";
-import { BuildError, shortened } from "./build-error";
+import { BuildError, withEllipsis } from "./build-error";
 import { BuildLog, type BuildStep } from "./build-log";
 import { withoutRuns } from "./without-runs";
 
@@ -118,7 +118,7 @@ async function run(
     );
   }, quietLimit * 1000);
   const progress = (text: string): void => {
-    say(`building ${build.name}: ${shortened(text, 60)}`);
+    say(`building ${build.name}: ${withEllipsis(text, 60)}`);
     reminder.refresh();
   };
   const onLine = (line: string, stream: "stdout" | "stderr"): void => {

@@ -3,12 +3,12 @@ import * as path from "node:path";
 import { clientConfigFolder } from "../../engine/docker-address";
 import { engineInfo } from "../../engine/docker-queries";
 import { tempFolder } from "../../system/temp-folders";
-import { clientConfig } from "../../engine/client-config";
+import { readClientConfig } from "../../engine/client-config";
 import { proxySettings, type ProxySettings } from "./settings";
 
 /** Returns the proxy settings that containers use for downloads while building an image. */
 export async function containerProxy(): Promise<ProxySettings> {
-  const { proxies } = await clientConfig();
+  const { proxies } = await readClientConfig();
   const client = proxies?.[process.env.DOCKER_HOST ?? "default"] ?? proxies?.default;
   const settings = proxySettings(process.env, client);
   if (!settings.loopback || !(await engineIsInVm())) return settings;
@@ -21,7 +21,7 @@ export async function containerProxy(): Promise<ProxySettings> {
  * @param work receives the folder for `docker --config`, or undefined if the user's config has no proxies
  */
 export async function withoutClientProxies<T>(work: (config: string | undefined) => Promise<T>): Promise<T> {
-  const { proxies, currentContext, HttpHeaders } = await clientConfig();
+  const { proxies, currentContext, HttpHeaders } = await readClientConfig();
   if (proxies === undefined) return work(undefined);
   const folder = tempFolder("client");
   try {

@@ -3,7 +3,7 @@ import { proxySettings } from "../proxy/settings";
 import { registryHost } from "./login";
 import { nearTags } from "./similar-tags";
 import { isFailedDownload, type PullFailure, type PullOptions } from "./pull";
-import { listTags, placeOf, repositoryOf } from "./tags";
+import { listTags, splitRepository, repositoryOf } from "./tags";
 
 /**
  * Thrown if no registry has the image, or no registry responds. The caller may then try another image source.
@@ -48,17 +48,17 @@ async function sentence(
     case "schema-1":
       return `${reference} has a schema 1 manifest, and converting it failed: ${engineMessage}\nConvert it with skopeo on another machine, and name the result as archive:.`;
     case "damaged":
-      return `a layer of ${reference} is truncated or does not match its digest, so nothing was loaded\nTry again. If that fails too, the copy in ${placeOf(repository).host} or in a mirror is damaged.`;
+      return `a layer of ${reference} is truncated or does not match its digest, so nothing was loaded\nTry again. If that fails too, the copy in ${splitRepository(repository).host} or in a mirror is damaged.`;
     case "platform":
       return `${reference} has no image for ${options.platform ?? "the engine's platform"} (${engineMessage})`;
     case "limited":
-      return `${placeOf(repository).host} refuses ${reference} because of its rate limit\nWait, log in with docker login, or name a mirror as registry:.`;
+      return `${splitRepository(repository).host} refuses ${reference} because of its rate limit\nWait, log in with docker login, or name a mirror as registry:.`;
     case "unreachable":
-      return `no registry answers for ${reference} (${engineMessage})${proxyHint()}`;
+      return `no registry answers for ${reference} (${engineMessage})${engineProxyNote()}`;
   }
 }
 
-function proxyHint(): string {
+function engineProxyNote(): string {
   return proxySettings(process.env).env.https_proxy === undefined
     ? ""
     : "\nThe Docker engine pulls with its own proxy settings, not with https_proxy (docker info shows them).";
@@ -74,7 +74,7 @@ async function near(repository: string, tag: string, options: PullOptions): Prom
 }
 
 function denied(repository: string, { registry }: PullOptions): string {
-  const { host } = placeOf(repository);
+  const { host } = splitRepository(repository);
   if (registry?.login !== undefined && registryHost(registry.address) === host) {
     return `${host} refuses the login of ${registry.login.username}\nCheck username and password under registry:.`;
   }

@@ -9,7 +9,7 @@ import type { Registry } from "./login";
 import { isFailedDownload, pull, type PullFailure, type PullOptions } from "./pull";
 import { convert } from "./schema-1/convert";
 import { isConverted, originalDigest } from "./schema-1/converted-name";
-import { placeOf, repositoryOf } from "./tags";
+import { splitRepository, repositoryOf } from "./tags";
 
 /** Options for finding an image that may come from a registry. */
 export interface ImageOptions extends PullOptions {
@@ -108,7 +108,7 @@ function mayBeLocalBuild(image: EngineImage): boolean {
  * come from a registry.
  */
 export function found(reference: string, image: EngineImage, source: Found["source"]): Found {
-  const place = (name: string): string => Object.values(placeOf(name)).join("/");
+  const place = (name: string): string => Object.values(splitRepository(name)).join("/");
   const repository = repositoryOf(reference);
   const published = source === "registry" || source === "engine";
   const digest = published

@@ -2,7 +2,7 @@ import { DockerError, NoEngineError } from "../../engine/docker";
 import { engineAddress } from "../../engine/docker-address";
 import { type WorkOptions, dockerStream } from "../../engine/docker-stream";
 import { registryHost, withLogin, type Registry } from "./login";
-import { placeOf } from "./tags";
+import { splitRepository } from "./tags";
 
 /** The pull timeout in seconds. A Mesos image is a few hundred megabytes. */
 const pullTimeout = 900;
@@ -70,7 +70,7 @@ export async function pull(
 ): Promise<PullFailure | undefined> {
   options.say(`pulling ${reference}`);
   const platform = options.platform === undefined ? [] : ["--platform", options.platform];
-  const own = registry !== undefined && placeOf(reference).host === registryHost(registry.address);
+  const own = registry !== undefined && splitRepository(reference).host === registryHost(registry.address);
   try {
     await withLogin(own ? registry : undefined, async (config) =>
       dockerStream(["pull", ...platform, reference], {

@@ -21,7 +21,7 @@ const hubServer = "registry-1.docker.io";
  * Source: https://distribution.github.io/distribution/spec/api/#listing-image-tags and .../spec/auth/token/
  */
 export async function listTags(repository: string, registry: Registry | undefined): Promise<TagList> {
-  const { host, name } = placeOf(repository);
+  const { host, name } = splitRepository(repository);
   const login =
     registry !== undefined && registryHost(registry.address) === host ? registry.login : undefined;
   let why = "";
@@ -40,7 +40,7 @@ export async function listTags(repository: string, registry: Registry | undefine
  * Splits a repository into the registry's host and the name within that registry. Docker Hub's official images are
  * under `library/`.
  */
-export function placeOf(repository: string): { host: string; name: string } {
+export function splitRepository(repository: string): { host: string; name: string } {
   if (!isHosted(repository))
     return { host: hub, name: repository.includes("/") ? repository : `library/${repository}` };
   const host = registryHost(repository);

@@ -2,7 +2,7 @@ import { repositoriesFor } from "../../config/images/references";
 import { PreconditionError } from "../../base/errors";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { apacheLibrary } from "../../mesos/images/apache";
-import { nearestOf, sourceHas } from "../../mesos/images/availability";
+import { nearestVersionsOf, sourceHas } from "../../mesos/images/availability";
 import { isTagOf, type ImageVendor, vendorTags } from "../../mesos/images/images";
 import { twinOf } from "../../mesos/versions";
 import { samePlatform, x86 } from "../platform";
@@ -10,7 +10,7 @@ import { unavailable } from "../registry/failures";
 import { isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
 import { byNumbers } from "../registry/similar-tags";
 import { isFailedDownload, type PullFailure } from "../registry/pull";
-import { listTags, placeOf } from "../registry/tags";
+import { listTags, splitRepository } from "../registry/tags";
 import { apacheImage } from "./apache/apache";
 import { otherSources } from "./user-image";
 
@@ -52,7 +52,9 @@ export async function vendorsImage(
     throw noImage(version, usual ? undefined : vendor, failures);
   const alternatives = [
     ...(canBeBuilt(version, options) ? ["image: apache builds this release here"] : []),
-    ...(hasNone ? [`the nearest versions of ${vendor} are ${nearestOf(vendor, version).join(", ")}`] : []),
+    ...(hasNone
+      ? [`the nearest versions of ${vendor} are ${nearestVersionsOf(vendor, version).join(", ")}`]
+      : []),
     otherSources,
   ];
   throw await unavailable(failures, options, alternatives.join("\n"));
@@ -68,8 +70,8 @@ export function noImage(
   failures: readonly PullFailure[],
 ): PreconditionError {
   const silent = failures.find(({ why }) => why === "unreachable");
-  const host = silent === undefined ? "" : ` (${placeOf(silent.reference).host} did not answer)`;
-  const nearest = nearestOf(vendor, version).join(", ");
+  const host = silent === undefined ? "" : ` (${splitRepository(silent.reference).host} did not answer)`;
+  const nearest = nearestVersionsOf(vendor, version).join(", ");
   return new PreconditionError(
     [
       `no ${vendor ?? "real"} image of Mesos ${version} was found${host}; the nearest are ${nearest}`,

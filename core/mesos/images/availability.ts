@@ -61,6 +61,6 @@ export function nearestWith(has: (version: string) => boolean, wanted: string, c
  * Lists the versions closest to `wanted` that an image source provides, closest first.
  * @param source the source's name, or undefined to use each version's default source
  */
-export function nearestOf(source: string | undefined, wanted: string, count?: number): string[] {
+export function nearestVersionsOf(source: string | undefined, wanted: string, count?: number): string[] {
   return nearestWith((version) => sourceHas(source, version) === true, wanted, count);
 }

@@ -1,7 +1,7 @@
 // Keeps the secrets of apps out of the plan, which has a placeholder for each until the app is sent to Marathon.
 import { formatPath } from "../../config/problems/fault";
 import { appId } from "../../config/service-specs";
-import { isAppSecret, mapVariables, variablesOf, type AppVariable } from "../../config/services/app-env";
+import { isAppSecret, mapVariables, appVariables, type AppVariable } from "../../config/services/app-env";
 import type { AppSpec, JsonObject, SecretValue } from "../../config/spec";
 import { passwordIn, withPasswords } from "../generated";
 import type { AppPlan } from "../types";
@@ -19,14 +19,14 @@ const placeholder = /^<secret (app .+)>$/s;
 /** Lists the user's secrets in an entry of `apps`. */
 export function appSecretSources(app: AppSpec): { name: string; source: SecretValue }[] {
   if (!("definition" in app)) return [];
-  return variablesOf(app.definition).flatMap((variable) =>
+  return appVariables(app.definition).flatMap((variable) =>
     isAppSecret(variable.value) ? [{ name: nameOf(app.definition, variable), source: variable.value }] : [],
   );
 }
 
 /** Replaces the secrets in a definition, whose tokens have been substituted, with placeholders. */
 export function withPlaceholders(written: JsonObject): Pick<AppPlan, "definition" | "secretEnv"> {
-  const names = variablesOf(written)
+  const names = appVariables(written)
     .filter(({ value }) => isAppSecret(value) || hasPassword(value))
     .map(({ name }) => name);
   const definition = mapVariables(written, (variable) =>
@@ -54,7 +54,7 @@ export function withSecrets(app: AppPlan, { secrets, password }: AppSecrets): Ap
 }
 
 function secretTexts({ definition, secretEnv = [] }: AppPlan): string[] {
-  return variablesOf(definition).flatMap(({ name, value }) =>
+  return appVariables(definition).flatMap(({ name, value }) =>
     secretEnv.includes(name) && typeof value === "string" ? [value] : [],
   );
 }

@@ -9,7 +9,7 @@ import { LABEL } from "../../plan/labels";
 import { askNode, queryTarget } from "../ask";
 import { leaderAmong } from "../judge";
 import type { NodeObservation } from "../observation";
-import { frameworkName, hasEnded, runTasks, type Statuses } from "./run";
+import { readyTaskFramework, hasEnded, runTasks, type Statuses } from "./run";
 import { capabilitiesFor, isFull, type ListedAgent, type ReadyTask, roleFor } from "./tasks";
 
 /** A task that did not finish. */
@@ -156,7 +156,7 @@ async function stderrOf(
   if (agent === undefined) return [];
   const { value: state } = await askNode<AgentState>(agent, "/state", links);
   const executor = [...(state?.completed_frameworks ?? []), ...(state?.frameworks ?? [])]
-    .filter(({ name }) => name === frameworkName)
+    .filter(({ name }) => name === readyTaskFramework)
     .flatMap(({ executors = [], completed_executors = [] }) => [...completed_executors, ...executors])
     .findLast((one) => one.id === id);
   const asked = await queryTarget(agent, links);

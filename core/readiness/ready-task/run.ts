@@ -2,7 +2,7 @@ import type { Asked } from "../../engine/authorized-get";
 import { type FrameworkInfo, type Offer, type Scheduler, subscribe, type TaskStatus } from "./scheduler";
 import { type ReadyTask, taskInfo } from "./tasks";
 
-export const frameworkName = "mesos-matrix-ready-task";
+export const readyTaskFramework = "mesos-matrix-ready-task";
 
 /** The latest status of each launched task, by id. Undefined until the first update. */
 export type Statuses = Map<string, TaskStatus | undefined>;
@@ -21,7 +21,7 @@ export async function runTasks(
   statuses: Statuses,
   signal: AbortSignal,
 ): Promise<void> {
-  const scheduler = await subscribe(master, { name: frameworkName, ...framework }, signal);
+  const scheduler = await subscribe(master, { name: readyTaskFramework, ...framework }, signal);
   try {
     for await (const { offers, update } of scheduler.events) {
       for (const offer of offers?.offers ?? []) await answer(scheduler, offer, tasks, statuses);

@@ -1,4 +1,4 @@
-import { withoutEmpty } from "../../../core/config/containers/without-empty";
+import { withoutEmptyFields } from "../../../core/config/containers/without-empty";
 import { same } from "../../../core/base/same";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 
@@ -18,7 +18,7 @@ export function keepingEarlierLogs(plan: ClusterPlan, deployed: ClusterPlan): Cl
 
 /** Describes a container as one that was created without its limits. */
 export function withEarlierLog({ logging, ...rest }: ContainerPlan): ContainerPlan {
-  return { ...rest, ...withoutEmpty({ nextLogging: logging }) };
+  return { ...rest, ...withoutEmptyFields({ nextLogging: logging }) };
 }
 
 /** Whether an agent's arguments contain a default that only earlier mesos-matrix releases set. */

@@ -1,6 +1,6 @@
 // The tables of keys in docs/configuration.md, from the schemas.
 import { z } from "zod";
-import { keyAt, partsOf, shapeOf } from "../../../automation/declarations/public-type";
+import { keyAt, innerSchemas, shapeOf } from "../../../automation/declarations/public-type";
 import { choicesOf, isNeeded } from "../../../automation/declarations/typescript";
 import { buildSchema } from "../../../core/config/containers/container-schema";
 import { matrixFileSchema } from "../../../core/config/file-schema";
@@ -112,7 +112,7 @@ function rowsOf(keys: readonly Key[]): string[][] {
 
 function meaningOf({ schema, doc }: Key): string {
   const [sentence = ""] = doc.about.split(/\.(?: |$)/);
-  const parts = partsOf(schema);
+  const parts = innerSchemas(schema);
   const choices = parts.flatMap(choicesOf).map((one) => `\`${one}\``);
   if (choices.length > MAX_CHOICES || choices.every((one) => sentence.includes(one))) return sentence;
   if (parts.some((part) => part instanceof z.ZodObject)) choices.push("your own");

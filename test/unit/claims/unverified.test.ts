@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { drillResult } from "../../../automation/observation/claims/result";
-import { DrillError, resultOf } from "../../../automation/library/drill";
+import { DrillError, passedDrillResult } from "../../../automation/library/drill";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
@@ -71,13 +71,13 @@ describe("a claim that could not be checked", () => {
 
   it("causes a warning in the library, or an error if the drill is strict", async () => {
     const drill = drillWith({ missing });
-    assert.throws(() => resultOf(drill, true), DrillError);
+    assert.throws(() => passedDrillResult(drill, true), DrillError);
     const warned = once(process, "warning");
-    assert.equal(resultOf(drill, false), drill.result);
+    assert.equal(passedDrillResult(drill, false), drill.result);
     assert.match(
       String(await warned),
       /^DrillWarning: the drill agent-restarts is unverified: the claim updates/,
     );
-    assert.doesNotThrow(() => resultOf(drillWith({}), true));
+    assert.doesNotThrow(() => passedDrillResult(drillWith({}), true));
   });
 });

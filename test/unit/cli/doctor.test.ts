@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
 import { findingsText } from "../../../automation/cli/info/doctor";
-import { warn, type Finding } from "../../../automation/doctor/finding";
+import { warning, type Finding } from "../../../automation/doctor/finding";
 import { judgeMachine } from "../../../automation/doctor/findings";
 import { imagesCheck } from "../../../automation/doctor/trial";
 import { inspectMachine, type Engine, type Machine } from "../../../automation/doctor/machine";
@@ -213,7 +213,7 @@ describe("mesos-matrix doctor", () => {
 
   it("prints the build error if the default images fail to build", () => {
     const text = findingsText([
-      warn(imagesCheck, "no images", "step 2 failed\n  \u001b[31mE: no network", ""),
+      warning(imagesCheck, "no images", "step 2 failed\n  \u001b[31mE: no network", ""),
     ]);
     assert.match(text, /^ {4}step 2 failed\n {6}\S*E: no network$/m);
     assert.ok(!text.includes("\u001b"));

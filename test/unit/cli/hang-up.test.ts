@@ -25,7 +25,7 @@ describe("a command whose terminal is closed", () => {
       const { ignoreBrokenPipes, print, warn } = ${cli("messages")};
       const { setTimeout: pause } = require("node:timers/promises");
       ignoreBrokenPipes();
-      const interruption = new (${cli("interruption")}.Interruption)();
+      const interruption = new (${cli("interruption")}.CommandInterruption)();
       const restore = ${cli("matrix/watch-keys")}.listenToKeys(process.stdin, () => {});
       const work = setTimeout(() => {}, 20_000);
       interruption.signal.onabort = async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nextStep } from "../../../automation/cli/matrix/next-steps";
+import { suggestedCommand } from "../../../automation/cli/matrix/next-steps";
 import { wrapped } from "../../../automation/terminal/wrap";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { markdownReport } from "../../../automation/report/formats/markdown";
@@ -40,7 +40,7 @@ function explained(mesos: string, attempts: 1 | 2): CellResult {
 /** Returns what `run` leaves on a terminal of 80 columns. */
 function screenOf(...cells: CellResult[]): string {
   const table = verdictTable(runReport(cells, { out: ".mesos-matrix/runs/0a1b2c3d" }), { columns: 80 });
-  const next = nextStep(cells, { file, keep: "never" }, ["run", file, "--retry", "1"]);
+  const next = suggestedCommand(cells, { file, keep: "never" }, ["run", file, "--retry", "1"]);
   return wrapped(["", table, ...next].join("\n"), 80).replace(/.{80}(?=.)/g, "$&\n");
 }
 

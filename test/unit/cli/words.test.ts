@@ -7,7 +7,12 @@ import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
 import type { CellResult } from "../../../automation/report/run-report";
-import { bisectStep, compareStep, confirmCommand, nextStep } from "../../../automation/cli/matrix/next-steps";
+import {
+  bisectStep,
+  compareStep,
+  confirmCommand,
+  suggestedCommand,
+} from "../../../automation/cli/matrix/next-steps";
 import { withInvokedName, currentCommandLine } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/terminal/wrap";
 import { cellResult } from "../report/fixtures";
@@ -48,7 +53,7 @@ describe("a message that suggests a command", () => {
 
   it("suggests keeping the cluster of an unexplained failure, or else running only the failed cells", () => {
     const after = (verdicts: CellResult["verdict"][], options = {}): string[] =>
-      nextStep(
+      suggestedCommand(
         verdicts.map((verdict) => cellResult({ verdict })),
         { file: "m.yaml", keep: "never", ...options },
         ["run", "m.yaml"],

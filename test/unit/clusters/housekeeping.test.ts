@@ -5,7 +5,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import fc from "fast-check";
 import { downCommand } from "../../../automation/cli/cluster/down";
-import { Interruption } from "../../../automation/cli/interruption";
+import { CommandInterruption } from "../../../automation/cli/interruption";
 import { cellExpiry, clusterExpiry, extendedExpiry } from "../../../core/inventory/expiry";
 import { judgeConfirmed, judgeGarbage } from "../../../core/inventory/garbage";
 import type { KnownCluster } from "../../../core/inventory/known-clusters";
@@ -268,7 +268,7 @@ describe("lock file", () => {
   it('is named in the error from "down" if another machine holds the lock', async () => {
     const { XDG_STATE_HOME: before } = process.env;
     process.env.XDG_STATE_HOME = folder;
-    const interruption = new Interruption();
+    const interruption = new CommandInterruption();
     try {
       const file = path.join(locksFolder(), "try.1.test");
       takeLock(file, "make the folder").release();

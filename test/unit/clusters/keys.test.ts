@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { newKey } from "../../../core/security/authority";
+import { newPrivateKey } from "../../../core/security/authority";
 import { secretsToHide } from "../../../core/security/keys";
 import { planCluster } from "../../../core/plan/cluster";
 import { SecretFilter } from "../../../core/plan/hidden/filter";
@@ -12,7 +12,7 @@ describe("a secured cluster's keys", function () {
 
   it("are hidden in what a test prints, apart from the BEGIN and END lines", async () => {
     using scratch = new Scratch();
-    const [pem, tokenKey] = [await newKey(), "5f0c1a7e9b3d4c2a8e6f7d1b0a9c3e5d"];
+    const [pem, tokenKey] = [await newPrivateKey(), "5f0c1a7e9b3d4c2a8e6f7d1b0a9c3e5d"];
     scratch.file("key.pem", pem);
     scratch.file("token-key", tokenKey);
     scratch.file(

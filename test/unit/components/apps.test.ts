@@ -8,7 +8,7 @@ import { changedSettings } from "../../../core/apps/drift";
 import { deleteApp } from "../../../core/apps/remove";
 import { AppError, type AppClient } from "../../../core/apps/requests";
 import type { JsonObject } from "../../../core/config/spec";
-import { stateOf, Steadiness, type AppState } from "../../../core/apps/health";
+import { appState, Steadiness, type AppState } from "../../../core/apps/health";
 import { imageOf } from "../../../core/plan/inputs";
 import type { AppPlan } from "../../../core/plan/types";
 import { refusals } from "../config/problems";
@@ -218,19 +218,19 @@ describe("app deployment", () => {
   it("considers an app without health checks ready only after it has run for a while", () => {
     const steadiness = new Steadiness();
     const state = (task: string, running = 1): AppState =>
-      stateOf("/a", { instances: 1, tasksRunning: running, deployments: [], tasks: [{ id: task }] });
+      appState("/a", { instances: 1, tasksRunning: running, deployments: [], tasks: [{ id: task }] });
     assert.equal(steadiness.isSteady("/a", state("one"), 0), false);
     assert.equal(steadiness.isSteady("/a", state("one", 0), 400), false);
     assert.equal(steadiness.isSteady("/a", state("two"), 800), false);
     assert.equal(steadiness.isSteady("/a", state("two"), 2200), false);
     assert.equal(steadiness.isSteady("/a", state("two"), 2300), true);
     const checked = { instances: 1, tasksRunning: 1, tasksHealthy: 1, healthChecks: [{}], deployments: [] };
-    assert.equal(steadiness.isSteady("/b", stateOf("/b", checked), 0), true);
+    assert.equal(steadiness.isSteady("/b", appState("/b", checked), 0), true);
   });
 
   it("interprets exit status 127 to mean that the program is missing on the agents", () => {
     const lastTaskFailure = { state: "TASK_FAILED", message: "Command exited with status 127" };
-    const { text } = stateOf("/a", { cmd: "exec java -jar a.jar", instances: 1, lastTaskFailure });
+    const { text } = appState("/a", { cmd: "exec java -jar a.jar", instances: 1, lastTaskFailure });
     assert.match(
       text,
       /status 127: the agents do not have the program in "exec java -jar a\.jar"\nuse a program/,
@@ -238,7 +238,7 @@ describe("app deployment", () => {
   });
 
   it("counts an app scaled to zero as healthy", () => {
-    assert.equal(stateOf("/a", { instances: 0, tasksRunning: 0, deployments: [] }).healthy, true);
-    assert.equal(stateOf("/a", { instances: 1, tasksRunning: 1, deployments: [{}] }).healthy, false);
+    assert.equal(appState("/a", { instances: 0, tasksRunning: 0, deployments: [] }).healthy, true);
+    assert.equal(appState("/a", { instances: 1, tasksRunning: 1, deployments: [{}] }).healthy, false);
   });
 });

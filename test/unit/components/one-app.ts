@@ -1,4 +1,4 @@
-import { applyApps, keepApps } from "../../../core/apps/apply";
+import { applyApps, restoreApps } from "../../../core/apps/apply";
 import type { AppClient } from "../../../core/apps/requests";
 import type { AppPlan } from "../../../core/plan/types";
 
@@ -7,4 +7,4 @@ type Say = (line: string) => void;
 export const applyApp = (client: AppClient, app: AppPlan, say: Say) =>
   applyApps(client, [app], () => true, say);
 
-export const keepApp = (client: AppClient, app: AppPlan, say: Say) => keepApps(client, [app], say);
+export const keepApp = (client: AppClient, app: AppPlan, say: Say) => restoreApps(client, [app], say);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as path from "node:path";
-import { collect, runProgram, startProgram } from "../../../core/engine/program";
+import { collectOutput, runProgram, startProgram } from "../../../core/engine/program";
 
 const main = path.join(__dirname, "survivor-main.js");
 
@@ -13,7 +13,7 @@ describe("a command of a Pulumi resource", () => {
 
   it("stops its programs and cleans up before its output closes, even after SIGKILL", async () => {
     const { child, ended } = startProgram(process.execPath, [main], { stdio: "pipe", timeout: 60 });
-    const stdout = collect(child.stdout);
+    const stdout = collectOutput(child.stdout);
     child.stdin?.end("wait");
     await once(child.stdout!, "data");
     child.kill("SIGKILL");

@@ -6,7 +6,7 @@ import { readEngineEvents } from "../../../automation/observation/evidence/engin
 import { withoutSecretValues } from "../../../automation/observation/evidence/hide";
 import { keepEvidence } from "../../../automation/observation/evidence/keep";
 import { Scratch } from "../../helpers/harness";
-import { shortened, storyOf } from "../../../automation/observation/evidence/story";
+import { withoutMiddle, storyOf } from "../../../automation/observation/evidence/story";
 import { SecretFilter } from "../../../core/plan/hidden/filter";
 import { TestLines } from "../../../automation/observation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
@@ -128,11 +128,11 @@ describe("the timeline of a matrix cell", () => {
 
   it("replaces the middle of a long timeline with a count of the omitted events", () => {
     const events = Array.from({ length: 100 }, (_, i) => ({ at: at(i), source: "test", text: String(i) }));
-    const short = shortened(events, 11);
+    const short = withoutMiddle(events, 11);
     assert.equal(short.length, 11);
     assert.deepEqual([short[0]?.text, short.at(-1)?.text], ["0", "99"]);
     assert.equal(short[5]?.text, "90 more events are in story.txt");
-    assert.deepEqual(shortened(events, 100), events);
+    assert.deepEqual(withoutMiddle(events, 100), events);
   });
 });
 

@@ -3,7 +3,12 @@ import type { Machine } from "../../../core/images/proxy/machine";
 import { plannedRun, plannedRunText } from "../../../automation/runs/dry-run";
 import { pipSettings } from "../../../core/images/sources/apache/pip-settings";
 import { apacheLibrary, apacheVersions } from "../../../core/mesos/images/apache";
-import { nearestOf, realSources, sourceHas, defaultSource } from "../../../core/mesos/images/availability";
+import {
+  nearestVersionsOf,
+  realSources,
+  sourceHas,
+  defaultSource,
+} from "../../../core/mesos/images/availability";
 import { vendorVersions } from "../../../core/mesos/images/images";
 import { allVersions, findVersion } from "../../../core/mesos/versions";
 import { cluster, clusterFile, refusals } from "../config/problems";
@@ -50,8 +55,8 @@ describe("default image source", () => {
     assert.equal(sourceHas(undefined, "1.4.3"), true);
     assert.equal(sourceHas(undefined, "1.4.2"), false);
     assert.deepEqual(realSources("1.7.1"), ["mesosphere", "mesos", "apache"]);
-    assert.deepEqual(nearestOf("apache", "1.3.0", 1), ["1.4.3"]);
-    assert.deepEqual(nearestOf("apache", "1.11.0-rc1", 1), ["1.11.0"]);
+    assert.deepEqual(nearestVersionsOf("apache", "1.3.0", 1), ["1.4.3"]);
+    assert.deepEqual(nearestVersionsOf("apache", "1.11.0-rc1", 1), ["1.11.0"]);
   });
 });
 

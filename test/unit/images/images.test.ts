@@ -5,7 +5,7 @@ import { withLogin } from "../../../core/images/registry/login";
 import { nearTags } from "../../../core/images/registry/similar-tags";
 import { repositoriesFor } from "../../../core/config/images/references";
 import { refusalOf } from "../../../core/images/registry/pull";
-import { placeOf } from "../../../core/images/registry/tags";
+import { splitRepository } from "../../../core/images/registry/tags";
 import { isTagOf, vendorTags } from "../../../core/mesos/images/images";
 
 describe("vendor image tag lookup", () => {
@@ -57,10 +57,13 @@ describe("image repository name handling", () => {
   });
 
   it("splits a repository into a registry host and a name", () => {
-    assert.deepEqual(placeOf("zookeeper"), { host: "docker.io", name: "library/zookeeper" });
-    assert.deepEqual(placeOf("docker.io/zookeeper"), { host: "docker.io", name: "library/zookeeper" });
-    assert.deepEqual(placeOf("index.docker.io/a/b"), { host: "docker.io", name: "a/b" });
-    assert.deepEqual(placeOf("127.0.0.1:5000/a/b"), { host: "127.0.0.1:5000", name: "a/b" });
+    assert.deepEqual(splitRepository("zookeeper"), { host: "docker.io", name: "library/zookeeper" });
+    assert.deepEqual(splitRepository("docker.io/zookeeper"), {
+      host: "docker.io",
+      name: "library/zookeeper",
+    });
+    assert.deepEqual(splitRepository("index.docker.io/a/b"), { host: "docker.io", name: "a/b" });
+    assert.deepEqual(splitRepository("127.0.0.1:5000/a/b"), { host: "127.0.0.1:5000", name: "a/b" });
   });
 });
 

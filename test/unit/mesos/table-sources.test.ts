@@ -12,7 +12,7 @@ import { capabilitySource } from "../../../core/mesos/api/capabilities";
 import { dangers } from "../../../core/mesos/dangers";
 import { everyEndpoint } from "../../../core/mesos/api/endpoints";
 import { everyEnvRule } from "../../../core/mesos/flags/env-rules";
-import { hostNeeds } from "../../../core/mesos/host-needs";
+import { hostRequirements } from "../../../core/mesos/host-needs";
 import { imageTraits } from "../../../core/mesos/images/image-quirks";
 import { isolators, otherFeatures } from "../../../core/mesos/isolators";
 import { loadBalancers } from "../../../core/mesos/services/load-balancers";
@@ -42,7 +42,7 @@ const sources: readonly string[] = [
   heartbeats,
   ...upgradeRules(),
   ...downgradeRules(),
-  ...Object.values(hostNeeds),
+  ...Object.values(hostRequirements),
   ...marathonLines(),
   ...marathonStateRows,
   ...identityFlags,

@@ -3,7 +3,7 @@ import { endpointGuard, everyEndpoint, servesEndpoint } from "../../../core/meso
 import { duplicateFlagIsFatal, envRules, readsAdvertised } from "../../../core/mesos/flags/env-rules";
 import {
   dockerCliMinimum,
-  hostNeeds,
+  hostRequirements,
   needsCgroupV1,
   refusesOldClients,
   wantsOldDockerCli,
@@ -261,7 +261,7 @@ describe("the environment variable table", () => {
 
 describe("the host and image requirements table", () => {
   it("has a description and a source for each requirement", () => {
-    for (const { fact, source } of [...Object.values(hostNeeds), zookeeperGuarantee]) {
+    for (const { fact, source } of [...Object.values(hostRequirements), zookeeperGuarantee]) {
       assert.ok(fact.length > 20);
       assertSource(source);
     }

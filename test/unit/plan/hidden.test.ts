@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { keyedFilter, newKey } from "../../../core/engine/redact";
+import { keyedFilter, newRedactionKey } from "../../../core/engine/redact";
 import { SecretFilter } from "../../../core/plan/hidden/filter";
 import { hideInFlag } from "../../../core/plan/hidden/in-cluster";
 import { hideInJson, mayHideInJson } from "../../../core/plan/hidden/in-json";
@@ -100,14 +100,14 @@ describe("hiding by position", () => {
   });
 
   it("gives equal values equal marks with one key, and other marks with another", () => {
-    const key = newKey();
+    const key = newRedactionKey();
     const marks = (filter: SecretFilter): string[] =>
       Object.values(hideInJson({ env: { A: "true", B: "true", C: "false" } }, filter).env);
     const [a, b, c] = marks(keyedFilter(key));
     assert.match(a!, /^\[secret:[\da-f]{8}\]$/);
     assert.deepEqual([a === b, a === c], [true, false]);
     assert.deepEqual(marks(keyedFilter(key)), [a, b, c]);
-    assert.notEqual(marks(keyedFilter(newKey()))[0], a);
+    assert.notEqual(marks(keyedFilter(newRedactionKey()))[0], a);
   });
 });
 
@@ -260,7 +260,7 @@ describe("hiding in text", () => {
   });
 
   it("changes nothing the second time, even if a secret is part of a mark", () => {
-    const filter = keyedFilter(newKey()).declare(["secret"]);
+    const filter = keyedFilter(newRedactionKey()).declare(["secret"]);
     const once = filter.command("secret http://a:b@c/d?e=f TOKEN=g");
     assert.equal(once.match(/\[secret:\w{8}\]/g)?.length, 5);
     assert.equal(filter.command(once), once);
@@ -292,7 +292,7 @@ describe("a log with a new value in every line", () => {
     });
 
   it("leaves room for the values of other parameters, and keeps equal marks for equal values", () => {
-    const filter = keyedFilter(newKey());
+    const filter = keyedFilter(newRedactionKey());
     for (let i = 0; i < 6000; i++)
       filter.text(`GET /jobs?request=zq7x${i}-81fe02c4&p${i % 20}=zq7y${i}-81fe02c4`);
     const [id, signature] = [filter.mark("zq7x-last-81fe"), filter.mark("9c1f77ab03de")];
@@ -381,7 +381,7 @@ describe("hiding in what we have worded", () => {
   });
 
   it("hides only declared secrets in the name of a test case, with the same mark in every run", () => {
-    const filter = keyedFilter(newKey()).declare(["hunter2"]);
+    const filter = keyedFilter(newRedactionKey()).declare(["hunter2"]);
     filter.learn("scheduler_test");
     const name = "scheduler_test.login[/a?b=1-hunter2]";
     assert.equal(filter.caseName(name), "scheduler_test.login[/a?b=1-[secret]]");

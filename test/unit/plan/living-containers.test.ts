@@ -12,7 +12,7 @@ import {
   commandBeforeIdle,
   type Choice,
   runningNodes,
-  stepsOf,
+  rolloutSteps,
 } from "../../../core/readiness/rollout-steps";
 import { agentGroup, clusterSpec } from "../fixtures";
 
@@ -198,7 +198,7 @@ describe("rollout order of an in-place change", () => {
   });
   const waiting = (key: string): Step => ({ ...running(key), from: ["", "sleep", "infinity"] });
   const order = (changes: readonly Step[], masters: number, leader?: string): string[] =>
-    stepsOf(changes, { masters, leader }).map(
+    rolloutSteps(changes, { masters, leader }).map(
       (step) => `${step.changes.map(({ node }) => node.key).join("+")}${step.copied ? " copied" : ""}`,
     );
 
@@ -267,7 +267,7 @@ describe("rollout order of an in-place change", () => {
           const changes = planned
             .filter((name) => votes.get(name) !== quorum)
             .map((name) => (votes.has(name) ? running(name) : waiting(name)));
-          for (const step of stepsOf(changes, { masters: size, leader })) {
+          for (const step of rolloutSteps(changes, { masters: size, leader })) {
             for (const { node } of step.changes) votes.set(node.key, quorum);
             check();
           }
@@ -305,7 +305,10 @@ describe("rollout order of an in-place change", () => {
     /** Performs up to `most` actions of the rollout, and returns how many it performed. */
     call(most = Infinity): number {
       let acts = 0;
-      for (const step of stepsOf(this.changes(), { masters: this.#planned.length, leader: "master-1" })) {
+      for (const step of rolloutSteps(this.changes(), {
+        masters: this.#planned.length,
+        leader: "master-1",
+      })) {
         for (const act of actionsOf(step)) {
           if (acts++ === most) return most;
           if (act.kind === "use") this.shown.set(act.change.node.key, act.choice);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { compare } from "../../../automation/preview/agreement";
+import { compareWithPulumi } from "../../../automation/preview/agreement";
 import type { PulumiOperation } from "../../../automation/preview/pulumi";
 import { planCluster } from "../../../core/plan/cluster";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
@@ -9,10 +9,10 @@ import type { ContainerPlan } from "../../../core/plan/types";
  * Returns the comparison for a case in which no change was predicted, but Pulumi's preview updates the given
  * properties of the readiness command.
  */
-function unexplained(...properties: string[]): ReturnType<typeof compare> {
+function unexplained(...properties: string[]): ReturnType<typeof compareWithPulumi> {
   const type = "command:local:Command";
   const found: PulumiOperation = { kind: "readiness", type, name: "ready", operation: "update", properties };
-  return compare([], [found], { after: [], unknown: [], running: new Map() });
+  return compareWithPulumi([], [found], { after: [], unknown: [], running: new Map() });
 }
 
 describe("comparison of the predicted changes with Pulumi's preview", () => {
@@ -38,7 +38,7 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
       replaced("readiness", "ready"),
       ...[...running.keys()].map((key) => replaced("container", key)),
     ];
-    const { more, disagreements } = compare([], found, { after, unknown: [], running });
+    const { more, disagreements } = compareWithPulumi([], found, { after, unknown: [], running });
     assert.deepEqual(disagreements, []);
     assert.deepEqual(
       more.map(({ reasons }) => reasons[0]?.what),
@@ -60,7 +60,7 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
       step("command:remote:Command", "h1-prepare", "update"),
       step("command:remote:Command", "h1-firewall", "delete"),
     ];
-    const { more } = compare([], found, { after: [], unknown: [], running: new Map() });
+    const { more } = compareWithPulumi([], found, { after: [], unknown: [], running: new Map() });
     assert.deepEqual(
       more.map(({ subject }) => subject),
       ["h1-firewall"],
@@ -79,12 +79,12 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
     const circumstances = { after: [], unknown: [], running: new Map() };
     const after = [{ key: "agent-3", host: "h3" } as ContainerPlan];
     const added = { kind: "container", key: "agent-3", operation: "create" } as const;
-    const { more } = compare([added], found, { ...circumstances, after, hasPlannedChanges: true });
+    const { more } = compareWithPulumi([added], found, { ...circumstances, after, hasPlannedChanges: true });
     assert.deepEqual(
       more.map(({ subject }) => subject),
       ["ssh"],
     );
-    const alone = compare([], found, circumstances).more;
+    const alone = compareWithPulumi([], found, circumstances).more;
     assert.equal(alone.length, 4);
     assert.doesNotMatch(JSON.stringify(alone), /command:local/);
   });
@@ -99,8 +99,11 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
       ] as const
     ).map(([type, name, operation]) => ({ kind: undefined, type, name, operation, properties: [] }));
     const circumstances = { after: [], unknown: [], running: new Map(), hasPlannedChanges: true };
-    const beside = (planned: Parameters<typeof compare>[0][number], ...vacatedHosts: string[]): string =>
-      compare([planned], found, { ...circumstances, vacatedHosts })
+    const beside = (
+      planned: Parameters<typeof compareWithPulumi>[0][number],
+      ...vacatedHosts: string[]
+    ): string =>
+      compareWithPulumi([planned], found, { ...circumstances, vacatedHosts })
         .more.map(({ subject }) => subject)
         .join();
     assert.equal(
@@ -115,7 +118,7 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
 
   it("reports a predicted change that Pulumi would not make", () => {
     const circumstances = { after: [], unknown: [], running: new Map() };
-    const { disagreements } = compare(
+    const { disagreements } = compareWithPulumi(
       [{ kind: "container", key: "agent-1", operation: "replace" }],
       [],
       circumstances,

@@ -7,7 +7,7 @@ import { exchangeFile, type Exchange } from "../../../automation/observation/exc
 import { nearestPassing, withDifferences } from "../../../automation/runs/results/differences";
 import { readReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
-import { nextStep } from "../../../automation/cli/matrix/next-steps";
+import { suggestedCommand } from "../../../automation/cli/matrix/next-steps";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, RunReport, Verdict } from "../../../automation/report/run-report";
 import { packageRoot } from "../../../core/system/paths";
@@ -289,7 +289,7 @@ describe("the explanation of a failure in a run's reports", function () {
           [{ ...passes()[0], ...more }, undefined],
           [{ ...fails()[0], ...more }, undefined],
         );
-        return nextStep(cells, { file: "m.yaml", keep: "never" }, []).join();
+        return suggestedCommand(cells, { file: "m.yaml", keep: "never" }, []).join();
       };
       assert.match(advice("a", {}), /bisect/);
       assert.doesNotMatch(advice("b", writing("./spare")), /bisect/);

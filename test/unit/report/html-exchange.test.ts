@@ -9,7 +9,7 @@ import { type Exchange, exchangeFile, type Message } from "../../../automation/o
 import { writeReports } from "../../../automation/runs/results/run-folder";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { sequence } from "../../../automation/report/formats/page/sequence";
-import { stepsOf } from "../../../automation/report/formats/page/steps";
+import { sequenceSteps } from "../../../automation/report/formats/page/steps";
 import { comparedRun, exchangeOf, taskNames } from "./exchanges";
 import { cellResult, runReport } from "./fixtures";
 import { hostileText } from "./hostile";
@@ -52,7 +52,7 @@ describe("the exchange in the HTML report", () => {
     const offers = { failed: event(1, "OFFERS"), passed: event(1, "OFFERS") };
     const rows = [offers, { passed: event(7, "UPDATE") }, { failed: event(2, "UPDATE") }];
     const count = (counterpart: number): number =>
-      stepsOf(rows, {}, [{ text: "", message: 2, counterpart }]).length;
+      sequenceSteps(rows, {}, [{ text: "", message: 2, counterpart }]).length;
     assert.equal(count(7), 2);
     assert.equal(count(8), 3, "an unrelated update keeps its own line");
   });
@@ -147,7 +147,7 @@ describe("the exchange in the HTML report", () => {
 
   it("keeps the beginning and the end of what does not fit, and says what is left out", () => {
     const record = exchangeOf("a", taskNames(200));
-    const steps = stepsOf(
+    const steps = sequenceSteps(
       record.messages.map((failed) => ({ failed })),
       {},
       [],

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:
 import * as os from "node:os";
 import * as path from "node:path";
 import { bisect, type BisectOptions } from "../../../automation/runs/bisect/bisect";
-import { maxProbes, nextStep, type VersionStatus } from "../../../automation/runs/bisect/search";
+import { maxProbes, nextSearchStep, type VersionStatus } from "../../../automation/runs/bisect/search";
 import { seriesBetween, type Member } from "../../../automation/runs/bisect/series";
 import { bisectionText } from "../../../automation/runs/bisect/text";
 import { earlierReports } from "../../../automation/runs/bisect/earlier-results";
@@ -266,7 +266,7 @@ describe("bisect", () => {
           const first = 1 + (at % (n - 1));
           const known = new Map<string, VersionStatus>();
           for (;;) {
-            const step = nextStep(series, known, maxProbes(n - 1) - Math.max(0, known.size - 2));
+            const step = nextSearchStep(series, known, maxProbes(n - 1) - Math.max(0, known.size - 2));
             if (step.kind !== "probe") {
               assert.ok(step.kind === "found");
               assert.equal(step.first, String(first));

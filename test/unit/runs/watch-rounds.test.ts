@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { readReport } from "../../../automation/runs/results/run-folder";
-import { runMatrix } from "../../../automation/runs/run";
+import { runMatrixSpec } from "../../../automation/runs/run";
 import { RoundFolders } from "../../../automation/runs/watch/round-folders";
 import { matrix, matrixFile } from "../config/problems";
 import { WatchedFolder } from "./watched-folder";
@@ -47,7 +47,7 @@ describe("a run with a sweep", () => {
     );
     const folders: string[] = [];
     const onFolder = (folder: string): void => void folders.push(folder);
-    await assert.rejects(runMatrix(matrix(sweep), { out: out.path, onFolder }), /the build of the test/);
+    await assert.rejects(runMatrixSpec(matrix(sweep), { out: out.path, onFolder }), /the build of the test/);
     assert.deepEqual(
       folders.map((folder) => [path.dirname(folder), readReport(folder).cells[0]?.exitCode]),
       [[out.path, 3]],

@@ -1,7 +1,7 @@
 // Derives the fate of each launched task from Mesos' updates and state, never from what the framework believes.
 import { isLost, type OperatorState, type OperatorTask } from "../../../../core/readiness/operator-state";
 import { groupBy } from "../../../../core/base/collections";
-import { listAt, textAt, valueAt } from "../../exchange/json";
+import { listAt, textAt, jsonAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, launchedIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
@@ -117,7 +117,7 @@ function fromRecord(
     // An update waits while the scheduler is down, so only its own timestamp says when the task ended.
     const timestamp = Math.min(
       at / 1000,
-      Number(valueAt(detailsOf(message), "status", "timestamp")) || Infinity,
+      Number(jsonAt(detailsOf(message), "status", "timestamp")) || Infinity,
     );
     const task = {
       state: status.state,

@@ -1,5 +1,5 @@
 // Decides from the exchange when a framework has done all that it is going to do for now. Pure.
-import { valueAt } from "../../exchange/json";
+import { jsonAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, launchedIn, offersIn, operationsIn, statusIn } from "../fields";
 import { isActive } from "../history";
@@ -84,6 +84,6 @@ export function launchesAfterWait(messages: readonly Message[]): Set<Message> {
 }
 
 function filterSeconds(message: Message): number {
-  const seconds = Number(valueAt(detailsOf(message), "filters", "refuse_seconds") ?? defaultFilterSeconds);
+  const seconds = Number(jsonAt(detailsOf(message), "filters", "refuse_seconds") ?? defaultFilterSeconds);
   return seconds <= longestAwaitedFilterSeconds ? seconds : 0;
 }

@@ -1,4 +1,4 @@
-import { listAt, textAt, valueAt } from "../../exchange/json";
+import { listAt, textAt, jsonAt } from "../../exchange/json";
 import type { Json } from "../../exchange/message";
 
 /** The texts of a task that may say which work it does, the most telling first. They may contain secrets. */
@@ -11,7 +11,7 @@ const longest = 1000;
  * @param hostnames by agent id
  */
 export function traitsOf(info: Json, hostnames: ReadonlyMap<string, string>): Traits {
-  const parts = [info, valueAt(info, "executor")];
+  const parts = [info, jsonAt(info, "executor")];
   const agent = textAt(info, "agent_id", "value");
   const places = [agent, hostnames.get(agent) ?? ""].filter((place) => place !== "");
   const ranges = parts
@@ -19,7 +19,7 @@ export function traitsOf(info: Json, hostnames: ReadonlyMap<string, string>): Tr
     .flatMap((one) => listAt(one, "ranges", "range"));
   const isPort = (number: number): boolean =>
     ranges.some(
-      (range) => Number(valueAt(range, "begin")) <= number && number <= Number(valueAt(range, "end")),
+      (range) => Number(jsonAt(range, "begin")) <= number && number <= Number(jsonAt(range, "end")),
     );
   const joined = (texts: readonly string[]): string =>
     places

@@ -1,7 +1,7 @@
 // Follows each framework's offers through a record of the exchange.
 import { detailsOf, launchedIn, offersIn, statusIn } from "../../claims/fields";
 import { isActive } from "../../claims/history";
-import { listAt, textAt, valueAt } from "../../exchange/json";
+import { listAt, textAt, jsonAt } from "../../exchange/json";
 import type { Json, Message } from "../../exchange/message";
 import { sum } from "../../../../core/base/collections";
 
@@ -51,7 +51,7 @@ export function offerHistories(messages: readonly Message[]): OfferHistory[] {
 /** Adds up one scalar resource. */
 export function amountIn(resources: readonly Json[], name: string): number {
   const own = resources.filter((one) => textAt(one, "name") === name);
-  return sum(own.map((one) => Number(valueAt(one, "scalar", "value")) || 0));
+  return sum(own.map((one) => Number(jsonAt(one, "scalar", "value")) || 0));
 }
 
 function newHistory(at: number): OfferHistory {
@@ -71,7 +71,7 @@ function newHistory(at: number): OfferHistory {
 /** Applies a SUBSCRIBE or an UPDATE_FRAMEWORK. */
 function configure(history: OfferHistory | undefined, details: Json | undefined): void {
   if (history === undefined) return;
-  const info = valueAt(details, "framework_info");
+  const info = jsonAt(details, "framework_info");
   history.name = textAt(info, "name");
   history.capabilities = listAt(info, "capabilities").map((one) => textAt(one, "type"));
   history.roles = history.capabilities.includes("MULTI_ROLE")
@@ -103,7 +103,7 @@ function follow(history: OfferHistory | undefined, message: Message): void {
     case "DECLINE":
     case "RESCIND": {
       history.lastActive = at;
-      const seconds = Number(valueAt(details, "filters", "refuse_seconds"));
+      const seconds = Number(jsonAt(details, "filters", "refuse_seconds"));
       const refusal = seconds > 0 ? { seconds, until: at + seconds * 1000 } : undefined;
       for (const id of offersIn(message)) Object.assign(offers.get(id) ?? {}, { isOpen: false, refusal });
       for (const { id, info } of launchedIn(message))

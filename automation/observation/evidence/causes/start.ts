@@ -1,5 +1,5 @@
 import { flagFileIsSecret } from "../../../../core/mesos/flags/flag-files";
-import { cgroupFolder, hostNeeds, hybridCgroupsRemedy } from "../../../../core/mesos/host-needs";
+import { cgroupFolder, hostRequirements, hybridCgroupsRemedy } from "../../../../core/mesos/host-needs";
 import { withoutLogNoise } from "../../../../core/mesos/log-noise";
 import { oneLine } from "../../../report/text";
 import { isDown, type Evidence, type NodeEvidence } from "../evidence";
@@ -65,7 +65,7 @@ export const startCauses: readonly Cause[] = [
   {
     id: "hybrid-cgroups",
     title: "cgroup v1 and v2 mounted together",
-    source: hostNeeds.hybridCgroups.source,
+    source: hostRequirements.hybridCgroups.source,
     find: ({ nodes }) => {
       const found = firstLine(
         nodes.filter(isDownOrRestarted),

@@ -10,7 +10,7 @@ import { testCauses } from "./test";
 import { unknownCause } from "../../../report/summary";
 import type { LikelyCause } from "../facts";
 import { userContainerFailed } from "./user-containers";
-import { containerMisconfigured } from "./container-advice";
+import { containerMisconfigured } from "./logged-problem";
 import { otherMaster } from "./other-master";
 import { testNodeIn } from "../../../../core/plan/user-dependencies";
 

@@ -4,9 +4,9 @@ import { nodesWithRole, type Cause } from "./cause";
 import { securityProblem } from "./secured";
 import { oneLine } from "../../../report/text";
 import { crashOutput } from "../crash-output";
-import { adviceFor } from "./container-advice";
+import { loggedProblemOf } from "./logged-problem";
 
-/** A cause is cut at a fixed length, and its advice comes last. */
+/** A cause is cut at a fixed length, and its remedy comes last. */
 const longestQuote = 330;
 const longestEnd = 130;
 
@@ -30,9 +30,9 @@ export const userContainerFailed: Cause = {
     const [, missing] = /exec: (".+": .+?)(?:: unknown)?$/.exec(node.fate?.error ?? "") ?? [];
     if (missing !== undefined)
       return `your container ${key} cannot run ${oneLine(missing, longestQuote)}\n  check the command, entrypoint and image of containers.${key}`;
-    const advice =
-      securityProblem(evidence) ?? adviceFor(node, evidence)?.remedy ?? `read ${node.plan.name}.log`;
-    return `your container ${key} ${what}. ${quotedOutput(node, evidence)}\n  ${advice}`;
+    const remedy =
+      securityProblem(evidence) ?? loggedProblemOf(node, evidence)?.remedy ?? `read ${node.plan.name}.log`;
+    return `your container ${key} ${what}. ${quotedOutput(node, evidence)}\n  ${remedy}`;
   },
 };
 

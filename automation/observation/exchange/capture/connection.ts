@@ -121,7 +121,7 @@ export class Connection {
     // On ssh hosts, an agent's capture also has what its master and its executors send it.
     if (this.place.agent !== undefined && (wire !== undefined || isFromMesos(head))) return false;
     if (wire === undefined) return !this.#outgoing && agent !== ownUserAgent && !/^mesos-dns/i.test(agent);
-    const pid = pidOf(head, this.#outgoing ? this.peer : undefined);
+    const pid = libprocessPid(head, this.#outgoing ? this.peer : undefined);
     return !/^slave\(\d+\)@/.test(pid) && !this.#observer.nodes.has(pid.slice(pid.lastIndexOf("@") + 1));
   }
 
@@ -211,7 +211,7 @@ function libmesosName({ method, url }: Head): string | undefined {
  * Returns the process at the other end of a libmesos message.
  * @param receiver its address, if the master sent the message
  */
-export function pidOf({ url, headers }: Head, receiver: Endpoint | undefined): string {
+export function libprocessPid({ url, headers }: Head, receiver: Endpoint | undefined): string {
   if (receiver !== undefined) return `${url.split("/")[1] ?? ""}@${receiver}`;
   return headers["libprocess-from"] ?? headers["user-agent"]?.replace(/^libprocess\//, "") ?? "";
 }

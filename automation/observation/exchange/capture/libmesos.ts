@@ -72,7 +72,7 @@ export function asV1(
   name: string,
   message: JsonObject,
 ): { readonly type: string; readonly body: JsonObject } {
-  const short = shortName(name);
+  const short = withoutPackage(name);
   const body = Object.hasOwn(translations, short) ? translations[short]?.(message) : undefined;
   // The data of an authentication step proves knowledge of the secret, and allows guessing it offline.
   if (short.startsWith("Authenticat") && "data" in message)
@@ -81,6 +81,6 @@ export function asV1(
   return { type: typeof type === "string" ? type : short, body: body ?? message };
 }
 
-export function shortName(name: string): string {
+export function withoutPackage(name: string): string {
   return name.slice(name.lastIndexOf(".") + 1);
 }

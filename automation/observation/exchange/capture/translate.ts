@@ -2,9 +2,9 @@ import { gunzipSync } from "node:zlib";
 import { isMapping } from "../../../../core/base/json";
 import type { Json, JsonObject, Message } from "../message";
 import { maxBody, Records } from "./body";
-import { type Part, pidOf } from "./connection";
+import { type Part, libprocessPid } from "./connection";
 import type { Head } from "./http";
-import { asV1, shortName } from "./libmesos";
+import { asV1, withoutPackage } from "./libmesos";
 import { decodeProtobuf, type Definitions } from "./protobuf";
 
 /** The events of the operator API. Its SUBSCRIBED and HEARTBEAT look like those of a scheduler. */
@@ -87,11 +87,11 @@ export class Translator {
   }
 
   #ofLibmesos(part: Part, wire: string): Described {
-    const pid = pidOf(part.head, part.role === "sent" ? part.connection.peer : undefined);
+    const pid = libprocessPid(part.head, part.role === "sent" ? part.connection.peer : undefined);
     const content = this.#decode(part, wire);
     const decoded = content.value as JsonObject | undefined;
     const { type, body } =
-      decoded === undefined ? { type: shortName(wire), body: undefined } : asV1(wire, decoded);
+      decoded === undefined ? { type: withoutPackage(wire), body: undefined } : asV1(wire, decoded);
     const framework = frameworkIn(body) ?? idIn(decoded?.update, "framework_id") ?? this.#frameworks.get(pid);
     if (framework !== undefined) this.#frameworks.set(pid, framework);
     const kind = part.role === "sent" ? "event" : "call";

@@ -1,6 +1,6 @@
 import type { Exchange, Json, Message } from "../message";
 import { final, type Action, type Entry, type Reply } from "./action";
-import { listAt, textAt, valueAt } from "../json";
+import { listAt, textAt, jsonAt } from "../json";
 import { excerpt, withoutIds, withoutNumbers } from "../mask";
 import { eventReplies, operationReply, responseReply, updateReply } from "./replies";
 
@@ -31,7 +31,7 @@ interface Framework {
 }
 
 /** The first stage of a comparison: gives each of Mesos' replies to the action that it answers. */
-export function activityOf(exchange: Exchange): Activity {
+export function sortIntoActions(exchange: Exchange): Activity {
   const { messages, gaps, ended } = exchange;
   const refusals = messages.filter(({ status = 0 }) => status >= 300);
   const reader = new ActionReader(new Set(refusals.map(({ inReplyTo }) => inReplyTo)));
@@ -125,7 +125,7 @@ class ActionReader {
     if (framework === undefined) return;
     if (isNews) this.#frameworkBy.set(id, framework);
     framework.latest = entry;
-    const content = valueAt(body, type.toLowerCase());
+    const content = jsonAt(body, type.toLowerCase());
     if (type === "TEARDOWN") leave(framework, entry);
     else if (type === "KILL") this.#kill(framework, entry, content);
     else if (type === "ACCEPT")
@@ -135,7 +135,7 @@ class ActionReader {
   }
 
   #subscribe(entry: Entry): Framework {
-    const sent = valueAt(entry.message.body, "subscribe");
+    const sent = jsonAt(entry.message.body, "subscribe");
     const name = textAt(sent, "framework_info", "name");
     const quoted = `"${excerpt(name)}"`;
     const known = this.#frameworkBy.get(textAt(sent, "framework_info", "id", "value"));
@@ -184,9 +184,9 @@ class ActionReader {
       this.#frameworkBy.set(textAt(body, "subscribed", "framework_id", "value"), framework);
       if (this.#pending === framework) this.#pending = undefined;
     }
-    if (type === "UPDATE") this.#update(framework, entry, valueAt(body, "update", "status"));
+    if (type === "UPDATE") this.#update(framework, entry, jsonAt(body, "update", "status"));
     else if (type === "UPDATE_OPERATION_STATUS") {
-      const status = valueAt(body, "update_operation_status", "status");
+      const status = jsonAt(body, "update_operation_status", "status");
       const action = framework.operations.get(textAt(status, "operation_id", "value"));
       if (action !== undefined) add(operationReply(action, entry, status));
     } else framework.subscription.replies.push(...eventReplies(framework.subscription, entry));
@@ -274,7 +274,7 @@ function requestKeys(name: string, { url = "", body }: Message): string[] {
 /** A task is known by its name and its work. If both are random, it is known by its place among the launches. */
 function taskKeys(task: Json, ordinal: number): string[] {
   const name = withoutNumbers(textAt(task, "name"));
-  const command = valueAt(task, "command") ?? valueAt(task, "executor", "command");
+  const command = jsonAt(task, "command") ?? jsonAt(task, "executor", "command");
   const words = listAt(command, "arguments").filter((word) => typeof word === "string");
   const work = withoutIds(
     [textAt(task, "container", "docker", "image"), textAt(command, "value"), ...words].join(" "),

@@ -1,6 +1,6 @@
 // A quick case's estimate is off by more than its duration, so times alone cannot tell its requests from its neighbours'.
 import type { Action } from "./action";
-import { activityOf, type Activity } from "./actions";
+import { sortIntoActions, type Activity } from "./actions";
 import { matchActions, type Matched, type Sides } from "./match";
 import { mentionsIn } from "./wording";
 
@@ -67,5 +67,5 @@ function possibleFor({ failure, earliest, latest }: Ending, refusals: readonly R
 }
 
 function only({ opening, replies }: Action, { exchange }: Activity): Activity {
-  return activityOf({ ...exchange, messages: [opening, ...replies].map(({ message }) => message) });
+  return sortIntoActions({ ...exchange, messages: [opening, ...replies].map(({ message }) => message) });
 }

@@ -1,6 +1,6 @@
 import type { Exchange } from "../message";
 import type { Action } from "./action";
-import { activityOf, type Activity } from "./actions";
+import { sortIntoActions, type Activity } from "./actions";
 import { refusalsOfCases } from "./case-refusals";
 import { matchActions, type Matched } from "./match";
 
@@ -131,5 +131,5 @@ export function timedCases(cases: readonly Case[], { actions }: Activity): Timed
 
 function during({ exchange, entries }: Activity, { from, to }: TimedCase, margin: number): Activity {
   const messages = entries.filter(({ time }) => time >= from - margin && time < to).map((one) => one.message);
-  return activityOf({ ...exchange, messages, ended: new Date(to).toISOString() });
+  return sortIntoActions({ ...exchange, messages, ended: new Date(to).toISOString() });
 }

@@ -1,12 +1,12 @@
 // A comparison has four stages: actions.ts sorts each record into actions, match.ts pairs them, outcomes.ts and
 // contents.ts list how their replies differ, and blame.ts picks the difference that is tied to a failure.
 import { isCleanup, isRoutine } from "./action";
-import { activityOf } from "./actions";
+import { sortIntoActions } from "./actions";
 import { blame, byKind, type Suspect } from "./blame";
 import { failuresOf, mostCases, type Attempt, type Failure } from "./cases";
 import { contentDifferences, fieldDifferences } from "./contents";
 import { matchActions, repliesByLabel, type Matched } from "./match";
-import { ownFailure, replyDifferences } from "./outcomes";
+import { unsharedFailure, replyDifferences } from "./outcomes";
 import { Releases } from "./releases";
 import type { Comparison, Difference, Finding } from "./result";
 import { actionText, mentionsIn } from "./wording";
@@ -40,7 +40,7 @@ export function explainFailure(
   const suspects = failures.flatMap((one) => suspectOf(one) ?? []);
   const seenBefore = new Set<string>();
   for (const attempt of suspects.length === 0 ? [] : earlier) {
-    const before = attempt.exchange && matchActions(activityOf(attempt.exchange), records.there);
+    const before = attempt.exchange && matchActions(sortIntoActions(attempt.exchange), records.there);
     for (const one of before ? failuresOf(attempt, passed, before) : [])
       seenBefore.add(keyOf(suspectOf(one)));
   }
@@ -73,7 +73,7 @@ export function listChanges(one: Attempt, other: Attempt): Comparison {
 }
 
 function matched({ exchange: here }: Attempt, { exchange: there }: Attempt): Matched | undefined {
-  return here && there && matchActions(activityOf(here), activityOf(there));
+  return here && there && matchActions(sortIntoActions(here), sortIntoActions(there));
 }
 
 /** The third stage. Returns one occurrence of each difference, in the record's order. */
@@ -84,7 +84,7 @@ function differencesOf(records: Matched, failure = ""): Difference[] {
     const context = { records, releases, mentions, match, replies };
     return [replyDifferences, fieldDifferences, contentDifferences].flatMap((find) => find(context));
   });
-  const own = records.there.complete ? records.unmatched.here.flatMap(ownFailure) : [];
+  const own = records.there.complete ? records.unmatched.here.flatMap(unsharedFailure) : [];
   const byIdentity = new Map<string, Difference>();
   for (const one of [...all, ...own].sort((a, b) => a.position - b.position)) {
     // A state or a field that the framework has lived with once is harmless from then on.

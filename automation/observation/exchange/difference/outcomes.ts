@@ -37,7 +37,7 @@ export function replyDifferences(context: Context): Difference[] {
 }
 
 /** Describes the failure of an action that only this test tried. */
-export function ownFailure(action: Action): Difference[] {
+export function unsharedFailure(action: Action): Difference[] {
   const reply = action.replies.find(({ failed, byChance }) => failed === true && byChance !== true);
   if (reply === undefined) return [];
   const text = `Mesos ${replyText(reply)}, which only this test tried${quotation(reply)}`;

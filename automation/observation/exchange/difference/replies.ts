@@ -1,6 +1,6 @@
 import type { Json } from "../message";
 import { final, type Action, type Entry, type Reply } from "./action";
-import { listAt, textAt, valueAt } from "../json";
+import { listAt, textAt, jsonAt } from "../json";
 import { excerpt, withoutIds } from "../mask";
 
 const stages = new Map([
@@ -30,7 +30,7 @@ export function updateReply(action: Action, { message, index, time }: Entry, bod
       state !== "TASK_FINISHED" && (state !== "TASK_KILLED" || action.kind !== "kill"),
     );
   }
-  const healthy = valueAt(body, "healthy");
+  const healthy = jsonAt(body, "healthy");
   if (typeof healthy === "boolean")
     return reply(`${state} (${healthy ? "" : "un"}healthy)`, undefined, !healthy);
   return reason === "REASON_TASK_CHECK_STATUS_UPDATED"
@@ -64,15 +64,15 @@ export function eventReplies(action: Action, { message, index, time }: Entry): R
   const { type } = message;
   const reply = (label: string, body?: Json): Reply => ({ message, index, time, action, label, body });
   if (type === "HEARTBEAT" || type.startsWith("RESCIND")) return [];
-  const content = valueAt(message.body, type.toLowerCase());
+  const content = jsonAt(message.body, type.toLowerCase());
   if (type === "ERROR") {
     const text = textAt(content, "message");
     // A master also sends this to a driver that is exiting. It is recorded only if the driver's port is still open.
     return text === "Framework disconnected" ? [] : [{ ...reply(type), failed: true, text }];
   }
   if (type === "FAILURE") {
-    const of = valueAt(content, "executor_id") === undefined ? "an agent" : "an executor";
-    return valueAt(content, "status") === 0 ? [] : [reply(`FAILURE of ${of}`)];
+    const of = jsonAt(content, "executor_id") === undefined ? "an agent" : "an executor";
+    return jsonAt(content, "status") === 0 ? [] : [reply(`FAILURE of ${of}`)];
   }
   if (type !== "OFFERS") return [reply(type, content)];
   return listAt(content, "offers").flatMap((offer) => [
@@ -86,7 +86,7 @@ function contentsOf(offer: Json): string[] {
   const resources = listAt(offer, "resources").map((resource) => {
     const role = textAt(listAt(resource, "reservations").at(-1), "role") || textAt(resource, "role");
     const what =
-      valueAt(resource, "disk", "persistence") === undefined ? textAt(resource, "name") : "a volume";
+      jsonAt(resource, "disk", "persistence") === undefined ? textAt(resource, "name") : "a volume";
     return role === "" || role === "*" ? what : `${what} reserved for ${role}`;
   });
   const attributes = listAt(offer, "attributes").map(

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { activityOf } from "../../../observation/exchange/difference/actions";
+import { sortIntoActions } from "../../../observation/exchange/difference/actions";
 import { alignExchanges } from "./rows";
 import { timedCases, type TimedCase } from "../../../observation/exchange/difference/cases";
 import type { Exchange } from "../../../observation/exchange/message";
@@ -12,7 +12,7 @@ import { capitalized, plural } from "../../../../core/base/text";
 import { differenceBox } from "./difference";
 import { address, anchor } from "./matrix";
 import { type Column, withCommas, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";
-import { type Fault, type Mark, stepsOf } from "./steps";
+import { type Fault, type Mark, sequenceSteps } from "./steps";
 import { markup, type Markup } from "../markup";
 
 /** Returns the record in a folder of the run, such as that of a cell. */
@@ -87,7 +87,7 @@ function sequenceOf(
   const sides = { failed, ...(other && { passed: other.record }) };
   return {
     columns: other === undefined ? [own] : [own, other],
-    steps: rows.length === 0 ? [] : stepsOf(rows, sides, findings, casesIn(cell, own.record), fault),
+    steps: rows.length === 0 ? [] : sequenceSteps(rows, sides, findings, casesIn(cell, own.record), fault),
     caption: (mark) => caption(cell, mark),
   };
 }
@@ -133,7 +133,7 @@ function gapRemarks({ name, record }: Column): Markup {
 
 function casesIn(cell: CellResult, record: Exchange): TimedCase[] {
   const cases = casesOf(cell.tests, testStart(cell));
-  return cases.length < 2 ? [] : timedCases(cases, activityOf(record));
+  return cases.length < 2 ? [] : timedCases(cases, sortIntoActions(record));
 }
 
 function caption(cell: CellResult, { finding, isReaction }: Mark): ReturnType<Sequence["caption"]> {

@@ -1,4 +1,4 @@
-import { listAt, textAt, valueAt } from "../../../observation/exchange/json";
+import { listAt, textAt, jsonAt } from "../../../observation/exchange/json";
 import type { Json, Message } from "../../../observation/exchange/message";
 import { groupBy } from "../../../../core/base/collections";
 import { count } from "../../../../core/base/text";
@@ -35,10 +35,10 @@ function labelOf(message: Message, taskIn: (holder: Json | undefined) => string)
     const detail = failed && typeof body === "string" && body !== "" ? body : `for ${type}`;
     return { title: String(status ?? "record"), detail, tone: failed ? "bad" : "plain" };
   }
-  const content = kind === "request" ? undefined : valueAt(body, type.toLowerCase());
+  const content = kind === "request" ? undefined : jsonAt(body, type.toLowerCase());
   const state = textAt(content, "status", "state");
   if (type === "UPDATE" && state !== "") {
-    const update = valueAt(content, "status");
+    const update = jsonAt(content, "status");
     const why = textAt(update, "message") || textAt(update, "reason");
     return { title: state, detail: joined([taskIn(update), why], ": "), tone: toneOf(state) };
   }

@@ -1,6 +1,6 @@
 import type { Exchange, Message } from "../../../observation/exchange/message";
 import { final } from "../../../observation/exchange/difference/action";
-import { activityOf } from "../../../observation/exchange/difference/actions";
+import { sortIntoActions } from "../../../observation/exchange/difference/actions";
 import { matchActions, type Matched, type Side } from "../../../observation/exchange/difference/match";
 
 /** A message next to its counterpart in the other record. At least one of them is present. */
@@ -14,7 +14,7 @@ export interface Row {
  * message of the passing one that has no counterpart follows its predecessor.
  */
 export function alignExchanges(failed: Exchange, passed: Exchange): Row[] {
-  const records = matchActions(activityOf(failed), activityOf(passed));
+  const records = matchActions(sortIntoActions(failed), sortIntoActions(passed));
   const places = new Map(keysOf(records, "here").map((key, index) => [key, index]));
   const partners = new Map<number, Message>();
   const followers = new Map<number, Row[]>();

@@ -4,7 +4,7 @@ import { Markup } from "../markup";
  * The HTML report's only script, which a page gets if it has packed messages. It unpacks a fold when the user opens
  * it, and searches all folds. What it unpacks was escaped like the rest of the page.
  */
-export const script = new Markup(`
+export const pageScript = new Markup(`
 const maxFound = 200;
 
 async function unpack(fold) {

@@ -49,7 +49,7 @@ const stepsAfterFault = 40;
 const shortestFold = 3;
 
 /** Turns aligned records into the lines of a sequence. */
-export function stepsOf(
+export function sequenceSteps(
   rows: readonly Row[],
   records: Partial<Record<Side, Exchange>>,
   findings: Comparison["findings"],

@@ -5,14 +5,14 @@ import { docker, DockerError, NoEngineError } from "../../../engine/docker";
 import { dockerSource } from "../../../engine/docker-source";
 import { dockerStream, type WorkOptions } from "../../../engine/docker-stream";
 import { packageRoot } from "../../../system/paths";
-import { shortened } from "../../build/build-error";
+import { withEllipsis } from "../../build/build-error";
 import { baseImage } from "../../debian-base";
 import { buildOnce, loadedImages, withLoadRetry, type BuiltImage } from "../../engine-images";
 import { enginePlatform } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
 import { measured } from "../../transfer-progress";
 import { refusalOf, type PullFailure, type PullOptions } from "../pull";
-import { placeOf, repositoryOf } from "../tags";
+import { splitRepository, repositoryOf } from "../tags";
 import { convertedRepository } from "./converted-name";
 import { authFile, certificateFiles } from "./credentials";
 import { mirrorsOf, proxyFor, registriesConf, type EngineRoutes } from "./skopeo-settings";
@@ -46,7 +46,7 @@ export async function convert(
   options.say(`converting ${reference}: this Docker engine refuses its schema 1 manifest`);
   const { id } = await skopeoImage(options);
   const repository = repositoryOf(reference);
-  const { host, name } = placeOf(repository);
+  const { host, name } = splitRepository(repository);
   const proxy = proxyFor(engine, await containerProxy());
   const hosts = [host, ...mirrorsOf(host, engine).map((mirror) => mirror.host)];
   const files = {
@@ -85,7 +85,7 @@ export function conversionFailure(reference: string, output: string): PullFailur
   return {
     reference,
     why: "schema-1",
-    engineMessage: shortened(engineMessage.split(": ").slice(-3).join(": "), 120),
+    engineMessage: withEllipsis(engineMessage.split(": ").slice(-3).join(": "), 120),
   };
 }
 

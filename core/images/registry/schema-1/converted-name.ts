@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { EngineImage } from "../../engine-images";
-import { placeOf } from "../tags";
+import { splitRepository } from "../tags";
 
 // Docker records no registry digest for a loaded image. To preserve the original manifest's digest, we give a converted
 // image a second name with that digest as its tag.
@@ -12,7 +12,7 @@ const prefix = "mesos-matrix/converted-";
  * with its original digest.
  */
 export function convertedRepository(repository: string): string {
-  const { host, name } = placeOf(repository);
+  const { host, name } = splitRepository(repository);
   return prefix + createHash("sha256").update(`${host}/${name}`).digest("hex").slice(0, 12);
 }
 

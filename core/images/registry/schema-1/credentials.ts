@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { getCACertificates } from "node:tls";
 import { clientConfigFolder } from "../../../engine/docker-address";
 import { runProgram } from "../../../engine/program";
-import { clientConfig, type Login } from "../../../engine/client-config";
+import { readClientConfig, type Login } from "../../../engine/client-config";
 import { basic, loginKey, registryHost, type Registry } from "../login";
 
 /** The timeout in seconds for a credential helper. It is long enough for the user to answer a keychain prompt. */
@@ -69,7 +69,7 @@ export async function certificateFiles(hosts: readonly string[]): Promise<Record
  * one, as the docker client does.
  */
 async function savedLogin(host: string, signal: AbortSignal | undefined): Promise<Login | undefined> {
-  const { auths = {}, credHelpers = {}, credsStore = "" } = await clientConfig();
+  const { auths = {}, credHelpers = {}, credsStore = "" } = await readClientConfig();
   const key = loginKey(host);
   const helper = credHelpers[key] ?? credsStore;
   if (helper === "")

@@ -14,7 +14,7 @@ import { requireRunnable } from "../../emulation";
 import {
   buildOnce,
   buildReference,
-  builtImage,
+  inspectBuiltImage,
   findOrBuild,
   type BuildContext,
   type BuiltImage,
@@ -185,5 +185,5 @@ export async function releaseImage(
     const why = pipFailure(redact(error.message));
     throw new PreconditionError(`image: apache: Mesos ${version} cannot be built: ${why}`);
   }
-  return builtImage(reference);
+  return inspectBuiltImage(reference);
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { runMatrix } from "../../../../automation/runs/run";
+import { runMatrixSpec } from "../../../../automation/runs/run";
 import type { RunReport } from "../../../../automation/report/run-report";
 import type { RunEvent } from "../../../../automation/runs/events";
 import { matrix, matrixFile } from "../problems";
@@ -23,7 +23,7 @@ describe("a matrix run in which every cell fails the compatibility check", () =>
     const events: RunEvent[] = [];
     const { signal } = new AbortController();
     const onEvent = (event: RunEvent): void => void events.push(event);
-    const report = await runMatrix(matrix(refusedFile), {
+    const report = await runMatrixSpec(matrix(refusedFile), {
       concurrency: 2,
       strict,
       out,

@@ -4,7 +4,7 @@ import { explainFailure, listChanges } from "../../../../automation/observation/
 import type { Comparison } from "../../../../automation/observation/exchange/difference/result";
 import { mismatches } from "../../../../automation/observation/exchange/difference/shape";
 import type { Json } from "../../../../automation/observation/exchange/message";
-import { refusalsIn } from "../../../../automation/observation/exchange/refusals";
+import { refusedRequests } from "../../../../automation/observation/exchange/refusals";
 import { Script } from "./script";
 
 const old = (): Script => new Script("1.4.3").subscribe();
@@ -412,7 +412,7 @@ describe("the refusals in a record", () => {
       .get("/state", 503, "not ready")
       .event("ERROR", { message: "Framework has been removed" });
     assert.deepEqual(
-      refusalsIn(record.end()).map(({ text, count }) => `${count} ${text}`),
+      refusedRequests(record.end()).map(({ text, count }) => `${count} ${text}`),
       [
         '1 the framework: ERROR, saying "Framework has been removed"',
         '1 GET /state: 503 Service Unavailable, saying "not ready"',

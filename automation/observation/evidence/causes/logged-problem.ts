@@ -6,7 +6,7 @@ import { nodesWithRole, type Cause } from "./cause";
 import { notLoaded } from "./jvm";
 import { plural } from "../../../../core/base/text";
 
-export interface Advice {
+export interface LoggedProblem {
   /** The line of the container's log that shows the problem. */
   readonly line: string;
   readonly remedy: string;
@@ -28,15 +28,15 @@ export const containerMisconfigured: Cause = {
   source: "messages of curl, glibc, Go, Java, Node and Python",
   find: (evidence) => {
     for (const node of nodesWithRole(evidence, "user")) {
-      const advice = adviceFor(node, evidence);
-      if (advice !== undefined)
-        return `your container ${node.plan.key} logged: ${oneLine(advice.line, 200)}\n  ${advice.remedy}`;
+      const problem = loggedProblemOf(node, evidence);
+      if (problem !== undefined)
+        return `your container ${node.plan.key} logged: ${oneLine(problem.line, 200)}\n  ${problem.remedy}`;
     }
     return undefined;
   },
 };
 
-export function adviceFor(node: NodeEvidence, evidence: Evidence): Advice | undefined {
+export function loggedProblemOf(node: NodeEvidence, evidence: Evidence): LoggedProblem | undefined {
   for (const { text: line } of node.log.slice(-searchedLines).reverse()) {
     const remedy =
       readOnlyRemedy(line, node) ??
