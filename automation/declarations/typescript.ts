@@ -4,7 +4,7 @@ import { docOf, hintOf, type KeyDoc } from "../../core/config/problems/hints";
 import { shapeOf, type PublicType, type PublicTypes } from "./public-type";
 
 /** The named types that are available in one generated file. */
-export interface Scope {
+export interface TypeScope {
   readonly types: PublicTypes;
   /** The unions of strings that the file imports. */
   readonly unions: Readonly<Record<string, readonly string[]>>;
@@ -15,7 +15,7 @@ export interface Scope {
   readonly isResult?: boolean;
 }
 
-export function declarations(types: PublicTypes, scope: Scope): string[] {
+export function declarations(types: PublicTypes, scope: TypeScope): string[] {
   return Object.entries(types).map(
     ([name, type]) => `${comment([type.about])}\nexport ${declaration(name, type, scope)}\n`,
   );
@@ -32,7 +32,7 @@ export function isNeeded(key: z.ZodType, doc: Partial<KeyDoc> | undefined = docO
   return doc?.needed ?? !(key instanceof z.ZodOptional);
 }
 
-function declaration(name: string, type: PublicType, scope: Scope): string {
+function declaration(name: string, type: PublicType, scope: TypeScope): string {
   const choices = choicesOf(type.of);
   if (choices.length > 0) return `type ${name} = ${choices.map(literal).join(" | ")};`;
   if (!(type.of instanceof z.ZodObject)) return `type ${name} = ${structureOf(type.of, scope)};`;
@@ -40,7 +40,7 @@ function declaration(name: string, type: PublicType, scope: Scope): string {
   return `interface ${name} ${type.base === undefined ? "" : `extends ${type.base} `}${body(type, scope)}`;
 }
 
-function body(type: Omit<PublicType, "about">, scope: Scope): string {
+function body(type: Omit<PublicType, "about">, scope: TypeScope): string {
   const base = scope.types[type.base ?? ""];
   const inherited = base === undefined ? [] : keysOf(base).map(([key]) => key);
   const members = keysOf(type)
@@ -56,7 +56,12 @@ function keysOf({ of, only, omit = [] }: Omit<PublicType, "about">): [string, z.
   return Object.entries(shapeOf(of)).filter(([key]) => (only?.includes(key) ?? true) && !omit.includes(key));
 }
 
-function member(key: string, schema: z.ZodType, changes: Partial<KeyDoc> | undefined, scope: Scope): string {
+function member(
+  key: string,
+  schema: z.ZodType,
+  changes: Partial<KeyDoc> | undefined,
+  scope: TypeScope,
+): string {
   const doc = { ...docOf(schema), ...changes };
   const about = scope.isResult ? schema.description : doc.about;
   if (about === undefined)
@@ -71,17 +76,17 @@ function member(key: string, schema: z.ZodType, changes: Partial<KeyDoc> | undef
   return `${comment(lines)}\nreadonly ${key}${isNeeded(schema, doc) ? "" : "?"}: ${type};`;
 }
 
-function oneKeyOf(of: z.ZodType, scope: Scope): string {
+function oneKeyOf(of: z.ZodType, scope: TypeScope): string {
   return Object.keys(shapeOf(of))
     .map((key) => body({ of, only: [key], changes: { [key]: { needed: true } } }, scope))
     .join(" | ");
 }
 
-function typeOf(schema: z.ZodType, scope: Scope): string {
+function typeOf(schema: z.ZodType, scope: TypeScope): string {
   return hintOf(schema)?.type ?? structureOf(schema, scope);
 }
 
-function structureOf(schema: z.ZodType, scope: Scope): string {
+function structureOf(schema: z.ZodType, scope: TypeScope): string {
   const inner = (part: z.core.$ZodType): string => typeOf(part as z.ZodType, scope);
   if (choicesOf(schema).length > 0) return unionOf(choicesOf(schema), scope);
   if (schema instanceof z.ZodOptional) return inner(schema.unwrap()) + (scope.isResult ? " | undefined" : "");
@@ -101,7 +106,7 @@ function structureOf(schema: z.ZodType, scope: Scope): string {
 }
 
 /** Compares keys and descriptions instead of identity, because some schemas are built anew for each use. */
-function nameOf(mapping: z.ZodObject, { types }: Scope): string | undefined {
+function nameOf(mapping: z.ZodObject, { types }: TypeScope): string | undefined {
   const signature = (schema: z.ZodType): string =>
     JSON.stringify(
       Object.entries(shapeOf(schema)).map(([key, one]) => [key, docOf(one)?.about ?? one.description]),
@@ -113,7 +118,7 @@ function nameOf(mapping: z.ZodObject, { types }: Scope): string | undefined {
 }
 
 /** Uses the name of every union whose strings are all among the choices. */
-function unionOf(choices: readonly string[], { types, unions }: Scope): string {
+function unionOf(choices: readonly string[], { types, unions }: TypeScope): string {
   const contained = [
     ...Object.entries(unions),
     ...Object.entries(types).map(([name, { of }]) => [name, choicesOf(of)] as const),

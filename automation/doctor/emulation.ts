@@ -3,10 +3,10 @@ import { failureMessage } from "../../core/engine/failure";
 import { baseImage } from "../../core/images/debian-base";
 import { installEmulator, NoEmulationError, requireRunnable } from "../../core/images/emulation";
 import { enginePlatform, x86 } from "../../core/images/platform";
-import { good, warning, type Finding } from "./finding";
+import { good, warning, type DoctorFinding } from "./finding";
 
 /** Runs an x86-64 program on the engine. Returns undefined if the engine needs no emulation for that. */
-export async function tryEmulation({ say, signal }: WorkOptions): Promise<Finding | undefined> {
+export async function tryEmulation({ say, signal }: WorkOptions): Promise<DoctorFinding | undefined> {
   if ((await enginePlatform()) === x86) return undefined;
   try {
     const id = await baseImage({ say, signal, registry: undefined }, x86);

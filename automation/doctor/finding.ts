@@ -4,7 +4,7 @@
  */
 export type Level = "ok" | "warn" | "block";
 
-export interface Finding {
+export interface DoctorFinding {
   /** A stable, machine-readable id. */
   readonly check: string;
   readonly level: Level;
@@ -15,14 +15,14 @@ export interface Finding {
   readonly mend: string;
 }
 
-export function good(check: string, what: string): Finding {
+export function good(check: string, what: string): DoctorFinding {
   return { check, level: "ok", what, why: "", mend: "" };
 }
 
-export function warning(check: string, what: string, why: string, mend: string): Finding {
+export function warning(check: string, what: string, why: string, mend: string): DoctorFinding {
   return { check, level: "warn", what, why, mend };
 }
 
-export function blocker(check: string, what: string, why: string, mend: string): Finding {
+export function blocker(check: string, what: string, why: string, mend: string): DoctorFinding {
   return { check, level: "block", what, why, mend };
 }

@@ -1,8 +1,8 @@
 import { gte, valid } from "semver";
 import { PodmanClientError } from "../../core/engine/podman";
 import { cgroupV1Boot, hostRequirements, refusesOldClients } from "../../core/mesos/host-needs";
-import { blocker, good, warning, type Finding } from "./finding";
-import type { Engine, Machine } from "./machine";
+import { blocker, good, warning, type DoctorFinding } from "./finding";
+import type { EngineSummary, Machine } from "./machine";
 import { podmanFindings } from "./podman";
 import { setUpCommand } from "../../core/system/set-up-command";
 import { count } from "../../core/base/text";
@@ -15,7 +15,7 @@ const wantedPlugins: Readonly<Record<string, string>> = { docker: "5.2.0", comma
 const cloudPlugins: Readonly<Record<string, string>> = { gcp: "9.37.0", tls: "5.6.1" };
 
 /** Checks a machine for problems. The findings are listed in the order in which a user would run into them. */
-export function judgeMachine(machine: Machine): Finding[] {
+export function judgeMachine(machine: Machine): DoctorFinding[] {
   return [
     node(machine),
     ...pulumi(machine),
@@ -50,13 +50,13 @@ export function judgeMachine(machine: Machine): Finding[] {
   ];
 }
 
-function node({ node: version }: Machine): Finding {
+function node({ node: version }: Machine): DoctorFinding {
   if (gte(version, oldestNode)) return good("node", `Node ${version}`);
   const why = `loading ES modules with require needs Node ${oldestNode} or newer`;
   return blocker("node", `Node ${version} is too old`, why, setUpCommand());
 }
 
-function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[] {
+function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): DoctorFinding[] {
   if (version === undefined) {
     return [blocker("pulumi", "there is no Pulumi CLI", "every cluster is a Pulumi stack", setUpCommand())];
   }
@@ -70,7 +70,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
           setUpCommand(),
         )
       : good("pulumi", `Pulumi CLI ${version}`),
-    ...Object.entries(wantedPlugins).map(([name, wanted]): Finding => {
+    ...Object.entries(wantedPlugins).map(([name, wanted]): DoctorFinding => {
       const check = `plugin-${name}`;
       if (plugins[name]?.includes(wanted) === true) return good(check, `plugin ${name} ${wanted}`);
       const other =
@@ -86,7 +86,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
             setUpCommand() || mend,
           );
     }),
-    ...Object.entries(cloudPlugins).map(([name, wanted]): Finding => {
+    ...Object.entries(cloudPlugins).map(([name, wanted]): DoctorFinding => {
       const check = `plugin-${name}`;
       if (plugins[name]?.includes(wanted) === true) return good(check, `plugin ${name} ${wanted}`);
       if (fetchesPlugins) return good(check, `plugin ${name} ${wanted} is fetched when target: gcp needs it`);
@@ -100,7 +100,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
   ];
 }
 
-function dockerFindings(machine: Machine): Finding[] {
+function dockerFindings(machine: Machine): DoctorFinding[] {
   const { client, engine, noEngine, platform } = machine;
   if (client === undefined) {
     return [
@@ -153,11 +153,11 @@ function dockerFindings(machine: Machine): Finding[] {
   ];
 }
 
-function engineName({ podman, rootless = false }: Engine): string {
+function engineName({ podman, rootless = false }: EngineSummary): string {
   return podman === undefined ? "Docker Engine" : rootless ? "rootless Podman" : "Podman";
 }
 
-function selinux(engine: Engine): Finding[] {
+function selinux(engine: EngineSummary): DoctorFinding[] {
   if (engine.selinux !== true) return [];
   const why =
     "mesos-matrix was never run with it, and does not relabel your folders\n" +
@@ -165,14 +165,14 @@ function selinux(engine: Engine): Finding[] {
   return [warning("selinux", "the engine uses SELinux", why, "chcon -R -t container_file_t FOLDER")];
 }
 
-function engineSize({ cpus, memory: bytes }: Engine): Finding[] {
+function engineSize({ cpus, memory: bytes }: EngineSummary): DoctorFinding[] {
   if (cpus === undefined || bytes === undefined) return [];
   const summary = `the engine has ${count(cpus, "processor")} and ${(bytes / GIB).toFixed(1)} GiB of memory`;
   const why = "that leaves little room for tasks; give its virtual machine at least 2 GiB";
   return [bytes < 1.5 * GIB ? warning("engine-size", summary, why, "") : good("engine-size", summary)];
 }
 
-function oldImages(version: string): Finding {
+function oldImages(version: string): DoctorFinding {
   const refuses = Number(version.split(".")[0]) >= 26;
   return good(
     "schema-1-images",
@@ -182,7 +182,7 @@ function oldImages(version: string): Finding {
   );
 }
 
-function oldClients({ version, oldestApi }: Engine): Finding {
+function oldClients({ version, oldestApi }: EngineSummary): DoctorFinding {
   const check = "docker-api";
   if (!refusesOldClients(oldestApi)) {
     return good(check, "the docker clients in old images of Mesos can speak to the engine");
@@ -195,7 +195,7 @@ function oldClients({ version, oldestApi }: Engine): Finding {
   );
 }
 
-function cgroup(version: Engine["cgroup"], { bootOptions }: Machine): Finding {
+function cgroup(version: EngineSummary["cgroup"], { bootOptions }: Machine): DoctorFinding {
   if (version !== "v2") return good("cgroup", `cgroup ${version ?? "of an unknown version"}`);
   const { options, goneSince } = cgroupV1Boot;
   const mend = {
@@ -211,7 +211,7 @@ function cgroup(version: Engine["cgroup"], { bootOptions }: Machine): Finding {
   );
 }
 
-function disk({ what, folder, free }: Machine["disks"][number]): Finding {
+function disk({ what, folder, free }: Machine["disks"][number]): DoctorFinding {
   const check = `disk-${what.split(" ").at(-1) ?? ""}`;
   const summary = `${(free / GIB).toFixed(1)} GiB are free for ${what} (${folder})`;
   const mend =
@@ -228,7 +228,7 @@ function disk({ what, folder, free }: Machine["disks"][number]): Finding {
     : good(check, summary);
 }
 
-function memory({ memory: bytes }: Machine): Finding {
+function memory({ memory: bytes }: Machine): DoctorFinding {
   const summary = `${(bytes / GIB).toFixed(1)} GiB of memory are free`;
   const why =
     "the smallest cluster takes 1.1 GiB while it is being created, and so does each one that is created in parallel";
@@ -252,8 +252,8 @@ const wantedLimits: Readonly<Record<string, readonly [least: number, why: string
   "kernel.pid_max": [32768, "each JVM takes about 40, and each task a few"],
 };
 
-function limits({ limits: found, openFiles }: Machine): Finding[] {
-  const kernel = Object.entries(wantedLimits).flatMap(([name, [least, why]]): Finding[] => {
+function limits({ limits: found, openFiles }: Machine): DoctorFinding[] {
+  const kernel = Object.entries(wantedLimits).flatMap(([name, [least, why]]): DoctorFinding[] => {
     const value = found[name];
     if (value === undefined) return [];
     return [

@@ -21,7 +21,7 @@ export interface Machine {
   readonly client: string | undefined;
   /** Whether the docker command is really Podman's client. */
   readonly podmanClient?: boolean;
-  readonly engine: Engine | undefined;
+  readonly engine: EngineSummary | undefined;
   /** The Docker client's error, if no engine responds. */
   readonly noEngine: string | undefined;
   /** The Pulumi CLI's version, or undefined if it is not installed. */
@@ -48,7 +48,7 @@ export interface Machine {
   readonly openFiles: number | undefined;
 }
 
-export interface Engine {
+export interface EngineSummary {
   readonly version: string;
   readonly api: string;
   /** The oldest API version that the engine supports. */
@@ -122,7 +122,7 @@ export async function inspectMachine(): Promise<Machine> {
 }
 
 /** Describes the Docker engine, or returns the client's error message if no engine responds. */
-async function engine(): Promise<Engine | string> {
+async function engine(): Promise<EngineSummary | string> {
   try {
     const isAlive = await answersPing(AbortSignal.timeout(2000));
     const version = await engineVersion({ timeout: isAlive ? 20 : firstAnswerSeconds });

@@ -1,12 +1,15 @@
 import { coerce, lt } from "semver";
 import type { PodmanFacts } from "../../core/engine/podman";
-import { warning, type Finding } from "./finding";
-import type { Engine } from "./machine";
+import { warning, type DoctorFinding } from "./finding";
+import type { EngineSummary } from "./machine";
 
 const tested = "5.8";
 
 /** Lists what is refused, limited or untested on this Podman. */
-export function podmanFindings({ systemd }: PodmanFacts, { rootless = false, version }: Engine): Finding[] {
+export function podmanFindings(
+  { systemd }: PodmanFacts,
+  { rootless = false, version }: EngineSummary,
+): DoctorFinding[] {
   const withoutSystemd = warning(
     "podman-systemd",
     "Podman does not use systemd",

@@ -22,7 +22,7 @@ import { newRunId } from "../../core/system/names";
 import { packageRoot } from "../../core/system/paths";
 import { ownProcess } from "../../core/system/process-name";
 import { tryEmulation } from "./emulation";
-import { blocker, good, warning, type Finding } from "./finding";
+import { blocker, good, warning, type DoctorFinding } from "./finding";
 import type { TrialPlan } from "./trial-stack";
 
 /** The id of the check that builds a default cluster's images. */
@@ -38,7 +38,7 @@ interface Work extends WorkOptions {
 
 /** Thrown if a step of the doctor's test deployment fails, which means that no cluster can start. */
 class StepFailure extends Error {
-  constructor(readonly finding: Finding) {
+  constructor(readonly finding: DoctorFinding) {
     super(finding.what);
   }
 }
@@ -47,10 +47,10 @@ class StepFailure extends Error {
  * Runs a small test deployment: builds an image, starts a container with Pulumi and sends it a request. Stops
  * at the first step that fails, and removes everything that it created.
  */
-export async function tryMachine(work: Work): Promise<Finding[]> {
+export async function tryMachine(work: Work): Promise<DoctorFinding[]> {
   const token = newRunId();
   const spec = defaultCluster({ name: `doctor-${token}` });
-  const findings: Finding[] = [];
+  const findings: DoctorFinding[] = [];
   const step = async <T>(check: string, failed: string, action: () => Promise<T>): Promise<T> => {
     work.signal.throwIfAborted();
     return action().catch((error: unknown) => {
@@ -103,7 +103,7 @@ async function start(spec: ClusterSpec, run: string, image: string, work: Work):
 }
 
 /** Sends a request to the test container in the same way that readiness checks query a master. */
-async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Promise<Finding> {
+async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Promise<DoctorFinding> {
   const addresses = new Addresses(subnet);
   const address = addresses.master(1);
   const routed = await isRouted(address, addresses.gateway());
@@ -139,7 +139,7 @@ async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Pr
  * Builds the default images to verify that Debian and Python packages can be downloaded, since there is no
  * other reliable check. The first `up` would have to build these images anyway.
  */
-async function defaultImages(spec: ClusterSpec, work: Work): Promise<Finding> {
+async function defaultImages(spec: ClusterSpec, work: Work): Promise<DoctorFinding> {
   try {
     await resolveImages(spec, work);
     return good(imagesCheck, `${imagesOf(spec)} are ready`);
@@ -149,7 +149,7 @@ async function defaultImages(spec: ClusterSpec, work: Work): Promise<Finding> {
   }
 }
 
-function noImages(spec: ClusterSpec, why: string): Finding {
+function noImages(spec: ClusterSpec, why: string): DoctorFinding {
   return warning(imagesCheck, `${imagesOf(spec)} are not available`, why, "");
 }
 

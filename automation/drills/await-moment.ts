@@ -7,7 +7,7 @@ import { within } from "../../core/base/wait";
 import type { ReadinessPlan } from "../../core/plan/types";
 import type { OpenGate } from "./gate/open";
 import { type LeaderView, leaderView } from "./leader-view";
-import { clusterNotReady, isMomentReached, momentTexts, type Subject } from "./moment";
+import { clusterNotReady, isMomentReached, momentTexts, type DrillSubject } from "./moment";
 import { poll } from "./poll";
 import type { Sightings } from "./sightings";
 
@@ -40,7 +40,7 @@ const leaderSeconds = 30;
  */
 export async function awaitMoment(
   { when, after }: { readonly when: DrillMoment; readonly after: number },
-  subject: Subject,
+  subject: DrillSubject,
   sightings: Sightings | undefined,
   waiting: Waiting,
 ): Promise<LeaderView | Miss> {

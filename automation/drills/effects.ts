@@ -11,7 +11,7 @@ import { type LeaderView, leaderView } from "./leader-view";
  * The expected effect of an injected fault. If the user did not configure a duration, the fault stays active until
  * this effect is observed.
  */
-export interface Effect {
+export interface FaultEffect {
   /** A description of the effect, used to complete the progress message "waiting until ...". */
   readonly awaited: string;
   /** Returns a description of the effect once it has occurred. */
@@ -57,7 +57,7 @@ const shortestCutSeconds = 10;
 export function effectOf(
   name: DrillName,
   { plan, links, leader, agent, resubscribed }: Scene,
-): Effect | undefined {
+): FaultEffect | undefined {
   switch (name) {
     case "leader-dies":
     case "leader-freezes":
@@ -112,7 +112,7 @@ export function effectiveSeconds(faults: readonly Pick<NodeFault, "kind">[], sec
   return Math.max(0, seconds - (leaks ? heartbeatSeconds : 0));
 }
 
-function newLeader(plan: ClusterPlan, links: HostLinks, before: ReadinessNode): Effect {
+function newLeader(plan: ClusterPlan, links: HostLinks, before: ReadinessNode): FaultEffect {
   return {
     awaited: "another master leads",
     seconds: masterSessionSeconds(plan) + marginSeconds,

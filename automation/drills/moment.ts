@@ -3,7 +3,7 @@ import { type Earlier, isOwnFramework, isOwnTask } from "../../core/plan/drills/
 import type { LeaderView } from "./leader-view";
 
 /** Describes which frameworks and tasks are the test's. */
-export interface Subject {
+export interface DrillSubject {
   readonly earlier: Earlier;
   /** Whether the drill is only meaningful while a framework of the test is subscribed. */
   readonly needsFramework: boolean;
@@ -24,13 +24,13 @@ export const momentTexts: Readonly<
 /** The reason for a missed drill if the cluster, not the test, is to blame. */
 export const clusterNotReady = "no leading master with a registered agent answered";
 
-export function isMomentReached(when: DrillMoment, view: LeaderView, subject: Subject): boolean {
+export function isMomentReached(when: DrillMoment, view: LeaderView, subject: DrillSubject): boolean {
   if (view.agents.length === 0) return false;
   if (when === "task") return ownTasks(view, subject).length > 0;
   return when === "now" || hasOwnFramework(view, subject);
 }
 
-export function hasOwnFramework({ frameworks }: LeaderView, { earlier }: Subject): boolean {
+export function hasOwnFramework({ frameworks }: LeaderView, { earlier }: DrillSubject): boolean {
   return frameworks.some((id) => isOwnFramework(id, earlier));
 }
 
@@ -38,7 +38,7 @@ export function hasOwnFramework({ frameworks }: LeaderView, { earlier }: Subject
  * Returns the test's running tasks. If the test has a framework, only that framework's tasks count, because a new
  * task of Marathon may be a restarted app, or the scheduler itself before it has subscribed.
  */
-function ownTasks({ tasks }: LeaderView, { earlier, needsFramework }: Subject): LeaderView["tasks"] {
+function ownTasks({ tasks }: LeaderView, { earlier, needsFramework }: DrillSubject): LeaderView["tasks"] {
   return tasks.filter((task) =>
     needsFramework ? isOwnFramework(task.framework, earlier) : isOwnTask(task, earlier),
   );
@@ -48,7 +48,10 @@ function ownTasks({ tasks }: LeaderView, { earlier, needsFramework }: Subject): 
  * Picks the agent that runs the most tasks started by the test. If the test has no running tasks, all tasks are
  * counted instead. Ties go to the first agent in the plan.
  */
-export function busiestAgent(view: LeaderView, subject: Subject): LeaderView["agents"][number] | undefined {
+export function busiestAgent(
+  view: LeaderView,
+  subject: DrillSubject,
+): LeaderView["agents"][number] | undefined {
   const { agents, tasks } = view;
   const own = ownTasks(view, subject);
   const count = (id: string): number =>

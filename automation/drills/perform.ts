@@ -15,10 +15,10 @@ import { faultMoment } from "../report/fault-moment";
 import type { DrillResult } from "../report/run-report";
 import { awaitMessage, awaitMoment, type Miss } from "./await-moment";
 import { readEarlier } from "./earlier";
-import { type Effect, effectiveSeconds, effectOf } from "./effects";
+import { type FaultEffect, effectiveSeconds, effectOf } from "./effects";
 import type { OpenGate } from "./gate/open";
 import type { LeaderView } from "./leader-view";
-import { busiestAgent, hasOwnFramework, type Subject } from "./moment";
+import { busiestAgent, hasOwnFramework, type DrillSubject } from "./moment";
 import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
 import { killScheduler } from "./scheduler-process";
@@ -26,7 +26,7 @@ import type { Sightings } from "./sightings";
 import type { StepOutcome } from "./step-outcome";
 import { asPrecondition, withFaults } from "./with-faults";
 
-export interface PerformOptions extends Pick<Subject, "needsFramework"> {
+export interface PerformOptions extends Pick<DrillSubject, "needsFramework"> {
   /** Aborting this signal undoes the fault and rejects the drill's promise. */
   readonly signal: AbortSignal;
   /** A signal that aborts when the test exits. The fault is then undone early, but recovery is still checked. */
@@ -189,12 +189,12 @@ async function momentOf(
   { links }: FaultSite,
   options: PerformOptions,
 ): Promise<
-  { readonly view: LeaderView; readonly subject: Subject; readonly unsaved?: readonly string[] } | Miss
+  { readonly view: LeaderView; readonly subject: DrillSubject; readonly unsaved?: readonly string[] } | Miss
 > {
   const { needsFramework, cell, onStep } = options;
   const waiting = { ...options, readiness, links };
   if (!isAtMessage(when) || cell?.gate === undefined) {
-    const subject: Subject = { earlier: readEarlier(cluster), needsFramework };
+    const subject: DrillSubject = { earlier: readEarlier(cluster), needsFramework };
     const view = await awaitMoment({ when: when as DrillMoment, after }, subject, cell?.sightings, waiting);
     return "missed" in view ? view : { view, subject };
   }
@@ -202,7 +202,7 @@ async function momentOf(
   if ("missed" in view) return view;
   onStep(`traffic is paused ${momentText(when)}`);
   // The wait for a message begins before the test, which has recorded the earlier frameworks only now.
-  const subject: Subject = { earlier: readEarlier(cluster), needsFramework };
+  const subject: DrillSubject = { earlier: readEarlier(cluster), needsFramework };
   // A scheduler cannot come back with an id that it never got. Until its first call, it may also still be saving the id.
   const safe = name === "scheduler-dies" ? cell.gate.gate.usedIds : cell.gate.gate.knownIds;
   return { view, subject, unsaved: view.present.frameworks.filter((id) => !safe.has(id)) };
@@ -239,7 +239,7 @@ async function completeFault(
  */
 async function hold(
   drill: DrillSpec,
-  effect: Effect | undefined,
+  effect: FaultEffect | undefined,
   { signal, onStep, onWaiting }: PerformOptions,
 ): Promise<string | undefined> {
   if (drill.for !== undefined) {

@@ -2,12 +2,12 @@ import type { DrillMoment } from "../../core/config/drills/drill-spec";
 import { isOwnFramework } from "../../core/plan/drills/earlier";
 import { statusIn } from "../observation/claims/fields";
 import type { Recording } from "../observation/exchange/recording";
-import type { Subject } from "./moment";
+import type { DrillSubject } from "./moment";
 
 /** Tracks which frameworks have subscribed or started a task, according to the record. */
 export interface Sightings extends Disposable {
   /** Whether the moment has come at some time. Also true if the record cannot tell. */
-  readonly mayHaveCome: (when: DrillMoment, subject: Subject) => Promise<boolean>;
+  readonly mayHaveCome: (when: DrillMoment, subject: DrillSubject) => Promise<boolean>;
 }
 
 /** @param recording must have begun before any of the test's frameworks subscribed */

@@ -9,7 +9,7 @@ import { everyField } from "../../core/mesos/api/fields";
 import { wireChanges } from "../../core/mesos/changes/wire";
 import { allVersions } from "../../core/mesos/versions";
 import { rangeText } from "./ranges";
-import type { Subject } from "./topic";
+import type { TopicProvider } from "./topic";
 
 const paths: Readonly<Record<CallApi, string>> = {
   scheduler: "/api/v1/scheduler of a master, for frameworks",
@@ -19,7 +19,7 @@ const paths: Readonly<Record<CallApi, string>> = {
 };
 
 /** `explain` topics for the v1 API calls, such as `UPDATE_FRAMEWORK`. */
-export const callSubject: Subject = {
+export const callSubject: TopicProvider = {
   kind: "call",
   find(word) {
     const rows = everyCall().filter(({ type }) => type === word.toUpperCase());
@@ -43,7 +43,7 @@ export const callSubject: Subject = {
  * `explain` topics for message fields and enum values, such as `max_completion_time`, `TaskInfo.limits` and
  * `TASK_GONE`.
  */
-export const fieldSubject: Subject = {
+export const fieldSubject: TopicProvider = {
   kind: "field",
   find(word) {
     const wanted = word.toLowerCase();
@@ -75,7 +75,7 @@ const holders = {
 } as const;
 
 /** `explain` topics for the capabilities of frameworks, masters and agents, such as `PARTITION_AWARE`. */
-export const capabilitySubject: Subject = {
+export const capabilitySubject: TopicProvider = {
   kind: "capability",
   find(word) {
     const name = word.toUpperCase();

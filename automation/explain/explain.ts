@@ -14,10 +14,10 @@ import {
   ruleSubject,
   zookeeperSubject,
 } from "./other-topics";
-import type { Subject, Topic } from "./topic";
+import type { TopicProvider, Topic } from "./topic";
 import { unlistedTopics, versionSubject } from "./version-topic";
 
-const subjects: readonly Subject[] = [
+const subjects: readonly TopicProvider[] = [
   ...[flagSubject, variableSubject, ruleSubject, dangerSubject, versionSubject, imageSubject],
   ...[
     endpointSubject,

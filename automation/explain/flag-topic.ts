@@ -7,7 +7,7 @@ import { flagValueFault } from "../../core/mesos/flags/flag-values";
 import { everyFlagName, flagRow, flagType, type FlagRow, type MesosRole } from "../../core/mesos/flags/flags";
 import { atLeast, allVersions, inRange } from "../../core/mesos/versions";
 import { rangeText } from "./ranges";
-import type { Fact, Subject, Topic } from "./topic";
+import type { TopicLine, TopicProvider, Topic } from "./topic";
 
 const sources: Readonly<Record<MesosRole, string>> = {
   master: "apache/mesos src/master/flags.cpp, src/master/main.cpp",
@@ -19,7 +19,7 @@ const libprocess = "apache/mesos 3rdparty/libprocess/src/process.cpp, docs/ssl.m
  * `explain` topics for master and agent flags, such as `zk_session_timeout`, `--no-quiet` and
  * `MESOS_ISOLATION`.
  */
-export const flagSubject: Subject = {
+export const flagSubject: TopicProvider = {
   kind: "flag",
   find(word) {
     const bare = word
@@ -38,7 +38,7 @@ export const flagSubject: Subject = {
  * `explain` topics for environment variables that are not flags, such as `LIBPROCESS_IP` and
  * `LIBPROCESS_SSL_ENABLED`.
  */
-export const variableSubject: Subject = {
+export const variableSubject: TopicProvider = {
   kind: "variable",
   find(word) {
     const [, prefix = "", rest = ""] = /^((?:LIBPROCESS_)?SSL|LIBPROCESS)_(\w+)$/i.exec(word) ?? [];
@@ -46,7 +46,7 @@ export const variableSubject: Subject = {
     const row = rest === "" ? undefined : flagRow(ssl ? "ssl" : "libprocess", rest.toLowerCase());
     if (row === undefined) return undefined;
     const name = `${ssl ? "LIBPROCESS_SSL" : "LIBPROCESS"}_${rest.toUpperCase()}`;
-    const facts: Fact[] = [
+    const facts: TopicLine[] = [
       {
         label: "read",
         text: `${rangeText(row.ranges)} by masters, agents and schedulers`,
@@ -83,7 +83,7 @@ function flagTopic(name: string): Topic {
   };
 }
 
-function roleFacts(role: MesosRole, name: string, row: FlagRow): Fact[] {
+function roleFacts(role: MesosRole, name: string, row: FlagRow): TopicLine[] {
   const source = row.source ?? sources[role];
   const label = `${role}s`;
   const alias = row.aliasRanges ?? [];
@@ -117,19 +117,19 @@ function roleFacts(role: MesosRole, name: string, row: FlagRow): Fact[] {
   ];
 }
 
-function presetFact(role: MesosRole, name: string): Fact[] {
+function presetFact(role: MesosRole, name: string): TopicLine[] {
   const preset = presets.find(({ roles: having, names }) => having.includes(role) && names.includes(name));
   if (preset === undefined || Object.hasOwn(RESERVED[role], name)) return [];
   const { value = "preset", only, why } = preset;
   return [{ label: "here", text: `${[value, only ?? []].flat().join(" ")}, unless you set it: ${why}` }];
 }
 
-function reservedFact(role: MesosRole, name: string): Fact[] {
+function reservedFact(role: MesosRole, name: string): TopicLine[] {
   const remedy = Object.hasOwn(RESERVED[role], name) ? RESERVED[role][name] : undefined;
   return remedy === undefined ? [] : [{ label: `${role}s`, text: `mesos-matrix sets it itself: ${remedy}` }];
 }
 
-function howToWrite(name: string): Fact[] {
+function howToWrite(name: string): TopicLine[] {
   const having = roles.filter((role) => flagRow(role, name) !== undefined);
   const free = having.filter((role) => !Object.hasOwn(RESERVED[role], name));
   if (free.length === 0 || name === "version" || name === "help") return envFacts(name);
@@ -151,7 +151,7 @@ function howToWrite(name: string): Fact[] {
 }
 
 /** Warnings for flags that make Mesos exit when they are set in the environment. */
-function envFacts(name: string): Fact[] {
+function envFacts(name: string): TopicLine[] {
   if (name !== "version" && name !== "help" && name !== "registry_strict") return [];
   return everyEnvRule()
     .filter(({ fact }) => fact.startsWith(name === "registry_strict" ? name : "version"))

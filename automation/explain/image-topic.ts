@@ -8,7 +8,7 @@ import { vendorImage, vendors, vendorVersions, type ImageVendor } from "../../co
 import { marathonKnownBad } from "../../core/mesos/services/marathon";
 import { allVersions, findVersion, twinOf } from "../../core/mesos/versions";
 import { presets, presetText } from "../../core/plan/containers/presets";
-import type { Fact, Subject, Topic } from "./topic";
+import type { TopicLine, TopicProvider, Topic } from "./topic";
 
 const roles = ["master", "agent"] as const;
 
@@ -39,7 +39,7 @@ const howToWrite: Readonly<Record<string, string>> = {
  * `explain` topics for images: a vendor (`mesosphere`), or a repository (`mesosphere/mesos-master`) with or
  * without a tag.
  */
-export const imageSubject: Subject = {
+export const imageSubject: TopicProvider = {
   kind: "image",
   find(word) {
     const simple = Object.hasOwn(others, word) ? others[word] : undefined;
@@ -98,7 +98,7 @@ function repositoryTopic(repository: string, tag: string): Topic | undefined {
     const here = every(vendor).filter((image) => image.repository === repository);
     const [first] = here.filter((image) => tag === "" || image.tag === tag);
     if (first === undefined) continue;
-    const facts: Fact[] =
+    const facts: TopicLine[] =
       tag === ""
         ? [
             { label: "tags", text: [...new Set(here.map((image) => image.tag))].join(", ") },
@@ -158,7 +158,7 @@ function newestOf(vendor: ImageVendor): string {
   return every(vendor).at(-1)?.version ?? "master";
 }
 
-function quirks(vendor: ImageVendor, version: string): Fact[] {
+function quirks(vendor: ImageVendor, version: string): TopicLine[] {
   if (findVersion(version) === undefined) return [];
   const traits = imageTraits(vendor, "master", version);
   const entry = roles.flatMap((role) => {

@@ -1,5 +1,5 @@
 import { fileJsonSchema } from "../../core/config/json-schema";
-import type { Fact, Subject, Topic } from "./topic";
+import type { TopicLine, TopicProvider, Topic } from "./topic";
 
 interface Node {
   readonly $ref?: string;
@@ -14,7 +14,7 @@ interface Node {
  * `explain` topics for the keys in cluster and matrix files. A key can be looked up by its last segment
  * (`timings`) or by its full path (`agents.resources`).
  */
-export const keySubject: Subject = {
+export const keySubject: TopicProvider = {
   kind: "key",
   find(word) {
     const found = keys()
@@ -24,7 +24,7 @@ export const keySubject: Subject = {
     const [first] = found;
     if (first === undefined) return undefined;
     const others = found.slice(1).map(({ name }) => name);
-    const facts: Fact[] = [
+    const facts: TopicLine[] = [
       ...first.facts,
       ...(others.length === 0 ? [] : [{ label: "also", text: others.join(", ") }]),
       { label: "more", text: "docs/configuration.md; mesos-matrix init writes a starter file" },

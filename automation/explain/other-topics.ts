@@ -18,7 +18,7 @@ import { metrics } from "../../core/mesos/api/metrics";
 import { zookeeperLine, zookeeperLines, zookeeperGuarantee } from "../../core/mesos/services/zookeeper";
 import { allVersions, findVersion, inRange } from "../../core/mesos/versions";
 import { rangeText } from "./ranges";
-import type { Subject } from "./topic";
+import type { TopicProvider } from "./topic";
 
 const verdictTexts = {
   refuse: "refused: it is known not to work",
@@ -27,7 +27,7 @@ const verdictTexts = {
 } as const;
 
 /** `explain` topics for the compatibility rules, looked up by id. */
-export const ruleSubject: Subject = {
+export const ruleSubject: TopicProvider = {
   kind: "rule",
   find(word) {
     const rule = findRule(word.toLowerCase());
@@ -51,7 +51,7 @@ export const ruleSubject: Subject = {
 };
 
 /** `explain` topics for risky cluster changes that the user must confirm, looked up by id. */
-export const dangerSubject: Subject = {
+export const dangerSubject: TopicProvider = {
   kind: "danger",
   find(word) {
     const danger = findDanger(word.toLowerCase());
@@ -71,7 +71,7 @@ export const dangerSubject: Subject = {
 };
 
 /** `explain` topics for HTTP endpoints, such as `/state` and `/master/state.json`. */
-export const endpointSubject: Subject = {
+export const endpointSubject: TopicProvider = {
   kind: "endpoint",
   find(word) {
     if (!word.startsWith("/")) return undefined;
@@ -113,7 +113,7 @@ function guardText(guard: EndpointRow["guard"], range: EndpointRow["range"]): st
 }
 
 /** `explain` topics for the metrics in `/metrics/snapshot`. */
-export const metricSubject: Subject = {
+export const metricSubject: TopicProvider = {
   kind: "metric",
   find(word) {
     const row = metrics().find(({ key }) => key === word);
@@ -129,7 +129,7 @@ export const metricSubject: Subject = {
 };
 
 /** `explain` topics for Marathon releases and release lines. */
-export const marathonSubject: Subject = {
+export const marathonSubject: TopicProvider = {
   kind: "marathon",
   find(word) {
     const line = marathonLine(word);
@@ -161,7 +161,7 @@ export const marathonSubject: Subject = {
 };
 
 /** `explain` topics for Mesos-DNS releases. */
-export const mesosDnsSubject: Subject = {
+export const mesosDnsSubject: TopicProvider = {
   kind: "mesos-dns",
   find(word) {
     const release = mesosDnsRelease(word);
@@ -199,7 +199,7 @@ export const mesosDnsSubject: Subject = {
 };
 
 /** `explain` topics for ZooKeeper release lines. */
-export const zookeeperSubject: Subject = {
+export const zookeeperSubject: TopicProvider = {
   kind: "zookeeper",
   find(word) {
     const line = zookeeperLine(word.replace(/^v/, ""));
@@ -229,7 +229,7 @@ export const zookeeperSubject: Subject = {
 };
 
 /** `explain` topics for the load balancer programs that configure HAProxy from Marathon. */
-export const loadBalancerSubject: Subject = {
+export const loadBalancerSubject: TopicProvider = {
   kind: "load-balancer",
   find(word) {
     const found = loadBalancer(word);

@@ -1,5 +1,5 @@
 /** One labelled line in the output of `explain`. */
-export interface Fact {
+export interface TopicLine {
   /** The label in the left column, such as `since` or `image`. */
   readonly label: string;
   readonly text: string;
@@ -31,11 +31,11 @@ export interface Topic {
   readonly name: string;
   /** A one-sentence summary. */
   readonly title: string;
-  readonly facts: readonly Fact[];
+  readonly facts: readonly TopicLine[];
 }
 
 /** Provides the topics of one kind. */
-export interface Subject {
+export interface TopicProvider {
   readonly kind: TopicKind;
   /** Looks up a search term. Returns undefined if it matches no topic of this kind. */
   readonly find: (word: string) => Topic | undefined;

@@ -32,7 +32,7 @@ import {
 import { wireChanges } from "../../core/mesos/changes/wire";
 import { bundledZookeeperClient } from "../../core/mesos/services/zookeeper";
 import { flagChanges } from "./flag-topic";
-import type { Fact, Subject, Topic } from "./topic";
+import type { TopicLine, TopicProvider, Topic } from "./topic";
 
 const tags = allVersions().map(({ tag }) => tag);
 
@@ -40,7 +40,7 @@ const tags = allVersions().map(({ tag }) => tag);
  * `explain` topics for Mesos versions. A version can be given as `1.8.0`, `v1.8.0-rc3`, `1.8` (the newest 1.8.x),
  * `master`, or a tagged commit. A range such as `1.5.3..1.6.1` lists the changes between two versions.
  */
-export const versionSubject: Subject = {
+export const versionSubject: TopicProvider = {
   kind: "version",
   find(word) {
     if (word.includes("..")) return betweenTopic(word);
@@ -113,7 +113,7 @@ function unlistedTopic(name: string): Topic | undefined {
   };
 }
 
-function rulesFacts(name: string): Fact[] {
+function rulesFacts(name: string): TopicLine[] {
   const tag = rulesOf(versionInName(name))?.tag ?? name;
   return tag === name
     ? []
@@ -184,7 +184,7 @@ function predecessor(tag: string): string | undefined {
   return tags.findLast((one) => one !== tag && !one.includes("-rc") && one !== release && atLeast(tag, one));
 }
 
-function imageFacts(tag: string): Fact[] {
+function imageFacts(tag: string): TopicLine[] {
   const known = vendors.flatMap((vendor) => {
     const image = vendorImage(vendor, "master", tag);
     return image === undefined
@@ -208,7 +208,7 @@ function imageFacts(tag: string): Fact[] {
 }
 
 /** Lists what has been added and removed since an older version. */
-function changesSince(before: string, tag: string): Fact[] {
+function changesSince(before: string, tag: string): TopicLine[] {
   const source = "apache/mesos src/master/flags.cpp, src/slave/flags.cpp";
   const flags = (["master", "agent"] as const).flatMap((role) => {
     const { added, gone } = flagChanges(role, before, tag);
@@ -275,12 +275,12 @@ function changesSince(before: string, tag: string): Fact[] {
   ];
 }
 
-function environment(rules: readonly EnvRule[]): Fact[] {
+function environment(rules: readonly EnvRule[]): TopicLine[] {
   return rules.map(({ fact, source }) => ({ label: "environment", text: fact, source }));
 }
 
 /** Describes how a Mesos version behaves, including behaviour that has not changed since earlier versions. */
-function behaviour(tag: string): Fact[] {
+function behaviour(tag: string): TopicLine[] {
   const marathon = marathonLines().filter(
     ({ recommended, minimum }) => atLeast(tag, minimum ?? recommended) && atLeast(tag, recommended),
   );
@@ -308,6 +308,6 @@ function behaviour(tag: string): Fact[] {
   ];
 }
 
-function list(label: string, words: readonly string[], source: string): Fact[] {
+function list(label: string, words: readonly string[], source: string): TopicLine[] {
   return words.length === 0 ? [] : [{ label, text: words.join(", "), source }];
 }

@@ -4,7 +4,8 @@ import { ConfigError, type Problem } from "../../core/config/problems/problem";
 import type { MatrixSpec } from "../../core/config/spec";
 import type { RunReport } from "../report/run-report";
 import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
-import { runMatrixSpec, type RunOptions as RunnerOptions } from "../runs/run";
+import { runMatrixSpec } from "../runs/run";
+import type { RunnerOptions } from "../runs/run-options";
 import { ignoreBrokenPipes, Interruption } from "../terminal/interruption";
 import { runWithProgress } from "../terminal/run-with-progress";
 import { leftoverLines, summaryFor } from "../terminal/summary";
@@ -64,11 +65,7 @@ export function readMatrixFile(path: string): ReleasedMatrix {
   return asReleasedMatrix(loadMatrixFile(path));
 }
 
-async function runInTerminal(
-  matrix: MatrixSpec,
-  work: RunnerOptions,
-  verbose: boolean,
-): Promise<RunReport> {
+async function runInTerminal(matrix: MatrixSpec, work: RunnerOptions, verbose: boolean): Promise<RunReport> {
   const { stdout, stderr } = process;
   const warn = (line: string): void => void stderr.write(wrapped(`${line}\n`, widthOf(stderr)));
   const restorePipes = ignoreBrokenPipes();

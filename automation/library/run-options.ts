@@ -9,7 +9,7 @@ import {
   flag,
   internal,
   isWhole,
-  type Kind,
+  type ArgumentKind,
   listOf,
   objectOf,
   seconds,
@@ -46,7 +46,7 @@ export interface RunOptions extends RunMatrixOptions, InternalRunOptions {
   readonly idleTimeout?: number | undefined;
 }
 
-export const runReport: Kind = {
+export const runReport: ArgumentKind = {
   wanted: "the awaited result of runMatrix, or that of readReport",
   accepts: (value) =>
     isMapping(value) &&

@@ -10,7 +10,7 @@ import { fromReleased, type ReleasedMatrix } from "../../legacy/api/matrix-types
 import {
   argumentProblem,
   checkArgument,
-  type Kind,
+  type ArgumentKind,
   requirePlain,
   text,
   withoutLines,
@@ -26,13 +26,13 @@ export type ClusterSource = string | ClusterSettings | ClusterSpec;
 /** A matrix: the path of its file, its settings, or the result of `readMatrixFile` or `matrixSpec`. */
 export type MatrixSource = string | RunMatrixSettings | ReleasedMatrix;
 
-const source: Kind = {
+const source: ArgumentKind = {
   wanted: "the path of a file, or an object with the settings",
   accepts: (value) => text.accepts(value) || isMapping(value),
 };
 
 /** @throws ConfigError that names the function `call` */
-export function clusterFrom(call: string, cluster: ClusterSource, options?: Kind): ClusterSpec {
+export function clusterFrom(call: string, cluster: ClusterSource, options?: ArgumentKind): ClusterSpec {
   checkArgument(call, "cluster", cluster, source);
   refuseVersion(call, "cluster", cluster, (version) => `{ mesos: ${version} }`);
   if (typeof cluster === "string") return loadClusterOrStack(cluster);
@@ -45,7 +45,7 @@ export function clusterFrom(call: string, cluster: ClusterSource, options?: Kind
 }
 
 /** @throws ConfigError that names the function `call` */
-export function matrixFrom(call: string, matrix: MatrixSource, options?: Kind): MatrixSpec {
+export function matrixFrom(call: string, matrix: MatrixSource, options?: ArgumentKind): MatrixSpec {
   checkArgument(call, "matrix", matrix, source);
   refuseVersion(
     call,
@@ -93,7 +93,7 @@ function refuseVersion(
 /** The options that are also settings of a cluster. For those in a matrix, the schema has the better remedy. */
 const alsoSettings = ["confirm", "timings"];
 
-function refuseOptions(call: string, settings: object, options: Kind | undefined): void {
+function refuseOptions(call: string, settings: object, options: ArgumentKind | undefined): void {
   const before = call === "withCluster" ? "settings, fn" : "settings";
   const problems = Object.entries(options?.keys ?? {})
     .filter(([key, { isHidden }]) => isHidden !== true && !alsoSettings.includes(key))

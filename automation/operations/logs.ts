@@ -25,7 +25,7 @@ export interface LogRequest {
 }
 
 /** A line of a node's output, without its secrets. */
-export interface LogLine {
+export interface NodeLogLine {
   readonly node: string;
   readonly at: string;
   readonly line: string;
@@ -35,13 +35,13 @@ export interface ClusterLogs {
   /** The plan of the selected nodes, if the cluster has one. */
   readonly readiness: ReadinessPlan | undefined;
   readonly byNode: () => { readonly node: string; readonly lines: readonly string[] }[];
-  readonly inOrder: () => LogLine[];
+  readonly inOrder: () => NodeLogLine[];
   /** Why some hosts' logs are missing. */
   readonly unreachable: readonly string[];
   /** Formats a line for people, with its node's name if several are selected. */
-  readonly format: (line: LogLine) => string;
+  readonly format: (line: NodeLogLine) => string;
   /** Streams new lines until all containers are removed or the caller's signal aborts. */
-  readonly follow: (show: (lines: readonly LogLine[]) => void) => Promise<void>;
+  readonly follow: (show: (lines: readonly NodeLogLine[]) => void) => Promise<void>;
 }
 
 /** The maximum number of lines per container. The newest lines are kept. */
@@ -107,7 +107,7 @@ export async function readLogs(
   });
   const textOf = (line: string): string => filter.known(line.slice(stamp(line).length + 1));
   const logs = found.flat().sort((a, b) => (a.container < b.container ? -1 : 1));
-  const merged = (some: readonly Log[]): LogLine[] =>
+  const merged = (some: readonly Log[]): NodeLogLine[] =>
     some
       .flatMap(({ container, lines }) => lines.map((line) => ({ container, line })))
       .sort((a, b) => byTime(a.line, b.line))

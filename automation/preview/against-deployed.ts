@@ -44,7 +44,7 @@ export interface ClusterComparison {
 /** The name that a preview shows for its default base, the deployed cluster. */
 export const deployedLabel = "what is deployed";
 
-export interface Asked {
+export interface DeployedQuery {
   readonly file: string;
   /** The full name of the stack whose config `file` is. Default: the name in the file's name. */
   readonly stack?: string | undefined;
@@ -60,7 +60,7 @@ export interface Asked {
  * @throws PreconditionError if Docker, Pulumi or an image is missing
  * @throws Error if Pulumi's preview disagrees with our comparison
  */
-export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<ClusterComparison> {
+export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): Promise<ClusterComparison> {
   const named = asked.stack ?? stackOfFile(asked.file);
   const own = named === undefined;
   const source = own ? "cli" : await projectStack(named);

@@ -10,10 +10,10 @@ import type { MatrixFileChanges } from "./matrix";
 import { usesOfCluster, usesOfTest } from "./named-files";
 import { withoutHiddenValues } from "./problems";
 import { changedProgram } from "./program-files";
-import { checkFiles, hasBuild, type LoadedSide, loadSide, shownPath, type Side } from "./side";
+import { checkFiles, hasBuild, type LoadedSide, loadSide, shownPath, type ConfigSide } from "./side";
 
 /** A config and its earlier version, each read from its own files. */
-export interface Versions {
+export interface ConfigVersions {
   readonly against: string;
   readonly kind: Base["kind"];
   /** `absent` if the base has no such config. */
@@ -41,7 +41,7 @@ export async function readVersions(
   config: AnyFile,
   against: string,
   signal: AbortSignal,
-): Promise<Versions> {
+): Promise<ConfigVersions> {
   const base = await openBase(against, file, config, signal);
   const named = new Set<string>();
   const [before, after] = [base.before && recording(base.before, named), recording(base.after, named)];
@@ -55,7 +55,7 @@ export async function readVersions(
 }
 
 /** Adds each path that the config makes a side look up to `named`, relative to the checkout. */
-function recording(side: Side, named: Set<string>): Side {
+function recording(side: ConfigSide, named: Set<string>): ConfigSide {
   const { tree, top } = side;
   const find: FileTree["find"] = (file) => {
     // Pulumi.yaml is part of the program, even if it also has the cluster.
@@ -69,11 +69,11 @@ async function compareConfigs(
   { name, kind, before, after }: Base,
   file: string,
   config: AnyFile,
-): Promise<Omit<Versions, "changedProgram">> {
+): Promise<Omit<ConfigVersions, "changedProgram">> {
   await checkFiles(after, config, file);
   let now = await loadSide(after, file);
   const known = { against: name, kind, after: now.config, notCompared: [] };
-  const absent = (what: string): Omit<Versions, "changedProgram"> => ({
+  const absent = (what: string): Omit<ConfigVersions, "changedProgram"> => ({
     ...known,
     before: "absent",
     doubts: [`${what}, so everything is shown as new`],
@@ -121,7 +121,7 @@ async function fileChanges(
   old: AnyFile,
   now: AnyFile,
   files: FileComparison,
-): Promise<Pick<Versions, "clusterFiles" | "matrixFiles">> {
+): Promise<Pick<ConfigVersions, "clusterFiles" | "matrixFiles">> {
   if (old.kind === "Matrix" && now.kind === "Matrix")
     return { matrixFiles: await matrixFiles(old.matrix, now.matrix, files) };
   if (old.kind === "Cluster" && now.kind === "Cluster")

@@ -16,7 +16,7 @@ export interface Agreement {
 }
 
 /** Facts about the running cluster that the plans do not contain. */
-export interface Circumstances {
+export interface LiveFacts {
   readonly after: readonly ContainerPlan[];
   /** Resources (`container agent-1`) whose state is uncertain. */
   readonly unknown: readonly string[];
@@ -32,7 +32,7 @@ export interface Circumstances {
 export function compareWithPulumi(
   explained: readonly ResourceOperation[],
   pulumi: readonly PulumiOperation[],
-  circumstances: Circumstances,
+  circumstances: LiveFacts,
 ): Agreement {
   const { unknown } = circumstances;
   const uncertain = new Set(unknown);
@@ -77,7 +77,7 @@ function servesPlan(
   { kind, type, name, operation }: PulumiOperation,
   all: readonly PulumiOperation[],
   planned: ReadonlyMap<string, ResourceOperation>,
-  { after, vacatedHosts = [] }: Circumstances,
+  { after, vacatedHosts = [] }: LiveFacts,
 ): boolean {
   if (kind !== undefined) return false;
   const isNewCluster = planned.get(`readiness ${COMMAND.readiness}`)?.operation === "create";
@@ -104,7 +104,7 @@ function isFollowUp({ kind }: { readonly kind: PulumiOperation["kind"] }): boole
 function explanation(
   found: PulumiOperation,
   uncertain: ReadonlySet<string>,
-  { after, running }: Circumstances,
+  { after, running }: LiveFacts,
 ): Described | undefined {
   const { kind, name, operation } = found;
   if (kind === undefined) return unplannedChange(found);

@@ -1,5 +1,5 @@
 import { formatPath, type Path } from "../../core/config/problems/fault";
-import { readSource, type Source } from "../../core/config/yaml/source";
+import { readSource, type YamlSource } from "../../core/config/yaml/source";
 import { valueAt } from "../../core/base/json";
 import { type ConfigError, problemText } from "../../core/config/problems/problem";
 import { stackKey, stackOfFile } from "../../core/config/load";
@@ -66,7 +66,7 @@ export function annotateProblems({ problems }: ConfigError): Annotation[] {
  * Finds the key at `path` in the file, or else its nearest existing parent. Paths are relative to `prefix`. A
  * missing `version` or `image` key falls back to the `mesos` key, and a missing flag to the cluster's `flags`.
  */
-function written(source: Source, prefix: Path, path: Path): Path | undefined {
+function written(source: YamlSource, prefix: Path, path: Path): Path | undefined {
   const last = path.at(-1);
   const common = last === "version" || last === "image" ? [["mesos", last], ["mesos"]] : [];
   const flag = path.at(-2) === "flags" ? [path.slice(-2)] : [];

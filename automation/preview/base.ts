@@ -10,15 +10,15 @@ import { checkoutOf, Git, GitError } from "./files/git";
 import { movedFrom, stacksGone } from "./files/moved-config";
 import { isIgnoredByGit, workTree } from "./files/work-tree";
 import type { PreviewReport } from "./report";
-import type { Side } from "./side";
+import type { ConfigSide } from "./side";
 
 /** The two sides that `--against` selects. */
 export interface Base {
   /** The base's name in the report: `main (1a2b3c4)`, or a file. */
   readonly name: string;
   /** Undefined if the revision does not have the config. */
-  readonly before: Side | undefined;
-  readonly after: Side;
+  readonly before: ConfigSide | undefined;
+  readonly after: ConfigSide;
   /** The revision's files, even if it does not have the config. */
   readonly revision?: FileTree;
   readonly kind: "revision" | "checkout" | "file";

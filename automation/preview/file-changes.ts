@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import { list } from "../../core/base/text";
-import { type Entry, type Found, type Listing, UnreadableError } from "./files/file-tree";
+import { type TreeEntry, type FoundPath, type Listing, UnreadableError } from "./files/file-tree";
 import { isInside } from "../../core/base/paths";
 import { unlisted } from "./files/unlisted";
 import type { FileUse } from "./named-files";
-import { absolutePath, shownPath, type Side } from "./side";
+import { absolutePath, shownPath, type ConfigSide } from "./side";
 
 /** A use whose contents differ between the two sides. */
 export interface FileChange extends Pick<FileUse, "id" | "owner" | "key" | "kind"> {
@@ -30,8 +30,8 @@ export class FileComparison {
 
   /** @param whyShared why a path can be the same file on both sides */
   constructor(
-    private readonly before: Side,
-    private readonly after: Side,
+    private readonly before: ConfigSide,
+    private readonly after: ConfigSide,
     private readonly whyShared: string,
   ) {}
 
@@ -64,7 +64,7 @@ export class FileComparison {
   }
 
   /** Records the files that both sides read from the same place on disk. */
-  noteShared(old: readonly Found[], now: readonly Found[]): void {
+  noteShared(old: readonly FoundPath[], now: readonly FoundPath[]): void {
     for (const { real, onDisk } of old) {
       if (onDisk && now.some((found) => found.real === real))
         this.notCompared.add(`${shownPath(this.after, real)} (${this.whyShared})`);
@@ -155,7 +155,7 @@ export class FileComparison {
   }
 }
 
-async function conversions({ tree }: Side, file: string): Promise<string> {
+async function conversions({ tree }: ConfigSide, file: string): Promise<string> {
   const found = await tree.find(file).catch(() => undefined);
   const text = found === undefined ? "" : await tree.read(found).catch(() => "");
   const converts = /^[^#].*\s[-!]?(?:text|eol|crlf|binary|ident|filter|working-tree-encoding)\b/;
@@ -167,7 +167,7 @@ async function conversions({ tree }: Side, file: string): Promise<string> {
 
 /** Describes how two listings differ, or returns undefined if they are equal. */
 function summary(old: Listing, now: Listing, withModes: boolean): string | undefined {
-  const describe = (was: Entry | undefined, is: Entry | undefined): string | undefined => {
+  const describe = (was: TreeEntry | undefined, is: TreeEntry | undefined): string | undefined => {
     if (was === undefined || is === undefined) return was === undefined ? "added" : "removed";
     if (was.id !== is.id) return "changed";
     return withModes && was.mode !== is.mode ? "changed its mode" : undefined;

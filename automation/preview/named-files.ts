@@ -8,7 +8,7 @@ import {
 } from "../../core/mesos/flags/credentials";
 import { credentialsIn } from "../../core/mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../core/plan/contents";
-import type { Source } from "../../core/images/sources/user-image";
+import type { AnyImageSource } from "../../core/images/sources/user-image";
 import { isUrl } from "./side";
 import { sectionOf } from "../../core/plan/containers/user-containers";
 
@@ -100,7 +100,7 @@ function mountUses(owner: string, mounts: readonly MountSpec[] = [], field = "mo
   }));
 }
 
-function imageUses(owner: string, role: string, image: Source | undefined): FileUse[] {
+function imageUses(owner: string, role: string, image: AnyImageSource | undefined): FileUse[] {
   const {
     file,
     context,

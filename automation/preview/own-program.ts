@@ -8,7 +8,7 @@ import { refreshVariable } from "../../components/program/plan-in-program";
 import { storedPlans } from "../../core/inventory/deployed";
 import { projectStack } from "../../core/inventory/project-stack";
 import { guardedFolder } from "../../core/system/temp-folders";
-import { agreementOf, type Asked } from "./against-deployed";
+import { agreementOf, type DeployedQuery } from "./against-deployed";
 import { combine, type ProgramPreview, clusterSteps } from "./program-changes";
 import { notesVariable, readNotes } from "../../components/program/preview-notes";
 import { type PulumiStep, type PulumiSteps, pulumiSteps } from "./pulumi";
@@ -24,7 +24,7 @@ import { errorMessage } from "../../core/base/errors";
 export async function previewProgram(
   name: string,
   project: string,
-  { signal, refresh, yes }: Asked & { readonly yes: boolean },
+  { signal, refresh, yes }: DeployedQuery & { readonly yes: boolean },
 ): Promise<ProgramPreview | undefined> {
   const stack = await projectStack(name, project);
   if (stack === undefined) return undefined;

@@ -18,7 +18,7 @@ import type { Change } from "../../core/plan/changes/types";
 import { list } from "../../core/base/text";
 import { billingNotes, buildNotes } from "../../core/plan/notes";
 import type { ClusterComparison } from "./against-deployed";
-import { readVersions, type Versions } from "./against-earlier";
+import { readVersions, type ConfigVersions } from "./against-earlier";
 import { againstSpec } from "./against-spec";
 import { diskTree } from "./files/file-tree";
 import { compareMatrices } from "./matrix";
@@ -235,7 +235,7 @@ type Compared = Omit<ClusterComparison, "against" | "doubts">;
 
 function compareClusters(
   spec: ClusterSpec,
-  { against, before, kind, clusterFiles }: Versions,
+  { against, before, kind, clusterFiles }: ConfigVersions,
   isStack: boolean,
 ): Compared {
   const old = typeof before === "object" && before.kind === "Cluster" ? before.cluster : undefined;

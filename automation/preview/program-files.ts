@@ -12,7 +12,7 @@ import { type FileTree, type Listing, UnreadableError } from "./files/file-tree"
 import { Git } from "./files/git";
 import { workTree } from "./files/work-tree";
 import { programFiles } from "./program-reach";
-import { shownPath, type Side } from "./side";
+import { shownPath, type ConfigSide } from "./side";
 import { foldersAbove, ownProject } from "./stack-source";
 
 /**
@@ -88,7 +88,7 @@ async function listing({ top, tree }: Checkout): Promise<Listing> {
 }
 
 /** Returns what a stack's config gives its program besides the cluster. */
-async function otherSettings({ tree, file }: Side): Promise<unknown> {
+async function otherSettings({ tree, file }: ConfigSide): Promise<unknown> {
   try {
     const found = await tree.find(file);
     const { value } = readSource(found === undefined ? "" : await tree.read(found), file);

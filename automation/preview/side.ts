@@ -26,11 +26,11 @@ import { ConfigError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { readSource } from "../../core/config/yaml/source";
 import { withComposeCopies } from "./compose-copy";
-import { type FileTree, type Found, UnreadableError } from "./files/file-tree";
+import { type FileTree, type FoundPath, UnreadableError } from "./files/file-tree";
 import { isInside } from "../../core/base/paths";
 
 /** A config, and the files among which it is read. All paths are absolute. */
-export interface Side {
+export interface ConfigSide {
   readonly tree: FileTree;
   readonly file: string;
   /** The folder in which a relative path is looked up if it is not next to the config. */
@@ -45,7 +45,7 @@ export interface LoadedSide {
   /** The config, with its paths as `shownPath` writes them. */
   readonly config: AnyFile;
   /** The app and resource files whose contents are part of `config`. */
-  readonly inlined: readonly Found[];
+  readonly inlined: readonly FoundPath[];
   /** The app and resource files that are left out of `config`, by the names that the config gives them. */
   readonly unbuilt: ReadonlySet<string>;
   /** Whether its Compose file names an env file that git ignores, and that this checkout does not have. */
@@ -60,11 +60,11 @@ export interface LoadedSide {
  * @throws ConfigError if the config is invalid, and UnreadableError if it inlines a file that cannot be read
  */
 export async function loadSide(
-  side: Side,
+  side: ConfigSide,
   shown: string,
   unbuiltElsewhere: ReadonlySet<string> = new Set(),
 ): Promise<LoadedSide> {
-  const inlined: Found[] = [];
+  const inlined: FoundPath[] = [];
   const read = async (file: string): Promise<string> => {
     const found = await side.tree.find(file);
     if (found === undefined) throw new UnreadableError(`${shownPath(side, file)} does not exist there`);
@@ -103,7 +103,7 @@ export async function loadSide(
  * @param mayLack whether a missing env file counts as empty
  */
 export async function parsedAmong(
-  side: Side,
+  side: ConfigSide,
   text: string,
   shown: string,
   mayLack: (file: string) => Promise<boolean>,
@@ -136,7 +136,7 @@ export async function parsedAmong(
  * job that previews a pull request has neither.
  * @throws ConfigError listing every problem
  */
-export async function checkFiles(side: Side, written: AnyFile, shown: string): Promise<void> {
+export async function checkFiles(side: ConfigSide, written: AnyFile, shown: string): Promise<void> {
   const unbuilt = new Set<string>();
   for (const name of new Set(clustersOf(written).flatMap(inlinedFiles)))
     if (await isUnbuilt(side, written, await placeOf(side, name))) unbuilt.add(name);
@@ -151,23 +151,23 @@ export function hasBuild(config: AnyFile): boolean {
 }
 
 /** Whether a file is missing, but may be written by `test.build` or by a build whose output git ignores. */
-async function isUnbuilt({ tree, ignores }: Side, config: AnyFile, file: string): Promise<boolean> {
+async function isUnbuilt({ tree, ignores }: ConfigSide, config: AnyFile, file: string): Promise<boolean> {
   return (await tree.find(file)) === undefined && (hasBuild(config) || (await ignores?.(file)) === true);
 }
 
 /** Writes a path inside the checkout relative to the working directory, so that it is the same in every checkout. */
-export function shownPath({ top, cwd }: Side, file: string): string {
+export function shownPath({ top, cwd }: ConfigSide, file: string): string {
   if (!isInside(file, top)) return file;
   return path.relative(isInside(cwd, top) ? cwd : top, file) || ".";
 }
 
 /** The inverse of `shownPath`. */
-export function absolutePath({ top, cwd }: Side, shown: string): string {
+export function absolutePath({ top, cwd }: ConfigSide, shown: string): string {
   return path.resolve(isInside(cwd, top) ? cwd : top, shown);
 }
 
 /** Applies the rule of `locatorFor` to a side's own files. */
-async function placeOf({ tree, file: config, cwd }: Side, file: string): Promise<string> {
+async function placeOf({ tree, file: config, cwd }: ConfigSide, file: string): Promise<string> {
   if (isUrl(file)) return file;
   if (path.isAbsolute(file)) return path.resolve(file);
   const near = path.resolve(path.dirname(config), file);

@@ -1,7 +1,7 @@
 import { noteLine, refusedCell } from "../../core/config/compatibility/review";
 import type { MatrixSpec } from "../../core/config/spec";
 import { plural, printableLines } from "../../core/base/text";
-import type { RunOptions } from "./run";
+import type { RunnerOptions } from "./run-options";
 import { longestFirst } from "./scheduling/order";
 import { candidates } from "../../core/plan/subnet-choice";
 import { cellMemory, machineCapacity } from "../../core/checks/capacity";
@@ -36,7 +36,7 @@ export interface PlannedRun {
 }
 
 /** Works out what a run with these options would do, without contacting Docker or writing anything. */
-export function plannedRun(matrix: MatrixSpec, options: RunOptions): PlannedRun {
+export function plannedRun(matrix: MatrixSpec, options: RunnerOptions): PlannedRun {
   const { cells, total } = chooseCells(matrix, options.select ?? {});
   const timings = options.timings ?? new Map<string, number>();
   const machine = machineCapacity(options.concurrency ?? "auto");

@@ -60,7 +60,7 @@ export type RunEvent =
   | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean };
 
 /** Displays a run on standard error. */
-export interface View {
+export interface RunView {
   show(event: RunEvent): void;
   close(): void;
 }

@@ -9,7 +9,7 @@ import { HostError } from "../../core/engine/ssh/link";
 import { LibmesosError, prepareLibmesos } from "../../core/checks/libmesos";
 import { keyLogs, type Preloads } from "../../core/checks/preloads";
 import type { Recorder } from "../observation/exchange/recording";
-import { type Answer, registryOf } from "../../core/images/registry/look-up";
+import { type ImageAnswer, registryOf } from "../../core/images/registry/look-up";
 import { drillToolsImage } from "../../core/images/sources/drill-tools";
 import { prepareRecorder } from "../observation/recorder/image";
 import { targetPlatform } from "../../core/hosts/platform";
@@ -81,7 +81,7 @@ export async function prepareCells(
     return { ...found, testImage: undefined, prepare: () => Promise.resolve(undefined), close };
   const clusters = wanted.map(({ cell }) => cell.cluster);
   const platform = await platformOf(clusters, options);
-  const resolving = { ...options, platform, known: new Map<string, Promise<Answer>>() };
+  const resolving = { ...options, platform, known: new Map<string, Promise<ImageAnswer>>() };
   const refusals = await Promise.allSettled(clusters.map((cluster) => checkPlatform(cluster, resolving)));
   const mayStart = refusals.some(({ status }) => status === "fulfilled");
   const emulated =

@@ -16,7 +16,7 @@ import { basicsOf } from "./results/cell-basics";
 import { RunRecord } from "./results/run-record";
 import { steadyClock } from "./results/timeline";
 import { hadFramework } from "./results/verdicts";
-import { withDefaults, type RunOptions, type RunSettings } from "./run-options";
+import { withDefaults, type RunnerOptions, type RunSettings } from "./run-options";
 import { chooseCells, type ChosenCell } from "./selection";
 
 /** The context that every phase of a run gets. */
@@ -50,7 +50,7 @@ export interface Run {
  * @throws ConfigError if no cell is selected; the folder is then not created
  * @throws PreconditionError if the output folder is in use or not writable
  */
-export async function openRun(matrix: MatrixSpec, given: RunOptions): Promise<Run & AsyncDisposable> {
+export async function openRun(matrix: MatrixSpec, given: RunnerOptions): Promise<Run & AsyncDisposable> {
   setPulumiEnvironment();
   const options = withDefaults(given);
   const { cells, total } = chooseCells(matrix, options.select);

@@ -7,7 +7,7 @@ import type { LookAhead } from "./scheduling/overlap";
 import type { Selection } from "./selection";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 
-export interface RunOptions extends PublicRunOptions, InternalRunOptions {
+export interface RunnerOptions extends PublicRunOptions, InternalRunOptions {
   readonly onEvent?: (event: RunEvent) => void;
 }
 
@@ -112,11 +112,11 @@ export interface InternalRunOptions {
 type WithoutDefault = "confirm" | "hostsProgram" | "onFolder" | "onBuilt";
 
 /** A run's options, with their defaults. */
-export type RunSettings = Pick<RunOptions, WithoutDefault> & {
-  readonly [Key in Exclude<keyof RunOptions, WithoutDefault>]: NonNullable<RunOptions[Key]>;
+export type RunSettings = Pick<RunnerOptions, WithoutDefault> & {
+  readonly [Key in Exclude<keyof RunnerOptions, WithoutDefault>]: NonNullable<RunnerOptions[Key]>;
 };
 
-export function withDefaults(options: RunOptions): RunSettings {
+export function withDefaults(options: RunnerOptions): RunSettings {
   const never = new AbortController().signal;
   return {
     ...options,

@@ -17,15 +17,13 @@ import { judgeImages, queueCells, type QueuedMatrixCell } from "./scheduling/que
 import { steadyClock } from "./results/timeline";
 import type { PlannedCells } from "./planned-cells";
 import { openRun } from "./run-context";
-import type { RunOptions } from "./run-options";
-import { scheduleCells, testSlots, type Work } from "./scheduling/schedule";
+import type { RunnerOptions } from "./run-options";
+import { scheduleCells, testSlots, type SchedulerWork } from "./scheduling/schedule";
 import { forBaselines, readBaselines, withBaseline } from "./baselines/baseline-runs";
 import { baselineCells, planCells, type Baselines } from "./baselines/cells";
 import { coverageNote } from "./baselines/coverage";
 import { hideInRun } from "./hide-secrets";
 import { endFinishedDaemons } from "./finished-daemons";
-
-export type { RunOptions };
 
 /**
  * Runs the cells of a matrix, each on a new or reset cluster. A worker process runs one cell at a time. Reports are always
@@ -33,7 +31,7 @@ export type { RunOptions };
  * @throws ConfigError if no cell is selected, or a file is missing or invalid after `test.build`
  * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
  */
-export async function runMatrixSpec(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
+export async function runMatrixSpec(matrix: MatrixSpec, options: RunnerOptions = {}): Promise<RunReport> {
   await using opened = await openRun(matrix, options);
   try {
     using run = await prepareRun(opened);
@@ -92,7 +90,7 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
   };
   using _framework = addAbortListener(run.frameworkSeen.signal, () => noteUntested(record.sawFramework()));
   let preparing = 0;
-  const work: Work<QueuedMatrixCell> = {
+  const work: SchedulerWork<QueuedMatrixCell> = {
     prepare: async ({ cell, source }) => {
       preparing++;
       const found = await images.prepare({ cell, index: source }).finally(() => preparing--);
@@ -118,7 +116,12 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
 }
 
 /** Prefers the cells that would get a cluster soonest, if the run has warm or shared ones. */
-function chooserOf({ warm, shared, families, options }: PreparedRun): Work<QueuedMatrixCell>["choose"] {
+function chooserOf({
+  warm,
+  shared,
+  families,
+  options,
+}: PreparedRun): SchedulerWork<QueuedMatrixCell>["choose"] {
   if (warm !== undefined) return (waiting) => soonestReady(waiting, warm.waits(), options.first);
   if (families.size === 0) return undefined;
   return (waiting) => {

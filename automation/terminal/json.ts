@@ -1,9 +1,9 @@
 import { escapedJson } from "../report/formats/json";
-import type { ReleasedEvent, View } from "../runs/events";
+import type { ReleasedEvent, RunView } from "../runs/events";
 import { asReleased } from "../../legacy/api/matrix-types";
 
 /** Writes one JSON object per line, for programs that follow a run. `verbose` adds the tests' output. */
-export function jsonView(write: (text: string) => void, now: () => string, verbose: boolean): View {
+export function jsonView(write: (text: string) => void, now: () => string, verbose: boolean): RunView {
   return {
     show(event) {
       const eventFields = fields(asReleased(event), verbose);

@@ -2,7 +2,7 @@ import { joinRemedy, printable, printableLines } from "../../core/base/text";
 import { withoutPreamble } from "../report/explanation";
 import { needsReason, reuseMark, standingOf } from "../report/summary";
 import { duration, oneLine, readableLine } from "../report/text";
-import type { RunEvent, ShownVerdict, View } from "../runs/events";
+import type { RunEvent, ShownVerdict, RunView } from "../runs/events";
 import { Footer, type Terminal } from "./foot";
 import { finishedLine, markOf, retryLine, shownPhase, type ShownPhase, ShownVerdicts } from "./lines";
 import { clock, secondsSince } from "./status-line";
@@ -40,7 +40,7 @@ const longestName = 40;
  * and the time left. Finished cells scroll up, unless a summary follows. Cells that do not fit on the screen
  * appear only in the counts.
  */
-export function liveView(terminal: Terminal, colours = false, options: LiveOptions = {}): View {
+export function liveView(terminal: Terminal, colours = false, options: LiveOptions = {}): RunView {
   const { table, summaryFollows = false } = options;
   const rows = table !== undefined && table.cells.length <= terminal.rows - 3 ? table.cells : undefined;
   const verdicts = new ShownVerdicts();

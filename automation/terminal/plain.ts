@@ -1,6 +1,6 @@
 import { readableLine } from "../report/text";
 import { count, joinRemedy, printable, printableLines } from "../../core/base/text";
-import type { RunEvent, View } from "../runs/events";
+import type { RunEvent, RunView } from "../runs/events";
 import { finishedLine, retryLine, shownPhase, type ShownPhase, ShownVerdicts } from "./lines";
 
 /**
@@ -26,7 +26,7 @@ const pause = 30;
  * Writes one plain line per event, for logs and pipes.
  * @param verbose also show every change of a status text, and the tests' output
  */
-export function plainView(write: (text: string) => void, verbose = false): View {
+export function plainView(write: (text: string) => void, verbose = false): RunView {
   const running = new Map<
     string,
     { readonly phase: ShownPhase; readonly text: string; readonly since: number }

@@ -1,5 +1,6 @@
 import type { MatrixSpec } from "../../core/config/spec";
-import { runMatrixSpec, type RunOptions } from "../runs/run";
+import { runMatrixSpec } from "../runs/run";
+import type { RunnerOptions } from "../runs/run-options";
 import type { RunReport } from "../report/run-report";
 import type { Interruption } from "./interruption";
 import { chooseView, type ViewOptions } from "./view";
@@ -8,7 +9,7 @@ import { count, plural } from "../../core/base/text";
 /** Runs a matrix with a progress display, and handles interruptions. */
 export async function runWithProgress(
   matrix: MatrixSpec,
-  work: RunOptions,
+  work: RunnerOptions,
   options: ViewOptions,
   interruption: Interruption,
 ): Promise<RunReport> {

@@ -1,4 +1,4 @@
-import type { View } from "../runs/events";
+import type { RunView } from "../runs/events";
 import { isoTime, steadyClock } from "../runs/results/timeline";
 import { jsonView } from "./json";
 import { type LiveOptions, liveView } from "./live";
@@ -23,7 +23,7 @@ export function isLive({ verbose }: ViewOptions): boolean {
  * Chooses how a run is displayed on standard error. A terminal gets a live display. In CI, or if there is no
  * terminal, the output is plain lines.
  */
-export function chooseView(options: ViewOptions): View {
+export function chooseView(options: ViewOptions): RunView {
   const { quiet, verbose, logFormat } = options;
   const { stderr } = process;
   const write = (text: string): unknown => stderr.write(text);

@@ -7,7 +7,7 @@ import { directAgent, type Route } from "../engine/http-get";
 import { type FailedTask, readStderr } from "./stderr";
 import { parseJson } from "../base/json";
 
-export interface Answer {
+export interface MarathonAnswer {
   readonly status: number;
   readonly body: unknown;
 }
@@ -26,7 +26,7 @@ export class MarathonClient {
   ) {}
 
   /** Sends a request to each Marathon instance in turn until one responds. Rejects if none does. */
-  async ask(method: string, path: string, body?: unknown): Promise<Answer> {
+  async ask(method: string, path: string, body?: unknown): Promise<MarathonAnswer> {
     const refusals: string[] = [];
     for (const node of this.nodes) {
       const known = this.#routes.get(node) ?? this.routeTo(node);
@@ -65,7 +65,7 @@ export function marathonOf({ nodes }: Pick<ReadinessPlan, "nodes">, links: HostL
   );
 }
 
-function send(route: Route, method: string, path: string, body: unknown): Promise<Answer> {
+function send(route: Route, method: string, path: string, body: unknown): Promise<MarathonAnswer> {
   const place = "port" in route ? { host: "127.0.0.1", ...route } : route;
   const text = body === undefined ? undefined : JSON.stringify(body);
   return new Promise((resolve, reject) => {

@@ -10,7 +10,7 @@ export interface QueueEntry {
 }
 
 /** Explains why Marathon is not launching an app's tasks. */
-export interface Obstacle {
+export interface LaunchObstacle {
   /** The reason shown in the progress line. It must not contain numbers that keep changing. */
   readonly reason: string | undefined;
   /** The remedy shown in the error if the deployment times out. */
@@ -35,7 +35,10 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** @param isReplacing whether tasks of the app's previous definition are still running and holding resources */
-export function obstacleOf({ delay, processedOffersSummary }: QueueEntry, isReplacing: boolean): Obstacle {
+export function obstacleOf(
+  { delay, processedOffersSummary }: QueueEntry,
+  isReplacing: boolean,
+): LaunchObstacle {
   if (delay?.overdue === false) {
     const time = delay.timeLeftSeconds === undefined ? "" : ` by ${delay.timeLeftSeconds} s`;
     const remedy = `Marathon delays the next launch${time} (backoffSeconds)`;

@@ -1,5 +1,5 @@
 import { waitFor } from "../base/wait";
-import type { Answer, MarathonClient } from "./client";
+import type { MarathonAnswer, MarathonClient } from "./client";
 
 /** Thrown if Marathon rejects an app or the app does not become healthy in time. The message is shown to the user. */
 export class AppError extends Error {
@@ -20,7 +20,7 @@ export async function request(
   method: string,
   path: string,
   body?: unknown,
-): Promise<Answer> {
+): Promise<MarathonAnswer> {
   const { ended, value } = await waitFor(
     async () => {
       const answer = await tryRequest(client, method, path, body);
@@ -39,14 +39,14 @@ export function tryRequest(
   method: string,
   path: string,
   body?: unknown,
-): Promise<Answer | Error> {
+): Promise<MarathonAnswer | Error> {
   return client
     .ask(method, path, body)
     .catch((error: unknown) => (error instanceof Error ? error : new Error(String(error))));
 }
 
 /** Formats Marathon's error response: its message, followed by any errors for individual fields. */
-export function refusalText({ status, body }: Answer): string {
+export function refusalText({ status, body }: MarathonAnswer): string {
   if (typeof body !== "object" || body === null) return `${status} ${String(body)}`.trim();
   const { message, details = [] } = body as {
     message?: string | null;

@@ -14,7 +14,7 @@ import { removeAbandonedApps } from "./apps";
 import { endMarathon } from "./end-marathon";
 import { killForgottenProcesses } from "./forgotten-processes";
 import { hostId } from "../plan/logical-names";
-import { findVeteran, isAmong, type Member, membersOf } from "../readiness/zookeeper-members";
+import { findVeteran, isAmong, type EnsembleMember, membersOf } from "../readiness/zookeeper-members";
 import { downNodes } from "../checks/stopped-nodes";
 
 interface Options {
@@ -62,7 +62,8 @@ async function requireZookeeperServers(cluster: string, readiness: ReadinessPlan
   const servers = { ...readiness, nodes: readiness.nodes.filter(({ role }) => role === "zookeeper") };
   const silent = await withHosts(readiness.hosts, async (links) => {
     const seen = await observe(servers, links);
-    const isUp = ({ key }: Member): boolean => seen.some(({ node, healthy }) => node.key === key && healthy);
+    const isUp = ({ key }: EnsembleMember): boolean =>
+      seen.some(({ node, healthy }) => node.key === key && healthy);
     const down = membersOf(servers).filter((server) => !isUp(server));
     const found = down.length > 0 ? await findVeteran(membersOf(servers).filter(isUp), links) : undefined;
     // An unfinished update may have taken a server out already.

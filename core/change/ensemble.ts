@@ -15,7 +15,7 @@ import {
   isAmong,
   isServing,
   joinMembers,
-  type Member,
+  type EnsembleMember,
   membersOf,
 } from "../readiness/zookeeper-members";
 
@@ -66,8 +66,8 @@ export async function mendEnsemble(change: EnsembleChange): Promise<void> {
 
 /** Without a quorum, the ensemble cannot change its own list. No server serves then, so restarting them costs nothing. */
 async function rewriteAddresses(
-  servers: readonly Member[],
-  moved: readonly Member[],
+  servers: readonly EnsembleMember[],
+  moved: readonly EnsembleMember[],
   change: EnsembleChange,
 ): Promise<void> {
   const { links, onProgress } = change;
@@ -88,13 +88,19 @@ async function rewriteAddresses(
   for (const server of servers) await start(server, links);
 }
 
-async function running(servers: readonly Member[], { plan, links }: EnsembleChange): Promise<Member[]> {
+async function running(
+  servers: readonly EnsembleMember[],
+  { plan, links }: EnsembleChange,
+): Promise<EnsembleMember[]> {
   const seen = await observeContainers({ ...plan.readiness, nodes: servers }, links);
   return servers.filter((_, i) => seen[i]?.container?.status === "running");
 }
 
 /** Returns the servers that serve clients, which is none without a quorum. It waits only if enough of them run. */
-async function awaitQuorum(servers: readonly Member[], change: EnsembleChange): Promise<Member[]> {
+async function awaitQuorum(
+  servers: readonly EnsembleMember[],
+  change: EnsembleChange,
+): Promise<EnsembleMember[]> {
   const { plan, links, signal } = change;
   const nodes = await running(servers, change);
   const { value } = await waitFor(
@@ -114,11 +120,11 @@ async function awaitQuorum(servers: readonly Member[], change: EnsembleChange): 
 
 const noContainer = /no such container/i;
 
-async function start({ container, host }: Member, links: HostLinks): Promise<void> {
+async function start({ container, host }: EnsembleMember, links: HostLinks): Promise<void> {
   await docker(["start", container], { engine: linkOf(links, host).engine, ignoreError: noContainer });
 }
 
-async function stop({ container, host }: Member, links: HostLinks): Promise<void> {
+async function stop({ container, host }: EnsembleMember, links: HostLinks): Promise<void> {
   await docker(["stop", "-t", "1", container], {
     engine: linkOf(links, host).engine,
     ignoreError: noContainer,
@@ -127,7 +133,7 @@ async function stop({ container, host }: Member, links: HostLinks): Promise<void
 
 /** Runs `volumeScript` in a container of its own, because the server's may be missing. A new server has no volume yet. */
 async function onVolume(
-  { key, host }: Member,
+  { key, host }: EnsembleMember,
   { plan, links }: EnsembleChange,
   ...args: string[]
 ): Promise<string> {

@@ -257,11 +257,11 @@ export interface ContainerSpec {
 }
 
 /** The section of a cluster whose nodes replace a Compose service. */
-export type NodeRole = "masters" | "agents" | "zookeeper";
+export type ReplacedSection = "masters" | "agents" | "zookeeper";
 
 /** The host names of a Compose service that nodes replace. */
 export interface NodeNames {
-  readonly role: NodeRole;
+  readonly role: ReplacedSection;
   readonly names: readonly string[];
   readonly replicas: number;
   /** Whether the user has only left the service out of `services`. */
@@ -273,7 +273,7 @@ export interface ComposeReview {
   /** A line that lists the services which nodes replace. */
   readonly replaced?: string;
   /** The services that nodes replace, although the user has not given them a role. */
-  readonly recognised?: Readonly<Partial<Record<NodeRole, readonly string[] | undefined>>>;
+  readonly recognised?: Readonly<Partial<Record<ReplacedSection, readonly string[] | undefined>>>;
   readonly notes?: readonly string[];
   /** The addresses that will lead nowhere. */
   readonly warnings?: readonly string[];

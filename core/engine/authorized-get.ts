@@ -18,7 +18,7 @@ export interface Asked {
 }
 
 /** A login for a master's or agent's HTTP endpoints, taken from the first entry of its credentials file. */
-export interface Login {
+export interface HttpLogin {
   readonly principal: string;
   /** The value of the Authorization header. */
   readonly authorization: string;
@@ -29,7 +29,7 @@ type Headers = Readonly<Record<string, string>>;
 const postMilliseconds = 10_000;
 
 // Reading a file from a container is slow, and nodes are polled. These entries last only as long as the node's plan.
-const logins = new WeakMap<Asked["node"], Login>();
+const logins = new WeakMap<Asked["node"], HttpLogin>();
 const agents = new WeakMap<Asked["node"], Promise<TlsAgents>>();
 
 /** Sends a GET to a master or agent. It carries credentials only if they are among the headers. */
@@ -72,7 +72,7 @@ export function postAsUser(to: Asked, path: string, call: object, signal?: Abort
  * Reads the credentials from the container, which keeps them out of the plan and the state. Returns undefined if the
  * container was not given a credentials file, or the file is unreadable.
  */
-export async function loginOf({ node, engine }: Asked): Promise<Login | undefined> {
+export async function loginOf({ node, engine }: Asked): Promise<HttpLogin | undefined> {
   const flag = node.role === "master" ? "credentials" : "http_credentials";
   const read = (file: string): Promise<string> => docker(["exec", node.container, "cat", file], { engine });
   const fromVariable = async (): Promise<string> => {

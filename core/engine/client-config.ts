@@ -4,7 +4,7 @@ import { clientConfigFolder } from "./docker-address";
 import { parseJson } from "../base/json";
 
 /** An entry of `auths`. The docker client and skopeo use the same format. */
-export interface Login {
+export interface RegistryAuth {
   readonly auth?: string;
   readonly identitytoken?: string;
 }
@@ -24,7 +24,7 @@ interface ClientConfig {
   /** Proxy settings, keyed by the engine's address or `default`. */
   readonly proxies?: Readonly<Record<string, ClientProxies>>;
   /** The login for each registry. Logins that are stored by a credential helper are not included. */
-  readonly auths?: Readonly<Record<string, Login>>;
+  readonly auths?: Readonly<Record<string, RegistryAuth>>;
   /** The credential helper for each registry, and the default helper for all other registries. */
   readonly credHelpers?: Readonly<Record<string, string>>;
   readonly credsStore?: string;

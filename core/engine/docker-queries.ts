@@ -10,8 +10,8 @@ import type {
   DockerNetwork,
   DockerVersion,
   DockerVolume,
-  Labels,
 } from "./docker-types";
+import type { Labels } from "../plan/containers/container";
 import { httpGet } from "./http-get";
 import { dockerState, PodmanClientError, withShortNames, runsOnPodman } from "./podman";
 

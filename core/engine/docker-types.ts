@@ -1,6 +1,6 @@
-// The parts of the Docker Engine API's responses that we read. Source: moby/moby api/swagger.yaml.
+import type { Labels } from "../plan/containers/container";
 
-export type Labels = Readonly<Record<string, string>>;
+// The parts of the Docker Engine API's responses that we read. Source: moby/moby api/swagger.yaml.
 
 export interface DockerContainer {
   readonly Id: string;

@@ -1,9 +1,9 @@
 import type { ContainerState } from "./container-state";
 import type { Route } from "./http-get";
-import type { Exchange } from "./ssh/datagrams";
+import type { SendDatagram } from "./ssh/datagrams";
 
 /** A container's port, with the container's address inside the cluster. */
-export interface Destination {
+export interface ContainerAddress {
   readonly address: string;
   readonly port: number;
 }
@@ -13,15 +13,15 @@ export interface HostLink {
   /** The address of the host's Docker engine. If undefined, the docker client's default is used. */
   readonly engine: string | undefined;
   /** Returns a local port or socket that forwards to a container's port, or undefined if that port is unreachable. */
-  route(to: Destination, container: ContainerState): Promise<Route | undefined>;
+  route(to: ContainerAddress, container: ContainerState): Promise<Route | undefined>;
   /**
    * Returns a `host:port` that forwards to a container's port, for client libraries that cannot use a Unix socket. This
    * also works for unpublished ports.
    */
-  tcpAddress(to: Destination, container: ContainerState): Promise<string>;
+  tcpAddress(to: ContainerAddress, container: ContainerState): Promise<string>;
   /**
    * Returns a function that sends UDP datagrams from inside the cluster's network. Returns undefined if this machine
    * can send them directly, or if the host is unable to send them.
    */
-  datagram(to: Destination, container: ContainerState): Promise<Exchange | undefined>;
+  datagram(to: ContainerAddress, container: ContainerState): Promise<SendDatagram | undefined>;
 }

@@ -1,10 +1,10 @@
 import type { ContainerState } from "./container-state";
-import type { Destination, HostLink } from "./host-link";
+import type { ContainerAddress, HostLink } from "./host-link";
 import type { Route } from "./http-get";
 import { findRelayImage, notStarted, Relay, startSeconds, type ClusterNetwork } from "./relay/relay";
 import { RelayTunnels } from "./relay/tunnels";
 import { isRouted } from "./routed";
-import type { Exchange } from "./ssh/datagrams";
+import type { SendDatagram } from "./ssh/datagrams";
 import { within } from "../base/wait";
 
 /**
@@ -22,17 +22,17 @@ export class LocalLink implements HostLink {
     this.#openRelay = openRelay;
   }
 
-  async route(to: Destination, container: ContainerState): Promise<Route | undefined> {
+  async route(to: ContainerAddress, container: ContainerState): Promise<Route | undefined> {
     const tunnel = await this.#tunnel(to, container);
     const port = tunnel === undefined ? container.published[to.port] : Number(tunnel.split(":")[1]);
     return port === undefined ? undefined : { port };
   }
 
-  async tcpAddress(to: Destination, container: ContainerState): Promise<string> {
+  async tcpAddress(to: ContainerAddress, container: ContainerState): Promise<string> {
     return (await this.#tunnel(to, container)) ?? `${to.address}:${to.port}`;
   }
 
-  async datagram(to: Destination, container: ContainerState): Promise<Exchange | undefined> {
+  async datagram(to: ContainerAddress, container: ContainerState): Promise<SendDatagram | undefined> {
     const relay = (await this.#relayTo(to, container))?.relay;
     return relay === undefined ? undefined : (query) => relay.exchange(to.address, to.port, query);
   }
@@ -42,7 +42,7 @@ export class LocalLink implements HostLink {
     await (await this.#tunnels?.catch(() => undefined))?.close();
   }
 
-  async #tunnel(to: Destination, container: ContainerState): Promise<string | undefined> {
+  async #tunnel(to: ContainerAddress, container: ContainerState): Promise<string | undefined> {
     const tunnels = await this.#relayTo(to, container);
     if (tunnels === undefined) return undefined;
     const key = `${to.address}:${to.port}`;
@@ -55,7 +55,10 @@ export class LocalLink implements HostLink {
    * A start that outlasts one caller goes on for the next. Starting another relay would take just as long, and add to
    * the load of an engine that is already busy.
    */
-  async #relayTo({ address }: Destination, { network }: ContainerState): Promise<RelayTunnels | undefined> {
+  async #relayTo(
+    { address }: ContainerAddress,
+    { network }: ContainerState,
+  ): Promise<RelayTunnels | undefined> {
     if (network === undefined) return this.#tunnels;
     this.#tunnels ??= this.#openRelay(address, network, this.#closed.signal);
     return within(this.#tunnels, startSeconds, () => {

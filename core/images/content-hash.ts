@@ -4,12 +4,12 @@ import { lstat, readdir, readlink } from "node:fs/promises";
 import * as path from "node:path";
 
 /** Decides whether to include a path, given relative to the folder. Excluded subfolders are not searched. */
-export type Counts = (relative: string, isFolder: boolean) => boolean;
+export type PathFilter = (relative: string, isFolder: boolean) => boolean;
 
 /** Lists the regular files and links under a folder, sorted. Links are not followed. */
 export async function filesBelow(
   folder: string,
-  counts: Counts = () => true,
+  counts: PathFilter = () => true,
   withFolders = false,
 ): Promise<string[]> {
   const found: string[] = [];

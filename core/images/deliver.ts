@@ -15,7 +15,7 @@ import { type ImageHost, upload, type UploadOptions } from "./upload/upload";
 type Deliverable = Pick<ResolvedImage, "id" | "reference">;
 
 /** Options for delivering images to other hosts. */
-export interface Delivery extends UploadOptions {
+export interface DeliveryOptions extends UploadOptions {
   /** The registry that the host tries to pull from before the image is uploaded. */
   readonly registry: Registry | undefined;
   /** The address of the engine that has the image. Default: this machine's. */
@@ -39,7 +39,11 @@ export interface Delivered {
  * Delivers an image to a host's engine, unless the image is already there. The host pulls the image if it can reach the
  * registry; otherwise this machine uploads it.
  */
-export async function deliver(image: Deliverable, host: ImageHost, delivery: Delivery): Promise<Delivered> {
+export async function deliver(
+  image: Deliverable,
+  host: ImageHost,
+  delivery: DeliveryOptions,
+): Promise<Delivered> {
   const { id, reference } = image;
   const own = await findImage(id, delivery.from);
   if (own === undefined) return deliverFromPeers(image, host, delivery);
@@ -77,7 +81,11 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
  * Delivers an image that this machine's engine lacks, because another machine created the cluster. The host keeps the
  * copy that it has, or gets that of another host.
  */
-async function deliverFromPeers(image: Deliverable, host: ImageHost, delivery: Delivery): Promise<Delivered> {
+async function deliverFromPeers(
+  image: Deliverable,
+  host: ImageHost,
+  delivery: DeliveryOptions,
+): Promise<Delivered> {
   const { peers = [], earlierId } = delivery;
   const present = await findPinned({ ...image, id: earlierId ?? image.id }, host.engine);
   if (present !== undefined) return { how: "present", id: present.id };

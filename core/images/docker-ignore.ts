@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 
 /** The paths that a .dockerignore leaves out of a build context. All are relative to the context. */
-export interface IgnoreRules {
+export interface DockerIgnore {
   ignores(file: string): boolean;
   /** Whether the folder and everything that it may contain are ignored. */
   ignoresAllIn(folder: string): boolean;
@@ -18,7 +18,7 @@ interface Pattern {
 /** Versions of Docker pass different ones of these on to a regular expression, and `**` within a name has special cases. */
 const doubtful = /[[\]\\^|{}()+]|[^/]\*\*|\*\*[^/]/;
 
-export function ignoreRules(text: string): IgnoreRules {
+export function ignoreRules(text: string): DockerIgnore {
   const patterns = text
     .replace(/^\uFEFF/, "")
     .split("\n")

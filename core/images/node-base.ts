@@ -10,7 +10,7 @@ import { buildOnce, buildReference, findImage, type BuildContext } from "./engin
 import { withBuildLock } from "./one-builder";
 import { architectureOf, enginePlatform } from "./platform";
 import { unavailable } from "./registry/failures";
-import { found, isFailed, lookUp, type Found, type ImageOptions } from "./registry/look-up";
+import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "./registry/look-up";
 
 const officialNode = "node:24-bookworm-slim";
 
@@ -33,7 +33,7 @@ export interface NodeImage {
  * Builds a Node-based image unless the engine already has it. If the image is for this machine's platform, the build
  * uses our pinned Node from npm. Otherwise, or if npm fails, a Node image is pulled.
  */
-export async function buildOnNode(image: NodeImage, options: ImageOptions): Promise<Found> {
+export async function buildOnNode(image: NodeImage, options: ImageOptions): Promise<FoundImage> {
   const built = await buildOnce(await contextOf(image, options), options);
   return found(built.reference, built, "build");
 }

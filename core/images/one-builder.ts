@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { WorkOptions } from "../engine/docker-stream";
-import { LockedError, lockHolderOf, takeLock, type Lock, type LockHolder } from "../system/lock-file";
+import { LockedError, lockHolderOf, takeLock, type Lock, type LockFileHolder } from "../system/lock-file";
 import { stateDir } from "../system/paths";
 import { livenessOf } from "../system/process-name";
 
@@ -28,7 +28,7 @@ export async function withBuildLock<T>(
 }
 
 /** Lists the processes that are building or pulling an image. */
-export function builders(): LockHolder[] {
+export function builders(): LockFileHolder[] {
   const files = existsSync(buildLocks()) ? readdirSync(buildLocks()) : [];
   return files.flatMap((file) => lockHolderOf(path.join(buildLocks(), file)) ?? []);
 }

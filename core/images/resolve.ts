@@ -24,14 +24,20 @@ import { dockerProxyImage } from "./sources/docker-proxy";
 import { withJava } from "./sources/java";
 import { leaderProxyImage } from "./sources/leader-proxy";
 import { loadBalancerImage } from "./sources/load-balancer";
-import { pullOrConvert, registryOf, type Answer, type Found, type ImageOptions } from "./registry/look-up";
+import {
+  pullOrConvert,
+  registryOf,
+  type ImageAnswer,
+  type FoundImage,
+  type ImageOptions,
+} from "./registry/look-up";
 import { mesosDnsImage } from "./sources/mesos-dns";
 import { marathonImage } from "./sources/marathon";
 import { mesosImage } from "./sources/mesos";
 import { resolverImage } from "./sources/resolver";
 import { copiesHash, sourceHash, withoutMachinePaths } from "./sources/source-files";
 import { taskImage } from "./sources/task";
-import { hasFiles, pathOf, prefersTwin, type Source } from "./sources/user-image";
+import { hasFiles, pathOf, prefersTwin, type AnyImageSource } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../plan/containers/user-containers";
 import { withoutEmptyFields } from "../config/containers/without-empty";
@@ -51,7 +57,7 @@ export interface ResolveOptions extends WorkOptions {
   /** Whether a cluster with Mesos-DNS gets resolvers for its tasks. Default: true. */
   readonly resolver?: boolean;
   /** Caches this run's resolved images by request, because many cells request the same images. */
-  readonly known?: Map<string, Promise<Answer>>;
+  readonly known?: Map<string, Promise<ImageAnswer>>;
 }
 
 /** A request for one of a cluster's images. */
@@ -61,9 +67,9 @@ interface ImageRequest {
   /** The request as JSON, which may name files of this machine. Stacks store its `storedKey`. */
   readonly asked: string;
   /** Where the image comes from. Undefined means any available source. */
-  readonly source: Source | undefined;
+  readonly source: AnyImageSource | undefined;
   /** The source to use if `source` has no image. It refers to another tag of the same Mesos commit. */
-  readonly twinSource?: Source | undefined;
+  readonly twinSource?: AnyImageSource | undefined;
   /**
    * The key that older mesos-matrix releases stored for this image request. Set only if it differs from the
    * current key.
@@ -73,7 +79,7 @@ interface ImageRequest {
   readonly copies?: readonly MountSpec[] | undefined;
   /** Whether its Mesos can be copied into running containers of `image: apache`. */
   readonly portable?: boolean;
-  readonly find: (options: ImageOptions) => Promise<Answer>;
+  readonly find: (options: ImageOptions) => Promise<ImageAnswer>;
 }
 
 /**
@@ -129,7 +135,7 @@ function storedKey(asked: string): string {
 }
 
 /** Lists where a cluster's images would come from. */
-export function imageSources(spec: ClusterSpec): (Source | undefined)[] {
+export function imageSources(spec: ClusterSpec): (AnyImageSource | undefined)[] {
   return requests(spec).map(({ source, twinSource }) =>
     prefersTwin(source, twinSource) ? twinSource : source,
   );
@@ -177,7 +183,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
   const beside = (
     owner: string,
     { version, image }: { readonly version: string | undefined; readonly image?: ImageRequest["source"] },
-    find: (options: ImageOptions) => Promise<Found>,
+    find: (options: ImageOptions) => Promise<FoundImage>,
   ): ImageRequest =>
     request(owner, [owner, version ?? "", image ?? ""], image, async (options) => ({
       ...(await find(options)),
@@ -319,7 +325,7 @@ async function resolve(
 /** Hashes a request together with the user's files that it names, wherever they are. Undefined if it names none. */
 async function inputsHash(
   { owner, asked, copies }: ImageRequest,
-  [source]: readonly Source[],
+  [source]: readonly AnyImageSource[],
 ): Promise<string | undefined> {
   const added = copies === undefined ? [] : [await copiesHash(copies)];
   if (source === undefined) return copies && contentHash([], asked, ...added);

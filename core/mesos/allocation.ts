@@ -4,12 +4,12 @@ import { sum } from "../base/collections";
 
 export const kinds = ["cpus", "mem"] as const;
 
-export type Kind = (typeof kinds)[number];
+export type ScalarName = (typeof kinds)[number];
 
-export type Amounts = Readonly<Partial<Record<Kind | "gpus", number>>>;
+export type Amounts = Readonly<Partial<Record<ScalarName | "gpus", number>>>;
 
 /** The smallest amounts that Mesos offers. Source: apache/mesos src/master/constants.hpp. */
-export const minimum: Readonly<Record<Kind, number>> = { cpus: 0.01, mem: 32 };
+export const minimum: Readonly<Record<ScalarName, number>> = { cpus: 0.01, mem: 32 };
 
 interface InDomain {
   readonly domain?: { readonly fault_domain?: { readonly region?: { readonly name?: string } } };
@@ -81,7 +81,7 @@ export function neededCapabilities(agent: OfferedAgent, master: AllocatorState):
 }
 
 /** A role's quota for one resource. */
-export interface Quota {
+export interface RoleQuota {
   readonly role: string;
   readonly kind: string;
   readonly guarantee: number;
@@ -92,7 +92,7 @@ export interface Quota {
 }
 
 /** Reads the quotas from a master's metrics. Source: apache/mesos src/master/allocator/mesos/metrics.cpp. */
-export function quotasIn(metrics: Readonly<Record<string, number>>): Quota[] {
+export function quotasIn(metrics: Readonly<Record<string, number>>): RoleQuota[] {
   const prefixes = Object.keys(metrics).flatMap(
     (key) => /^allocator\/mesos\/quota\/roles\/.+\/resources\/[^/]+\//.exec(key)?.[0] ?? [],
   );
@@ -114,17 +114,17 @@ export function quotasIn(metrics: Readonly<Record<string, number>>): Quota[] {
 }
 
 /** A guarantee for which the allocator keeps unreserved resources from all other roles. */
-export interface Holdback extends Quota {
-  readonly kind: Kind;
+export interface Holdback extends RoleQuota {
+  readonly kind: ScalarName;
 }
 
 /**
  * Returns the unmet guarantees, if they leave less than a whole agent to other roles. Mesos may then offer them nothing.
  * Source: apache/mesos docs/quota.md.
  */
-export function withheldBy(quotas: readonly Quota[], agents: readonly OfferedAgent[]): Holdback[] {
+export function withheldBy(quotas: readonly RoleQuota[], agents: readonly OfferedAgent[]): Holdback[] {
   return kinds.flatMap((kind) => {
-    const unmet = ({ role, guarantee, allocated }: Quota): number =>
+    const unmet = ({ role, guarantee, allocated }: RoleQuota): number =>
       guarantee -
       Math.max(allocated, sum(agents.map((agent) => agent.reserved_resources?.[role]?.[kind] ?? 0)));
     const waiting = quotas.filter((quota) => quota.kind === kind && unmet(quota) >= minimum[kind]);

@@ -13,7 +13,7 @@ import type { OperatorState } from "./operator-state";
 export type NodeRequest = `/${string}` | "GET_STATE" | "GET_MASTER";
 
 /** A node's JSON response, or the reason why there is none. */
-export type Answer<T> =
+export type NodeAnswer<T> =
   | { readonly value: T; readonly failure?: undefined }
   | { readonly value?: undefined; readonly failure: string };
 
@@ -51,7 +51,7 @@ export async function leaderState(
   plan: ReadinessPlan,
   links: HostLinks,
   signal?: AbortSignal,
-): Promise<Answer<OperatorState>> {
+): Promise<NodeAnswer<OperatorState>> {
   const answers = await observeContainers(mastersOf(plan), links, signal).then(
     (masters) => Promise.all(masters.map((one) => askNode<OperatorState>(one, "GET_STATE", links, signal))),
     (error: unknown) => [{ failure: failureReason(error) }],
@@ -64,13 +64,13 @@ export async function leaderState(
 export async function askEach<T>(
   plan: ReadinessPlan,
   nodes: readonly ReadinessNode[],
-  question: (seen: NodeObservation, links: HostLinks) => Promise<Answer<T>>,
+  question: (seen: NodeObservation, links: HostLinks) => Promise<NodeAnswer<T>>,
   signal?: AbortSignal,
-): Promise<(Answer<T> & { readonly node: ReadinessNode })[]> {
+): Promise<(NodeAnswer<T> & { readonly node: ReadinessNode })[]> {
   const perHost = plan.hosts.map(async (host) => {
     const own = nodes.filter((node) => node.host === host.key);
     if (own.length === 0) return [];
-    const askAll = async (links: HostLinks): Promise<(Answer<T> & { node: ReadinessNode })[]> => {
+    const askAll = async (links: HostLinks): Promise<(NodeAnswer<T> & { node: ReadinessNode })[]> => {
       const seen = await observeContainers({ ...plan, nodes: own }, links, signal);
       return Promise.all(seen.map(async (one) => ({ node: one.node, ...(await question(one, links)) })));
     };
@@ -88,7 +88,7 @@ export async function askNode<T>(
   request: NodeRequest,
   links: HostLinks,
   signal?: AbortSignal,
-): Promise<Answer<T>> {
+): Promise<NodeAnswer<T>> {
   const { node, container } = seen;
   if (container?.status !== "running")
     return unreachable(node, `its container is ${container?.status ?? "missing"}`);

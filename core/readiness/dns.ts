@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
 import type { Route } from "../engine/http-get";
-import type { Exchange } from "../engine/ssh/datagrams";
+import type { SendDatagram } from "../engine/ssh/datagrams";
 
 /** How long to wait for a DNS response, in milliseconds. */
 const answerTimeout = 2000;
@@ -11,7 +11,10 @@ const internet = 1;
 const rcodes: Readonly<Record<number, string>> = { 1: "FORMERR", 2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED" };
 
 /** How to reach a DNS server: UDP to a local port, UDP through a tunnel, or TCP as a fallback. */
-export type DnsRoute = { readonly udp: number } | { readonly exchange: Exchange } | { readonly tcp: Route };
+export type DnsRoute =
+  | { readonly udp: number }
+  | { readonly exchange: SendDatagram }
+  | { readonly tcp: Route };
 
 /** Counts the A records for a DNS name (RFC 1035). If there are none, rejects with an error that explains why. */
 export async function countAddresses(name: string, route: DnsRoute): Promise<number> {

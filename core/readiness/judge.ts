@@ -6,7 +6,7 @@ import { versionMismatch } from "./reported-version";
 import { unmetMarathonConditions } from "./marathon";
 import type { NodeObservation, Missing } from "./observation";
 
-export interface Judgement {
+export interface ReadinessJudgement {
   readonly missing: readonly Missing[];
   /** Nodes that run a different version or commit than requested. This is fatal, so there is no point in waiting. */
   readonly wrongVersions: readonly { readonly node: ReadinessNode; readonly reports: string }[];
@@ -30,7 +30,7 @@ const crashLoopRestarts = 5;
  * agents must be registered with the leader, and the registrar must have recovered (since Mesos 1.0). Every node must
  * run the requested version. See mesos/api for each release's endpoints and metric names.
  */
-export function judge(all: readonly NodeObservation[]): Judgement {
+export function judge(all: readonly NodeObservation[]): ReadinessJudgement {
   // The user's containers start later, and are not Mesos' fault if they fail. judge-user.ts decides about them.
   const seen = all.filter(({ node }) => node.role !== "user");
   const of = (role: ReadinessNode["role"]): NodeObservation[] => seen.filter((o) => o.node.role === role);

@@ -1,7 +1,7 @@
 import { marathonExit } from "../mesos/services/marathon-exit-codes";
 import { count } from "../base/text";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
-import { judge, type Judgement } from "./judge";
+import { judge, type ReadinessJudgement } from "./judge";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import { logExcerpt } from "./log-excerpt";
 import { observe } from "./observe";
@@ -30,7 +30,7 @@ export interface NotReady {
   readonly byOwnExecutors?: true;
 }
 
-export type Proof =
+export type ReadinessProof =
   | {
       readonly ready: true;
       readonly leader: ReadinessNode;
@@ -47,7 +47,7 @@ const culpritLogLines = 12;
 export function proveReady(
   plan: ReadinessPlan,
   options: { onProgress: (line: string) => void; signal?: AbortSignal; starts?: Starts },
-): Promise<Proof> {
+): Promise<ReadinessProof> {
   return withHosts(plan.hosts, (links) => proveOverLinks(links, plan, options), options.signal);
 }
 
@@ -55,7 +55,7 @@ async function proveOverLinks(
   links: HostLinks,
   plan: ReadinessPlan,
   options: Parameters<typeof proveReady>[1],
-): Promise<Proof> {
+): Promise<ReadinessProof> {
   let progress = "";
   const outcome = await waitFor(
     async () => {
@@ -114,7 +114,7 @@ async function failedTasks(
   };
 }
 
-function wrongVersion(judgement: Judgement): NotReady {
+function wrongVersion(judgement: ReadinessJudgement): NotReady {
   const lines = judgement.wrongVersions.map(
     ({ node, reports }) =>
       `${node.container} runs ${node.role === "marathon" ? "Marathon" : "Mesos"} ${reports}, but ${node.commit === undefined ? (node.version ?? "") : `commit ${node.commit}`} was requested: its image contains a different version`,

@@ -25,7 +25,7 @@ export interface RolloutStep<Change> {
 }
 
 /** One action of a step: copying a master's registry, or switching a container's program. */
-export type Act<Change> =
+export type RolloutAction<Change> =
   | { readonly kind: "copy"; readonly source: Change; readonly change: Change }
   | { readonly kind: "use"; readonly change: Change; readonly choice: Choice };
 
@@ -71,9 +71,9 @@ export function rolloutSteps<Change extends ProgramChange>(
 export function actionsOf<Change extends ProgramChange>({
   changes,
   copied,
-}: RolloutStep<Change>): Act<Change>[] {
+}: RolloutStep<Change>): RolloutAction<Change>[] {
   const [source, ...joining] = changes;
-  const copies: Act<Change>[] =
+  const copies: RolloutAction<Change>[] =
     copied && source !== undefined
       ? [
           { kind: "use", change: source, choice: [...idleCommand, ...source.from] },

@@ -11,7 +11,7 @@ export interface Vitals {
   readonly restarts?: number | undefined;
 }
 
-export interface Circumstances {
+export interface ContainerSituation {
   /** Whether it is a job, such as a migration, that something waits for. */
   readonly isJob: boolean;
   /** Whether a drill or `kill` was aimed at it. */
@@ -28,7 +28,7 @@ const restartLoop = 3;
  * Returns what is wrong with a container, to continue a sentence that begins with its name. Undefined if it is well.
  * @param vitals undefined if the container does not exist
  */
-export function troubleOf(vitals: Vitals | undefined, circumstances: Circumstances): string | undefined {
+export function troubleOf(vitals: Vitals | undefined, circumstances: ContainerSituation): string | undefined {
   if (vitals === undefined) return "no longer exists";
   const { status, exitCode, outOfMemory = false, error = "", health, restarts = 0 } = vitals;
   const { isJob, faulted } = circumstances;

@@ -10,7 +10,7 @@ import type { NodeObservation } from "./observation";
 const timeout = 120;
 
 /** A server in an ensemble with dynamic membership. */
-export interface Member extends ReadinessNode {
+export interface EnsembleMember extends ReadinessNode {
   readonly member: string;
 }
 
@@ -38,8 +38,8 @@ export async function joinMembers(
  * @returns the ensemble's members afterwards, if a server that stays knows them
  */
 export async function dropMembers(
-  staying: readonly Member[],
-  planned: readonly Member[],
+  staying: readonly EnsembleMember[],
+  planned: readonly EnsembleMember[],
   links: HostLinks,
   onProgress: (line: string) => void,
 ): Promise<readonly string[] | undefined> {
@@ -68,15 +68,15 @@ export async function isServing({ node, container }: NodeObservation, links: Hos
   return /^Mode: /m.test(await text(socket).catch(() => ""));
 }
 
-export function membersOf({ nodes }: ReadinessPlan): Member[] {
-  return nodes.filter((node): node is Member => node.member !== undefined);
+export function membersOf({ nodes }: ReadinessPlan): EnsembleMember[] {
+  return nodes.filter((node): node is EnsembleMember => node.member !== undefined);
 }
 
 /** Finds a server that is a member by its own list, and returns that list. A new server's list is only a guess. */
 export async function findVeteran(
-  servers: readonly Member[],
+  servers: readonly EnsembleMember[],
   links: HostLinks,
-): Promise<{ readonly veteran: Member; readonly members: readonly string[] } | undefined> {
+): Promise<{ readonly veteran: EnsembleMember; readonly members: readonly string[] } | undefined> {
   for (const veteran of servers) {
     const { engine } = linkOf(links, veteran.host);
     const list = await docker(["exec", veteran.container, "sh", membersProgram, "list"], { engine });
@@ -87,7 +87,7 @@ export async function findVeteran(
 }
 
 /** Ignores the client address, because ZooKeeper may format it in several ways. */
-export function isAmong({ member }: Member, members: readonly string[]): boolean {
+export function isAmong({ member }: EnsembleMember, members: readonly string[]): boolean {
   return members.some((line) => line.startsWith(member.split(";")[0] ?? member));
 }
 

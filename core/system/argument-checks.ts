@@ -9,32 +9,38 @@ import { inJavaScript } from "../config/problems/script-hints";
 import { isMapping } from "../base/json";
 
 /** What an argument or option must be. */
-export interface Kind {
+export interface ArgumentKind {
   /** Completes the sentence "pass ...". */
   readonly wanted: string;
   readonly accepts: (value: unknown) => boolean;
   /** The kinds of an object's keys, all of which are optional. */
-  readonly keys?: Readonly<Record<string, Kind>>;
+  readonly keys?: Readonly<Record<string, ArgumentKind>>;
   /** The remedies for keys that users expect, but that do not exist. */
   readonly instead?: ReadonlyMap<string, string>;
   /** Keeps the option out of suggestions. */
   readonly isHidden?: true;
 }
 
-export const text: Kind = {
+export const text: ArgumentKind = {
   wanted: "a string that is not empty",
   accepts: (value) => typeof value === "string" && value !== "",
 };
-export const flag: Kind = { wanted: "true or false", accepts: (value) => typeof value === "boolean" };
-export const callback: Kind = { wanted: "a function", accepts: (value) => typeof value === "function" };
-export const wholeNumber: Kind = { wanted: "a whole number from 0", accepts: (value) => isWhole(value, 0) };
-export const seconds: Kind = {
+export const flag: ArgumentKind = { wanted: "true or false", accepts: (value) => typeof value === "boolean" };
+export const callback: ArgumentKind = {
+  wanted: "a function",
+  accepts: (value) => typeof value === "function",
+};
+export const wholeNumber: ArgumentKind = {
+  wanted: "a whole number from 0",
+  accepts: (value) => isWhole(value, 0),
+};
+export const seconds: ArgumentKind = {
   wanted: 'a number of seconds, or a time such as "5m"',
   accepts: (value) =>
     typeof value === "string" ? parseDuration(value) !== undefined : typeof value === "number" && value >= 0,
 };
-export const internal: Kind = { wanted: "anything", accepts: () => true, isHidden: true };
-export const abortSignal: Kind = {
+export const internal: ArgumentKind = { wanted: "anything", accepts: () => true, isHidden: true };
+export const abortSignal: ArgumentKind = {
   wanted: "an AbortSignal",
   accepts: (value) => isMapping(value) && "aborted" in value,
 };
@@ -44,11 +50,11 @@ export function inSeconds(time: number | string | undefined): number | undefined
   return typeof time === "string" ? parseDuration(time) : time;
 }
 
-export function choice(values: readonly string[]): Kind {
+export function choice(values: readonly string[]): ArgumentKind {
   return { wanted: oneOf(values.map(show)), accepts: (value) => values.some((one) => one === value) };
 }
 
-export function listOf(item: Kind): Kind {
+export function listOf(item: ArgumentKind): ArgumentKind {
   return {
     wanted: `an array, in which each item is ${item.wanted}`,
     accepts: (value) => Array.isArray(value) && value.every(item.accepts),
@@ -57,9 +63,9 @@ export function listOf(item: Kind): Kind {
 
 /** The type parameter makes the compiler ask for the kind of each new option. */
 export function objectOf<Options>(
-  keys: Readonly<Record<keyof Options, Kind>>,
+  keys: Readonly<Record<keyof Options, ArgumentKind>>,
   instead: Readonly<Record<string, string>> = {},
-): Kind {
+): ArgumentKind {
   return { wanted: "an object", accepts: isMapping, keys, instead: new Map(Object.entries(instead)) };
 }
 
@@ -76,12 +82,12 @@ export function checkArgument(
   call: string,
   name: string,
   value: unknown,
-  kind: Kind,
+  kind: ArgumentKind,
   unknownKeys: "refuse" | "warn" = "refuse",
 ): void {
   const problems: Problem[] = [];
   const ignored = unknownKeys === "warn" ? [] : problems;
-  const check = (path: Path, given: unknown, { wanted, accepts, keys, instead }: Kind): void => {
+  const check = (path: Path, given: unknown, { wanted, accepts, keys, instead }: ArgumentKind): void => {
     if (!accepts(given))
       problems.push(argumentProblem(call, path, `${described(given)} was given`, `pass ${wanted}`));
     else if (keys !== undefined) {
@@ -155,7 +161,7 @@ export function argumentProblem(call: string, path: Path, message: string, cure:
   return { place: { file: call, line: 0, column: 0 }, path: formatPath(path), message, cure };
 }
 
-function suggestion(key: string, keys: Readonly<Record<string, Kind>>): string {
+function suggestion(key: string, keys: Readonly<Record<string, ArgumentKind>>): string {
   const known = Object.keys(keys).filter((one) => keys[one]?.isHidden !== true);
   const near = nearest(key, known);
   return near === undefined ? `the options are ${known.join(", ")}` : `did you mean ${near}?`;

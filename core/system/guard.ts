@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { startProgram } from "../engine/program";
 import { workerVariable } from "./leftover-processes";
 
-export interface Guard {
+export interface ProcessGuard {
   /** Ends the guard without any cleanup. */
   dismiss(): void;
 }
@@ -17,7 +17,7 @@ const waitThenRun = 'cd / && { read -r _ <&3 || exec "$@"; } &';
 export function startGuard(
   cleanUp: readonly string[],
   env: Readonly<Record<string, string | undefined>> = {},
-): Guard {
+): ProcessGuard {
   const { child } = startProgram("/bin/sh", ["-c", waitThenRun, "mesos-matrix-guard", ...cleanUp], {
     // In a cell's worker or test, keep the guard from being killed with that cell's leftover processes.
     env: { ...env, [workerVariable]: undefined },

@@ -7,7 +7,7 @@ import { livenessOf, isFromAnotherBoot, ownProcess, pidOf } from "./process-name
 import { parseJson } from "../base/json";
 
 /** The contents of a lock file. */
-export interface LockHolder {
+export interface LockFileHolder {
   /** The holder's unique process id, in the format of `ownProcess`. */
   readonly process: string;
   readonly pid: number;
@@ -28,7 +28,7 @@ export class LockedError extends Error {
   override readonly name = "LockedError";
 
   constructor(
-    readonly holder: LockHolder,
+    readonly holder: LockFileHolder,
     readonly file: string,
   ) {
     super(holderText(holder, file));
@@ -37,7 +37,7 @@ export class LockedError extends Error {
 
 const { tryLock, lockText } = launchScript("lock");
 
-const unreleased = new Set<LockHolder>();
+const unreleased = new Set<LockFileHolder>();
 
 /** How many locks this process has taken and not released. */
 export function heldLocks(): number {
@@ -49,7 +49,7 @@ export function heldLocks(): number {
  * @throws LockedError if the holder is alive, or may be alive on another machine
  */
 export function takeLock(file: string, work: string): Lock {
-  const holder: LockHolder = {
+  const holder: LockFileHolder = {
     process: ownProcess(),
     pid: process.pid,
     host: os.hostname(),
@@ -114,7 +114,7 @@ function retryWhileLocked<T>(attempt: () => T): T {
 }
 
 /** The current holder, or undefined if the lock is free or stale. */
-export function lockHolderOf(file: string): LockHolder | undefined {
+export function lockHolderOf(file: string): LockFileHolder | undefined {
   return liveHolder(lockText(file) ?? "");
 }
 
@@ -126,7 +126,7 @@ export function removeIfStale(file: string): void {
   unlessDiskFull(() => freeLock(file, ""))?.release();
 }
 
-function liveHolder(text: string): LockHolder | undefined {
+function liveHolder(text: string): LockFileHolder | undefined {
   const holder = parseHolder(text);
   return holder === undefined || isDead(holder) ? undefined : holder;
 }
@@ -136,21 +136,21 @@ function liveHolder(text: string): LockHolder | undefined {
  * boot id does not always mean a reboot, because several machines or containers may share a host name and this
  * folder. If such a lock was taken after this machine last booted, it belongs to another machine and is not stale.
  */
-function isDead({ process: name, host, since }: LockHolder): boolean {
+function isDead({ process: name, host, since }: LockFileHolder): boolean {
   const booted = Date.now() - os.uptime() * 1000;
   const before = host === os.hostname() && isFromAnotherBoot(name) && Date.parse(since) < booted;
   return before || livenessOf(name) === "dead";
 }
 
 /** Parses a lock file's contents. Returns undefined if they are corrupt. */
-function parseHolder(text: string): LockHolder | undefined {
-  const { process: name, pid, host, since, work } = (parseJson(text) ?? {}) as Partial<LockHolder>;
+function parseHolder(text: string): LockFileHolder | undefined {
+  const { process: name, pid, host, since, work } = (parseJson(text) ?? {}) as Partial<LockFileHolder>;
   if (typeof name !== "string" || !/^\d+\.\d+@\S+$/.test(name)) return undefined;
   return { process: name, pid: pid ?? pidOf(name), host: host ?? "", since: since ?? "", work: work ?? "" };
 }
 
 /** Describes the process that holds the lock. If that process cannot be checked, adds advice on what to do. */
-export function holderText({ process: name, pid, host, since, work }: LockHolder, file: string): string {
+export function holderText({ process: name, pid, host, since, work }: LockFileHolder, file: string): string {
   const here = livenessOf(name) === "lives";
   const who = here ? `process ${pid}` : `process ${pid} on ${host}, which cannot be seen from here,`;
   const remedy = here ? "" : `\nif that process is gone, remove ${file}`;

@@ -3,7 +3,13 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { stackFolder } from "../../core/pulumi/stack-folder";
-import { LockedError, lockHolderOf, takeLock, type Lock, type LockHolder } from "../../core/system/lock-file";
+import {
+  LockedError,
+  lockHolderOf,
+  takeLock,
+  type Lock,
+  type LockFileHolder,
+} from "../../core/system/lock-file";
 import { locksFolder, warmFolder } from "../../core/system/paths";
 import { isPurpose, type Holder, type Purpose } from "../../core/inventory/holds/purpose";
 
@@ -17,7 +23,7 @@ export function earlierWarmFile(name: string): string {
 
 /** Lists the processes that hold a cluster with the locks of an earlier release. */
 export function earlierHolders(name: string): Holder[] {
-  const read = (file: string, purposeOf: (holder: LockHolder) => Purpose): Holder[] => {
+  const read = (file: string, purposeOf: (holder: LockFileHolder) => Purpose): Holder[] => {
     const holder = lockHolderOf(file);
     return holder === undefined ? [] : [{ ...holder, file, purpose: purposeOf(holder) }];
   };
@@ -46,7 +52,7 @@ export function lockOutEarlierRelease(name: string, purpose: Purpose): Lock | Ho
   }
 }
 
-function warmPurpose({ work }: LockHolder): Purpose {
+function warmPurpose({ work }: LockFileHolder): Purpose {
   return isPurpose(work) ? work : "test";
 }
 

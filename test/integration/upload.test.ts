@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import { deliver, type Delivered, type Delivery } from "../../core/images/deliver";
+import { deliver, type Delivered, type DeliveryOptions } from "../../core/images/deliver";
 import { findImage } from "../../core/images/engine-images";
 import { resolveImages } from "../../core/images/resolve";
 import { docker } from "../../core/engine/docker";
@@ -68,7 +68,7 @@ for (const [source, target, tag] of [
       await loadImage({ name: reference, architecture: "amd64", layers, config: { Cmd: [reference] } }, from);
       return { reference, id: (await findImage(reference, from))!.id };
     };
-    const send = (image: Image, options: Partial<Delivery> = {}): Promise<Delivered> => {
+    const send = (image: Image, options: Partial<DeliveryOptions> = {}): Promise<Delivered> => {
       const say = (line: string): void => void lines.push(line);
       return deliver(
         image,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { Finding } from "../../automation/doctor/finding";
+import type { DoctorFinding } from "../../automation/doctor/finding";
 import type { RunReport } from "../../automation/report/run-report";
 import { OwnEngine } from "../lab/own-engine";
 import { finish, run } from "../lab/run";
@@ -132,7 +132,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
       assert.doesNotMatch(stderr, /containers|\n +at /);
     });
 
-    const doctor = async (rule: string): Promise<{ code: number; finding: Finding | undefined }> => {
+    const doctor = async (rule: string): Promise<{ code: number; finding: DoctorFinding | undefined }> => {
       await engine.run(["sh", "-c", `iptables -F INPUT; iptables -F OUTPUT; iptables -A ${rule} -j DROP`]);
       const { code, stdout } = await engine.cli(["doctor", "--json"]);
       const left = await engine.run(["sh", "-c", "docker ps -a; docker network ls; docker image ls"]);
@@ -145,7 +145,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
       );
       return {
         code,
-        finding: (JSON.parse(stdout) as Finding[]).find(({ check }) => check === "container-addresses"),
+        finding: (JSON.parse(stdout) as DoctorFinding[]).find(({ check }) => check === "container-addresses"),
       };
     };
 

@@ -7,7 +7,7 @@ import { readRecord } from "../../../core/inventory/cluster-record";
 import { holdersOf } from "../../../core/inventory/holds/hold";
 import { stackNames } from "../../../core/pulumi/stack-folder";
 import { oldRuns, removeRun, runBytes } from "../../runs/results/old-runs";
-import { lockHolderOf, type LockHolder } from "../../../core/system/lock-file";
+import { lockHolderOf, type LockFileHolder } from "../../../core/system/lock-file";
 import { defaultOut } from "../../../core/system/paths";
 import type { Interruption } from "../../terminal/interruption";
 import { answer, print, say, warn } from "../messages";
@@ -99,7 +99,7 @@ function runItems(out: string): Promise<Item[]> {
 /** A run prepares its images long before their containers exist, and reads earlier runs until it ends. */
 function requireIdle(items: readonly Item[], out: string): void {
   const hasImages = items.some(({ kind }) => kind === "image");
-  const others: LockHolder[] = hasImages ? [...builders(), ...stackNames().flatMap(holdersOf)] : [];
+  const others: LockFileHolder[] = hasImages ? [...builders(), ...stackNames().flatMap(holdersOf)] : [];
   const holder = lockHolderOf(path.join(out, ".lock")) ?? others[0];
   if (holder === undefined || items.length === 0) return;
   throw new PreconditionError(

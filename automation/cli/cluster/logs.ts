@@ -1,5 +1,5 @@
 import { downLinesNow } from "../../../core/checks/stopped-nodes";
-import { type LogLine, readLogs } from "../../operations/logs";
+import { type NodeLogLine, readLogs } from "../../operations/logs";
 import type { Interruption } from "../../terminal/interruption";
 import { commandCaller, warn } from "../messages";
 
@@ -21,7 +21,7 @@ export async function logsCommand(
   interruption: Interruption,
 ): Promise<number> {
   const logs = await readLogs(name, { ...options, node }, commandCaller(interruption));
-  const show = (lines: readonly LogLine[]): void => {
+  const show = (lines: readonly NodeLogLine[]): void => {
     for (const line of lines)
       process.stdout.write(options.json === true ? `${JSON.stringify(line)}\n` : logs.format(line));
   };

@@ -6,7 +6,7 @@ import { nodeSettings } from "../../../core/config/compose/node-settings";
 import { unsettingRefused } from "../../../core/config/compose/overrides";
 import type { ComposeProject, ComposeRequest } from "../../../core/config/compose/request";
 import { runCompose } from "../../../core/config/compose/run";
-import { rolesOf, selectServices, type Selection } from "../../../core/config/compose/selection";
+import { rolesOf, selectServices, type ServiceSelection } from "../../../core/config/compose/selection";
 import { documentOf, mappingAt } from "../../../core/config/compose/file-text";
 import { withoutEmptyFields } from "../../../core/config/containers/without-empty";
 import { parseAny } from "../../../core/config/load";
@@ -22,7 +22,7 @@ import { isMapping, type Mapping } from "../../../core/base/json";
 export interface FoundCompose {
   readonly request: ComposeRequest;
   readonly project: ComposeProject;
-  readonly selection: Selection;
+  readonly selection: ServiceSelection;
 }
 
 const anyName = /(?:^|\/)(?:[^/]*compose(?:[-._][^/]*)?|fig)\.ya?ml$/;

@@ -1,5 +1,5 @@
 import { printableLines } from "../../../core/base/text";
-import type { Finding } from "../../doctor/finding";
+import type { DoctorFinding } from "../../doctor/finding";
 import { judgeMachine } from "../../doctor/findings";
 import { inspectMachine } from "../../doctor/machine";
 import { imagesCheck, tryMachine } from "../../doctor/trial";
@@ -22,18 +22,19 @@ export async function doctorCommand(
   return findings.some(blocks) ? 3 : 0;
 }
 
-function blocks({ level }: Finding): boolean {
+function blocks({ level }: DoctorFinding): boolean {
   return level === "block";
 }
 
 /** Formats the findings, followed by a summary line. */
-export function findingsText(findings: readonly Finding[]): string {
+export function findingsText(findings: readonly DoctorFinding[]): string {
   const lines = findings.flatMap(({ level, what, why, mend }) => [
     `${marks[level]} ${what}`,
     ...(why === "" ? [] : why.split("\n").map((line) => `    ${line}`)),
     ...(mend === "" ? [] : [`    $ ${mend}`]),
   ]);
-  const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
+  const count = (level: DoctorFinding["level"]): number =>
+    findings.filter((one) => one.level === level).length;
   const blocking = count("block");
   const warnings = count("warn");
   const noImages = findings.some(({ check, level }) => check === imagesCheck && level !== "ok");

@@ -3,8 +3,8 @@ import * as path from "node:path";
 import { ConfigError } from "../../../core/config/problems/problem";
 import { oneOf, printable, printableLines } from "../../../core/base/text";
 import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
-import type { Attempt } from "../../observation/exchange/difference/cases";
-import type { Comparison } from "../../observation/exchange/difference/result";
+import type { RecordedRun } from "../../observation/exchange/difference/cases";
+import type { RecordComparison } from "../../observation/exchange/difference/result";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { confirmingAttempts, lastAttempt, recordOf } from "../../runs/results/differences";
 import { runFolders } from "../../runs/results/previous-runs";
@@ -79,7 +79,7 @@ export function compareCommand(one: string, other: string, options: CompareComma
   return 0;
 }
 
-function attemptOf(located: Located, name: string): Attempt {
+function attemptOf(located: Located, name: string): RecordedRun {
   const { record, cell } = located;
   const isOwn = cell !== undefined && path.basename(record) === exchangeFile;
   return {
@@ -93,7 +93,7 @@ function runFolderOf({ record }: Located): string {
 }
 
 /** There is no page to fold the other differences into, so this lists them. */
-function failureLines(comparison: Comparison, against: string, cell: Partial<CellResult>): string[] {
+function failureLines(comparison: RecordComparison, against: string, cell: Partial<CellResult>): string[] {
   const others = comparison.findings.slice(tiedFindings(comparison).length).map(({ text }) => text);
   const listed = [...others, ...omittedLines(comparison)].map((line) => `  ${line}`);
   return [

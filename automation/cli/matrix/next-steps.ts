@@ -4,7 +4,7 @@ import { seriesBetween } from "../../runs/bisect/series";
 import { nearestPassing } from "../../runs/results/differences";
 import { runFolderOf } from "../../runs/results/previous-runs";
 import { isMoot } from "../../runs/results/verdicts";
-import type { RunOptions } from "../../runs/run";
+import type { RunnerOptions } from "../../runs/run-options";
 import type { Shard } from "../../runs/shard";
 import { readWarm } from "../../../core/inventory/warm-record";
 import { answerLines, hasLead, tiedFindings } from "../../report/explanation";
@@ -13,7 +13,7 @@ import { defaultOut } from "../../../core/system/paths";
 import { currentCommandLine } from "../typed";
 import { plural } from "../../../core/base/text";
 
-interface FinishedRun extends Pick<RunOptions, "keep"> {
+interface FinishedRun extends Pick<RunnerOptions, "keep"> {
   readonly file: string;
   /** The cells of the run that `--rerun` selected from. */
   readonly earlier?: readonly CellResult[];

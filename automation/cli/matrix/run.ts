@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { loadMatrixFile } from "../../../core/config/load";
-import type { RunOptions } from "../../runs/run";
+import type { RunnerOptions } from "../../runs/run-options";
 import { timingsOf } from "../../runs/scheduling/order";
 import { previousReport, readResults } from "../../runs/results/previous-runs";
 import { plannedRun, plannedRunText } from "../../runs/dry-run";
@@ -16,7 +16,7 @@ import { runWithProgress } from "../../terminal/run-with-progress";
 
 export interface RunCommandOptions extends ViewOptions {
   readonly concurrency: number | "auto";
-  readonly lookAhead: RunOptions["lookAhead"];
+  readonly lookAhead: RunnerOptions["lookAhead"];
   readonly only?: readonly string[];
   readonly rerun?: "failed";
   readonly previous?: string;
@@ -43,7 +43,7 @@ export async function runCommand(
 ): Promise<number> {
   const matrix = loadMatrixFile(file);
   const out = path.resolve(options.out);
-  const work: RunOptions = {
+  const work: RunnerOptions = {
     select: {
       ...(options.only === undefined ? {} : { only: options.only }),
       ...(options.rerun === undefined

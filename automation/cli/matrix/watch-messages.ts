@@ -1,11 +1,11 @@
 import * as path from "node:path";
 import { printable } from "../../../core/base/text";
-import type { Owner } from "../../runs/watch/change-filter";
-import { type Gap, maxInputFiles, type ProjectWatcher } from "../../runs/watch/project-files";
+import type { FileOwner } from "../../runs/watch/change-filter";
+import { type WatchGap, maxInputFiles, type ProjectWatcher } from "../../runs/watch/project-files";
 
 const maxNamed = 3;
 
-const remedies: Readonly<Record<Owner | "named", string>> = {
+const remedies: Readonly<Record<FileOwner | "named", string>> = {
   named: "if the test builds it, do that in test.build, and keep it out of git",
   user: "if the test writes it, make the test write to MESOS_MATRIX_OUT instead",
   shared: "if the cluster writes it, remove it from git; if not, make its mount read-only",
@@ -34,7 +34,7 @@ export function untestedNote(
   ].join("\n");
 }
 
-export function gapNote(gap: Gap): string {
+export function gapNote(gap: WatchGap): string {
   switch (gap.kind) {
     case "writable":
       return `${shown(gap.place)} is a writable mount: only files that git tracks are watched there`;

@@ -3,7 +3,7 @@ import { withoutStep } from "../../../core/config/axes/axis-names";
 import { loadMatrixFile } from "../../../core/config/load";
 import type { MatrixSpec } from "../../../core/config/spec";
 import { expectedFailure } from "../../../core/engine/failure";
-import type { RunOptions } from "../../runs/run";
+import type { RunnerOptions } from "../../runs/run-options";
 import { chooseCells } from "../../runs/selection";
 import { type ProjectListeners, ProjectWatcher } from "../../runs/watch/project-files";
 import { RoundFolders } from "../../runs/watch/round-folders";
@@ -21,7 +21,7 @@ import { runWithProgress } from "../../terminal/run-with-progress";
 /** The options of `mesos-matrix run --watch`. */
 export interface WatchCommand {
   readonly file: string;
-  readonly work: RunOptions & { readonly out: string };
+  readonly work: RunnerOptions & { readonly out: string };
   readonly options: ViewOptions & { readonly json?: boolean };
 }
 

@@ -1,7 +1,7 @@
 import type { MessageMoment } from "../../../core/config/drills/drill-spec";
 import { stepText } from "../../../core/config/drills/message-moment";
 import { StepReader } from "../../observation/claims/steps";
-import { Connection, type Part, type Request } from "../../observation/exchange/capture/connection";
+import { Connection, type WireMessage, type Request } from "../../observation/exchange/capture/connection";
 import type { Definitions } from "../../observation/exchange/capture/protobuf";
 import { Translator } from "../../observation/exchange/capture/translate";
 import type { Message } from "../../observation/exchange/message";
@@ -46,7 +46,7 @@ export class Gate implements SocketEvents {
   readonly #steps = new StepReader();
   /** By the number of the client's socket. */
   readonly #links = new Map<number, Link>();
-  readonly #parts: Part[] = [];
+  readonly #parts: WireMessage[] = [];
   #state: "passing" | "holding" | "open" = "passing";
   #matches = 0;
   /** The call that has been delivered, while Mesos has yet to answer it. */
@@ -79,7 +79,7 @@ export class Gate implements SocketEvents {
     const observer = {
       place: { master: "" },
       nodes: new Set<string>(),
-      onPart: (part: Part) => void this.#parts.push(part),
+      onPart: (part: WireMessage) => void this.#parts.push(part),
       onProblem: () => undefined,
     };
     const parser = new Connection(observer, `${address}:0`, isOutgoing, true);
@@ -148,7 +148,7 @@ export class Gate implements SocketEvents {
       else this.#sockets.write(socket, bytes);
   }
 
-  #answered({ head }: Part, link: Link): void {
+  #answered({ head }: WireMessage, link: Link): void {
     this.#unanswered = undefined;
     if (!askAgain.includes(head.status)) {
       this.#arrive();
@@ -160,7 +160,7 @@ export class Gate implements SocketEvents {
     this.#flush();
   }
 
-  #notice(part: Part, link: Link): void {
+  #notice(part: WireMessage, link: Link): void {
     if (part.request.api !== "scheduler" && part.request.wire === undefined) return;
     link.isScheduler = true;
     if (part.role === "response" && part.request === this.#unanswered) this.#answered(part, link);

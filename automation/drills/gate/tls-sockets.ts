@@ -10,7 +10,7 @@ import { isClientHello } from "../../observation/exchange/capture/tls/handshake"
 import type { SocketEvents, Sockets } from "./wire";
 
 /** A master's TLS settings, with the contents of its files. */
-export interface Identity {
+export interface TlsIdentity {
   readonly key: string;
   readonly cert: string;
   readonly ciphers: string | undefined;
@@ -18,7 +18,7 @@ export interface Identity {
   readonly ca: string | undefined;
 }
 
-export async function readTlsIdentity({ name, env }: ContainerPlan): Promise<Identity> {
+export async function readTlsIdentity({ name, env }: ContainerPlan): Promise<TlsIdentity> {
   const read = (setting: string): Promise<string> => fileText(name, sslSetting(env, setting) ?? "");
   const asksClients = requiresClientCertificates(env) && sslSetting(env, "CA_FILE") !== undefined;
   const [key, cert, ca] = await Promise.all([
@@ -42,7 +42,7 @@ interface Link {
  */
 export class TlsSockets implements Sockets, SocketEvents {
   readonly #wire: Sockets;
-  readonly #identity: Identity;
+  readonly #identity: TlsIdentity;
   readonly #logKey: (line: Buffer) => void;
   /** By the number of the client's socket. */
   readonly #links = new Map<number, Link>();
@@ -52,7 +52,7 @@ export class TlsSockets implements Sockets, SocketEvents {
   events: SocketEvents | undefined;
 
   /** @param logKey receives the secrets of the frameworks' sides, for the recorder */
-  constructor(wire: Sockets, identity: Identity, logKey: (line: Buffer) => void) {
+  constructor(wire: Sockets, identity: TlsIdentity, logKey: (line: Buffer) => void) {
     [this.#wire, this.#identity, this.#logKey] = [wire, identity, logKey];
   }
 

@@ -16,7 +16,7 @@ import { prepareLibmesos } from "../../../core/checks/libmesos";
 import { listenToEngine } from "../../observation/evidence/engine-events";
 import { containerWarnings } from "../../runs/test/user-containers";
 import { startTest } from "../../runs/test/test-start";
-import { type Guard, startGuard } from "../../../core/system/guard";
+import { type ProcessGuard, startGuard } from "../../../core/system/guard";
 import { guardedFolder } from "../../../core/system/temp-folders";
 import type { Progress } from "../../worker/protocol";
 import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";
@@ -122,7 +122,7 @@ export async function lendCluster<Result>(
  * Starts a process that removes the cluster if this one dies.
  * @param engine the local engine's address, which is pinned because the user may switch Docker contexts
  */
-function guardCluster(name: string, engine: string | undefined): Guard {
+function guardCluster(name: string, engine: string | undefined): ProcessGuard {
   const pinned = engine === undefined ? {} : { DOCKER_HOST: engine, DOCKER_CONTEXT: undefined };
   return startGuard([process.execPath, path.join(__dirname, "guard-main.js"), name], pinned);
 }

@@ -2,7 +2,7 @@ import type { HostLinks } from "../../../core/engine/hosts";
 import type { SecretFilter } from "../../../core/plan/hidden/filter";
 import { hideInJson } from "../../../core/plan/hidden/in-json";
 import type { ClusterPlan } from "../../../core/plan/types";
-import { type Answer, askEach, askNode } from "../../../core/readiness/ask";
+import { type NodeAnswer, askEach, askNode } from "../../../core/readiness/ask";
 import type { NodeObservation } from "../../../core/readiness/observation";
 
 /**
@@ -30,7 +30,7 @@ async function stateOf(
   seen: NodeObservation,
   links: HostLinks,
   signal?: AbortSignal,
-): Promise<Answer<unknown>> {
+): Promise<NodeAnswer<unknown>> {
   const full = seen.node.role === "agent" ? await askNode(seen, "GET_STATE", links, signal) : undefined;
   return full?.value === undefined ? askNode(seen, "/state", links) : full;
 }

@@ -13,8 +13,8 @@ export const tlsHandshake = "TLS handshake";
 export const noKeyLog =
   "the exchange is not recorded, because this Mesos logs no TLS keys; it must link OpenSSL dynamically";
 
-export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
-export interface JsonObject {
+export type Json = string | number | boolean | null | readonly Json[] | JsonFields;
+export interface JsonFields {
   readonly [field: string]: Json | undefined;
 }
 

@@ -1,7 +1,7 @@
 import { readlinkSync } from "node:fs";
 import * as path from "node:path";
 import { decodeText } from "../../../core/config/load";
-import { diskTree, type Entry, type FileTree, type Found, modes, UnreadableError } from "./file-tree";
+import { diskTree, type TreeEntry, type FileTree, type FoundPath, modes, UnreadableError } from "./file-tree";
 import { type Git, isCheckout } from "./git";
 import { isVersioned } from "./work-tree";
 import { tryLstat } from "../../../core/system/try-read";
@@ -31,7 +31,7 @@ export class CommitTree implements FileTree {
   readonly #top: Git;
   readonly #commit: string;
   readonly #disk: FileTree;
-  readonly #folders = new Map<string, Map<string, Entry>>();
+  readonly #folders = new Map<string, Map<string, TreeEntry>>();
   readonly #targets = new Map<string, string>();
   readonly #found = new Map<string, Node>();
 
@@ -41,7 +41,7 @@ export class CommitTree implements FileTree {
     this.#disk = diskTree(top.signal);
   }
 
-  async find(file: string): Promise<Found | undefined> {
+  async find(file: string): Promise<FoundPath | undefined> {
     const root = this.#onDisk(path.sep);
     if (root === undefined) return undefined;
     const trail = [root];
@@ -69,7 +69,7 @@ export class CommitTree implements FileTree {
     return { real: node.path, isFolder: isFolder(node), onDisk: node.source === "disk" };
   }
 
-  async read(found: Found): Promise<string> {
+  async read(found: FoundPath): Promise<string> {
     const source = this.#found.get(found.real)?.source;
     if (typeof source !== "object") return this.#disk.read(found);
     const name = path.relative(source.git.folder, found.real);
@@ -78,7 +78,7 @@ export class CommitTree implements FileTree {
     return decodeText(await source.git.bytes(["cat-file", "--filters", `--path=${name}`, source.id]), name);
   }
 
-  async list(found: Found): Promise<ReadonlyMap<string, Entry>> {
+  async list(found: FoundPath): Promise<ReadonlyMap<string, TreeEntry>> {
     const node = this.#found.get(found.real);
     if (typeof node?.source !== "object") return this.#disk.list(found);
     return new Map(await entriesBelow(node.path, node.mode, node.source));
@@ -134,7 +134,7 @@ async function opened(folder: string, mode: string, stored: Stored): Promise<Sto
   return isCheckout(folder) && (await git.commitOf(stored.id)) !== undefined ? { ...stored, git } : undefined;
 }
 
-async function treeEntries({ git, id }: Stored, ...options: string[]): Promise<Map<string, Entry>> {
+async function treeEntries({ git, id }: Stored, ...options: string[]): Promise<Map<string, TreeEntry>> {
   const records = await git.records(["ls-tree", "-z", "--full-tree", ...options, id]);
   return new Map(
     records.map((record) => {
@@ -145,10 +145,10 @@ async function treeEntries({ git, id }: Stored, ...options: string[]): Promise<M
 }
 
 /** Lists a file or folder. A submodule that is unavailable is listed as its commit. */
-async function entriesBelow(root: string, mode: string, stored: Stored): Promise<[string, Entry][]> {
+async function entriesBelow(root: string, mode: string, stored: Stored): Promise<[string, TreeEntry][]> {
   const folder = isFolder({ mode }) ? await opened(root, mode, stored) : undefined;
   if (folder === undefined) return [["", { mode, id: stored.id }]];
-  const found: [string, Entry][] = [];
+  const found: [string, TreeEntry][] = [];
   for (const [name, entry] of await treeEntries(folder, "-r")) {
     if (entry.mode !== modes.submodule) found.push([name, entry]);
     else {

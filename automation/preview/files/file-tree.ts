@@ -11,13 +11,13 @@ export interface FileTree {
    * Follows the links in an absolute path. Returns undefined if it does not exist.
    * @throws UnreadableError if that cannot be determined
    */
-  readonly find: (file: string) => Promise<Found | undefined>;
+  readonly find: (file: string) => Promise<FoundPath | undefined>;
   /** @throws ConfigError if it is not a text file */
-  readonly read: (found: Found) => Promise<string>;
-  readonly list: (found: Found) => Promise<Listing>;
+  readonly read: (found: FoundPath) => Promise<string>;
+  readonly list: (found: FoundPath) => Promise<Listing>;
 }
 
-export interface Found {
+export interface FoundPath {
   /** The absolute path, without links. */
   readonly real: string;
   readonly isFolder: boolean;
@@ -26,10 +26,10 @@ export interface Found {
 }
 
 /** The files and links in a folder, by relative path. A single file is listed under the empty path. */
-export type Listing = ReadonlyMap<string, Entry>;
+export type Listing = ReadonlyMap<string, TreeEntry>;
 
 /** A file's mode and object id, as git records them. */
-export interface Entry {
+export interface TreeEntry {
   readonly mode: string;
   readonly id: string;
 }
@@ -56,7 +56,7 @@ export function diskTree(signal: AbortSignal): FileTree {
     },
     read: ({ real }) => Promise.resolve().then(() => readConfigText(real)),
     list: async ({ real, isFolder }) => {
-      const listing = new Map<string, Entry>();
+      const listing = new Map<string, TreeEntry>();
       try {
         const names = isFolder ? await filesBelow(real, (name) => path.basename(name) !== ".git") : [""];
         for (const name of names) {
@@ -74,7 +74,7 @@ export function diskTree(signal: AbortSignal): FileTree {
 }
 
 /** Hashes a file or link as git would without conversions. Returns undefined for anything else, such as a pipe. */
-async function entryOnDisk(file: string, signal: AbortSignal): Promise<Entry | undefined> {
+async function entryOnDisk(file: string, signal: AbortSignal): Promise<TreeEntry | undefined> {
   const stat = await lstat(file);
   if (stat.isSymbolicLink()) return linkEntry(file, "sha1");
   if (!stat.isFile()) return undefined;
@@ -83,7 +83,7 @@ async function entryOnDisk(file: string, signal: AbortSignal): Promise<Entry | u
   return { mode: fileMode(stat.mode), id: hash.digest("hex") };
 }
 
-export async function linkEntry(file: string, algorithm: string): Promise<Entry> {
+export async function linkEntry(file: string, algorithm: string): Promise<TreeEntry> {
   const target = await readlink(file, "buffer");
   const id = createHash(algorithm).update(`blob ${target.length}\0`).update(target).digest("hex");
   return { mode: modes.link, id };

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { diskTree, type Entry, fileMode, type FileTree, linkEntry, modes } from "./file-tree";
+import { diskTree, type TreeEntry, fileMode, type FileTree, linkEntry, modes } from "./file-tree";
 import { isInside } from "../../../core/base/paths";
 import { checkoutOf, type Git, GitError, isCheckout } from "./git";
 import { tryLstat } from "../../../core/system/try-read";
@@ -51,9 +51,9 @@ function pathspec(git: Git, file: string): string {
 }
 
 /** Lists a path. Ids come from the index, so only modified and untracked files are read. */
-async function listed(git: Git, root: string): Promise<Map<string, Entry>> {
+async function listed(git: Git, root: string): Promise<Map<string, TreeEntry>> {
   const records = await git.records([...listFiles, "--modified", "--stage", "-v", "--", pathspec(git, root)]);
-  const listing = new Map<string, Entry>();
+  const listing = new Map<string, TreeEntry>();
   const changed = new Set<string>();
   for (const record of records) {
     const [, tag = "?", mode = "", id = "", name = record.slice(2)] =
@@ -71,8 +71,8 @@ async function listed(git: Git, root: string): Promise<Map<string, Entry>> {
   return listing;
 }
 
-async function entriesOnDisk(git: Git, files: readonly string[]): Promise<Map<string, Entry>> {
-  const entries = new Map<string, Entry>();
+async function entriesOnDisk(git: Git, files: readonly string[]): Promise<Map<string, TreeEntry>> {
+  const entries = new Map<string, TreeEntry>();
   const regular: [file: string, mode: string][] = [];
   let algorithm: string | undefined;
   for (const file of files) {

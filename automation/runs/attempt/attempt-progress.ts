@@ -1,7 +1,7 @@
 import { addAbortListener } from "node:events";
 import type { Phase, Progress } from "../../worker/protocol";
 import { hideInProgress } from "../hide-secrets";
-import type { Stage } from "../scheduling/next-step";
+import type { CellStage } from "../scheduling/next-step";
 import type { PreparedRun } from "../prepare-run";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { Turn } from "../scheduling/schedule";
@@ -12,7 +12,7 @@ export interface AttemptProgress extends Disposable {
   readonly onProgress: (progress: Progress) => void;
 }
 
-const stages: Readonly<Record<Phase, Stage>> = {
+const stages: Readonly<Record<Phase, CellStage>> = {
   images: "starting",
   create: "starting",
   ready: "starting",

@@ -7,8 +7,8 @@ import { isUnlisted, isVersion, twinOf } from "../../../core/mesos/versions";
 import { oneOf } from "../../../core/base/text";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
-import { maxProbes, nextSearchStep, type Found, type VersionStatus } from "./search";
-import { isNewer, seriesBetween, type Member } from "./series";
+import { maxProbes, nextSearchStep, type FoundVersion, type VersionStatus } from "./search";
+import { isNewer, seriesBetween, type SeriesMember } from "./series";
 import {
   earlierVerdict,
   hadFrameworkEarlier,
@@ -81,7 +81,7 @@ interface Probe {
   readonly report: RunReport;
 }
 
-type Answer = Found | { readonly kind: "impossible" | "interrupted"; readonly why: string };
+type Answer = FoundVersion | { readonly kind: "impossible" | "interrupted"; readonly why: string };
 
 /**
  * Finds the first Mesos version whose verdict differs from that of `good`.
@@ -112,7 +112,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
       return error.message;
     }
   };
-  const hasImage = ({ version }: Member): boolean => {
+  const hasImage = ({ version }: SeriesMember): boolean => {
     const matrix = cellAt(version);
     return typeof matrix === "string" || matrix.cells.every(({ cluster }) => mayHaveImages(cluster));
   };
@@ -237,7 +237,11 @@ function differenceOfPair(
  * Lists the versions that have no image and lie between the last unchanged version and the first changed one.
  * Release candidates are included only if the first changed version is itself a release candidate.
  */
-function leftOut(absent: readonly string[], { before, first }: Found, own: readonly string[]): string[] {
+function leftOut(
+  absent: readonly string[],
+  { before, first }: FoundVersion,
+  own: readonly string[],
+): string[] {
   const isCandidate = (version: string): boolean => version.includes("-rc");
   return absent.filter(
     (version) =>
@@ -285,13 +289,13 @@ function mayHaveImages({ masters, agents, registry }: ClusterSpec): boolean {
 }
 
 /** Counts the versions between `good` and `bad` that this search has tested. */
-function inside(series: readonly Member[], tested: ReadonlyMap<string, Tested>): number {
+function inside(series: readonly SeriesMember[], tested: ReadonlyMap<string, Tested>): number {
   const between = series.slice(1, -1).map(({ version }) => tested.get(version));
   return between.filter((one) => one !== undefined && !one.reused).length;
 }
 
 function versionStatuses(
-  series: readonly Member[],
+  series: readonly SeriesMember[],
   tested: ReadonlyMap<string, Tested>,
 ): Map<string, VersionStatus> {
   const good = tested.get(series[0]?.version ?? "");

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { runProgram } from "../../../core/engine/program";
 
 /** A changed file, with its time in milliseconds since the epoch. */
-export interface Change {
+export interface ChangedFile {
   readonly file: string;
   readonly at: number;
 }
@@ -17,8 +17,8 @@ export interface Change {
 export async function newestChange(
   folder: string,
   inRun: (at: number) => boolean,
-): Promise<Change | undefined> {
-  const timeOf = (file: string): Change[] => {
+): Promise<ChangedFile | undefined> {
+  const timeOf = (file: string): ChangedFile[] => {
     const stat = statSync(path.join(folder, file), { throwIfNoEntry: false });
     return stat === undefined ? [] : [{ file, at: stat.mtimeMs }];
   };
@@ -26,7 +26,7 @@ export async function newestChange(
     ...(await filesOf(folder)).flatMap(timeOf),
     ...(await ignoredIn(folder)).flatMap(timeOf).filter(({ at }) => !inRun(at)),
   ];
-  return times.reduce<Change | undefined>(
+  return times.reduce<ChangedFile | undefined>(
     (newest, one) => (one.at > (newest?.at ?? 0) ? one : newest),
     undefined,
   );

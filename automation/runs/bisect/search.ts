@@ -1,9 +1,9 @@
-import type { Member } from "./series";
+import type { SeriesMember } from "./series";
 
 /** How a version's verdict compares with that of the `good` version. */
 export type VersionStatus = "same" | "changed" | "flaky" | "untestable";
 
-export interface Found {
+export interface FoundVersion {
   readonly kind: "found";
   /** The first version whose verdict is known to have changed. */
   readonly first: string;
@@ -20,9 +20,9 @@ export interface Found {
 }
 
 /** The next step of a bisection. */
-export type Step =
+export type SearchStep =
   | { readonly kind: "probe"; readonly version: string }
-  | Found
+  | FoundVersion
   /**
    * The search is impossible, because the `good` and `bad` versions have the same verdict, or one of them has
    * no clear verdict.
@@ -37,11 +37,11 @@ export type Step =
  * uses as few as possible
  */
 export function nextSearchStep(
-  series: readonly Member[],
+  series: readonly SeriesMember[],
   known: ReadonlyMap<string, VersionStatus>,
   budget: number,
-): Step {
-  const standing = ({ version }: Member): VersionStatus | undefined => known.get(version);
+): SearchStep {
+  const standing = ({ version }: SeriesMember): VersionStatus | undefined => known.get(version);
   const [good, bad] = [series[0], series.at(-1)];
   if (good === undefined || bad === undefined) throw new Error("a series has two ends");
   for (const end of [good, bad]) {
@@ -76,7 +76,7 @@ export function maxProbes(versions: number): number {
   return Math.ceil(Math.log2(Math.max(1, versions)));
 }
 
-function halving(untested: readonly Member[], budget: number): Member {
+function halving(untested: readonly SeriesMember[], budget: number): SeriesMember {
   const answers = untested.length + 1;
   const room = 2 ** (Math.max(budget, maxProbes(answers)) - 1);
   const middle = (untested.length - 1) / 2;

@@ -5,7 +5,7 @@ import { show } from "../../../core/config/problems/wording";
 import { oneOf } from "../../../core/base/text";
 
 /** One version in the range that is being bisected. */
-export interface Member {
+export interface SeriesMember {
   readonly version: string;
   /** Other tags of the same commit. For example, a release shares its commit with its last release candidate. */
   readonly alike: readonly string[];
@@ -19,7 +19,7 @@ export interface Member {
  * @param own the versions and commits that the matrix file brings, by their names on the axis
  * @throws ConfigError if either version is unknown, or both are the same commit
  */
-export function seriesBetween(good: string, bad: string, own: readonly string[] = []): Member[] {
+export function seriesBetween(good: string, bad: string, own: readonly string[] = []): SeriesMember[] {
   const all = amongKnownVersions(own);
   const [from, to] = [all.indexOf(good), all.indexOf(bad)];
   const problems = [

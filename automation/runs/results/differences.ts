@@ -5,7 +5,7 @@ import { amongKnownVersions } from "../../../core/config/axes/version-order";
 import { errorMessage } from "../../../core/base/errors";
 import { findVersion } from "../../../core/mesos/versions";
 import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
-import type { Attempt } from "../../observation/exchange/difference/cases";
+import type { RecordedRun } from "../../observation/exchange/difference/cases";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { refusedRequests } from "../../observation/exchange/refusals";
 import { confoundersOf } from "../../report/confounders";
@@ -130,7 +130,7 @@ function byDistance(
 export function differenceOf(
   one: StoredCell,
   other: StoredCell,
-  here: Attempt = lastAttempt(one),
+  here: RecordedRun = lastAttempt(one),
 ): CellDifference | undefined {
   const there = lastAttempt(other);
   if (here.exchange === undefined && there.exchange === undefined) return undefined;
@@ -145,7 +145,7 @@ export function differenceOf(
   }
 }
 
-export function lastAttempt(stored: StoredCell): Attempt {
+export function lastAttempt(stored: StoredCell): RecordedRun {
   const { displayName: name, reason, tests } = stored.cell;
   const started = testStart(stored.cell);
   return {
@@ -164,7 +164,7 @@ export function lastAttempt(stored: StoredCell): Attempt {
 export function* confirmingAttempts(
   { cell, out }: StoredCell,
   other: CellResult | undefined,
-): Generator<Attempt> {
+): Generator<RecordedRun> {
   if (other !== undefined && confoundersOf(cell, other).length > 0) return;
   for (const [i, { verdict, reason, tests, started }] of cell.attempts.entries()) {
     if (verdict !== "failed" || other?.attempts.some((one) => one.verdict === "failed") === true) continue;

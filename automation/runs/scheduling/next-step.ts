@@ -9,12 +9,19 @@ import { sum } from "../../../core/base/collections";
 export type Overlap = "ahead" | "removal" | "none";
 
 /** A cell's current activity. It has a cluster from `starting` on. */
-export type Stage = "unprepared" | "preparing" | "queued" | "starting" | "waiting" | "testing" | "removing";
+export type CellStage =
+  | "unprepared"
+  | "preparing"
+  | "queued"
+  | "starting"
+  | "waiting"
+  | "testing"
+  | "removing";
 
 /** A cell without a result. */
-export interface Job extends Needs {
+export interface ScheduledCell extends Needs {
   readonly overlap: Overlap;
-  readonly stage: Stage;
+  readonly stage: CellStage;
   /** When the stage began. */
   readonly since: number;
   /** A cell's test runs only in its turn. */
@@ -32,7 +39,7 @@ export interface Load {
   readonly freeMemory: number;
 }
 
-export interface Situation<J extends Job> {
+export interface Situation<J extends ScheduledCell> {
   /** The cells that have a cluster, in the order in which they started. */
   readonly started: readonly J[];
   /** The other cells, in the order in which they should start. */
@@ -43,7 +50,7 @@ export interface Situation<J extends Job> {
   readonly load: Load | undefined;
 }
 
-export interface Step<J extends Job> {
+export interface SchedulerStep<J extends ScheduledCell> {
   /**
    * `prepare` finds a cell's images. `start` creates its cluster and gives it its turn, which `start-ahead` leaves to a
    * later `give-turn`. `skip` ends a cell that has not had its turn.
@@ -59,7 +66,10 @@ export interface Step<J extends Job> {
 export const maxPreparations = 3;
 
 /** Returns what to do now, or undefined if nothing can be done until the situation changes. */
-export function nextStep<J extends Job>(situation: Situation<J>, capacity: Capacity): Step<J> | undefined {
+export function nextStep<J extends ScheduledCell>(
+  situation: Situation<J>,
+  capacity: Capacity,
+): SchedulerStep<J> | undefined {
   const { started, queue, isStopping } = situation;
   const early = started.find(({ turn }) => turn === "pending");
   if (isStopping) return step("skip", early ?? queue[0]);
@@ -73,12 +83,15 @@ export function nextStep<J extends Job>(situation: Situation<J>, capacity: Capac
   return step("prepare", toPrepare(situation, freeSlots));
 }
 
-function step<J extends Job>(kind: Step<J>["kind"], job: J | undefined): Step<J> | undefined {
+function step<J extends ScheduledCell>(
+  kind: SchedulerStep<J>["kind"],
+  job: J | undefined,
+): SchedulerStep<J> | undefined {
   return job && { kind, job };
 }
 
 /** A cell that exceeds the whole capacity runs alone. */
-function fits(job: Job, started: readonly Job[], capacity: Capacity): boolean {
+function fits(job: ScheduledCell, started: readonly ScheduledCell[], capacity: Capacity): boolean {
   const { memory, engineMemory = Infinity, clusters = Infinity } = capacity;
   const all = [...started, job];
   return (
@@ -89,7 +102,11 @@ function fits(job: Job, started: readonly Job[], capacity: Capacity): boolean {
   );
 }
 
-function mayStartAhead(job: Job, situation: Situation<Job>, { slots }: Capacity): boolean {
+function mayStartAhead(
+  job: ScheduledCell,
+  situation: Situation<ScheduledCell>,
+  { slots }: Capacity,
+): boolean {
   const { started, load } = situation;
   const starting = started.filter(({ stage }) => stage === "starting");
   return (
@@ -101,7 +118,7 @@ function mayStartAhead(job: Job, situation: Situation<Job>, { slots }: Capacity)
 }
 
 /** A cell that could start now gets its images at once. The others get theirs one by one, and yield to the tests. */
-function toPrepare<J extends Job>(situation: Situation<J>, freeSlots: number): J | undefined {
+function toPrepare<J extends ScheduledCell>(situation: Situation<J>, freeSlots: number): J | undefined {
   const { started, queue } = situation;
   const position = queue.findIndex(({ stage }) => stage === "unprepared");
   const preparing = queue.filter(({ stage }) => stage === "preparing").length;
@@ -111,12 +128,12 @@ function toPrepare<J extends Job>(situation: Situation<J>, freeSlots: number): J
 }
 
 /** Whether a cluster could start without taking processor time from other work. */
-function hasSpareProcessors({ started, queue, load }: Situation<Job>): boolean {
+function hasSpareProcessors({ started, queue, load }: Situation<ScheduledCell>): boolean {
   if (load === undefined) return false;
   // A start keeps about one and a half processors busy. A smaller machine never has that many idle, but needs more than
   // half of its own, so that one busy thread on two processors prevents a start.
   const perStart = Math.min(1.5, 0.6 * load.processors);
-  const unmeasured = ({ stage, since }: Job): number => {
+  const unmeasured = ({ stage, since }: ScheduledCell): number => {
     if (stage === "starting") return perStart;
     return since > load.since && ["preparing", "testing", "removing"].includes(stage) ? 1 : 0;
   };

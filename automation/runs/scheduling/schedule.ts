@@ -5,12 +5,12 @@ import { unstarted, type CellBasics } from "../results/cell-basics";
 import type { CellResult } from "../../report/run-report";
 import type { Judged } from "../../worker/protocol";
 import type { ShownVerdict } from "../events";
-import { nextStep, type Job, type Load, type Stage, type Step } from "./next-step";
+import { nextStep, type ScheduledCell, type Load, type CellStage, type SchedulerStep } from "./next-step";
 import type { Capacity } from "../../../core/checks/capacity";
 import type { Clock } from "../results/timeline";
 
 /** A cell that is waiting to run. */
-export interface QueuedCell extends Pick<Job, "memory" | "engineMemory" | "overlap"> {
+export interface QueuedCell extends Pick<ScheduledCell, "memory" | "engineMemory" | "overlap"> {
   readonly about: CellBasics;
   /**
    * Set if the verdict is known without running the cell, because a rule refuses it or its images are
@@ -22,7 +22,7 @@ export interface QueuedCell extends Pick<Job, "memory" | "engineMemory" | "overl
 }
 
 /** A run's retry and cancellation settings. */
-export interface Policy {
+export interface RunPolicy {
   readonly room: Capacity;
   /** How many times a cell that did not pass is retried. */
   readonly retries: number;
@@ -42,7 +42,7 @@ export interface Turn {
   readonly given: AbortSignal;
   /** Aborts if the turn will never come. The reason is the cell's `Judged`. */
   readonly skipped: AbortSignal;
-  readonly enter: (stage: Stage) => void;
+  readonly enter: (stage: CellStage) => void;
   /** Counts the cells that have yet to start. */
   readonly queued: () => number;
   /** Call this as soon as the attempt has its verdict. */
@@ -55,17 +55,17 @@ export interface Turn {
  * Runs one attempt at a cell, from creation to removal. `attempt` counts from 1. Rejects only on an internal
  * error.
  */
-export type Attempt<Cell extends QueuedCell> = (
+export type RunAttempt<Cell extends QueuedCell> = (
   cell: Cell,
   attempt: number,
   turn: Turn,
 ) => Promise<CellResult>;
 
 /** The work that the scheduler starts, and what it observes. */
-export interface Work<Cell extends QueuedCell> {
+export interface SchedulerWork<Cell extends QueuedCell> {
   /** Finds a cell's images, and returns its verdict if they are unavailable. A skipped cell's call is not awaited. */
   readonly prepare: (cell: Cell) => Promise<Judged | undefined>;
-  readonly attempt: Attempt<Cell>;
+  readonly attempt: RunAttempt<Cell>;
   /** Receives a verdict that no retry follows, before the cluster is removed. */
   readonly onVerdict?: (verdict: ShownVerdict) => void;
   readonly onResult: (result: CellResult, cell: Cell) => void;
@@ -89,16 +89,16 @@ export function testSlots({ parallel }: TestSpec): number {
  */
 export function scheduleCells<Cell extends QueuedCell>(
   cells: readonly Cell[],
-  policy: Policy,
-  work: Work<Cell>,
+  policy: RunPolicy,
+  work: SchedulerWork<Cell>,
 ): Promise<void> {
   return new Scheduler(policy, work).run(cells);
 }
 
-interface Entry<Cell> extends Job {
-  stage: Stage;
+interface Entry<Cell> extends ScheduledCell {
+  stage: CellStage;
   since: number;
-  turn: Job["turn"];
+  turn: ScheduledCell["turn"];
   readonly cell: Cell;
   /** The results of its attempts so far. */
   readonly results: CellResult[];
@@ -116,8 +116,8 @@ class Scheduler<Cell extends QueuedCell> {
   #wake = (): void => undefined;
 
   constructor(
-    private readonly policy: Policy,
-    private readonly work: Work<Cell>,
+    private readonly policy: RunPolicy,
+    private readonly work: SchedulerWork<Cell>,
   ) {}
 
   async run(cells: readonly Cell[]): Promise<void> {
@@ -154,7 +154,7 @@ class Scheduler<Cell extends QueuedCell> {
     return step !== undefined;
   }
 
-  #take({ kind, job }: Step<Entry<Cell>>, stop: Judged | undefined): void {
+  #take({ kind, job }: SchedulerStep<Entry<Cell>>, stop: Judged | undefined): void {
     if (stop !== undefined) this.#skip(job, stop);
     else if (kind === "prepare") this.#inBackground(this.#prepare(job));
     else {
@@ -273,7 +273,7 @@ class Scheduler<Cell extends QueuedCell> {
     };
   }
 
-  #enter(entry: Entry<Cell>, stage: Stage): void {
+  #enter(entry: Entry<Cell>, stage: CellStage): void {
     if (entry.stage === stage) return;
     entry.stage = stage;
     entry.since = this.work.clock();

@@ -8,7 +8,7 @@ import { show } from "../../../core/config/problems/wording";
 import { docker, DockerError } from "../../../core/engine/docker";
 import { inspectImages } from "../../../core/engine/docker-queries";
 import type { WorkOptions } from "../../../core/engine/docker-stream";
-import { isFailed, lookUp, type Found, type ImageOptions } from "../../../core/images/registry/look-up";
+import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../../../core/images/registry/look-up";
 import { PreconditionError } from "../../../core/base/errors";
 import { plainValue } from "../../../core/system/secrets";
 import { containerImage } from "../../../core/images/sources/container-image";
@@ -51,7 +51,10 @@ export async function prepareTest(
   );
 }
 
-async function findTestImage(image: NonNullable<TestSpec["image"]>, options: ImageOptions): Promise<Found> {
+async function findTestImage(
+  image: NonNullable<TestSpec["image"]>,
+  options: ImageOptions,
+): Promise<FoundImage> {
   if (typeof image === "object") return containerImage("test.image", image, options);
   // The platform is only a preference, because an image may bring a libmesos of its own.
   const preferred = options.platform === undefined ? [] : await lookUp([image], options);

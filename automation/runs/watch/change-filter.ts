@@ -1,8 +1,8 @@
 import { hash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
-import type { FileChange } from "./file-watcher";
+import type { WatchedChange } from "./file-watcher";
 
-export interface Change extends Omit<FileChange, "ignored"> {
+export interface RelevantChange extends Omit<WatchedChange, "ignored"> {
   /** Whether the file is watched only because the matrix names it, and may be the output of `test.build`. */
   readonly mayBeBuilt: boolean;
 }
@@ -11,7 +11,7 @@ export interface Change extends Omit<FileChange, "ignored"> {
  * Whose a file is. `user`: git tracks it, or the matrix names it. `shared`: git tracks it, but the cluster can write
  * to it. `unknown`: any other file.
  */
-export type Owner = "user" | "shared" | "unknown";
+export type FileOwner = "user" | "shared" | "unknown";
 
 /** How a round ended. `failed` means that it tested nothing, for example because the build failed. */
 export type RoundEnd = "complete" | "failed" | "cancelled";
@@ -48,14 +48,14 @@ export class ChangeFilter {
   /** @param saved files that the user is known to have edited */
   constructor(
     saved: readonly string[],
-    private readonly ownerOf: (file: string) => Owner,
+    private readonly ownerOf: (file: string) => FileOwner,
   ) {
     this.#saved = new Set(saved);
     for (const file of saved) this.#hashes.set(file, contentHash(file));
   }
 
   /** @param rested the milliseconds since the last round ended */
-  betweenRounds(change: Change, rested: number): "retest" | "untested" | "nothing" {
+  betweenRounds(change: RelevantChange, rested: number): "retest" | "untested" | "nothing" {
     const { file } = change;
     this.#rehash(change);
     if (rested < pipeDelay && this.#untested.has(file)) return "nothing";
@@ -74,7 +74,7 @@ export class ChangeFilter {
    * Records a change. `cancel`: the round should stop. `finish`: it should finish, and another will follow. `nothing`:
    * the content is the same, or no round will follow.
    */
-  duringRound(change: Change): "cancel" | "finish" | "nothing" {
+  duringRound(change: RelevantChange): "cancel" | "finish" | "nothing" {
     const { file, kind } = change;
     const before = this.#hashes.get(file);
     const now = this.#rehash(change);
@@ -107,7 +107,7 @@ export class ChangeFilter {
     return { retest: [], untested: changed };
   }
 
-  #rehash({ file, kind }: Change): string | undefined {
+  #rehash({ file, kind }: RelevantChange): string | undefined {
     const now = kind === "deleted" ? undefined : contentHash(file);
     if (now === undefined) this.#hashes.delete(file);
     else this.#hashes.set(file, now);

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { PreconditionError } from "../../../core/base/errors";
 import { type IgnoreRules, isIgnored, withOwnRules } from "./ignore-rules";
 
-export interface FileChange {
+export interface WatchedChange {
   /** An absolute path. */
   readonly file: string;
   readonly kind: "created" | "modified" | "deleted";
@@ -18,7 +18,7 @@ export interface WatcherOptions {
   readonly ignored?: boolean;
   /** Chooses the files and folders to watch. It is not asked about the content of a folder that it rejects. */
   readonly selects: (file: string, stats: Stats, ignored: boolean) => boolean;
-  readonly onChanges: (changes: readonly FileChange[]) => void;
+  readonly onChanges: (changes: readonly WatchedChange[]) => void;
   /** Called if the folder can no longer be watched completely. */
   readonly onError: (error: unknown) => void;
   /** The maximum number of files to watch. Default: 100,000. */
@@ -49,7 +49,7 @@ export function versionOf({ ino, size, mtimeMs, mode }: Stats): string {
   return `${ino} ${size} ${mtimeMs} ${mode & 0o100}`;
 }
 
-export function kindOfChange(before: string | undefined, after: string | undefined): FileChange["kind"] {
+export function kindOfChange(before: string | undefined, after: string | undefined): WatchedChange["kind"] {
   if (before === undefined) return "created";
   return after === undefined ? "deleted" : "modified";
 }
@@ -97,7 +97,7 @@ export class FileWatcher {
     this.#dirty.clear();
     this.#events = 0;
     try {
-      const changes: FileChange[] = [];
+      const changes: WatchedChange[] = [];
       for (const file of dirty) this.#rescan(file, changes);
       if (changes.length > 0) this.options.onChanges(changes);
     } catch (error) {
@@ -121,12 +121,12 @@ export class FileWatcher {
     this.#treeWatcher?.close();
   }
 
-  #rescan(place: string, changes: FileChange[]): void {
+  #rescan(place: string, changes: WatchedChange[]): void {
     const parent = place === this.root ? this.#above : this.#folders.get(path.dirname(place));
     if (parent !== undefined) this.#scan(place, parent, changes, true);
   }
 
-  #scan(place: string, parent: Parent, changes: FileChange[], mayExist: boolean): void {
+  #scan(place: string, parent: Parent, changes: WatchedChange[], mayExist: boolean): void {
     const isRoot = place === this.root;
     const stat = isRoot ? statSync : lstatSync;
     const found = mayExist ? ifReadable(() => stat(place, { throwIfNoEntry: false })) : undefined;
@@ -151,7 +151,7 @@ export class FileWatcher {
     }
   }
 
-  #scanFolder(place: string, parent: Parent, changes: FileChange[], exists: boolean): void {
+  #scanFolder(place: string, parent: Parent, changes: WatchedChange[], exists: boolean): void {
     const known = this.#folders.get(place);
     if (known === undefined && !exists) return;
     // Start watching before listing the folder, so that a file created between the two steps is not missed.

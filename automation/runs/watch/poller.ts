@@ -1,5 +1,5 @@
 import { type Stats, statSync } from "node:fs";
-import { type FileChange, ifReadable, kindOfChange, versionOf } from "./file-watcher";
+import { type WatchedChange, ifReadable, kindOfChange, versionOf } from "./file-watcher";
 
 /** Milliseconds between two checks. */
 const interval = 200;
@@ -11,7 +11,7 @@ export class Poller {
 
   /** @param onChange `isFolder` says whether the path is a folder or has just stopped being one */
   constructor(
-    private readonly onChange: (file: string, kind: FileChange["kind"], isFolder: boolean) => void,
+    private readonly onChange: (file: string, kind: WatchedChange["kind"], isFolder: boolean) => void,
   ) {}
 
   /** Replaces the paths to poll. A new path's present state is not reported. */

@@ -4,17 +4,17 @@ import { setTimeout as pause } from "node:timers/promises";
 import { inspectPath } from "../../../core/config/load";
 import { PreconditionError } from "../../../core/base/errors";
 import { cacheDir, stateDir } from "../../../core/system/paths";
-import type { Change, Owner } from "./change-filter";
-import { batchTime, type FileChange, FileWatcher } from "./file-watcher";
+import type { RelevantChange, FileOwner } from "./change-filter";
+import { batchTime, type WatchedChange, FileWatcher } from "./file-watcher";
 import { inheritedRules } from "./ignore-rules";
 import { type NamedPaths, namedPaths } from "./named-paths";
 import { isInside } from "../../../core/base/paths";
 import { Poller } from "./poller";
 import { indexFile, trackedFiles } from "./tracked-files";
-import { hasMoreFilesThan, isInScope, planScope, type Scope } from "./watch-scope";
+import { hasMoreFilesThan, isInScope, planScope, type WatchScope } from "./watch-scope";
 
 /** The locations that watch mode needs, as absolute paths. */
-export interface Project {
+export interface WatchedProject {
   readonly folder: string;
   readonly matrixFile: string;
   /** The output folder, which has one subfolder per run. */
@@ -22,14 +22,14 @@ export interface Project {
 }
 
 export interface ProjectListeners {
-  readonly onChanges: (changes: readonly Change[]) => void;
+  readonly onChanges: (changes: readonly RelevantChange[]) => void;
   /** Called once for each part of the project whose changes will go unnoticed. */
-  readonly onGap: (gap: Gap) => void;
+  readonly onGap: (gap: WatchGap) => void;
   /** Called if the project can no longer be watched completely. */
   readonly onError: (error: unknown) => void;
 }
 
-export type Gap =
+export type WatchGap =
   | { readonly kind: "writable" | "huge"; readonly place: string }
   | { readonly kind: "git" | "too-large"; readonly place: string; readonly reason: string };
 
@@ -49,12 +49,12 @@ export class ProjectWatcher {
   readonly #ours = [stateDir(), cacheDir()];
   readonly #redirected = [fstatSync(1), fstatSync(2)];
   #named: NamedPaths = { inputs: [], early: [], clusterWrites: [], testWrites: [] };
-  #scope: Scope;
+  #scope: WatchScope;
   #tracked: ReadonlySet<string> = new Set();
   #askingGit = Promise.resolve();
 
   private constructor(
-    private readonly project: Project,
+    private readonly project: WatchedProject,
     private readonly index: string,
     private readonly listeners: ProjectListeners,
   ) {
@@ -62,7 +62,7 @@ export class ProjectWatcher {
   }
 
   /** @throws PreconditionError if the project's folder is too large to watch */
-  static async open(project: Project, listeners: ProjectListeners): Promise<ProjectWatcher> {
+  static async open(project: WatchedProject, listeners: ProjectListeners): Promise<ProjectWatcher> {
     const watcher = new ProjectWatcher(project, await indexFile(project.folder), listeners);
     try {
       await watcher.#askGit();
@@ -75,7 +75,7 @@ export class ProjectWatcher {
     return watcher;
   }
 
-  ownerOf(file: string): Owner {
+  ownerOf(file: string): FileOwner {
     const { files, clusterWrites } = this.#scope;
     if (files.has(file)) return "user";
     if (!this.#tracked.has(file)) return "unknown";
@@ -125,7 +125,7 @@ export class ProjectWatcher {
     for (const root of this.#trees.keys()) this.#closeTree(root);
   }
 
-  #planned(): Scope {
+  #planned(): WatchScope {
     this.#named = namedPaths(this.project.matrixFile, this.project.folder) ?? this.#named;
     const scope = planScope(this.project, this.#named, inspectPath, (folder) => this.#isHuge(folder));
     this.#poller.poll([this.index, ...scope.polled]);
@@ -165,12 +165,12 @@ export class ProjectWatcher {
     return isInScope(this.#scope, file, ignored);
   }
 
-  #described({ ignored, ...change }: FileChange): Change {
+  #described({ ignored, ...change }: WatchedChange): RelevantChange {
     const mayBeBuilt = ignored && !this.#tracked.has(change.file) && !this.#scope.early.has(change.file);
     return { ...change, mayBeBuilt };
   }
 
-  #polledChanged(file: string, kind: FileChange["kind"], isFolder: boolean): void {
+  #polledChanged(file: string, kind: WatchedChange["kind"], isFolder: boolean): void {
     if (file === this.index) {
       this.#askingGit = this.#askingGit.then(() => this.#askGit()).catch(this.listeners.onError);
       return;
@@ -211,7 +211,7 @@ export class ProjectWatcher {
     this.#trees.delete(root);
   }
 
-  #reportGap(gap: Gap): void {
+  #reportGap(gap: WatchGap): void {
     const key = `${gap.kind} ${gap.place}`;
     if (!this.#gaps.has(key)) this.listeners.onGap(gap);
     this.#gaps.add(key);
@@ -219,6 +219,6 @@ export class ProjectWatcher {
 }
 
 /** Lists the paths that a scope treats differently from the rest of the project. */
-function specialPaths({ files, folders, leading, writable }: Scope): string[] {
+function specialPaths({ files, folders, leading, writable }: WatchScope): string[] {
   return [...files, ...folders, ...leading, ...writable];
 }

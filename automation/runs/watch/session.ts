@@ -1,6 +1,6 @@
 import type { CellResult } from "../../report/run-report";
 import { mayRunAgain } from "../results/verdicts";
-import { type Change, ChangeFilter, type Owner } from "./change-filter";
+import { type RelevantChange, ChangeFilter, type FileOwner } from "./change-filter";
 
 /** One run of the matrix in a watch session. */
 export interface Round {
@@ -51,7 +51,7 @@ export class WatchSession {
   /** @param now a clock in milliseconds */
   constructor(
     matrixFile: string,
-    ownerOf: (file: string) => Owner,
+    ownerOf: (file: string) => FileOwner,
     private readonly steps: SessionSteps,
     private readonly now: () => number = () => performance.now(),
   ) {
@@ -65,7 +65,7 @@ export class WatchSession {
     this.#wake();
   }
 
-  filesChanged(changes: readonly Change[]): void {
+  filesChanged(changes: readonly RelevantChange[]): void {
     const round = this.#current;
     if (round === undefined) {
       this.#changedBetweenRounds(changes);
@@ -124,7 +124,7 @@ export class WatchSession {
     if (untested.length > 0) this.steps.onUntested(untested);
   }
 
-  #changedBetweenRounds(changes: readonly Change[]): void {
+  #changedBetweenRounds(changes: readonly RelevantChange[]): void {
     const rested = this.now() - this.#idleSince;
     const files = { retest: [] as string[], untested: [] as string[], nothing: [] as string[] };
     for (const change of changes) files[this.#filter.betweenRounds(change, rested)].push(change.file);

@@ -3,12 +3,12 @@ import * as path from "node:path";
 import type { PathInspector } from "../../../core/config/mounted-paths";
 import { ifReadable } from "./file-watcher";
 import { hasBuiltInName } from "./ignore-rules";
-import { type NamedPaths } from "./named-paths";
+import type { NamedPaths } from "./named-paths";
 import { isInside } from "../../../core/base/paths";
 import { addWithParents } from "./tracked-files";
 
 /** What the matrix file adds to the watched files and takes from them. Paths are real unless noted otherwise. */
-export interface Scope {
+export interface WatchScope {
   /** The matrix file and its inputs, as it names them. */
   readonly polled: readonly string[];
   /** The files among them, both as named and with links resolved. */
@@ -31,7 +31,7 @@ export function planScope(
   named: NamedPaths,
   inspect: PathInspector,
   isHuge: (folder: string) => boolean,
-): Scope {
+): WatchScope {
   const real = (file: string): string => inspect(file)?.real ?? file;
   const polled = [...new Set([matrixFile, ...named.inputs])];
   const writes = [...named.clusterWrites, ...named.testWrites];
@@ -62,7 +62,11 @@ export function planScope(
 }
 
 /** Whether to watch a file or folder that git does not track. */
-export function isInScope({ folders, leading, writable }: Scope, file: string, ignored: boolean): boolean {
+export function isInScope(
+  { folders, leading, writable }: WatchScope,
+  file: string,
+  ignored: boolean,
+): boolean {
   if (leading.has(file)) return true;
   const around = folders.filter((folder) => isInside(file, folder));
   // If mounts are nested, the innermost one decides.

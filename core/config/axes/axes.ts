@@ -27,7 +27,7 @@ export interface Axis {
   readonly values: readonly AxisValue[];
 }
 
-export interface Axes {
+export interface ParsedAxes {
   readonly axes: readonly Axis[];
   readonly faults: readonly Fault[];
   /** One note for each version range in which some versions were skipped. */
@@ -35,7 +35,7 @@ export interface Axes {
 }
 
 /** Reads the axes in file order. If an axis has errors, its valid values are kept so that they can still be checked. */
-export function readAxes(view: View, cluster: unknown): Axes {
+export function readAxes(view: View, cluster: unknown): ParsedAxes {
   if (!isMapping(view.value)) return { axes: [], faults: [], notes: [] };
   const notes: string[] = [];
   const names = Object.keys(view.value);

@@ -2,7 +2,7 @@
 import { usableName } from "../containers/names";
 import { variablePrefix } from "../containers/variables";
 import { defaultZookeeperPath, zookeeperPathOf } from "../fields/zookeeper-path";
-import type { ClusterSpec, NodeRole } from "../spec";
+import type { ClusterSpec, ReplacedSection } from "../spec";
 import { isZookeeper, mesosUrls, type ServiceWithRole } from "./roles";
 import { isIp, isMachine, serviceAt } from "./service-facts";
 
@@ -21,7 +21,7 @@ export interface StaleAddress {
   readonly replacement: string | undefined;
 }
 
-const nodePorts: Readonly<Record<NodeRole, number>> = { masters: 5050, agents: 5051, zookeeper: 2181 };
+const nodePorts: Readonly<Record<ReplacedSection, number>> = { masters: 5050, agents: 5051, zookeeper: 2181 };
 
 const hostPattern = String.raw`(?:[\w.-]+|\[::1\])`;
 const serverPattern = String.raw`${hostPattern}?:\d{2,5}`;
@@ -73,7 +73,7 @@ export function correctedPair(
 
 /** An address's destination under Compose. Role and service are both unset for the host machine. */
 interface Target {
-  readonly role?: NodeRole | undefined;
+  readonly role?: ReplacedSection | undefined;
   readonly service?: ServiceWithRole | undefined;
   readonly port: number;
 }

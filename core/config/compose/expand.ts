@@ -2,14 +2,14 @@
 import { withoutEmptyFields } from "../containers/without-empty";
 import { isServiceHost, usableName } from "../containers/names";
 import { emptyVariables, unescaped } from "../containers/variables";
-import { type View } from "../problems/document-part";
+import type { View } from "../problems/document-part";
 import { stringsOf, valueAt } from "../../base/json";
 import type { Fault, Path } from "../problems/fault";
 import { show } from "../problems/wording";
 import { hasDockerSocket } from "../mounted-paths";
 import type { ClusterSpec, ContainerSpec } from "../spec";
 import { flowText, yamlLines } from "../yaml/flow-text";
-import type { Source } from "../yaml/source";
+import type { YamlSource } from "../yaml/source";
 import { overridden, unsettingRefused, withoutDependencies } from "./overrides";
 import { composeProblems } from "./problems";
 import { composeReview, withNodeNames } from "./replacement";
@@ -20,9 +20,9 @@ import {
   missingRoles,
   selectionFaults,
   selectServices,
-  type Selection,
+  type ServiceSelection,
 } from "./selection";
-import { convertedServices, type Service } from "./services";
+import { convertedServices, type ConvertedService } from "./services";
 
 /** A cluster whose containers are all written out. */
 export interface ExpandedCluster extends View {
@@ -32,7 +32,7 @@ export interface ExpandedCluster extends View {
 
 export interface Expansion {
   /** The config file. Its faults and problems include those of the Compose file. */
-  readonly source: Source;
+  readonly source: YamlSource;
   /** @param features the cluster whose features decide which variables are empty; by default, the written one */
   readonly cluster: (features?: unknown) => ExpandedCluster;
 }
@@ -41,7 +41,7 @@ export interface Expansion {
 const inCompose = "\0compose";
 
 /** @throws ConfigError if Compose cannot read the file */
-export function withComposeFile(source: Source, cluster: View, run: RunCompose): Expansion {
+export function withComposeFile(source: YamlSource, cluster: View, run: RunCompose): Expansion {
   const written = writtenContainers(cluster);
   if (written?.request === undefined) {
     const rest = { ...(cluster.value as object), containers: undefined };
@@ -75,7 +75,7 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
     known.set(empty.join(), view);
     return view;
   };
-  const problems: Source["problems"] = (all, hidden) => [
+  const problems: YamlSource["problems"] = (all, hidden) => [
     ...source.problems(
       all.filter(({ path }) => path[0] !== inCompose),
       hidden,
@@ -100,7 +100,7 @@ export function withComposeFile(source: Source, cluster: View, run: RunCompose):
  */
 function withUnsetRemedy(
   fault: Fault,
-  selection: Selection,
+  selection: ServiceSelection,
   written: unknown,
   containerOf: (service: string) => unknown,
 ): Fault {
@@ -132,7 +132,7 @@ function withUnsetRemedy(
 }
 
 /** @param container the service with the user's changes */
-function serviceFaults({ service, findings }: Service, container: unknown): Fault[] {
+function serviceFaults({ service, findings }: ConvertedService, container: unknown): Fault[] {
   const sources = [valueAt(container, ["volumes"])].flat().map((one) => valueAt(one, ["source"]));
   const socket = {
     path: ["services", service, "volumes"],
@@ -147,9 +147,9 @@ function serviceFaults({ service, findings }: Service, container: unknown): Faul
 
 function expanded(
   cluster: View,
-  selection: Selection,
+  selection: ServiceSelection,
   project: ComposeProject,
-  services: ReadonlyMap<string, Service>,
+  services: ReadonlyMap<string, ConvertedService>,
 ): ExpandedCluster {
   const keyOf = (name: string): string => entryKey(services.get(name)?.service ?? name, selection);
   const { inline } = selection;
@@ -194,7 +194,7 @@ function expanded(
 
 function completed(
   spec: ContainerSpec,
-  service: Service | undefined,
+  service: ConvertedService | undefined,
   project: ComposeProject,
   cluster: ClusterSpec,
 ): ContainerSpec {

@@ -9,13 +9,13 @@ import { addressAdvice } from "./address-advice";
 import { droppedEntries, withKeys } from "./overrides";
 import type { ComposeProject } from "./request";
 import { isZookeeper, mesosPath } from "./roles";
-import { entryKey, missingRoles, rolesOf, type Selection } from "./selection";
+import { entryKey, missingRoles, rolesOf, type ServiceSelection } from "./selection";
 import { wordsIn } from "./service-facts";
-import type { Service } from "./services";
+import type { ConvertedService } from "./services";
 import { sum } from "../../base/collections";
 
 /** On a host, the clusters share an address and differ in their ports, so `master:5050` could be another cell's. */
-export function withNodeNames(spec: ClusterSpec, { all, isListOnly }: Selection): ClusterSpec {
+export function withNodeNames(spec: ClusterSpec, { all, isListOnly }: ServiceSelection): ClusterSpec {
   if (spec.target.kind !== "local") return spec;
   const { containers = [] } = spec;
   const taken = containers.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
@@ -36,7 +36,11 @@ export function composeReview(
     selection,
     project,
     services,
-  }: { selection: Selection; project: ComposeProject; services: ReadonlyMap<string, Service> },
+  }: {
+    selection: ServiceSelection;
+    project: ComposeProject;
+    services: ReadonlyMap<string, ConvertedService>;
+  },
 ): ComposeReview {
   const { all, inline } = selection;
   const texts = [...project.texts.values(), JSON.stringify(inline)];
@@ -88,7 +92,11 @@ export function composeReview(
 }
 
 /** The path is not taken from the file unasked, because an existing cluster cannot change it. */
-function pathNotes(spec: ClusterSpec, { all }: Selection, isWritten: (part: string) => boolean): string[] {
+function pathNotes(
+  spec: ClusterSpec,
+  { all }: ServiceSelection,
+  isWritten: (part: string) => boolean,
+): string[] {
   const [theirs, ours] = [mesosPath(all), zookeeperPathOf(spec)];
   if (theirs === undefined || theirs === ours) return [];
   const shown = isWritten(theirs) ? theirs : "PATH";
@@ -97,7 +105,7 @@ function pathNotes(spec: ClusterSpec, { all }: Selection, isWritten: (part: stri
   ];
 }
 
-function hostNetworkNotes({ all, chosen }: Selection): string[] {
+function hostNetworkNotes({ all, chosen }: ServiceSelection): string[] {
   const moved = all
     .filter((one) => one.usesHostNetwork && chosen.includes(one.service))
     .map(({ service }) => service);
@@ -107,10 +115,10 @@ function hostNetworkNotes({ all, chosen }: Selection): string[] {
   ];
 }
 
-function roleNotes(spec: ClusterSpec, selection: Selection): string[] {
+function roleNotes(spec: ClusterSpec, selection: ServiceSelection): string[] {
   const { all, chosen, replaced, inline, isListOnly } = selection;
   if (replaced.length === 0) return [];
-  const having = (role: string): Selection["all"] => all.filter((one) => one.role === role);
+  const having = (role: string): ServiceSelection["all"] => all.filter((one) => one.role === role);
   const agents = sum(having("agents").map(({ replicas }) => replicas));
   const ours = sum(spec.agents.map(({ count }) => count));
   const [master, ...more] = having("masters");

@@ -2,19 +2,19 @@
 import { posix } from "node:path";
 import { zookeeperPathRule } from "../fields/zookeeper-path";
 import { stringsOf, valueAt } from "../../base/json";
-import type { NodeRole } from "../spec";
+import type { ReplacedSection } from "../spec";
 import { mappingAt } from "./file-text";
 import { mesosProgram, serviceAt, wordsIn, type ServiceFacts } from "./service-facts";
 import { sum } from "../../base/collections";
 
-export const nodeRoles: readonly NodeRole[] = ["masters", "agents", "zookeeper"];
+export const nodeRoles: readonly ReplacedSection[] = ["masters", "agents", "zookeeper"];
 
 /** The services that the user has given each role. A role without a list is recognised. */
-export type WrittenRoles = Readonly<Partial<Record<NodeRole, readonly string[] | undefined>>>;
+export type WrittenRoles = Readonly<Partial<Record<ReplacedSection, readonly string[] | undefined>>>;
 
 export interface ServiceWithRole extends ServiceFacts {
   /** Undefined for a service that no node replaces. */
-  readonly role: NodeRole | undefined;
+  readonly role: ReplacedSection | undefined;
 }
 
 /** @param kept the services that the user has asked for by name */
@@ -23,7 +23,7 @@ export function withRoles(
   written: WrittenRoles,
   kept: readonly string[],
 ): ServiceWithRole[] {
-  const decided = (one: ServiceFacts, guess: NodeRole | undefined): ServiceWithRole => {
+  const decided = (one: ServiceFacts, guess: ReplacedSection | undefined): ServiceWithRole => {
     const mayGuess = guess !== undefined && written[guess] === undefined && !kept.includes(one.service);
     const given = nodeRoles.find((role) => written[role]?.includes(one.service));
     return { ...one, role: given ?? (mayGuess ? guess : undefined) };
@@ -67,7 +67,7 @@ const signs = [
 ] as const;
 
 /** A scheduler often runs in a Mesos image for the sake of libmesos, and has MESOS_MASTER, so neither proves much. */
-function mesosRole(one: ServiceFacts): NodeRole | undefined {
+function mesosRole(one: ServiceFacts): ReplacedSection | undefined {
   const { service, commands, flags } = one;
   // An agent that the user points at our masters is meant to run beside ours.
   if (flags.master?.includes("${MESOS_MATRIX_") === true && !("quorum" in flags)) return undefined;

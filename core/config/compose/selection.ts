@@ -1,7 +1,7 @@
 // Sorts a Compose file's services into those that become containers and those that nodes replace.
 import { usableName } from "../containers/names";
 import { withoutEmptyFields } from "../containers/without-empty";
-import { type View } from "../problems/document-part";
+import type { View } from "../problems/document-part";
 import { type Mapping, valueAt } from "../../base/json";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
@@ -11,7 +11,7 @@ import type { ComposeProject, ComposeRequest } from "./request";
 import { nodeRoles, withRoles, type ServiceWithRole, type WrittenRoles } from "./roles";
 import { serviceFacts } from "./service-facts";
 
-export interface Selection {
+export interface ServiceSelection {
   /** The services that `docker compose up` would start. */
   readonly all: readonly ServiceWithRole[];
   /** The services that become containers. */
@@ -31,7 +31,7 @@ export function selectServices(
   { model, configsIn }: ComposeProject,
   { services, test }: ComposeRequest,
   { roles, inline }: { readonly roles: WrittenRoles; readonly inline: Mapping },
-): Selection {
+): ServiceSelection {
   const started = serviceFacts(model).filter(({ replicas }) => replicas !== 0);
   const isTest = (name: string): boolean => name === test || usableName(name) === test;
   const hasOwnProgram = (name: string): boolean =>
@@ -65,26 +65,26 @@ export function rolesOf(all: readonly ServiceWithRole[]): WrittenRoles {
 }
 
 /** Returns the roles to write if a Dockerfile shows that one of the containers is part of Mesos. */
-export function missingRoles({ likely, chosen }: Selection): WrittenRoles | undefined {
+export function missingRoles({ likely, chosen }: ServiceSelection): WrittenRoles | undefined {
   return likely.some(({ service, role }) => role !== undefined && chosen.includes(service))
     ? rolesOf(likely)
     : undefined;
 }
 
 /** Returns the key of a service's entry, which may be the name of its container. */
-export function entryKey(service: string, { inline }: Pick<Selection, "inline">): string {
+export function entryKey(service: string, { inline }: Pick<ServiceSelection, "inline">): string {
   return Object.hasOwn(inline, usableName(service)) ? usableName(service) : service;
 }
 
 /** Lists the entries that are containers of their own, rather than changes to a service. */
-export function addedContainers(selection: Selection): [string, unknown][] {
+export function addedContainers(selection: ServiceSelection): [string, unknown][] {
   const { inline, chosen, replaced, isListOnly } = selection;
   const services = [...chosen, ...(isListOnly ? [] : replaced)].map((one) => entryKey(one, selection));
   return Object.entries(inline).filter(([name]) => !services.includes(name));
 }
 
 export function selectionFaults(
-  selection: Selection,
+  selection: ServiceSelection,
   { services, files }: ComposeRequest,
   roles: WrittenRoles,
   cluster: View,

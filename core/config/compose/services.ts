@@ -10,9 +10,9 @@ import { show } from "../problems/wording";
 import type { ContainerMount, ContainerSpec } from "../spec";
 import { assignmentsIn, mappingAt, mountSourcesIn } from "./file-text";
 import type { ComposeProject } from "./request";
-import type { Selection } from "./selection";
+import type { ServiceSelection } from "./selection";
 
-export interface Service {
+export interface ConvertedService {
   /** Its name in the Compose file. */
   readonly service: string;
   /** Its keys, as they would be written under `containers`. */
@@ -29,7 +29,10 @@ export interface Service {
 }
 
 /** Converts the chosen services, and returns them by the names that they have in a cluster. */
-export function convertedServices(project: ComposeProject, selection: Selection): Map<string, Service> {
+export function convertedServices(
+  project: ComposeProject,
+  selection: ServiceSelection,
+): Map<string, ConvertedService> {
   const written = new Set([...project.texts.values()].flatMap(assignmentsIn));
   return new Map(
     selection.chosen.map((service) => [usableName(service), converted(service, selection, project, written)]),
@@ -38,10 +41,10 @@ export function convertedServices(project: ComposeProject, selection: Selection)
 
 function converted(
   service: string,
-  { chosen, replaced, isListOnly }: Selection,
+  { chosen, replaced, isListOnly }: ServiceSelection,
   project: ComposeProject,
   written: ReadonlySet<string>,
-): Service {
+): ConvertedService {
   const resolved = valueAt(project.model, ["services", service]) as Mapping;
   const {
     profiles: _profiles,
@@ -88,7 +91,7 @@ function converted(
   };
 }
 
-function nameFindings(service: string, chosen: readonly string[]): Service["findings"] {
+function nameFindings(service: string, chosen: readonly string[]): ConvertedService["findings"] {
   const name = usableName(service);
   const twin = chosen.find((other) => other !== service && usableName(other) === name);
   if (twin === undefined) return [];
@@ -133,7 +136,7 @@ function dependenciesOf(resolved: Mapping, chosen: readonly string[]): Mapping &
   };
 }
 
-interface Storage extends Pick<Service, "mounts" | "files" | "ignored" | "findings"> {
+interface Storage extends Pick<ConvertedService, "mounts" | "files" | "ignored" | "findings"> {
   readonly volumes: readonly Mapping[];
   readonly tmpfs: readonly unknown[] | undefined;
 }
@@ -141,8 +144,8 @@ interface Storage extends Pick<Service, "mounts" | "files" | "ignored" | "findin
 /** Sorts a service's volumes, secrets and configs by how they get into the container. */
 function storageOf(service: string, resolved: Mapping, { model, texts, values }: ComposeProject): Storage {
   const storage = { volumes: [] as Mapping[], mounts: [] as ContainerMount[], ignored: [] as string[] };
-  const files: Service["files"][number][] = [];
-  const findings: Service["findings"][number][] = [];
+  const files: ConvertedService["files"][number][] = [];
+  const findings: ConvertedService["findings"][number][] = [];
   const tmpfs = listAt(resolved, "tmpfs");
   const sources = [...texts.values()].flatMap(mountSourcesIn);
   const bind = (source: string, target: string, readOnly: boolean, how: Partial<ContainerMount>): void => {
@@ -201,7 +204,7 @@ function storageOf(service: string, resolved: Mapping, { model, texts, values }:
 }
 
 /** Every cell gets a new volume of its own, which cannot stand in for one that has its data elsewhere. */
-function sharedVolume(name: string, model: unknown): Service["findings"] {
+function sharedVolume(name: string, model: unknown): ConvertedService["findings"] {
   const key = ["external", "driver_opts"].find((one) => Boolean(valueAt(model, ["volumes", name, one])));
   if (key === undefined || valueAt(model, ["volumes", name, key, "type"]) === "tmpfs") return [];
   const message = `all cells would share the data of the volume ${show(name)}`;

@@ -3,7 +3,7 @@
 import { dirname, join, resolve } from "node:path";
 import { isMapping, valueAt } from "../../base/json";
 import type { Path } from "../problems/fault";
-import { readSource, type Source } from "../yaml/source";
+import { readSource, type YamlSource } from "../yaml/source";
 
 /** The names that Pulumi accepts for a project's file. */
 export const projectNames: readonly string[] = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
@@ -17,7 +17,7 @@ export interface ProjectFile {
 /** A config value, in the file that has it. */
 export interface WrittenValue {
   readonly file: string;
-  readonly source: Source;
+  readonly source: YamlSource;
   /** The value's place in that file. */
   readonly path: Path;
 }

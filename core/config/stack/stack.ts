@@ -17,7 +17,7 @@ import {
   withoutEncrypted,
 } from "./encrypted-values";
 import { hasOwnValue, inheritedValue, type ProjectFile, type WrittenValue } from "./project-config";
-import { readSource, type Source } from "../yaml/source";
+import { readSource, type YamlSource } from "../yaml/source";
 import type { ClusterSpec } from "../spec";
 import { noCluster, noProjectCluster, stackKeys, strayKeys } from "./stack-keys";
 import { viewAt, type View } from "../problems/document-part";
@@ -68,7 +68,7 @@ export function parseStackConfig(text: string, file: string, options: StackOptio
 
 /** Finds the cluster that a stack gets from its project. Returns undefined if it has its own, or the project has none. */
 export function inheritedCluster(
-  { value }: Source,
+  { value }: YamlSource,
   file: string,
   { key, project }: Pick<StackOptions, "key" | "project">,
 ): WrittenValue | undefined {

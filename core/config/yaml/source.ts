@@ -35,7 +35,7 @@ const tooDeep: [string, string] = [
 ];
 
 /** A parsed YAML file: its values, their source positions, and the faults found before schema validation. */
-export interface Source extends View {
+export interface YamlSource extends View {
   readonly faults: readonly Fault[];
   /**
    * Converts faults to problems with file positions, deduplicated and in file order. The first `hidden` segments of
@@ -48,7 +48,7 @@ export interface Source extends View {
  * Parses YAML text. Throws ConfigError unless it is a single valid document.
  * @param read validates a text; used to suggest the indentation fix that leaves the fewest problems
  */
-export function readSource(text: string, file: string, read?: (text: string) => unknown): Source {
+export function readSource(text: string, file: string, read?: (text: string) => unknown): YamlSource {
   const plain = withPlainWhitespace(text);
   refuseFence(plain, file);
   rejectExtremeNesting(plain, file);

@@ -19,7 +19,7 @@ const program = [
 export async function datagrams(
   link: Pick<SshLink, "try">,
   { address, port }: { readonly address: string; readonly port: number },
-): Promise<Exchange | undefined> {
+): Promise<SendDatagram | undefined> {
   const { code } = await link.try("bash", "-c", ":");
   if (code !== 0) return undefined;
   return async (datagram) => {
@@ -33,4 +33,4 @@ export async function datagrams(
 }
 
 /** Sends a datagram and resolves with the reply. */
-export type Exchange = (datagram: Buffer) => Promise<Buffer>;
+export type SendDatagram = (datagram: Buffer) => Promise<Buffer>;

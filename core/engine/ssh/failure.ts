@@ -11,7 +11,7 @@ import { needsNoPassphrase, output } from "./tools";
 export type FailureKind = "away" | "denied" | "other";
 
 /** A failed login. */
-export interface Attempt extends Reachable {
+export interface FailedLogin extends Reachable {
   readonly settings: SshSettings;
   /** The messages of ssh itself. */
   readonly log: string;
@@ -27,7 +27,7 @@ const closedEarly = /kex_exchange_identification|banner exchange|Connection (?:c
 const causes: readonly {
   readonly pattern: RegExp;
   readonly kind?: FailureKind;
-  readonly explain: (host: Attempt, match: RegExpExecArray) => string | Promise<string>;
+  readonly explain: (host: FailedLogin, match: RegExpExecArray) => string | Promise<string>;
 }[] = [
   {
     pattern: /REMOTE HOST IDENTIFICATION HAS CHANGED|key .* has changed|Host key for .* has changed/i,
@@ -93,12 +93,12 @@ const causes: readonly {
 ];
 
 /** Explains a failed login: `h1 (root@192.0.2.10): problem; remedy`. */
-export async function sshFailure(attempt: Attempt): Promise<{ kind: FailureKind; message: string }> {
+export async function sshFailure(attempt: FailedLogin): Promise<{ kind: FailureKind; message: string }> {
   const [kind, text] = await explained(attempt);
   return { kind, message: `${where(attempt)}: ${text}` };
 }
 
-async function explained(attempt: Attempt): Promise<[FailureKind, string]> {
+async function explained(attempt: FailedLogin): Promise<[FailureKind, string]> {
   const { login, settings, log, output: printed, accepted } = attempt;
   if (accepted) {
     return [
@@ -129,7 +129,7 @@ function quoted(text: string): string {
   return last === "" ? "" : ` (${printable(last)})`;
 }
 
-function hostName({ login, settings }: Attempt): string {
+function hostName({ login, settings }: FailedLogin): string {
   return printable(settings.get("hostname") ?? login.address);
 }
 
@@ -149,7 +149,7 @@ async function refused({ user, identity }: Reachable["login"]): Promise<string> 
  * Fetches the host's current key. Returns text with the fingerprint, which the user should verify, and the key
  * itself, which can be pasted into `hostKey`.
  */
-async function offered({ login, settings }: Attempt): Promise<string> {
+async function offered({ login, settings }: FailedLogin): Promise<string> {
   const folder = await mkdtemp(path.join(os.tmpdir(), "mm-"));
   const file = path.join(folder, "known_hosts");
   // Let ssh record the key, because ssh-keyscan knows neither aliases nor jump hosts. No credentials are offered.

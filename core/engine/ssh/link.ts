@@ -8,7 +8,7 @@ import { type ProgramResult, runProgram } from "../program";
 import { type FailureKind, sshFailure } from "./failure";
 import { HostError } from "./host-error";
 import { pathOption, type Reachable, sshOptions, sshDestination, where } from "./login";
-import { type CommandResult, type RunOptions, ShellSession } from "./session";
+import { type CommandResult, type CommandOptions, ShellSession } from "./session";
 import { type SshSettings, sshSettings } from "./settings";
 import { SharedLogins } from "./shared-logins";
 import {
@@ -164,7 +164,7 @@ export class SshLink {
   }
 
   /** Runs a command line of sh on the host. @throws HostError if the connection ends first */
-  async shell(line: string, options: RunOptions): Promise<CommandResult> {
+  async shell(line: string, options: CommandOptions): Promise<CommandResult> {
     const answer = await this.session.run(line, options);
     if (typeof answer !== "string") return answer;
     const why = answer === "timeout" ? "ssh did not answer in time" : "the ssh connection was lost";

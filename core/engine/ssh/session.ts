@@ -9,7 +9,7 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-export interface RunOptions {
+export interface CommandOptions {
   /** The session is ended if the command takes longer than this many seconds. */
   readonly timeout: number;
   /** The session is ended when this signal is aborted. */
@@ -74,7 +74,7 @@ export class ShellSession {
   }
 
   /** Runs a command line after the earlier ones have finished. Its stdin is empty. */
-  run(line: string, options: RunOptions): Promise<Answer> {
+  run(line: string, options: CommandOptions): Promise<Answer> {
     const answer = this.#last.then(() => this.#runNow(line, options));
     this.#last = answer;
     return answer;
@@ -88,7 +88,7 @@ export class ShellSession {
     await this.ended;
   }
 
-  #runNow(line: string, { timeout, signal, onLine }: RunOptions): Promise<Answer> {
+  #runNow(line: string, { timeout, signal, onLine }: CommandOptions): Promise<Answer> {
     const mark = this.#mark;
     // The whole result arrives on stdout, because ssh and the login shell write to stderr too.
     this.#child.stdin?.write(

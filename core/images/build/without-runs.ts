@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { docker } from "../../engine/docker";
 import { isRunOutput } from "../../system/run-output";
 import { guardedFolder } from "../../system/temp-folders";
-import { type Counts, filesBelow } from "../content-hash";
+import { type PathFilter, filesBelow } from "../content-hash";
 import { contextRules } from "../sources/build-context";
 import { openFolders } from "./context";
 
@@ -80,7 +80,7 @@ async function copied(
   // Docker needs the Dockerfile and the list even if the list names them.
   const isNeeded = (name: string): boolean =>
     name === ".dockerignore" || `${recipe}/`.startsWith(path.join(source, name, "/"));
-  const counts: Counts = (name, isFolder) =>
+  const counts: PathFilter = (name, isFolder) =>
     isNeeded(name) || !(isSkipped(name) || isRunOutput(path.join(source, name), isFolder));
   // A folder gets its mode after its files, because it may be read-only.
   for (const name of ["", ...(await filesBelow(source, counts, true))].reverse()) {

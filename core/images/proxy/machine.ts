@@ -3,7 +3,7 @@ import * as os from "node:os";
 import { orUndefined } from "../../base/errors";
 
 /** The properties of a machine that determine how its package managers download. */
-export interface Machine {
+export interface DownloadEnvironment {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly home: string;
   /** Reads a file. Returns undefined if the file is missing or unreadable. */
@@ -18,13 +18,13 @@ const systemBundles = [
 ];
 const bundleVariables = ["REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS"];
 
-export function thisMachine(): Machine {
+export function thisMachine(): DownloadEnvironment {
   const read = (file: string): Buffer | undefined => orUndefined(() => readFileSync(file));
   return { env: process.env, home: os.homedir(), read };
 }
 
 /** Reads the CA bundles that a machine trusts. @param extra the path of one more bundle */
-export function trustedBundles({ env, read }: Machine, extra?: string): Buffer[] {
+export function trustedBundles({ env, read }: DownloadEnvironment, extra?: string): Buffer[] {
   const bundles = [...systemBundles, ...bundleVariables.map((name) => env[name]), extra];
   return [...new Set(bundles)].flatMap((file) =>
     file === undefined || file === "" ? [] : (read(file) ?? []),

@@ -29,10 +29,10 @@ export function registryOf(spec: RegistrySpec | undefined): Registry | undefined
 }
 
 /** A resolved image, without the `asked` field that records the original request. */
-export type Answer = Omit<ResolvedImage, "asked">;
+export type ImageAnswer = Omit<ResolvedImage, "asked">;
 
 /** A resolved image without the environment variables that its containers need. */
-export type Found = Omit<Answer, "env">;
+export type FoundImage = Omit<ImageAnswer, "env">;
 
 /**
  * Finds the first available image among several references, checking the engine first and then the registry. Returns
@@ -41,7 +41,7 @@ export type Found = Omit<Answer, "env">;
 export async function lookUp(
   references: readonly string[],
   options: ImageOptions,
-): Promise<Found | readonly PullFailure[]> {
+): Promise<FoundImage | readonly PullFailure[]> {
   const local = options.refresh ? undefined : await onEngine(references, options);
   if (local !== undefined) return local;
   const failures: PullFailure[] = [];
@@ -82,7 +82,7 @@ export async function pullOrConvert(
 async function onEngine(
   references: readonly string[],
   { platform }: ImageOptions,
-): Promise<Found | undefined> {
+): Promise<FoundImage | undefined> {
   for (const reference of references) {
     const image = await findFor(reference, platform);
     if (image !== undefined) return found(image.reference, image, "engine");
@@ -91,7 +91,7 @@ async function onEngine(
 }
 
 /** Whether `lookUp` found nothing. */
-export function isFailed(answer: Found | readonly PullFailure[]): answer is readonly PullFailure[] {
+export function isFailed(answer: FoundImage | readonly PullFailure[]): answer is readonly PullFailure[] {
   return Array.isArray(answer);
 }
 
@@ -107,7 +107,7 @@ function mayBeLocalBuild(image: EngineImage): boolean {
  * Describes a local image, using the reference by which it was found. The digest is included only if the image may have
  * come from a registry.
  */
-export function found(reference: string, image: EngineImage, source: Found["source"]): Found {
+export function found(reference: string, image: EngineImage, source: FoundImage["source"]): FoundImage {
   const place = (name: string): string => Object.values(splitRepository(name)).join("/");
   const repository = repositoryOf(reference);
   const published = source === "registry" || source === "engine";
@@ -121,8 +121,8 @@ export function found(reference: string, image: EngineImage, source: Found["sour
 /** A fallback that builds an image locally if no registry has the published image. */
 export interface Fallback {
   /** Finds the result of an earlier local build. */
-  readonly before: () => Promise<Found | undefined>;
-  readonly make: () => Promise<Found>;
+  readonly before: () => Promise<FoundImage | undefined>;
+  readonly make: () => Promise<FoundImage>;
 }
 
 /**
@@ -133,7 +133,7 @@ export async function publishedOrBuilt(
   references: readonly string[],
   fallback: Fallback | undefined,
   options: ImageOptions,
-): Promise<Found | readonly PullFailure[]> {
+): Promise<FoundImage | readonly PullFailure[]> {
   const present = (await onEngine(references, options)) ?? (await fallback?.before());
   if (present !== undefined && !options.refresh) return present;
   const answer = await lookUp(references, options);

@@ -8,7 +8,14 @@ import { splitRepository } from "./tags";
 const pullTimeout = 900;
 
 /** Why a pull failed. `absent` means that the registry has no such tag or repository. */
-export type Refusal = "absent" | "denied" | "schema-1" | "platform" | "limited" | "damaged" | "unreachable";
+export type PullFailureKind =
+  | "absent"
+  | "denied"
+  | "schema-1"
+  | "platform"
+  | "limited"
+  | "damaged"
+  | "unreachable";
 
 export interface PullOptions extends WorkOptions {
   /** The registry to use instead of Docker Hub. */
@@ -22,13 +29,13 @@ export interface PullOptions extends WorkOptions {
 
 export interface PullFailure {
   readonly reference: string;
-  readonly why: Refusal;
+  readonly why: PullFailureKind;
   /** The engine's error message, on one line. */
   readonly engineMessage: string;
 }
 
 /** Maps the pull error messages of all Docker versions to a reason. The first match wins. */
-const texts: readonly (readonly [RegExp, Refusal])[] = [
+const texts: readonly (readonly [RegExp, PullFailureKind])[] = [
   [/schema 1|image format v1|unsupported media type|manifest\.v1\+(?:prettyjws|json)/i, "schema-1"],
   [
     /verification failed for digest|digest did not match|unexpected commit (?:digest|size)|short read|^unexpected EOF|blob.*unexpected EOF/i,
@@ -54,7 +61,7 @@ export function isFailedDownload({ why }: PullFailure): boolean {
 }
 
 /** Classifies the engine's error message. */
-export function refusalOf(engineMessage: string): Refusal {
+export function refusalOf(engineMessage: string): PullFailureKind {
   return texts.find(([pattern]) => pattern.test(engineMessage))?.[1] ?? "unreachable";
 }
 

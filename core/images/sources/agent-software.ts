@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { packageRoot } from "../../system/paths";
 import { copyIntoContext, withContextFolder } from "../build/context";
 import { build, findOrBuild } from "../engine-images";
-import { found, type Answer, type ImageOptions } from "../registry/look-up";
+import { found, type ImageAnswer, type ImageOptions } from "../registry/look-up";
 
 const dockerfile = path.join(packageRoot, "images", "agent-software", "Dockerfile");
 
@@ -14,10 +14,10 @@ const dockerfile = path.join(packageRoot, "images", "agent-software", "Dockerfil
  * and the script are unchanged.
  */
 export async function withSoftware(
-  image: Answer,
+  image: ImageAnswer,
   install: string | undefined,
   options: ImageOptions,
-): Promise<Answer> {
+): Promise<ImageAnswer> {
   if (install === undefined) return image;
   const reference = softwareReference(image.id, install);
   const built = await findOrBuild(reference, options, () => {

@@ -6,14 +6,14 @@ import { PreconditionError } from "../../base/errors";
 import { contentHash } from "../content-hash";
 import { findImage, loadedImages, withLoadRetry } from "../engine-images";
 import { type WorkOptions, dockerStream } from "../../engine/docker-stream";
-import { found, type Found } from "../registry/look-up";
+import { found, type FoundImage } from "../registry/look-up";
 import { measured, megabytes } from "../transfer-progress";
 
 /** The timeout for `docker load`, in seconds. */
 const loadTimeout = 900;
 
 /** Loads the image in a `docker save` archive, unless the engine already has one with the same content. */
-export async function archiveImage(file: string, options: WorkOptions): Promise<Found> {
+export async function archiveImage(file: string, options: WorkOptions): Promise<FoundImage> {
   const size = await sizeOf(file);
   const reference = `mesos-matrix/archive:${await contentHash([{ name: "archive", file }])}`;
   const present = await findImage(reference);

@@ -2,11 +2,11 @@ import { accessSync, constants } from "node:fs";
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
 import { isRunOutput } from "../../system/run-output";
-import { type Counts, filesBelow } from "../content-hash";
+import { type PathFilter, filesBelow } from "../content-hash";
 import { ignoreRules } from "../docker-ignore";
 
 /** Leaves out what changes with every commit or run, and so does not count as a change to a folder. */
-export function ownFilesOf(folder: string): Counts {
+export function ownFilesOf(folder: string): PathFilter {
   return (relative, isFolder) => relative !== ".git" && !isRunOutput(path.join(folder, relative), isFolder);
 }
 
@@ -23,7 +23,7 @@ export async function unignoredFiles(
 ): Promise<string[]> {
   const { isIgnored, isSkipped } = await contextRules(context, dockerfile);
   const isOwn = ownFilesOf(context);
-  const counts: Counts = (relative, isFolder) => !isSkipped(relative) && isOwn(relative, isFolder);
+  const counts: PathFilter = (relative, isFolder) => !isSkipped(relative) && isOwn(relative, isFolder);
   return (await filesBelow(context, counts, withFolders)).filter((name) => !isIgnored(name));
 }
 

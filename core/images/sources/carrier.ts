@@ -4,7 +4,7 @@ import { packageRoot } from "../../system/paths";
 import { packageFunctions } from "../build/package-functions";
 import { buildOnce, findImage } from "../engine-images";
 import { samePlatform } from "../platform";
-import { found, type Answer, type ImageOptions } from "../registry/look-up";
+import { found, type ImageAnswer, type ImageOptions } from "../registry/look-up";
 import { programsImage } from "./apache/apache";
 
 const folder = path.join(packageRoot, "images", "carrier");
@@ -15,10 +15,10 @@ const folder = path.join(packageRoot, "images", "carrier");
  * @param current the image of the nodes that are to run the build
  */
 export async function carrierImage(
-  build: Answer,
+  build: ImageAnswer,
   current: ResolvedImage,
   options: ImageOptions,
-): Promise<Answer> {
+): Promise<ImageAnswer> {
   // On an engine that emulates the current image, the build may be for the engine's own processor.
   if (!samePlatform(build.platform, current.platform)) return build;
   // An update of mesos-matrix changes the image's other layers, which must not restart a running Mesos.

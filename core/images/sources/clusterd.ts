@@ -9,7 +9,7 @@ import { packageRoot } from "../../system/paths";
 import { BuildError } from "../build/build-error";
 import { buildOnce } from "../engine-images";
 import { unavailable } from "../registry/failures";
-import { found, isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
+import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "../registry/look-up";
 
 /** When install.sh fails, it prints the reason on a line that starts with this prefix. */
 const reasonMark = "!!! ";
@@ -22,7 +22,7 @@ export async function clusterdImage(
   source: ClusterdSource,
   version: string,
   options: ImageOptions,
-): Promise<Found> {
+): Promise<FoundImage> {
   const published = clusterdPackages(version);
   if (published === undefined) {
     throw new PreconditionError(

@@ -2,7 +2,7 @@ import { cp, lstat, realpath, stat, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { ContainerSpec, MountSpec, OwnImage } from "../../config/spec";
 import { docker } from "../../engine/docker";
-import { type Found, found, type ImageOptions, isFailed, lookUp } from "../registry/look-up";
+import { type FoundImage, found, type ImageOptions, isFailed, lookUp } from "../registry/look-up";
 import { unavailable } from "../registry/failures";
 import { referencesFor } from "../../config/images/references";
 import { PreconditionError } from "../../base/errors";
@@ -24,7 +24,7 @@ export async function containerImage(
   section: string,
   source: OwnImage,
   options: ImageOptions,
-): Promise<Found> {
+): Promise<FoundImage> {
   try {
     return await (source.kind === "build"
       ? userBuild(source, options, unignoredFiles).then(namedAfterId)
@@ -36,7 +36,7 @@ export async function containerImage(
 }
 
 /** Prepares the image of a container, with what the container needs beyond its source. */
-export async function imageFor(container: ContainerSpec, options: ImageOptions): Promise<Found> {
+export async function imageFor(container: ContainerSpec, options: ImageOptions): Promise<FoundImage> {
   const { name, image: source, copies, extendsEntrypoint, platform = options.platform } = container;
   const base = await containerImage(sectionOf(name), source, { ...options, platform });
   const image = copies === undefined ? base : await namedAfterId(await withCopies(base, copies, options));
@@ -46,14 +46,18 @@ export async function imageFor(container: ContainerSpec, options: ImageOptions):
 }
 
 /** The context is often the whole project, and a change to a file that the image lacks must not replace the container. */
-async function namedAfterId(image: Found): Promise<Found> {
+async function namedAfterId(image: FoundImage): Promise<FoundImage> {
   const reference = `${buildPrefix}container:${image.id.replace("sha256:", "").slice(0, 12)}`;
   await docker(["tag", image.id, reference]);
   return { ...image, reference };
 }
 
 /** Copies what a container on another machine cannot mount into its image. The files keep their owner, as in a mount. */
-function withCopies(base: Found, copies: readonly MountSpec[], options: ImageOptions): Promise<Found> {
+function withCopies(
+  base: FoundImage,
+  copies: readonly MountSpec[],
+  options: ImageOptions,
+): Promise<FoundImage> {
   return withContextFolder(async (context) => {
     const lines = ["ARG BASE", "FROM ${BASE}"];
     for (const [i, { source: written, target }] of copies.entries()) {
@@ -72,7 +76,7 @@ function withCopies(base: Found, copies: readonly MountSpec[], options: ImageOpt
   });
 }
 
-async function pulled(source: OwnImage, options: ImageOptions): Promise<Found> {
+async function pulled(source: OwnImage, options: ImageOptions): Promise<FoundImage> {
   if (source.kind !== "custom") throw new Error(`a container cannot have an image of kind ${source.kind}`);
   const answer = await lookUp(referencesFor(`${source.repository}:${source.tag}`, options.registry), options);
   if (!isFailed(answer)) return answer;

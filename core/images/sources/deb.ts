@@ -7,7 +7,7 @@ import { packageRoot } from "../../system/paths";
 import { BuildError } from "../build/build-error";
 import { contentHash } from "../content-hash";
 import { buildOnce } from "../engine-images";
-import { found, type Found, type ImageOptions } from "../registry/look-up";
+import { found, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { chosenBase } from "./install-tree/install-tree";
 
 /** install.sh starts the lines of its own error messages with this. */
@@ -17,7 +17,7 @@ const reasonMark = "!!! ";
  * Builds an image with the user's Debian package and its dependencies. The result is cached on the engine by content.
  * @throws PreconditionError if the package is for another processor or system, has no Mesos, or cannot be installed
  */
-export async function debImage({ file, base }: DebSource, options: ImageOptions): Promise<Found> {
+export async function debImage({ file, base }: DebSource, options: ImageOptions): Promise<FoundImage> {
   if ((await stat(file).catch(() => undefined))?.isFile() !== true) {
     throw new PreconditionError(
       `deb: there is no file ${path.resolve(file)}\nname the .deb file that the build wrote`,

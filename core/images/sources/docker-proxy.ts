@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import { packageRoot } from "../../system/paths";
 import { buildOnNode } from "../node-base";
-import type { Found, ImageOptions } from "../registry/look-up";
+import type { FoundImage, ImageOptions } from "../registry/look-up";
 
 /** The image of the proxy between agents and the Docker engine. */
-export async function dockerProxyImage(options: ImageOptions): Promise<Found> {
+export async function dockerProxyImage(options: ImageOptions): Promise<FoundImage> {
   const image = await buildOnNode(
     {
       name: "docker-proxy",

@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import type { DownloadSettings } from "../build/download-job";
-import { namesLoopback, type Machine } from "../proxy/machine";
+import { namesLoopback, type DownloadEnvironment } from "../proxy/machine";
 import { passwordRedaction, proxyRemedy, type ProxySettings } from "../proxy/settings";
 
 /** Finds the user's module proxy, in the environment or in the file that `go env -w` writes, and its login. */
-export function goSettings({ env, home, read }: Machine, proxy: ProxySettings): DownloadSettings {
+export function goSettings({ env, home, read }: DownloadEnvironment, proxy: ProxySettings): DownloadSettings {
   const folders = [
     env.XDG_CONFIG_HOME ?? path.join(home, ".config"),
     path.join(home, "Library", "Application Support"),

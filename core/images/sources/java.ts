@@ -2,13 +2,13 @@ import * as path from "node:path";
 import { javaEnvironment } from "../../mesos/images/libmesos";
 import { packageRoot } from "../../system/paths";
 import { buildOnce, type BuiltImage } from "../engine-images";
-import { found, type Answer, type ImageOptions } from "../registry/look-up";
+import { found, type ImageAnswer, type ImageOptions } from "../registry/look-up";
 import { programsImage } from "./apache/apache";
 
 const folder = path.join(packageRoot, "images", "java");
 
 /** Adds a Java runtime to an agent's image. For `image: apache`, all Mesos releases share one Java installation. */
-export async function withJava(image: Answer, options: ImageOptions): Promise<Answer> {
+export async function withJava(image: ImageAnswer, options: ImageOptions): Promise<ImageAnswer> {
   if (image.keeper === undefined) {
     const built = await installJava(image.id, options);
     return { ...image, ...found(built.reference, built, "build") };

@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import { packageRoot } from "../../system/paths";
 import { buildOnNode } from "../node-base";
-import type { Found, ImageOptions } from "../registry/look-up";
+import type { FoundImage, ImageOptions } from "../registry/look-up";
 
 /** The image of the proxy behind leader.mesos. */
-export function leaderProxyImage(options: ImageOptions): Promise<Found> {
+export function leaderProxyImage(options: ImageOptions): Promise<FoundImage> {
   return buildOnNode(
     {
       name: "leader",

@@ -5,7 +5,7 @@ import { marathonLbImage } from "../../mesos/services/load-balancers";
 import { packageRoot } from "../../system/paths";
 import { PreconditionError } from "../../base/errors";
 import { unavailable } from "../registry/failures";
-import { isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
+import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { buildOnNode } from "../node-base";
 import { isOwn, ownImage } from "./user-image";
 
@@ -19,7 +19,7 @@ const packaged = "2.6";
 export async function loadBalancerImage(
   { version, image }: Pick<LoadBalancerSpec, "version" | "image">,
   options: ImageOptions,
-): Promise<Found> {
+): Promise<FoundImage> {
   if (image.kind === "haproxy") return bridgeImage(version, options);
   if (isOwn(image)) return ownImage(image, options);
   const answer = await lookUp(referencesFor(marathonLbImage(version ?? ""), options.registry), options);
@@ -31,7 +31,7 @@ export async function loadBalancerImage(
   );
 }
 
-async function bridgeImage(version: string | undefined, options: ImageOptions): Promise<Found> {
+async function bridgeImage(version: string | undefined, options: ImageOptions): Promise<FoundImage> {
   if (version !== undefined && version !== packaged && !version.startsWith(`${packaged}.`)) {
     throw new PreconditionError(
       `loadBalancer: { image: haproxy } runs Debian's HAProxy ${packaged}, not ${version}\nleave the version out, or use an image of your own`,

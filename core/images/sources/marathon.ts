@@ -1,7 +1,7 @@
 import { referencesFor } from "../../config/images/references";
 import type { MarathonSpec } from "../../config/spec";
 import { unavailable } from "../registry/failures";
-import { isFailed, lookUp, type Answer, type ImageOptions } from "../registry/look-up";
+import { isFailed, lookUp, type ImageAnswer, type ImageOptions } from "../registry/look-up";
 import { isOwn, ownImage } from "./user-image";
 import { simulatedImage } from "./simulator";
 
@@ -15,7 +15,7 @@ const vendor = "mesosphere/marathon";
 export async function marathonImage(
   { image, version }: Pick<MarathonSpec, "image" | "version">,
   options: ImageOptions,
-): Promise<Answer> {
+): Promise<ImageAnswer> {
   if (image.kind === "simulator") return simulatedImage({ SIMULATED_MARATHON: version }, options);
   if (isOwn(image)) return { ...(await ownImage(image, options)), env: {} };
   const answer = await lookUp(referencesFor(`${vendor}:v${version}`, options.registry), options);

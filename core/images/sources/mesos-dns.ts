@@ -15,7 +15,7 @@ import { architectureOf, enginePlatform } from "../platform";
 import { containerProxy } from "../proxy/container-proxy";
 import { thisMachine } from "../proxy/machine";
 import { unavailable } from "../registry/failures";
-import { found, isFailed, publishedOrBuilt, type Found, type ImageOptions } from "../registry/look-up";
+import { found, isFailed, publishedOrBuilt, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { goFailure, goSettings } from "./go-settings";
 import { isOwn, ownImage } from "./user-image";
 
@@ -36,7 +36,7 @@ export async function mesosDnsImage(
   dns: Pick<MesosDnsSpec, "version" | "image">,
   mesos: string,
   options: ImageOptions,
-): Promise<Found> {
+): Promise<FoundImage> {
   const { version, image } = dns;
   if (image !== undefined && isOwn(image)) return ownImage(image, options);
   const missing = missingImageFinding(version, image?.kind);
@@ -55,12 +55,12 @@ export async function mesosDnsImage(
   );
 }
 
-async function built(options: ImageOptions): Promise<Found> {
+async function built(options: ImageOptions): Promise<FoundImage> {
   const image = await buildOnce(context(await baseImage(options), options), options);
   return found(image.reference, image, "build");
 }
 
-async function findExistingBuild(options: ImageOptions): Promise<Found | undefined> {
+async function findExistingBuild(options: ImageOptions): Promise<FoundImage | undefined> {
   const base = await presentBase(options);
   if (base === undefined) return undefined;
   const reference = buildReference(context(base, options));

@@ -5,7 +5,7 @@ import { installTreeImage } from "./install-tree/install-tree";
 import { apacheImage } from "./apache/apache";
 import { clusterdImage } from "./clusterd";
 import { debImage } from "./deb";
-import type { Answer, Found, ImageOptions } from "../registry/look-up";
+import type { ImageAnswer, FoundImage, ImageOptions } from "../registry/look-up";
 import { ownImage, prefersTwin } from "./user-image";
 import { simulatorImage } from "./simulator";
 import { vendorsImage } from "./vendor";
@@ -19,12 +19,12 @@ export async function mesosImage(
   { image, version, twin }: Pick<MastersSpec, "image" | "version" | "twin">,
   role: MesosRole,
   options: ImageOptions,
-): Promise<Answer> {
+): Promise<ImageAnswer> {
   if (image.kind === "simulator") return simulatorImage(version, options);
-  const own = (): Promise<Found> => realImage(image, role, version, options);
+  const own = (): Promise<FoundImage> => realImage(image, role, version, options);
   if (twin === undefined || twin.image.kind === "simulator") return { ...(await own()), env: {} };
   const other = twin.image;
-  const twins = async (): Promise<Found> => ({
+  const twins = async (): Promise<FoundImage> => ({
     ...(await realImage(other, role, twin.version, options)),
     sameCommitAs: twin.version,
   });
@@ -43,7 +43,7 @@ function realImage(
   role: MesosRole,
   version: string,
   options: ImageOptions,
-): Promise<Found> {
+): Promise<FoundImage> {
   switch (source.kind) {
     case "apache":
       return apacheImage(version, options);

@@ -1,18 +1,18 @@
 import * as path from "node:path";
 import { packageRoot } from "../../system/paths";
-import type { Answer, Found, ImageOptions } from "../registry/look-up";
+import type { ImageAnswer, FoundImage, ImageOptions } from "../registry/look-up";
 import { buildOnNode } from "../node-base";
 
 /** Caches the simulator's image for each platform, because the same image serves every Mesos version. */
-const built = new Map<string | undefined, Promise<Found>>();
+const built = new Map<string | undefined, Promise<FoundImage>>();
 
 /** The simulator's image, configured to act as Mesos `version`. */
-export function simulatorImage(version: string, options: ImageOptions): Promise<Answer> {
+export function simulatorImage(version: string, options: ImageOptions): Promise<ImageAnswer> {
   return simulatedImage({ SIMULATED_MESOS: version }, options);
 }
 
 /** Returns the simulator's image together with `env`, the variables that select what is simulated. */
-export async function simulatedImage(env: Answer["env"], options: ImageOptions): Promise<Answer> {
+export async function simulatedImage(env: ImageAnswer["env"], options: ImageOptions): Promise<ImageAnswer> {
   const image =
     built.get(options.platform) ??
     build(options).catch((error: unknown) => {
@@ -23,7 +23,7 @@ export async function simulatedImage(env: Answer["env"], options: ImageOptions):
   return { ...(await image), env };
 }
 
-function build(options: ImageOptions): Promise<Found> {
+function build(options: ImageOptions): Promise<FoundImage> {
   const folder = path.join(packageRoot, "images", "simulator");
   const programs = ["mesos-master", "mesos-agent", "mesos-slave", "marathon"];
   return buildOnNode(

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { MountSpec } from "../../config/spec";
 import { contentHash, filesBelow } from "../content-hash";
 import { allFiles, unignoredFiles } from "./build-context";
-import type { Source } from "./user-image";
+import type { AnyImageSource } from "./user-image";
 import { isError } from "../../base/errors";
 
 /**
@@ -12,7 +12,7 @@ import { isError } from "../../base/errors";
  * @param isContainer whether the image is for one of the user's containers, for which ignored files do not count
  * @returns undefined if the files cannot be read, which the build then reports
  */
-export async function sourceHash(source: Source, isContainer: boolean): Promise<string | undefined> {
+export async function sourceHash(source: AnyImageSource, isContainer: boolean): Promise<string | undefined> {
   try {
     return await contentHash(await sourceFiles(source, isContainer));
   } catch (error) {
@@ -32,7 +32,7 @@ export async function copiesHash(copies: readonly MountSpec[]): Promise<string> 
 }
 
 async function sourceFiles(
-  { file = "", folder, context, dockerfile = "Dockerfile", inline }: Source,
+  { file = "", folder, context, dockerfile = "Dockerfile", inline }: AnyImageSource,
   isContainer: boolean,
 ): Promise<{ name: string; file: string }[]> {
   const below = (top: string, names: readonly string[]): { name: string; file: string }[] =>

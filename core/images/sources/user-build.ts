@@ -6,7 +6,7 @@ import { withContextFolder } from "../build/context";
 import { contentHash } from "../content-hash";
 import { build } from "../engine-images";
 import { enginePlatform, samePlatform } from "../platform";
-import { found, type Found, type ImageOptions } from "../registry/look-up";
+import { found, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { baseImage } from "../debian-base";
 import { allFiles } from "./build-context";
 import { currentImage, markCurrent } from "./build-inputs";
@@ -27,7 +27,7 @@ export function userBuild(
   source: Build,
   options: ImageOptions,
   listFiles: ListFiles = allFiles,
-): Promise<Found> {
+): Promise<FoundImage> {
   const { context, dockerfile = "Dockerfile", inline } = source;
   if (inline === undefined) return buildFrom(path.join(context, dockerfile), source, options, listFiles);
   return withContextFolder(async (folder) => {
@@ -42,7 +42,7 @@ async function buildFrom(
   { context, dockerfile = "Dockerfile", args, target }: Build,
   options: ImageOptions,
   listFiles: ListFiles,
-): Promise<Found> {
+): Promise<FoundImage> {
   if ((await stat(context).catch(() => undefined))?.isDirectory() !== true)
     throw new PreconditionError(
       `build: there is no folder ${path.resolve(context)}\ncorrect the path of context:`,

@@ -3,11 +3,11 @@ import { referencesFor } from "../../config/images/references";
 import type { OwnImage } from "../../config/spec";
 import { archiveImage } from "./archive";
 import { unavailable } from "../registry/failures";
-import { isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
+import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { userBuild } from "./user-build";
 
 /** An image source of any kind. It has a path if the source is a local file or folder. */
-export interface Source {
+export interface AnyImageSource {
   readonly kind: string;
   readonly file?: string;
   readonly context?: string;
@@ -17,7 +17,7 @@ export interface Source {
 }
 
 /** Finds, loads or builds a user-supplied image. @throws PreconditionError if it is unavailable */
-export async function ownImage(source: OwnImage, options: ImageOptions): Promise<Found> {
+export async function ownImage(source: OwnImage, options: ImageOptions): Promise<FoundImage> {
   switch (source.kind) {
     case "custom": {
       const references = referencesFor(`${source.repository}:${source.tag}`, options.registry);
@@ -38,18 +38,18 @@ export function isOwn(image: { readonly kind: string }): image is OwnImage {
 }
 
 /** The source's local file or folder, if it is of a kind that has one. */
-export function pathOf(source: Source | undefined): string | undefined {
+export function pathOf(source: AnyImageSource | undefined): string | undefined {
   return source?.file ?? source?.context ?? source?.folder;
 }
 
 /** Whether the source is an existing local file or folder. */
-export function hasFiles(source: Source | undefined): boolean {
+export function hasFiles(source: AnyImageSource | undefined): boolean {
   const path = pathOf(source);
   return path !== undefined && existsSync(path);
 }
 
 /** Whether to use the source of another tag of the same commit, because only that one has files. */
-export function prefersTwin(source: Source | undefined, twin: Source | undefined): boolean {
+export function prefersTwin(source: AnyImageSource | undefined, twin: AnyImageSource | undefined): boolean {
   return !hasFiles(source) && hasFiles(twin);
 }
 

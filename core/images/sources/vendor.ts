@@ -7,7 +7,7 @@ import { isTagOf, type ImageVendor, vendorTags } from "../../mesos/images/images
 import { twinOf } from "../../mesos/versions";
 import { samePlatform, x86 } from "../platform";
 import { unavailable } from "../registry/failures";
-import { isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
+import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { byNumbers } from "../registry/similar-tags";
 import { isFailedDownload, type PullFailure } from "../registry/pull";
 import { listTags, splitRepository } from "../registry/tags";
@@ -23,7 +23,7 @@ export async function vendorsImage(
   role: MesosRole,
   version: string,
   options: ImageOptions,
-): Promise<Found> {
+): Promise<FoundImage> {
   const { repository, tags } = vendorTags(vendor, role, version);
   const repositories = repositoriesFor(repository, options.registry);
   const references = (tags: readonly string[]): string[] =>
@@ -81,7 +81,7 @@ export function noImage(
   );
 }
 
-function withTwin(image: Found, vendor: ImageVendor, version: string): Found {
+function withTwin(image: FoundImage, vendor: ImageVendor, version: string): FoundImage {
   const twin = twinOf(version);
   const tag = image.reference.slice(image.reference.lastIndexOf(":") + 1);
   return twin === undefined || isTagOf(vendor, tag, version) ? image : { ...image, sameCommitAs: twin };

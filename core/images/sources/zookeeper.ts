@@ -19,7 +19,7 @@ import {
   isFailed,
   publishedOrBuilt,
   type Fallback,
-  type Found,
+  type FoundImage,
   type ImageOptions,
 } from "../registry/look-up";
 import { downloadJars } from "./maven/jars";
@@ -41,7 +41,7 @@ export const zookeeperRemedy = `without a registry, use ${builtZookeepers().join
 export async function zookeeperImage(
   { version, image }: Pick<ZookeeperSpec, "version" | "image">,
   options: ImageOptions,
-): Promise<Found> {
+): Promise<FoundImage> {
   const wanted = version ?? defaultZookeeper;
   if (image?.kind === "apache") {
     const release = zookeeperRelease(wanted);
@@ -61,7 +61,7 @@ export async function packagedZookeeperReference(options: ImageOptions): Promise
 }
 
 /** Builds the ZooKeeper image from Debian's package, even if a registry is reachable. */
-export async function packagedZookeeper(options: ImageOptions): Promise<Found> {
+export async function packagedZookeeper(options: ImageOptions): Promise<FoundImage> {
   const image = await buildOnce(await context(options), options);
   return found(image.reference, image, "build");
 }
@@ -79,14 +79,14 @@ function fallbackFor(version: string, options: ImageOptions): Fallback | undefin
   };
 }
 
-async function findPackaged(options: ImageOptions): Promise<Found | undefined> {
+async function findPackaged(options: ImageOptions): Promise<FoundImage | undefined> {
   if ((await presentBase(options)) === undefined) return undefined;
   const reference = await packagedZookeeperReference(options);
   const image = await findImage(reference);
   return image === undefined ? undefined : found(reference, image, "build");
 }
 
-async function apacheZookeeper(release: ZookeeperRelease, options: ImageOptions): Promise<Found> {
+async function apacheZookeeper(release: ZookeeperRelease, options: ImageOptions): Promise<FoundImage> {
   const base = await packagedZookeeper(options);
   const image = await buildOnce(apacheContext(release, base.id, options), options);
   return found(image.reference, image, "build");

@@ -1,4 +1,4 @@
-import type { LockHolder } from "../../system/lock-file";
+import type { LockFileHolder } from "../../system/lock-file";
 
 /**
  * Why a process holds a cluster. `fault` covers causing a fault and repairing one: `drill`, `kill` and `start`.
@@ -7,7 +7,7 @@ import type { LockHolder } from "../../system/lock-file";
 export type Purpose = "update" | "test" | "reset" | "fault" | "removal" | "extension";
 
 /** A live process that holds a cluster. */
-export interface Holder extends LockHolder {
+export interface Holder extends LockFileHolder {
   readonly purpose: Purpose;
   /** The lock file, which a user must delete if the process died on another machine. */
   readonly file: string;

@@ -7,7 +7,7 @@ type Range = readonly [first: string, last: string];
  * The authentication category of an HTTP endpoint. `none` never requires authentication. The other categories require
  * it if a Mesos flag is set (see `endpointGuard`).
  */
-export type Guard =
+export type AuthCategory =
   | "none"
   | "readonly"
   | "readwrite"
@@ -24,7 +24,7 @@ export interface EndpointRow {
    */
   readonly path: string;
   readonly range: Range;
-  readonly guard: Guard;
+  readonly guard: AuthCategory;
   readonly source: string;
 }
 
@@ -134,7 +134,7 @@ export function servesEndpoint(role: MesosRole, version: string, path: string): 
  * Source: apache/mesos docs/authentication.md, src/master/http.cpp at 0.26.2, 0.27.0 and 1.0.0, and the authentication
  * realms of all routes at 1.0.0-rc1 and 1.0.0-rc2.
  */
-export function endpointGuard(guard: Guard, version: string): string | undefined {
+export function endpointGuard(guard: AuthCategory, version: string): string | undefined {
   const split = atLeast(version, "1.0.0-rc3");
   const one = !split && atLeast(version, "1.0.0-rc1") ? "authenticate_http" : undefined;
   switch (guard) {
@@ -167,7 +167,7 @@ function row(
   role: EndpointRow["role"],
   path: string,
   range: Range,
-  guard: Guard,
+  guard: AuthCategory,
   source: string,
 ): EndpointRow {
   return { role, path, range, guard, source };

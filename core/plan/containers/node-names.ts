@@ -1,16 +1,16 @@
 // Gives the nodes the host names of the Compose services that they replace.
 import { hasLeaderAddress, namesFollowLeader } from "../../config/leader-address";
-import type { ClusterSpec, NodeRole } from "../../config/spec";
+import type { ClusterSpec, ReplacedSection } from "../../config/spec";
 import type { ContainerPlan, Role } from "../types";
 
 /** Lists the further names of all nodes of a role, for their certificates. */
-export function namesOfRole({ nodeNames = [] }: ClusterSpec, role: NodeRole): string[] {
+export function namesOfRole({ nodeNames = [] }: ClusterSpec, role: ReplacedSection): string[] {
   return [...new Set(nodeNames.flatMap((one) => (one.role === role ? one.names : [])))];
 }
 
 /** Pairs services and nodes in order. If the services outnumber the nodes, a node replaces several. */
 export function withServiceNames(spec: ClusterSpec, nodes: readonly ContainerPlan[]): ContainerPlan[] {
-  const roles: Readonly<Record<NodeRole, Role>> = {
+  const roles: Readonly<Record<ReplacedSection, Role>> = {
     masters: namesFollowLeader(spec) && hasLeaderAddress(spec) ? "leader-proxy" : "master",
     agents: "agent",
     zookeeper: "zookeeper",

@@ -1,11 +1,11 @@
 import type { Asked } from "../../engine/authorized-get";
-import { type FrameworkInfo, type Offer, type Scheduler, subscribe, type TaskStatus } from "./scheduler";
+import { type FrameworkInfo, type Offer, type Scheduler, subscribe, type StatusUpdate } from "./scheduler";
 import { type ReadyTask, taskInfo } from "./tasks";
 
 export const readyTaskFramework = "mesos-matrix-ready-task";
 
 /** The latest status of each launched task, by id. Undefined until the first update. */
-export type Statuses = Map<string, TaskStatus | undefined>;
+export type Statuses = Map<string, StatusUpdate | undefined>;
 
 const unfinished = /^TASK_(?:STAGING|STARTING|RUNNING|KILLING)$/;
 
@@ -38,7 +38,7 @@ export async function runTasks(
   }
 }
 
-export function hasEnded(status: TaskStatus | undefined): boolean {
+export function hasEnded(status: StatusUpdate | undefined): boolean {
   return status !== undefined && !unfinished.test(status.state);
 }
 

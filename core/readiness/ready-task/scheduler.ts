@@ -14,7 +14,7 @@ export interface Offer {
   readonly resources: readonly { readonly name: string; readonly scalar?: { readonly value: number } }[];
 }
 
-export interface TaskStatus {
+export interface StatusUpdate {
   readonly task_id: Id;
   readonly agent_id?: Id;
   readonly state: string;
@@ -25,7 +25,7 @@ export interface TaskStatus {
 export interface SchedulerEvent {
   readonly subscribed?: { readonly framework_id: Id };
   readonly offers?: { readonly offers?: readonly Offer[] };
-  readonly update?: { readonly status: TaskStatus };
+  readonly update?: { readonly status: StatusUpdate };
   readonly error?: { readonly message: string };
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chownSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { Finding } from "../../../automation/doctor/finding";
+import type { DoctorFinding } from "../../../automation/doctor/finding";
 import { localBase } from "../../../core/images/debian-base";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { drillCluster } from "../../helpers/drills/scenes";
@@ -108,8 +108,8 @@ needsLab.describe("Podman", function () {
       });
 
       it("passes doctor, which builds the images", async () => {
-        const findings = JSON.parse(await must("mesos-matrix doctor --json")) as Finding[];
-        const of = (check: string): Finding | undefined => findings.find((one) => one.check === check);
+        const findings = JSON.parse(await must("mesos-matrix doctor --json")) as DoctorFinding[];
+        const of = (check: string): DoctorFinding | undefined => findings.find((one) => one.check === check);
         assert.match(of("docker-engine")?.what ?? "", rootless ? /^rootless Podman \d/ : /^Podman \d/);
         assert.equal(of("podman-systemd")?.level, "warn");
         assert.equal(of("podman-rootless")?.level, rootless ? "warn" : undefined);

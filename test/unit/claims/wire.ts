@@ -2,7 +2,7 @@ import type {
   Exchange,
   Gap,
   Json,
-  JsonObject,
+  JsonFields,
   Message,
 } from "../../../automation/observation/exchange/message";
 
@@ -12,7 +12,7 @@ export type Sent = Omit<Message, "id" | "at"> & { readonly second: number };
 const usual = { master: "master-1", connection: 1, protocol: "json", framework: "f1" } as const;
 
 function sent(kind: Message["kind"]) {
-  return (second: number, type: string, details: JsonObject = {}, more: Partial<Sent> = {}): Sent => ({
+  return (second: number, type: string, details: JsonFields = {}, more: Partial<Sent> = {}): Sent => ({
     ...{ ...usual, kind, second, type, body: { type, [type.toLowerCase()]: details } },
     ...more,
   });
@@ -43,7 +43,7 @@ const about = (task: string, state: string) => ({
   uuid: btoa(`${task} ${state}`),
 });
 
-export const update = (second: number, task: string, state: string, status: JsonObject = {}): Sent =>
+export const update = (second: number, task: string, state: string, status: JsonFields = {}): Sent =>
   event(second, "UPDATE", { status: { ...about(task, state), state: `TASK_${state}`, ...status } });
 
 export const acknowledge = (second: number, task: string, state: string): Sent =>

@@ -4,10 +4,10 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
 import { findingsText } from "../../../automation/cli/info/doctor";
-import { warning, type Finding } from "../../../automation/doctor/finding";
+import { warning, type DoctorFinding } from "../../../automation/doctor/finding";
 import { judgeMachine } from "../../../automation/doctor/findings";
 import { imagesCheck } from "../../../automation/doctor/trial";
-import { inspectMachine, type Engine, type Machine } from "../../../automation/doctor/machine";
+import { inspectMachine, type EngineSummary, type Machine } from "../../../automation/doctor/machine";
 import { setUpCommand } from "../../../core/system/set-up-command";
 
 const manifest = JSON.parse(readFileSync(path.join(packageRoot, "package.json"), "utf8")) as Readonly<
@@ -15,7 +15,7 @@ const manifest = JSON.parse(readFileSync(path.join(packageRoot, "package.json"),
 >;
 const dependencies = { ...manifest.dependencies, ...manifest.devDependencies };
 
-const engine: Engine = {
+const engine: EngineSummary = {
   version: "20.10.24+dfsg1",
   api: "1.41",
   oldestApi: "1.12",
@@ -51,16 +51,22 @@ const machine: Machine = {
   openFiles: 1048576,
 };
 
-const findingsFor = (change: Partial<Machine>): Finding[] =>
+const findingsFor = (change: Partial<Machine>): DoctorFinding[] =>
   judgeMachine({ ...machine, ...change }).filter(({ level }) => level !== "ok");
-const findingsForEngine = (change: Partial<Engine>): Finding[] =>
+const findingsForEngine = (change: Partial<EngineSummary>): DoctorFinding[] =>
   findingsFor({ engine: { ...engine, ...change } });
 
 /**
  * The test cases for `doctor`. Each case lists the name of a check, the expected severity, the findings for a faulty
  * machine, the expected message, and the findings for a similar machine without that fault.
  */
-const scenes: readonly [check: string, level: Finding["level"], Finding[], RegExp, Finding[]][] = [
+const scenes: readonly [
+  check: string,
+  level: DoctorFinding["level"],
+  DoctorFinding[],
+  RegExp,
+  DoctorFinding[],
+][] = [
   ["node", "block", findingsFor({ node: "20.20.2" }), /require/, findingsFor({ node: "22.12.0" })],
   ["pulumi", "block", findingsFor({ pulumi: undefined }), /setup\.js/, findingsFor({ pulumi: "3.207.0" })],
   ["pulumi", "block", findingsFor({ pulumi: "3.206.0" }), /3\.207\.0 or newer/, []],

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import type { Answer } from "../../../core/apps/client";
+import type { MarathonAnswer } from "../../../core/apps/client";
 import { leaderReply } from "../../../packages/simulator/src/marathon/api";
 import { marathonConfig } from "../../../packages/simulator/src/marathon/config";
 import { checkedPort } from "../../../packages/simulator/src/marathon/health-checker";
@@ -37,7 +37,7 @@ export class SimulatedMarathon {
     return [...this.#state.groups].sort();
   }
 
-  ask(method: string, address: string, body?: unknown): Promise<Answer> {
+  ask(method: string, address: string, body?: unknown): Promise<MarathonAnswer> {
     const { pathname: path, searchParams: query } = new URL(address, "http://marathon");
     if (method !== "GET") this.changes.push(`${method} ${path}`);
     const request = { method, path, query, headers: {}, body: Buffer.from(JSON.stringify(body ?? {})) };

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mock } from "node:test";
 import type { ContainerState } from "../../../core/engine/container-state";
-import type { Destination } from "../../../core/engine/host-link";
+import type { ContainerAddress } from "../../../core/engine/host-link";
 import { LocalLink } from "../../../core/engine/local-link";
 import { PreconditionError } from "../../../core/base/errors";
 
 describe("the link to the local engine", function () {
   this.timeout(10_000);
-  const master = { address: "10.0.0.21", port: 5050 } as Destination;
+  const master = { address: "10.0.0.21", port: 5050 } as ContainerAddress;
   const network = { cluster: "c", name: "c-net", gateway: "10.0.0.1" };
   const container = { network, published: { 5050: 32_768 } } as unknown as ContainerState;
   afterEach(() => mock.timers.reset());

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { likelyCause } from "../../../automation/observation/evidence/causes/table";
 import type { Evidence, MesosState } from "../../../automation/observation/evidence/evidence";
-import type { JsonObject } from "../../../automation/observation/exchange/message";
+import type { JsonFields } from "../../../automation/observation/exchange/message";
 import { acknowledge, call, event, gap, type Sent, update } from "../claims/wire";
 import { evidence, logLines, recorded } from "./fixtures";
 
@@ -22,7 +22,7 @@ const quota = (role: string, values: Record<string, number>) =>
     ]),
   );
 
-const subscribe = (info: JsonObject = {}, second = 11, framework = "f1", more: JsonObject = {}): Sent[] => [
+const subscribe = (info: JsonFields = {}, second = 11, framework = "f1", more: JsonFields = {}): Sent[] => [
   call(second, "SUBSCRIBE", { framework_info: { name: "web", ...info }, ...more }),
   event(second, "SUBSCRIBED", {}, { framework }),
 ];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Machine } from "../../../core/images/proxy/machine";
+import type { DownloadEnvironment } from "../../../core/images/proxy/machine";
 import { plannedRun, plannedRunText } from "../../../automation/runs/dry-run";
 import { pipSettings } from "../../../core/images/sources/apache/pip-settings";
 import { apacheLibrary, apacheVersions } from "../../../core/mesos/images/apache";
@@ -126,7 +126,10 @@ describe("version range filtering by image source", () => {
 });
 
 describe("pipSettings", () => {
-  const machine = (files: Readonly<Record<string, string>>, env: Machine["env"] = {}): Machine => ({
+  const machine = (
+    files: Readonly<Record<string, string>>,
+    env: DownloadEnvironment["env"] = {},
+  ): DownloadEnvironment => ({
     env,
     home: "/home/jane",
     read: (file) => (files[file] === undefined ? undefined : Buffer.from(files[file])),

@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
-import type { Machine } from "../../../core/images/proxy/machine";
+import type { DownloadEnvironment } from "../../../core/images/proxy/machine";
 import { proxySettings } from "../../../core/images/proxy/settings";
 import { goFailure, goSettings } from "../../../core/images/sources/go-settings";
 import { mavenSettings } from "../../../core/images/sources/maven/settings";
 
 const direct = proxySettings({});
 
-function machine(files: Readonly<Record<string, Buffer>>, env: Machine["env"] = {}): Machine {
+function machine(
+  files: Readonly<Record<string, Buffer>>,
+  env: DownloadEnvironment["env"] = {},
+): DownloadEnvironment {
   return { env, home: "/home", read: (file) => files[file] };
 }
 

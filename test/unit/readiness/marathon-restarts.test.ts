@@ -7,7 +7,7 @@ import { withoutLogNoise } from "../../../core/mesos/log-noise";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { marathonSessionSeconds } from "../../../core/plan/marathon-session";
-import { judge, type Judgement } from "../../../core/readiness/judge";
+import { judge, type ReadinessJudgement } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import { at, evidence, logLines } from "../evidence/fixtures";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
@@ -28,7 +28,7 @@ describe("the readiness check while Marathon restarts", () => {
    * Checks the readiness of a healthy cluster in which master-2 is the leader and one framework is active. `change`
    * overrides the observed state of Marathon.
    */
-  const readinessWith = (change: Partial<NodeObservation>): Judgement =>
+  const readinessWith = (change: Partial<NodeObservation>): ReadinessJudgement =>
     judge(
       plan.readiness.nodes.map((node) => ({
         ...{ node, container: running, healthy: true, version: node.reports, error: undefined, unmet: [] },

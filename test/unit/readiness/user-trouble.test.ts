@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Circumstances, troubleOf, type Vitals } from "../../../core/readiness/user-trouble";
+import { type ContainerSituation, troubleOf, type Vitals } from "../../../core/readiness/user-trouble";
 
 const running = { status: "running", exitCode: 0 };
 /** Docker also calls a container unhealthy once it has exited. */
@@ -7,7 +7,7 @@ const exited = (exitCode: number): Vitals => ({ status: "exited", exitCode, heal
 const unhealthy = { ...running, health: "unhealthy" };
 
 describe("trouble in one of the user's containers", () => {
-  const scenes: readonly (readonly [string, Vitals | undefined, Partial<Circumstances>, string?])[] = [
+  const scenes: readonly (readonly [string, Vitals | undefined, Partial<ContainerSituation>, string?])[] = [
     ["runs", { ...running, health: "starting" }, {}],
     ["waits to be started", { status: "created", exitCode: 0 }, {}],
     ["cannot start", { status: "created", exitCode: 127, error: "no sh" }, {}, "cannot start (no sh)"],

@@ -6,7 +6,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { bisect, type BisectOptions } from "../../../automation/runs/bisect/bisect";
 import { maxProbes, nextSearchStep, type VersionStatus } from "../../../automation/runs/bisect/search";
-import { seriesBetween, type Member } from "../../../automation/runs/bisect/series";
+import { seriesBetween, type SeriesMember } from "../../../automation/runs/bisect/series";
 import { bisectionText } from "../../../automation/runs/bisect/text";
 import { earlierReports } from "../../../automation/runs/bisect/earlier-results";
 import { newestChange } from "../../../automation/runs/bisect/newest-change";
@@ -258,7 +258,7 @@ describe("bisect", () => {
         fc.nat(),
         fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 60, maxLength: 60 }),
         (n, at, ranks) => {
-          const series: Member[] = Array.from({ length: n }, (_, i) => ({
+          const series: SeriesMember[] = Array.from({ length: n }, (_, i) => ({
             version: String(i),
             alike: [],
             rank: ranks[i] ?? 0,

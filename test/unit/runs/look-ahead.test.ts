@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { nextStep, type Job, type Load } from "../../../automation/runs/scheduling/next-step";
+import { nextStep, type ScheduledCell, type Load } from "../../../automation/runs/scheduling/next-step";
 import { overlapOf } from "../../../automation/runs/scheduling/overlap";
 import type { DrillSpec } from "../../../core/config/drills/drill-spec";
 import type { CellSpec, ContainerSpec, GcpTargetSpec } from "../../../core/config/spec";
@@ -96,11 +96,11 @@ describe("the schedule of a run", () => {
 });
 
 describe("the decision to start a cluster ahead", () => {
-  const job = (change: Partial<Job>): Job => ({
+  const job = (change: Partial<ScheduledCell>): ScheduledCell => ({
     ...{ memory: 10, overlap: "ahead", stage: "testing", since: 0, turn: "held" },
     ...change,
   });
-  const starts = (others: readonly Partial<Job>[], load: Partial<Load> | undefined): boolean =>
+  const starts = (others: readonly Partial<ScheduledCell>[], load: Partial<Load> | undefined): boolean =>
     nextStep(
       {
         started: others.map(job),

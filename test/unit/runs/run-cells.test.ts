@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { scheduleCells, type Policy, type QueuedCell } from "../../../automation/runs/scheduling/schedule";
+import { scheduleCells, type RunPolicy, type QueuedCell } from "../../../automation/runs/scheduling/schedule";
 import { longestFirst, timingsOf } from "../../../automation/runs/scheduling/order";
 import type { CellResult, Verdict } from "../../../automation/report/run-report";
 import { cellResult, runReport } from "../report/fixtures";
@@ -20,7 +20,7 @@ function scripted(index: number, ...verdicts: Verdict[]): Scripted {
 
 async function run(
   turns: readonly Scripted[],
-  policy: Partial<Policy> = {},
+  policy: Partial<RunPolicy> = {},
   failedSince: (results: readonly CellResult[]) => string | undefined = () => undefined,
 ): Promise<{ results: CellResult[]; attempts: string[]; early: string[] }> {
   const results: CellResult[] = [];

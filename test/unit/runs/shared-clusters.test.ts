@@ -7,7 +7,7 @@ import { holdersOf } from "../../../core/inventory/holds/hold";
 import { allWarm } from "../../../core/inventory/warm-record";
 import type { ClusterPlanner } from "../../../automation/clusters/warm/reuse";
 import { SharedClusters, type Family } from "../../../automation/clusters/warm/shared-clusters";
-import { withDefaults, type RunOptions } from "../../../automation/runs/run-options";
+import { withDefaults, type RunnerOptions } from "../../../automation/runs/run-options";
 import { sharingFamilies } from "../../../automation/runs/scheduling/sharing";
 import { ownProcess } from "../../../core/system/process-name";
 import type { CellSpec } from "../../../core/config/spec";
@@ -21,7 +21,7 @@ function cellsOf(when = "every"): readonly CellSpec[] {
   return matrix(matrixFile("mesos: { image: apache }", `${axes}\n${test}`)).cells;
 }
 
-function familiesOf(cells: readonly CellSpec[], options: RunOptions = {}): ReadonlyMap<number, Family> {
+function familiesOf(cells: readonly CellSpec[], options: RunnerOptions = {}): ReadonlyMap<number, Family> {
   return sharingFamilies(
     cells.map((cell, index) => ({ cell, index })),
     withDefaults(options),

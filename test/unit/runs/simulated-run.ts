@@ -4,7 +4,7 @@ import type { Capacity } from "../../../core/checks/capacity";
 import type { Overlap } from "../../../automation/runs/scheduling/next-step";
 import {
   scheduleCells,
-  type Policy,
+  type RunPolicy,
   type QueuedCell,
   type Turn,
 } from "../../../automation/runs/scheduling/schedule";
@@ -33,7 +33,7 @@ export interface Script {
   readonly throws?: boolean;
 }
 
-export interface Settings extends Partial<Pick<Policy, "retries" | "failFast">> {
+export interface Settings extends Partial<Pick<RunPolicy, "retries" | "failFast">> {
   readonly room?: Partial<Capacity>;
   /** How many of two processors are idle at a time. Default: both. */
   readonly idle?: (now: number) => number;

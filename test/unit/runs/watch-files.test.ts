@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, renameSync, rmSync, symlinkSync, utimesSync } from "node:fs";
 import { FileWatcher } from "../../../automation/runs/watch/file-watcher";
-import { type Gap, ProjectWatcher } from "../../../automation/runs/watch/project-files";
+import { type WatchGap, ProjectWatcher } from "../../../automation/runs/watch/project-files";
 import { hasMoreFilesThan, isInScope, planScope } from "../../../automation/runs/watch/watch-scope";
 import { inspectPath } from "../../../core/config/load";
 import { until } from "../../helpers/until";
@@ -12,7 +12,7 @@ describe("project file watcher", () => {
   let scratch: WatchedFolder;
   let watcher: ProjectWatcher | undefined;
   let seen: string[];
-  let gaps: Gap[];
+  let gaps: WatchGap[];
 
   const at = (name: string): string => scratch.at(name);
   const write = (name: string, text = "text"): void => scratch.write(name, text);

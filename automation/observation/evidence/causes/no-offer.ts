@@ -1,4 +1,4 @@
-import { type Kind, kinds, minimum } from "../../../../core/mesos/allocation";
+import { type ScalarName, kinds, minimum } from "../../../../core/mesos/allocation";
 import { noOfferCause } from "../../../report/summary";
 import { oneLine } from "../../../report/text";
 import { statusIn } from "../../claims/fields";
@@ -131,7 +131,7 @@ function forRole({ roles }: OfferHistory, role: string): string {
 }
 
 /** An offer that lists no resources at all was cut from the record, and may have had anything. */
-function lacks({ resources }: ReceivedOffer, kind: Kind): boolean {
+function lacks({ resources }: ReceivedOffer, kind: ScalarName): boolean {
   return resources.length > 0 && amountIn(resources, kind) < minimum[kind];
 }
 

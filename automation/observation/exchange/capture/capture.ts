@@ -18,7 +18,7 @@ export interface CaptureTarget {
 }
 
 /** The counters that the capture reports when it has caught up. */
-export interface Mark {
+export interface CaptureCounters {
   /** How many packets the kernel has dropped so far. */
   readonly dropped: number;
   /** How many connections the namespace had accepted before the capture began. */
@@ -31,13 +31,16 @@ const entrypoint = ["/usr/bin/perl", "/opt/mesos-matrix/record.pl"];
 export class Capture {
   readonly #container: PipedContainer;
   readonly #sink: PacketSink;
-  readonly #waiting = new Map<number, { readonly since: number; readonly resolve: (mark?: Mark) => void }>();
+  readonly #waiting = new Map<
+    number,
+    { readonly since: number; readonly resolve: (mark?: CaptureCounters) => void }
+  >();
   #requests = 0;
   /** The milliseconds by which this machine's clock is ahead of the host's. */
   #offset = 0;
   #over = false;
   /** Resolves when packets are being captured, or to undefined if the container ended first. */
-  readonly started: Promise<Mark | undefined>;
+  readonly started: Promise<CaptureCounters | undefined>;
   /** Resolves to why the capture failed, or to undefined if it was closed or the master stopped. */
   readonly ended: Promise<string | undefined>;
   /** How many packets the kernel had dropped at the last mark. */
@@ -79,12 +82,12 @@ export class Capture {
   }
 
   /** Waits until every packet so far has reached the sink. Resolves to undefined if the container ends first. */
-  catchUp(): Promise<Mark | undefined> {
+  catchUp(): Promise<CaptureCounters | undefined> {
     return this.refilter("");
   }
 
   /** Replaces the expression of a capture that was started with `--filter`, unless it is empty, and catches up. */
-  async refilter(expression: string): Promise<Mark | undefined> {
+  async refilter(expression: string): Promise<CaptureCounters | undefined> {
     if (this.#over) return undefined;
     this.#container.write(`${expression}\n`);
     return this.#nextMark();
@@ -94,7 +97,7 @@ export class Capture {
     this.#container.close();
   }
 
-  #nextMark(): Promise<Mark | undefined> {
+  #nextMark(): Promise<CaptureCounters | undefined> {
     return new Promise((resolve) => this.#waiting.set(++this.#requests, { since: Date.now(), resolve }));
   }
 

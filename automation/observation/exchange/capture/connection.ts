@@ -2,7 +2,7 @@ import { ownUserAgent } from "../../../../core/plan/own-requests";
 import { type Message, tlsHandshake } from "../message";
 import { Body, Records } from "./body";
 import { type Head, HttpReader } from "./http";
-import type { Endpoint, Reader } from "./tcp";
+import type { SocketAddress, Reader } from "./tcp";
 import type { FailedHandshake } from "./tls/session";
 
 /** A request, and what the record calls it once it has been decoded. */
@@ -19,7 +19,7 @@ export interface Request {
 }
 
 /** A message as it was on the wire. */
-export interface Part {
+export interface WireMessage {
   /** `record` is one record of a streamed response. `sent` is a libmesos message from the master. */
   readonly role: "request" | "response" | "record" | "sent";
   readonly at: number;
@@ -31,20 +31,20 @@ export interface Part {
   readonly cut?: boolean;
 }
 
-export interface Observer {
+export interface ConnectionObserver {
   /** The node whose traffic is observed, and any at the other end. */
   readonly place: Pick<Message, "master" | "agent" | "peer">;
   /** The addresses of the cluster's masters and agents. */
-  readonly nodes: ReadonlySet<Endpoint>;
-  onPart(part: Part): void;
+  readonly nodes: ReadonlySet<SocketAddress>;
+  onPart(part: WireMessage): void;
   onProblem(problem: "lost" | "tls" | "not-http"): void;
 }
 
 /** Follows one HTTP connection to or from a node, unless it turns out to be ours or that of another node. */
 export class Connection {
-  readonly #observer: Observer;
+  readonly #observer: ConnectionObserver;
   /** The other end. */
-  readonly peer: Endpoint;
+  readonly peer: SocketAddress;
   readonly #outgoing: boolean;
   readonly requests: Reader;
   readonly responses: Reader;
@@ -53,7 +53,7 @@ export class Connection {
   #ignored = false;
   readonly #unanswered: Request[] = [];
   #sending:
-    | { readonly request: Request; readonly head: Head; readonly body: Body; readonly early: Part[] }
+    | { readonly request: Request; readonly head: Head; readonly body: Body; readonly early: WireMessage[] }
     | undefined;
   #answer:
     | { readonly request: Request; readonly head: Head; readonly body: Body; records?: Records }
@@ -61,7 +61,7 @@ export class Connection {
   #streamed: Request | undefined;
 
   /** @param outgoing whether the master opened the connection */
-  constructor(observer: Observer, peer: Endpoint, outgoing: boolean, fromStart: boolean) {
+  constructor(observer: ConnectionObserver, peer: SocketAddress, outgoing: boolean, fromStart: boolean) {
     [this.#observer, this.peer, this.#outgoing] = [observer, peer, outgoing];
     const requests = new HttpReader("REQUEST", fromStart, {
       head: (head) => this.#beginRequest(head),
@@ -82,7 +82,7 @@ export class Connection {
     this.responses = this.#unlessIgnored(responses);
   }
 
-  get place(): Observer["place"] {
+  get place(): ConnectionObserver["place"] {
     return this.#observer.place;
   }
 
@@ -187,7 +187,7 @@ export class Connection {
     this.#ignored ||= problem === "tls";
   }
 
-  #emit(part: Part): void {
+  #emit(part: WireMessage): void {
     if (this.#ignored) return;
     // A master may refuse a request before it has all of the body. Keep the order of cause and effect.
     if (this.#sending?.request === part.request) this.#sending.early.push(part);
@@ -211,7 +211,7 @@ function libmesosName({ method, url }: Head): string | undefined {
  * Returns the process at the other end of a libmesos message.
  * @param receiver its address, if the master sent the message
  */
-export function libprocessPid({ url, headers }: Head, receiver: Endpoint | undefined): string {
+export function libprocessPid({ url, headers }: Head, receiver: SocketAddress | undefined): string {
   if (receiver !== undefined) return `${url.split("/")[1] ?? ""}@${receiver}`;
   return headers["libprocess-from"] ?? headers["user-agent"]?.replace(/^libprocess\//, "") ?? "";
 }

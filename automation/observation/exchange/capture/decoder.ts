@@ -1,16 +1,16 @@
 import { errorMessage } from "../../../../core/base/errors";
 import { excerpt } from "../mask";
 import { type Gap, type Message, noKeyLog } from "../message";
-import { Connection, type Observer, type Part } from "./connection";
+import { Connection, type ConnectionObserver, type WireMessage } from "./connection";
 import type { Definitions } from "./protobuf";
-import { type Accept, type Endpoint, type Reader, TcpStreams } from "./tcp";
+import { type Accept, type SocketAddress, type Reader, TcpStreams } from "./tcp";
 import { keyLineIn, KeyRing } from "./tls/key-ring";
 import { type FailedHandshake, TlsSession } from "./tls/session";
 import { isProtobuf, Translator, type WireBody } from "./translate";
 
 export interface DecoderOptions {
   /** The addresses of the cluster's masters and agents. */
-  readonly nodes: readonly Endpoint[];
+  readonly nodes: readonly SocketAddress[];
   /** The keys of our own containers, by address. Absent on ssh hosts, where the test shares the nodes' addresses. */
   readonly peers?: ReadonlyMap<string, string> | undefined;
   /** Whether any node speaks TLS. */
@@ -47,7 +47,7 @@ export class Decoder {
   readonly #said = new Set<string>();
   readonly #keys = new KeyRing();
   #hasParts = false;
-  #queue: Part[] = [];
+  #queue: WireMessage[] = [];
   #queuedBytes = 0;
   #loading: Promise<void> | undefined;
   #last = 0;
@@ -59,7 +59,7 @@ export class Decoder {
   }
 
   /** @param address where the node listens */
-  packetsOf(node: string, address: Endpoint, role: "master" | "agent" = "master"): PacketSink {
+  packetsOf(node: string, address: SocketAddress, role: "master" | "agent" = "master"): PacketSink {
     const { peers, hasTls = false } = this.#options;
     const nodes = new Set(this.#options.nodes);
     const problems = {
@@ -68,7 +68,7 @@ export class Decoder {
       "not-http": ["undecodable", `a connection to ${node} does not speak HTTP`],
     } as const;
     const place = role === "master" ? { master: node } : { master: "", agent: node };
-    const observer: Observer = {
+    const observer: ConnectionObserver = {
       place,
       nodes,
       onPart: (part) => this.#enqueue(part),
@@ -162,7 +162,7 @@ export class Decoder {
     this.release(Infinity);
   }
 
-  #enqueue(part: Part): void {
+  #enqueue(part: WireMessage): void {
     if (!this.isOpen) return;
     if (this.#queuedBytes > maxQueued) {
       this.gap("dropped", "messages arrived faster than they could be decoded");

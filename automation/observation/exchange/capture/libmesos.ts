@@ -1,15 +1,15 @@
-import type { Json, JsonObject } from "../message";
+import type { Json, JsonFields } from "../message";
 
-type Translation = (message: JsonObject) => JsonObject;
+type Translation = (message: JsonFields) => JsonFields;
 
-const call = (type: string, { framework_id }: JsonObject, details?: JsonObject): JsonObject => ({
+const call = (type: string, { framework_id }: JsonFields, details?: JsonFields): JsonFields => ({
   type,
   framework_id,
   [type.toLowerCase()]: details,
 });
-const event = (type: string, details: JsonObject): JsonObject => ({ type, [type.toLowerCase()]: details });
-const object = (value: Json | undefined): JsonObject => (value ?? {}) as JsonObject;
-const list = (value: Json | undefined): readonly JsonObject[] => (value ?? []) as readonly JsonObject[];
+const event = (type: string, details: JsonFields): JsonFields => ({ type, [type.toLowerCase()]: details });
+const object = (value: Json | undefined): JsonFields => (value ?? {}) as JsonFields;
+const list = (value: Json | undefined): readonly JsonFields[] => (value ?? []) as readonly JsonFields[];
 
 const subscribe: Translation = ({ framework, failover }) =>
   call("SUBSCRIBE", { framework_id: object(framework).id }, { framework_info: framework, force: failover });
@@ -70,8 +70,8 @@ const translations: Readonly<Record<string, Translation>> = {
 /** Returns a libmesos message's type and body in terms of the v1 API, or as they are if v1 has no equivalent. */
 export function asV1(
   name: string,
-  message: JsonObject,
-): { readonly type: string; readonly body: JsonObject } {
+  message: JsonFields,
+): { readonly type: string; readonly body: JsonFields } {
   const short = withoutPackage(name);
   const body = Object.hasOwn(translations, short) ? translations[short]?.(message) : undefined;
   // The data of an authentication step proves knowledge of the secret, and allows guessing it offline.

@@ -1,5 +1,5 @@
 import { Reader } from "protobufjs/minimal";
-import type { Json, JsonObject } from "../message";
+import type { Json, JsonFields } from "../message";
 
 export interface Field {
   readonly name: string;
@@ -49,7 +49,7 @@ const scalars: Readonly<Record<number, readonly [number, (reader: Reader) => Jso
  * fields and accepts missing ones, either of which may be why a test failed.
  * @throws Error if the bytes are not protobuf
  */
-export function decodeProtobuf(definitions: Definitions, name: string, bytes: Uint8Array): JsonObject {
+export function decodeProtobuf(definitions: Definitions, name: string, bytes: Uint8Array): JsonFields {
   const fields = definitions.messages[name] ?? {};
   const message: Record<string, Json> = {};
   const reader = Reader.create(bytes);

@@ -1,5 +1,5 @@
 /** One end of a connection, as `address:port`. */
-export type Endpoint = string;
+export type SocketAddress = string;
 
 /** Receives the bytes that one end of a connection sent, in order. */
 export interface Reader {
@@ -14,7 +14,11 @@ export interface Reader {
  * Returns the readers for a new connection: first of the end that sent the packet, then of the other end.
  * @param fromStart whether the connection's handshake was captured
  */
-export type Accept = (from: Endpoint, to: Endpoint, fromStart: boolean) => readonly [Reader, Reader];
+export type Accept = (
+  from: SocketAddress,
+  to: SocketAddress,
+  fromStart: boolean,
+) => readonly [Reader, Reader];
 
 const [fin, syn, reset, ack] = [1, 2, 4, 16];
 
@@ -162,7 +166,7 @@ function distance(from: number, to: number): number {
   return (to - from) | 0;
 }
 
-function endpoint(packet: Buffer, address: number, port: number): Endpoint {
+function endpoint(packet: Buffer, address: number, port: number): SocketAddress {
   const part = (i: number): number => packet.readUInt8(address + i);
   return `${part(0)}.${part(1)}.${part(2)}.${part(3)}:${packet.readUInt16BE(port)}`;
 }

@@ -1,8 +1,8 @@
 import { gunzipSync } from "node:zlib";
 import { isMapping } from "../../../../core/base/json";
-import type { Json, JsonObject, Message } from "../message";
+import type { Json, JsonFields, Message } from "../message";
 import { maxBody, Records } from "./body";
-import { type Part, libprocessPid } from "./connection";
+import { type WireMessage, libprocessPid } from "./connection";
 import type { Head } from "./http";
 import { asV1, withoutPackage } from "./libmesos";
 import { decodeProtobuf, type Definitions } from "./protobuf";
@@ -32,7 +32,7 @@ interface Content {
 }
 
 /** Whether a part can be decoded only with Mesos' message definitions. */
-export function isProtobuf({ role, head, body, request }: Part): boolean {
+export function isProtobuf({ role, head, body, request }: WireMessage): boolean {
   if (role === "record" && !("content-type" in head.headers)) return body.bytes?.[0] !== 0x7b;
   return request.wire !== undefined || declaresProtobuf(head);
 }
@@ -54,7 +54,7 @@ export class Translator {
   /** The definitions, or why there are none. */
   definitions: Definitions | string | undefined;
 
-  translate(part: Part): Translated {
+  translate(part: WireMessage): Translated {
     const { wire } = part.request;
     const { fields, content } = wire === undefined ? this.#ofHttp(part) : this.#ofLibmesos(part, wire);
     const { kind } = fields;
@@ -86,10 +86,10 @@ export class Translator {
     return `${this.#second.text}${String(milliseconds).padStart(3, "0")}Z`;
   }
 
-  #ofLibmesos(part: Part, wire: string): Described {
+  #ofLibmesos(part: WireMessage, wire: string): Described {
     const pid = libprocessPid(part.head, part.role === "sent" ? part.connection.peer : undefined);
     const content = this.#decode(part, wire);
-    const decoded = content.value as JsonObject | undefined;
+    const decoded = content.value as JsonFields | undefined;
     const { type, body } =
       decoded === undefined ? { type: withoutPackage(wire), body: undefined } : asV1(wire, decoded);
     const framework = frameworkIn(body) ?? idIn(decoded?.update, "framework_id") ?? this.#frameworks.get(pid);
@@ -108,7 +108,7 @@ export class Translator {
     };
   }
 
-  #ofHttp(part: Part): Described {
+  #ofHttp(part: WireMessage): Described {
     const { role, request, head } = part;
     const { api } = request;
     const protocol = api === undefined ? "http" : isProtobuf(part) ? "protobuf" : "json";
@@ -118,7 +118,7 @@ export class Translator {
       protocol === "protobuf" ? `mesos.v1.${api === "operator" ? node : "scheduler"}.${name}` : undefined;
     const content = this.#decode(part, definition);
     const first: unknown = Array.isArray(content.value) ? content.value[0] : content.value;
-    const named = (first as JsonObject | null | undefined)?.type;
+    const named = (first as JsonFields | null | undefined)?.type;
     const type = typeof named === "string" ? named : "UNKNOWN";
     const reply = request.id === undefined ? {} : { inReplyTo: request.id };
     if (role === "record") {
@@ -164,7 +164,7 @@ export class Translator {
   }
 
   /** @param definition the name of the protobuf message. Without it, the body is JSON or text. */
-  #decode({ role, head, body, cut }: Part, definition: string | undefined): Content {
+  #decode({ role, head, body, cut }: WireMessage, definition: string | undefined): Content {
     let { bytes } = body;
     if (bytes === undefined) return { problem: `a message of ${body.size} bytes was too large to decode` };
     if (cut === true) return {};
@@ -223,12 +223,12 @@ function ofFramework(id: string | undefined): Pick<Message, "framework"> {
 }
 
 function frameworkIn(body: Json | undefined): string | undefined {
-  const { subscribed, offers } = (body ?? {}) as Readonly<Record<string, JsonObject | undefined>>;
+  const { subscribed, offers } = (body ?? {}) as Readonly<Record<string, JsonFields | undefined>>;
   const [offer] = Array.isArray(offers?.offers) ? (offers.offers as readonly Json[]) : [];
   return idIn(body, "framework_id") ?? idIn(subscribed, "framework_id") ?? idIn(offer, "framework_id");
 }
 
 function idIn(message: Json | undefined, field: string): string | undefined {
-  const id = ((message as JsonObject | null | undefined)?.[field] as JsonObject | null | undefined)?.value;
+  const id = ((message as JsonFields | null | undefined)?.[field] as JsonFields | null | undefined)?.value;
   return typeof id === "string" && id !== "" ? id : undefined;
 }

@@ -1,7 +1,7 @@
 import type { Json, Message } from "../message";
 
 /** A message with its place in the record. */
-export interface Entry {
+export interface RecordEntry {
   readonly message: Message;
   readonly index: number;
   /** In milliseconds. */
@@ -24,17 +24,17 @@ export interface Action {
   readonly name: string;
   /** Descriptions without ids, the most specific first. They find the same action in another record. */
   readonly keys: readonly string[];
-  readonly opening: Entry;
+  readonly opening: RecordEntry;
   /** The part of the opening message that concerns this action. */
   readonly sent: Json | undefined;
   readonly replies: Reply[];
   /** When the test stopped listening. Undefined if it listened until the record ended. */
-  until?: Entry;
+  until?: RecordEntry;
   /** Whether no further reply was due, or we cannot know because of a gap. */
   settled: boolean;
 }
 
-export interface Reply extends Entry {
+export interface Reply extends RecordEntry {
   readonly action: Action;
   /** The reply without its ids: `TASK_FAILED (REASON_…)`, `404`, `OFFERS`. */
   readonly label: string;
@@ -47,7 +47,7 @@ export interface Reply extends Entry {
   /** Mesos' explanation of a failure. */
   readonly text?: string;
   /** Null if the update needs an acknowledgement, and has none. */
-  acknowledgement?: Entry | null | undefined;
+  acknowledgement?: RecordEntry | null | undefined;
 }
 
 export const final = 9;

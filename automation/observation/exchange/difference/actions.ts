@@ -1,14 +1,14 @@
 import type { Exchange, Json, Message } from "../message";
-import { final, type Action, type Entry, type Reply } from "./action";
+import { final, type Action, type RecordEntry, type Reply } from "./action";
 import { listAt, textAt, jsonAt } from "../json";
 import { excerpt, withoutIds, withoutNumbers } from "../mask";
 import { eventReplies, operationReply, responseReply, updateReply } from "./replies";
 
 /** A record, sorted into the test's actions. */
-export interface Activity {
+export interface SortedRecord {
   readonly exchange: Exchange;
   readonly actions: readonly Action[];
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RecordEntry[];
   /** When the record ends, in milliseconds. */
   readonly end: number;
   /** Whether it has every call and event. Only then can it show that something was never sent. */
@@ -26,12 +26,12 @@ interface Framework {
   readonly operations: Map<string, Action>;
   /** The updates so far, by task id and uuid. */
   readonly updates: Map<string, Reply>;
-  latest: Entry;
+  latest: RecordEntry;
   gone: boolean;
 }
 
 /** The first stage of a comparison: gives each of Mesos' replies to the action that it answers. */
-export function sortIntoActions(exchange: Exchange): Activity {
+export function sortIntoActions(exchange: Exchange): SortedRecord {
   const { messages, gaps, ended } = exchange;
   const refusals = messages.filter(({ status = 0 }) => status >= 300);
   const reader = new ActionReader(new Set(refusals.map(({ inReplyTo }) => inReplyTo)));
@@ -65,7 +65,7 @@ class ActionReader {
 
   constructor(private readonly refused: ReadonlySet<number | undefined>) {}
 
-  add(entry: Entry): void {
+  add(entry: RecordEntry): void {
     const { kind } = entry.message;
     if (kind === "call") this.#call(entry);
     else if (kind === "event") this.#event(entry);
@@ -87,13 +87,19 @@ class ActionReader {
     return this.#actions;
   }
 
-  #open(kind: Action["kind"], name: string, keys: readonly string[], opening: Entry, sent?: Json): Action {
+  #open(
+    kind: Action["kind"],
+    name: string,
+    keys: readonly string[],
+    opening: RecordEntry,
+    sent?: Json,
+  ): Action {
     const action: Action = { kind, name, keys, opening, sent, replies: [], settled: false };
     this.#actions.push(action);
     return action;
   }
 
-  #ask(kind: "call" | "request", entry: Entry): void {
+  #ask(kind: "call" | "request", entry: RecordEntry): void {
     const { message } = entry;
     const name = nameOf(message);
     const keys = kind === "call" ? [name] : requestKeys(name, message);
@@ -102,7 +108,7 @@ class ActionReader {
     this.#asked.set(message.id, action);
   }
 
-  #response(entry: Entry): void {
+  #response(entry: RecordEntry): void {
     const { inReplyTo = -1, status = 0 } = entry.message;
     const [action, framework] = [this.#asked.get(inReplyTo), this.#frameworkBy.get(inReplyTo)];
     if (action === undefined) return;
@@ -115,7 +121,7 @@ class ActionReader {
     framework.gone = false;
   }
 
-  #call(entry: Entry): void {
+  #call(entry: RecordEntry): void {
     const { id, type, body } = entry.message;
     const framework = type === "SUBSCRIBE" ? this.#subscribe(entry) : this.#frameworkOf(entry);
     if (framework?.gone === true) return;
@@ -134,7 +140,7 @@ class ActionReader {
     if (update !== undefined) update.acknowledgement ??= entry;
   }
 
-  #subscribe(entry: Entry): Framework {
+  #subscribe(entry: RecordEntry): Framework {
     const sent = jsonAt(entry.message.body, "subscribe");
     const name = textAt(sent, "framework_info", "name");
     const quoted = `"${excerpt(name)}"`;
@@ -147,7 +153,7 @@ class ActionReader {
     return (this.#pending = this.#register(this.#open("subscription", quoted, keys, entry, sent)));
   }
 
-  #operate(framework: Framework, entry: Entry, operation: Json): void {
+  #operate(framework: Framework, entry: RecordEntry, operation: Json): void {
     const type = textAt(operation, "type");
     const group = listAt(operation, "launch_group", "task_group", "tasks");
     for (const task of [...listAt(operation, "launch", "task_infos"), ...group]) {
@@ -163,7 +169,7 @@ class ActionReader {
     framework.operations.set(textAt(operation, "id", "value"), action);
   }
 
-  #kill(framework: Framework, entry: Entry, sent: Json | undefined): void {
+  #kill(framework: Framework, entry: RecordEntry, sent: Json | undefined): void {
     const id = textAt(sent, "task_id", "value");
     const launch = framework.tasks.get(id);
     if (launch?.kind !== "launch" || launch.settled) return;
@@ -175,7 +181,7 @@ class ActionReader {
     framework.tasks.set(id, kill.settled ? null : kill);
   }
 
-  #event(entry: Entry): void {
+  #event(entry: RecordEntry): void {
     const { type, body } = entry.message;
     const framework = this.#frameworkOf(entry);
     if (framework === undefined || framework.gone) return;
@@ -192,7 +198,7 @@ class ActionReader {
     } else framework.subscription.replies.push(...eventReplies(framework.subscription, entry));
   }
 
-  #frameworkOf(entry: Entry): Framework | undefined {
+  #frameworkOf(entry: RecordEntry): Framework | undefined {
     const { kind, inReplyTo = -1, type, body } = entry.message;
     const id = entry.message.framework ?? textAt(body, "framework_id", "value");
     const known = this.#frameworkBy.get(inReplyTo) ?? this.#frameworkBy.get(id);
@@ -218,7 +224,7 @@ class ActionReader {
     return framework;
   }
 
-  #update(framework: Framework, entry: Entry, status: Json | undefined): void {
+  #update(framework: Framework, entry: RecordEntry, status: Json | undefined): void {
     const [id, key] = [textAt(status, "task_id", "value"), updateKey(status)];
     const action = framework.tasks.get(id);
     if (framework.updates.has(key) || action === null || action?.settled === true) return;
@@ -241,7 +247,7 @@ class ActionReader {
   }
 }
 
-function leave(framework: Framework, entry: Entry): void {
+function leave(framework: Framework, entry: RecordEntry): void {
   for (const action of framework.actions) action.until ??= entry;
   framework.gone = true;
 }

@@ -1,16 +1,16 @@
 import { final, isCleanup, isRead, isRoutine, type Action } from "./action";
-import type { Failure } from "./cases";
+import type { TestFailure } from "./cases";
 import type { Matched } from "./match";
-import type { Difference } from "./result";
+import type { RecordDifference } from "./result";
 import { mentionsIn } from "./wording";
 
 /** A difference, and what ties it to a failure. */
 export interface Suspect {
-  readonly failure: Failure;
-  readonly difference: Difference;
+  readonly failure: TestFailure;
+  readonly difference: RecordDifference;
   readonly tie: "stopped" | "named";
   /** A later reply of the same action that differed too, if nothing says which of them troubled the test. */
-  readonly rival: Difference | undefined;
+  readonly rival: RecordDifference | undefined;
 }
 
 /** How far a test got: the index of its last step of each sort. */
@@ -26,7 +26,7 @@ interface Progress {
 /** If several differences are tied to a failure, one of an earlier kind probably led to the others. */
 const kinds = ["outcome", "missing", "field", "state", "content", "detail", "transient", "own"];
 
-export function byKind(a: Difference, b: Difference): number {
+export function byKind(a: RecordDifference, b: RecordDifference): number {
   return kinds.indexOf(a.kind) - kinds.indexOf(b.kind);
 }
 
@@ -34,13 +34,13 @@ export function byKind(a: Difference, b: Difference): number {
  * The last stage: starts from the failure and looks backwards. Two releases always differ in something, so a
  * difference counts only if the test got no further, or if the failure names it.
  */
-export function blame(differences: readonly Difference[], failure: Failure): Suspect | undefined {
+export function blame(differences: readonly RecordDifference[], failure: TestFailure): Suspect | undefined {
   const [progress, mentions] = [progressOf(failure.records), mentionsIn(failure.message)];
   const possible = differences.filter((one) => one.kind !== "own" && !isAftermath(one, failure.records));
   const last = failure.endsThere ? possible.filter((one) => isLast(one, progress, failure.records)) : [];
   const lastRead = new Set(last.flatMap(({ action, names }) => (isRead(action) ? names : [])));
   const isAtEnd = new Set(last);
-  const stoppedAt = (one: Difference): boolean => {
+  const stoppedAt = (one: RecordDifference): boolean => {
     // Mesos dropped a field without a word, and the test then looked for it.
     if (one.kind === "field") return one.names.some((name) => lastRead.has(name));
     return isAtEnd.has(one) && (mentions(one) || (one.kind !== "detail" && one.kind !== "transient"));
@@ -63,13 +63,17 @@ export function blame(differences: readonly Difference[], failure: Failure): Sus
 }
 
 /** Whether it concerns a cleanup that came too early, because the test had already skipped a step. */
-function isAftermath({ action, counterpart }: Difference, { unmatched }: Matched): boolean {
+function isAftermath({ action, counterpart }: RecordDifference, { unmatched }: Matched): boolean {
   const skipped = isCleanup(action) ? unmatched.there.find((one) => !isCleanup(one)) : undefined;
   return skipped !== undefined && skipped.opening.index < (counterpart?.index ?? Infinity);
 }
 
 /** Whether the test took no step after a difference that shows that it got past it. */
-function isLast({ kind, action, position }: Difference, progress: Progress, { unmatched }: Matched): boolean {
+function isLast(
+  { kind, action, position }: RecordDifference,
+  progress: Progress,
+  { unmatched }: Matched,
+): boolean {
   if (kind !== "outcome" && kind !== "missing") return position >= progress.shared;
   if (!isRead(action)) return position >= (action.kind === "launch" ? progress.idleChange : progress.change);
   // Asking for the same thing in another way is a fallback. Any other request may only be collecting diagnostics.

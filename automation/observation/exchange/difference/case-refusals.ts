@@ -1,6 +1,6 @@
 // A quick case's estimate is off by more than its duration, so times alone cannot tell its requests from its neighbours'.
 import type { Action } from "./action";
-import { sortIntoActions, type Activity } from "./actions";
+import { sortIntoActions, type SortedRecord } from "./actions";
 import { matchActions, type Matched, type Sides } from "./match";
 import { mentionsIn } from "./wording";
 
@@ -66,6 +66,6 @@ function possibleFor({ failure, earliest, latest }: Ending, refusals: readonly R
   return new Set(named.length > 0 ? named : quoted);
 }
 
-function only({ opening, replies }: Action, { exchange }: Activity): Activity {
+function only({ opening, replies }: Action, { exchange }: SortedRecord): SortedRecord {
   return sortIntoActions({ ...exchange, messages: [opening, ...replies].map(({ message }) => message) });
 }

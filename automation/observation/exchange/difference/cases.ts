@@ -1,6 +1,6 @@
 import type { Exchange } from "../message";
 import type { Action } from "./action";
-import { sortIntoActions, type Activity } from "./actions";
+import { sortIntoActions, type SortedRecord } from "./actions";
 import { refusalsOfCases } from "./case-refusals";
 import { matchActions, type Matched } from "./match";
 
@@ -18,7 +18,7 @@ export interface Case {
 export type TimedCase = Case & { readonly from: number; readonly to: number };
 
 /** One run of a test. */
-export interface Attempt {
+export interface RecordedRun {
   /** Undefined if the cell has no record. */
   readonly exchange: Exchange | undefined;
   /** Its cell's name in the notes. */
@@ -31,7 +31,7 @@ export interface Attempt {
 }
 
 /** The failure of a test or of one case, and the parts of the two records in which to look for its cause. */
-export interface Failure {
+export interface TestFailure {
   readonly case?: string;
   readonly message: string;
   readonly records: Matched;
@@ -45,7 +45,7 @@ export const mostCases = 20;
 const slack = { rounding: 50, formatting: 250, timestamps: 1500 };
 
 /** Splits a failed attempt into its failed cases. */
-export function failuresOf(here: Attempt, there: Attempt, records: Matched): Failure[] {
+export function failuresOf(here: RecordedRun, there: RecordedRun, records: Matched): TestFailure[] {
   const { cases = [] } = here;
   const failed = cases.filter(({ failure }) => failure !== undefined).slice(0, mostCases);
   if (failed.length === 0) return [{ message: here.failure ?? "", records, endsThere: true }];
@@ -71,7 +71,7 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
       refusal &&
       usual &&
       possibleActions(there, records.there, usual).findLast((one) => one.name === refusal.name);
-    const part = (record: Activity, one: TimedCase, request: Action | undefined): Activity => {
+    const part = (record: SortedRecord, one: TimedCase, request: Action | undefined): SortedRecord => {
       const early = request === undefined ? 0 : Math.max(0, one.from - request.opening.time);
       return during(record, one, early + (isOnTime ? 0 : slack.formatting));
     };
@@ -86,12 +86,12 @@ export function failuresOf(here: Attempt, there: Attempt, records: Matched): Fai
 }
 
 /** Returns the actions that may be a case's own. */
-function possibleActions(attempt: Attempt, record: Activity, one: TimedCase): readonly Action[] {
+function possibleActions(attempt: RecordedRun, record: SortedRecord, one: TimedCase): readonly Action[] {
   return during(record, one, mostLateness(attempt, one)).actions;
 }
 
 /** An estimate can be late by all the time that its tool spent outside the cases, which is seconds on a busy machine. */
-function mostLateness({ cases = [], started = "" }: Attempt, one: TimedCase): number {
+function mostLateness({ cases = [], started = "" }: RecordedRun, one: TimedCase): number {
   const earliest = cases
     .filter((other) => Date.parse(other.started ?? "") < Date.parse(one.started ?? ""))
     .reduce((time, { seconds }) => time + seconds * 1000, Date.parse(started));
@@ -106,7 +106,7 @@ function quotedRefusal(actions: readonly Action[], failure: string): Action | un
 }
 
 /** Places test cases in a record, in their order. Returns none if their times are unknown, or if they overlap. */
-export function timedCases(cases: readonly Case[], { actions }: Activity): TimedCase[] {
+export function timedCases(cases: readonly Case[], { actions }: SortedRecord): TimedCase[] {
   const estimates = cases
     .map((one) => ({ ...one, from: Date.parse(one.started ?? "") }))
     .flatMap((one) => (one.from > 0 ? { ...one, to: one.from + one.seconds * 1000 } : []))
@@ -129,7 +129,7 @@ export function timedCases(cases: readonly Case[], { actions }: Activity): Timed
   }));
 }
 
-function during({ exchange, entries }: Activity, { from, to }: TimedCase, margin: number): Activity {
+function during({ exchange, entries }: SortedRecord, { from, to }: TimedCase, margin: number): SortedRecord {
   const messages = entries.filter(({ time }) => time >= from - margin && time < to).map((one) => one.message);
   return sortIntoActions({ ...exchange, messages, ended: new Date(to).toISOString() });
 }

@@ -3,12 +3,12 @@
 import { isCleanup, isRoutine } from "./action";
 import { sortIntoActions } from "./actions";
 import { blame, byKind, type Suspect } from "./blame";
-import { failuresOf, mostCases, type Attempt, type Failure } from "./cases";
+import { failuresOf, mostCases, type RecordedRun, type TestFailure } from "./cases";
 import { contentDifferences, fieldDifferences } from "./contents";
 import { matchActions, repliesByLabel, type Matched } from "./match";
 import { unsharedFailure, replyDifferences } from "./outcomes";
 import { Releases } from "./releases";
-import type { Comparison, Difference, Finding } from "./result";
+import type { RecordComparison, RecordDifference, ReportedDifference } from "./result";
 import { actionText, mentionsIn } from "./wording";
 
 const mostFindings = 30;
@@ -20,14 +20,14 @@ const mostChanges = 500;
  * @param earlier the cell's earlier attempts that failed too
  */
 export function explainFailure(
-  failed: Attempt,
-  passed: Attempt,
-  earlier: Iterable<Attempt> = [],
-): Comparison {
+  failed: RecordedRun,
+  passed: RecordedRun,
+  earlier: Iterable<RecordedRun> = [],
+): RecordComparison {
   const [records, lacks] = [matched(failed, passed), shortcomings(failed, passed)];
   if (records === undefined) return listed([], [], lacks, []);
   const differences = differencesOf(records, failed.failure);
-  const suspectOf = (one: Failure): Suspect | undefined =>
+  const suspectOf = (one: TestFailure): Suspect | undefined =>
     blame(
       one.case === undefined && one.records === records
         ? differences
@@ -55,7 +55,7 @@ export function explainFailure(
 }
 
 /** Lists what the framework saw differently in two cells that both passed. */
-export function listChanges(one: Attempt, other: Attempt): Comparison {
+export function listChanges(one: RecordedRun, other: RecordedRun): RecordComparison {
   const records = matched(one, other);
   const all = records === undefined ? [] : differencesOf(records);
   const steady = all.filter(({ racy }) => racy !== true);
@@ -72,12 +72,12 @@ export function listChanges(one: Attempt, other: Attempt): Comparison {
   return listed([], named, shortcomings(one, other), notes, mostChanges);
 }
 
-function matched({ exchange: here }: Attempt, { exchange: there }: Attempt): Matched | undefined {
+function matched({ exchange: here }: RecordedRun, { exchange: there }: RecordedRun): Matched | undefined {
   return here && there && matchActions(sortIntoActions(here), sortIntoActions(there));
 }
 
 /** The third stage. Returns one occurrence of each difference, in the record's order. */
-function differencesOf(records: Matched, failure = ""): Difference[] {
+function differencesOf(records: Matched, failure = ""): RecordDifference[] {
   const [releases, mentions] = [new Releases(records), mentionsIn(failure)];
   const all = records.matches.flatMap((match) => {
     const replies = { here: repliesByLabel(match.here), there: repliesByLabel(match.there) };
@@ -85,7 +85,7 @@ function differencesOf(records: Matched, failure = ""): Difference[] {
     return [replyDifferences, fieldDifferences, contentDifferences].flatMap((find) => find(context));
   });
   const own = records.there.complete ? records.unmatched.here.flatMap(unsharedFailure) : [];
-  const byIdentity = new Map<string, Difference>();
+  const byIdentity = new Map<string, RecordDifference>();
   for (const one of [...all, ...own].sort((a, b) => a.position - b.position)) {
     // A state or a field that the framework has lived with once is harmless from then on.
     const isHarmless = (one.kind === "state" || one.kind === "field") && byIdentity.has(one.identity);
@@ -95,12 +95,12 @@ function differencesOf(records: Matched, failure = ""): Difference[] {
 }
 
 function listed(
-  tied: Finding[],
-  others: Difference[],
+  tied: ReportedDifference[],
+  others: RecordDifference[],
   lacks: string[],
   notes: string[],
   most = mostFindings,
-): Comparison {
+): RecordComparison {
   const ifNone = lacks.length > 0 ? "unknown" : "none";
   return {
     outcome: tied.length > 0 ? "found" : others.length > 0 ? "minor" : ifNone,
@@ -111,7 +111,7 @@ function listed(
 }
 
 /** Says why the records cannot show that nothing differs. */
-function shortcomings(...attempts: Attempt[]): string[] {
+function shortcomings(...attempts: RecordedRun[]): string[] {
   return attempts.flatMap(({ exchange, name }, i) => {
     const cell = name ?? (i === 0 ? "this cell" : "the other cell");
     if (exchange === undefined) return `${cell} has no record of its exchange with Mesos`;
@@ -133,7 +133,7 @@ function limits({ here, there, unmatched }: Matched): string[] {
   ];
 }
 
-function doubts(failures: readonly Failure[], suspects: readonly Suspect[]): string[] {
+function doubts(failures: readonly TestFailure[], suspects: readonly Suspect[]): string[] {
   return failures.flatMap((failure) => {
     const suspect = suspects.find((one) => one.failure === failure);
     if (suspect === undefined) return `no difference explains the failure of ${failure.case}`;
@@ -141,7 +141,7 @@ function doubts(failures: readonly Failure[], suspects: readonly Suspect[]): str
   });
 }
 
-function tiedFinding({ difference, tie, failure }: Suspect, confirmed: boolean): Finding {
+function tiedFinding({ difference, tie, failure }: Suspect, confirmed: boolean): ReportedDifference {
   const { here, unmatched } = failure.records;
   const next = here.actions.find((one) => one.opening.index > difference.position && !isRoutine(one));
   const isReaction = next !== undefined && (isCleanup(next) || unmatched.here.includes(next));
@@ -154,7 +154,7 @@ function tiedFinding({ difference, tie, failure }: Suspect, confirmed: boolean):
   };
 }
 
-function findingOf({ text, entry, counterpart, change }: Difference): Finding {
+function findingOf({ text, entry, counterpart, change }: RecordDifference): ReportedDifference {
   return {
     text,
     ...(entry && { message: entry.message.id }),

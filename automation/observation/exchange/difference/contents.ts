@@ -3,13 +3,13 @@ import { excerpt, withoutIds } from "../mask";
 import { final, isCleanup, type Action, type Reply } from "./action";
 import type { Context } from "./outcomes";
 import { remark, type Releases } from "./releases";
-import type { Difference } from "./result";
+import type { RecordDifference } from "./result";
 import { mismatches, type Mismatch } from "./shape";
 import { actionText, replyName } from "./wording";
 import { plural } from "../../../../core/base/text";
 
 type Content = Pick<
-  Difference,
+  RecordDifference,
   "kind" | "identity" | "text" | "listing" | "change" | "names" | "words" | "racy"
 >;
 
@@ -26,7 +26,7 @@ const openOffer = /(?:^|\.)(?:offers|inverse_offers|offered_resources)$/;
 const kinds: readonly Mismatch["kind"][] = ["replaced", "lacked", "value", "also had", "order"];
 
 /** Finds the replies that both sides got, but with different contents. */
-export function contentDifferences(context: Context): Difference[] {
+export function contentDifferences(context: Context): RecordDifference[] {
   return [...context.replies.here].flatMap(([label, replies]) => {
     const usual = context.replies.there.get(label) ?? [];
     const [entry, counterpart] = [replies.at(-1), usual[Math.min(replies.length, usual.length) - 1]];
@@ -43,7 +43,7 @@ export function contentDifferences(context: Context): Difference[] {
 }
 
 /** Finds the fields that the test sent in both cells, but that only one master could understand. */
-export function fieldDifferences({ match, releases }: Context): Difference[] {
+export function fieldDifferences({ match, releases }: Context): RecordDifference[] {
   return match.here.flatMap((action) => {
     // Other actions cover the contents of ACCEPT and SUBSCRIBE, and no release changed ACKNOWLEDGE.
     if (action.kind === "call" && /^(?:ACCEPT|SUBSCRIBE|ACKNOWLEDGE)\b/.test(action.name)) return [];

@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../core/base/collections";
 import { isRoutine, type Action, type Reply } from "./action";
-import type { Activity } from "./actions";
+import type { SortedRecord } from "./actions";
 
 /** `here` is the record that is being explained, and `there` the one that it is compared with. */
 export type Side = "here" | "there";
@@ -12,7 +12,7 @@ export const opposite = { here: "there", there: "here" } as const;
 export type Match = Sides<readonly Action[]>;
 
 /** Two records, with their actions matched. */
-export interface Matched extends Sides<Activity> {
+export interface Matched extends Sides<SortedRecord> {
   readonly matches: readonly Match[];
   /** The actions that resemble nothing in the other record, apart from routine calls. */
   readonly unmatched: Match;
@@ -24,7 +24,7 @@ const levels = 4;
  * The second stage: groups actions by their most specific key that occurs on both sides. Ids, order and the number of
  * actions in a group make no difference.
  */
-export function matchActions(here: Activity, there: Activity): Matched {
+export function matchActions(here: SortedRecord, there: SortedRecord): Matched {
   const matches: Match[] = [];
   let rest: Match = { here: here.actions, there: there.actions };
   for (let level = 0; level < levels; level++) {
@@ -36,7 +36,7 @@ export function matchActions(here: Activity, there: Activity): Matched {
     rest = { here: unlike(rest.here, groups.there, level), there: unlike(rest.there, groups.here, level) };
   }
   // A surplus action may resemble one that already has a partner. Only the second key is specific enough for that.
-  const alone = (left: readonly Action[], { actions }: Activity): Action[] => {
+  const alone = (left: readonly Action[], { actions }: SortedRecord): Action[] => {
     const notable = left.filter((action) => !isRoutine(action));
     return notable.length === 0 ? [] : unlike(notable, grouped(actions, 1), 1);
   };

@@ -3,7 +3,7 @@ import { final, isRead, type Action, type Reply } from "./action";
 import { excerpt } from "../mask";
 import { opposite, type Match, type Matched, type Side, type Sides } from "./match";
 import { remark, type Releases } from "./releases";
-import type { Difference } from "./result";
+import type { RecordDifference } from "./result";
 import { quotation, replyText, type Mentions } from "./wording";
 
 /** A match, with what is needed to judge its replies. */
@@ -24,7 +24,7 @@ const commandFailed = /^TASK_FAILED(?: \(REASON_COMMAND_EXECUTOR_FAILED\))?$/;
  * Finds the replies that only one side got. That a reply is absent proves nothing, since the test may have ended
  * first. So the other side must have got another reply in its place, gone past it, or waited in vain.
  */
-export function replyDifferences(context: Context): Difference[] {
+export function replyDifferences(context: Context): RecordDifference[] {
   const { here, there } = context.replies;
   const absent = [...there.values()].flatMap((replies) => absentHere(replies, context) ?? []);
   return [
@@ -37,14 +37,14 @@ export function replyDifferences(context: Context): Difference[] {
 }
 
 /** Describes the failure of an action that only this test tried. */
-export function unsharedFailure(action: Action): Difference[] {
+export function unsharedFailure(action: Action): RecordDifference[] {
   const reply = action.replies.find(({ failed, byChance }) => failed === true && byChance !== true);
   if (reply === undefined) return [];
   const text = `Mesos ${replyText(reply)}, which only this test tried${quotation(reply)}`;
   return [{ ...about(reply), kind: "own", text }];
 }
 
-function onlyHere(replies: readonly Reply[], context: Context): Difference | undefined {
+function onlyHere(replies: readonly Reply[], context: Context): RecordDifference | undefined {
   const { records, releases, match } = context;
   const [first, reply] = [replies[0], replies.at(-1)];
   if (first === undefined || reply === undefined) return undefined;
@@ -79,7 +79,7 @@ function onlyHere(replies: readonly Reply[], context: Context): Difference | und
 }
 
 /** Notices a failure that both sides saw, if only the other side overcame it, or if it was the exception there. */
-function worseHere(replies: readonly Reply[], context: Context): Difference | undefined {
+function worseHere(replies: readonly Reply[], context: Context): RecordDifference | undefined {
   const reply = replies.at(-1);
   if (reply?.failed !== true || reply.stage !== final || reply.byChance === true) return undefined;
   const instead = endsOf(context, "there").find(
@@ -94,7 +94,7 @@ function worseHere(replies: readonly Reply[], context: Context): Difference | un
   return { ...about(reply), kind: "outcome", text, counterpart: usual[0] };
 }
 
-function absentHere(replies: readonly Reply[], context: Context): Difference | undefined {
+function absentHere(replies: readonly Reply[], context: Context): RecordDifference | undefined {
   const { records, releases, match } = context;
   const [expected] = replies;
   if (expected === undefined || expected.byChance === true) return undefined;
@@ -178,7 +178,7 @@ function since({ kind, opening, replies }: Action, index = Infinity): number {
   return (previous ?? opening).time;
 }
 
-function outcome(reply: Reply, instead: Reply | undefined, context: Context): Difference {
+function outcome(reply: Reply, instead: Reply | undefined, context: Context): RecordDifference {
   const text = `Mesos ${replyText(reply)}${instead === undefined ? "" : ` instead of ${excerpt(instead.label)}`}`;
   // A task may finish by itself just before the kill arrives.
   const racy = reply.action.kind === "kill" && [reply.label, instead?.label].includes("TASK_FINISHED");
@@ -186,7 +186,7 @@ function outcome(reply: Reply, instead: Reply | undefined, context: Context): Di
   return explained({ ...found, kind: "outcome" }, context, reply, instead);
 }
 
-function about(entry: Reply): Omit<Difference, "kind" | "text"> {
+function about(entry: Reply): Omit<RecordDifference, "kind" | "text"> {
   const { action, label, index, failed } = entry;
   const isTask = action.name.startsWith('"');
   // A failure may have a status such as 404 from any server, so a request that only reads is known by its path.
@@ -203,7 +203,12 @@ function nameOf({ kind, keys }: Action): string {
 }
 
 /** Adds what we know about the releases, and Mesos' own words. */
-function explained(found: Difference, { releases }: Context, here?: Reply, there?: Reply): Difference {
+function explained(
+  found: RecordDifference,
+  { releases }: Context,
+  here?: Reply,
+  there?: Reply,
+): RecordDifference {
   const quote = here === undefined ? "" : quotation(here);
   const ofTarget = releases.changeOfTarget(found.action);
   const [field] = ofTarget === undefined ? releases.unknownFields(found.action) : [];

@@ -6,7 +6,7 @@ import {
 } from "../../../../core/mesos/changes/traces";
 import type { Exchange, Json } from "../message";
 import type { Action } from "./action";
-import type { Activity } from "./actions";
+import type { SortedRecord } from "./actions";
 import { deepest, textAt } from "../json";
 import { isMapping } from "../../../../core/base/json";
 import { opposite, type Side, type Sides } from "./match";
@@ -27,7 +27,7 @@ export class Releases {
   readonly #unshared: ReadonlySet<string>;
   readonly areSame: boolean;
 
-  constructor(records: Sides<Activity>) {
+  constructor(records: Sides<SortedRecord>) {
     const [here, there] = [records.here.exchange.versions, records.there.exchange.versions];
     this.#versions = { here, there };
     this.#unshared = here && there ? namesThatDiffer(here, there) : new Set();

@@ -1,5 +1,5 @@
 import type { Json } from "../message";
-import { final, type Action, type Entry, type Reply } from "./action";
+import { final, type Action, type RecordEntry, type Reply } from "./action";
 import { listAt, textAt, jsonAt } from "../json";
 import { excerpt, withoutIds } from "../mask";
 
@@ -14,7 +14,11 @@ const stages = new Map([
 const displaced = /^TASK_(?:LOST|UNREACHABLE|DROPPED|GONE|GONE_BY_OPERATOR|UNKNOWN)$/;
 
 /** Describes a task's status update. */
-export function updateReply(action: Action, { message, index, time }: Entry, body: Json | undefined): Reply {
+export function updateReply(
+  action: Action,
+  { message, index, time }: RecordEntry,
+  body: Json | undefined,
+): Reply {
   const [state, reason] = [textAt(body, "state") || "an unknown state", textAt(body, "reason")];
   const [text, acknowledgement] = [textAt(body, "message"), textAt(body, "uuid") === "" ? undefined : null];
   const reply = (label: string, stage?: number, failed = false, byChance = false): Reply => {
@@ -39,7 +43,7 @@ export function updateReply(action: Action, { message, index, time }: Entry, bod
 }
 
 /** Describes the status update of an offer operation. */
-export function operationReply(action: Action, entry: Entry, body: Json | undefined): Reply {
+export function operationReply(action: Action, entry: RecordEntry, body: Json | undefined): Reply {
   const label = textAt(body, "state");
   const common = { ...entry, action, label, body, text: textAt(body, "message") };
   return label === "OPERATION_PENDING"
@@ -48,7 +52,7 @@ export function operationReply(action: Action, entry: Entry, body: Json | undefi
 }
 
 /** Describes the response to a call or a request, or a further record of its stream. */
-export function responseReply(action: Action, { message, index, time }: Entry): Reply {
+export function responseReply(action: Action, { message, index, time }: RecordEntry): Reply {
   const { status, clipped } = message;
   const body = clipped === undefined ? message.body : undefined;
   if (status === undefined)
@@ -60,7 +64,7 @@ export function responseReply(action: Action, { message, index, time }: Entry): 
 }
 
 /** Describes an event that concerns the framework as a whole. It leaves out those that depend on timing. */
-export function eventReplies(action: Action, { message, index, time }: Entry): Reply[] {
+export function eventReplies(action: Action, { message, index, time }: RecordEntry): Reply[] {
   const { type } = message;
   const reply = (label: string, body?: Json): Reply => ({ message, index, time, action, label, body });
   if (type === "HEARTBEAT" || type.startsWith("RESCIND")) return [];

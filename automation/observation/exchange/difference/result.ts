@@ -1,8 +1,8 @@
 import type { TracedChange } from "../../../../core/mesos/changes/traces";
-import type { Action, Entry } from "./action";
+import type { Action, RecordEntry } from "./action";
 
 /** One way in which Mesos treated the test differently in two records, before we know whether it mattered. */
-export interface Difference {
+export interface RecordDifference {
   /**
    * - `outcome`: an action ended differently.
    * - `missing`: a reply never came.
@@ -22,8 +22,8 @@ export interface Difference {
   /** The index in this record at which it takes effect. */
   readonly position: number;
   readonly action: Action;
-  readonly entry?: Entry | undefined;
-  readonly counterpart?: Entry | undefined;
+  readonly entry?: RecordEntry | undefined;
+  readonly counterpart?: RecordEntry | undefined;
   readonly change?: TracedChange | undefined;
   /** The states, statuses or fields by which a failure message may refer to it. */
   readonly names: readonly string[];
@@ -34,7 +34,7 @@ export interface Difference {
 }
 
 /** A difference, as reports show it. */
-export interface Finding {
+export interface ReportedDifference {
   /** One sentence. It quotes text from the wire, so a report must escape it. */
   readonly text: string;
   /** The id of the message in the failed cell's record. Absent if the finding is that it was never sent. */
@@ -54,14 +54,14 @@ export interface Finding {
 }
 
 /** The result of comparing two records. */
-export interface Comparison {
+export interface RecordComparison {
   /**
    * `found`: the first finding is tied to the failure. `minor`: there are findings, but none is. `none`: both records
    * are complete, and nothing differs. `unknown`: there is no finding, but a record is missing or incomplete.
    */
   readonly outcome: "found" | "minor" | "none" | "unknown";
   /** Those that are tied to the failure come first. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ReportedDifference[];
   /** How many further findings were left out. */
   readonly omitted?: number | undefined;
   /** Further lines for a report: what the records lack, and how the framework's own calls differed. */

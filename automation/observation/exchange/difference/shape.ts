@@ -1,7 +1,7 @@
 import { deepest } from "../json";
 import { isMapping } from "../../../../core/base/json";
 import { excerpt, withoutIds } from "../mask";
-import type { Json, JsonObject } from "../message";
+import type { Json, JsonFields } from "../message";
 
 /** The structure that a number of JSON values have at one path. The items of a list count as values of its path. */
 interface Shape {
@@ -15,7 +15,7 @@ interface Shape {
   /** The strings that look like enum values. */
   constants?: Set<string>;
   /** The last list whose items have names. */
-  named?: readonly JsonObject[];
+  named?: readonly JsonFields[];
 }
 
 /** One way in which two sets of bodies differ. */
@@ -122,7 +122,7 @@ function add(shape: Shape, value: Json | undefined, depth: number): Shape {
     }
   } else if (Array.isArray(value)) {
     if (value.length === 0) shape.emptyLists++;
-    else if (value.length > 1 && hasFixedPlace(value[0] as Json)) shape.named = value as JsonObject[];
+    else if (value.length > 1 && hasFixedPlace(value[0] as Json)) shape.named = value as JsonFields[];
     for (const item of value as Json[]) add(shape, item, depth + 1);
   }
   return shape;

@@ -1,6 +1,6 @@
 import type { Action, Reply } from "./action";
 import { excerpt } from "../mask";
-import type { Difference } from "./result";
+import type { RecordDifference } from "./result";
 
 /** Describes a reply, as in `sent TASK_FAILED for "web"` or `answered GET /state with 404`. */
 export function replyText({ action: { kind, name }, label }: Pick<Reply, "action" | "label">): string {
@@ -29,7 +29,7 @@ export function quotation({ label, failed, text = "" }: Reply): string {
 }
 
 /** Checks whether a failure message has one of the names, or all of the words. */
-export type Mentions = (what: Pick<Difference, "names" | "words">) => boolean;
+export type Mentions = (what: Pick<RecordDifference, "names" | "words">) => boolean;
 
 /** Matches terms that ordinary prose lacks: quoted words, identifiers, paths and HTTP statuses. */
 const technical =

@@ -1,7 +1,7 @@
 import { printable } from "../../../../core/base/text";
 import { deepest } from "../../../observation/exchange/json";
 import { withoutIds } from "../../../observation/exchange/mask";
-import type { Json, JsonObject, Message } from "../../../observation/exchange/message";
+import type { Json, JsonFields, Message } from "../../../observation/exchange/message";
 import { elementText, markup, type Markup } from "../markup";
 
 /** One line of a printed body. */
@@ -67,7 +67,7 @@ function linesOf(body: Json | undefined): Line[] {
       return;
     }
     const isList = Array.isArray(value);
-    const entries = Object.entries(value as JsonObject);
+    const entries = Object.entries(value as JsonFields);
     // Releases send the same fields in different orders, which would make two bodies hard to compare.
     if (!isList) entries.sort(byName);
     lines.push({ text: start + (isList ? "[" : "{"), path });

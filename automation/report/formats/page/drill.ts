@@ -4,7 +4,7 @@ import { marks, needsReason, standingOf } from "../../summary";
 import { duration, oneLine, readable } from "../../text";
 import { clip } from "../../../../core/base/text";
 import { anchor } from "./matrix";
-import { place, type Span, timeScale } from "./scale";
+import { place, type TimeRange, timeScale } from "./scale";
 import { markup, type Markup } from "../markup";
 
 const longestName = 120;
@@ -86,7 +86,7 @@ function block(
   to: number,
   shade: string,
   { label: text, title }: { readonly label: string; readonly title: string },
-  span: Span,
+  span: TimeRange,
 ): Markup {
   const x = place(from - span.start, span);
   const width = Math.max(0.3, Number(place(to - span.start, span)) - Number(x));

@@ -12,7 +12,7 @@ import { capitalized, plural } from "../../../../core/base/text";
 import { differenceBox } from "./difference";
 import { address, anchor } from "./matrix";
 import { type Column, withCommas, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";
-import { type Fault, type Mark, sequenceSteps } from "./steps";
+import { type FaultLine, type FindingMark, sequenceSteps } from "./steps";
 import { markup, type Markup } from "../markup";
 
 /** Returns the record in a folder of the run, such as that of a cell. */
@@ -77,7 +77,7 @@ function sequenceOf(
   own: Column,
   other: Column | undefined,
   findings: ReturnType<typeof tiedFindings>,
-  fault?: Fault,
+  fault?: FaultLine,
 ): Sequence {
   const failed = { ...own.record, messages: fault?.messages ?? own.record.messages };
   const rows =
@@ -92,7 +92,7 @@ function sequenceOf(
   };
 }
 
-function faultOf(cell: CellResult, drill: DrillResult, { messages }: Exchange): Fault {
+function faultOf(cell: CellResult, drill: DrillResult, { messages }: Exchange): FaultLine {
   const { name, moment, started } = drill;
   const done = cell.events.find(({ source, at }) => source === "drill" && at >= started);
   return {
@@ -136,7 +136,7 @@ function casesIn(cell: CellResult, record: Exchange): TimedCase[] {
   return cases.length < 2 ? [] : timedCases(cases, sortIntoActions(record));
 }
 
-function caption(cell: CellResult, { finding, isReaction }: Mark): ReturnType<Sequence["caption"]> {
+function caption(cell: CellResult, { finding, isReaction }: FindingMark): ReturnType<Sequence["caption"]> {
   const label = findingLabel(cell.difference?.findings[finding] ?? { text: "" });
   return {
     id: `${isReaction ? "reaction" : "difference"}-${finding + 1}-${anchor(cell)}`,

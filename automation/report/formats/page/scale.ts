@@ -4,13 +4,13 @@ import { markup, type Markup } from "../markup";
 const steps = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 28_800];
 
 /** The time range of a chart, in milliseconds. */
-export interface Span {
+export interface TimeRange {
   readonly start: number;
   readonly length: number;
 }
 
 /** Converts milliseconds since the chart's start to a percentage of a bar's width. */
-export function place(milliseconds: number, { length }: Span): string {
+export function place(milliseconds: number, { length }: TimeRange): string {
   return Math.min(100, Math.max(0, (milliseconds * 100) / length)).toFixed(2);
 }
 
@@ -18,7 +18,10 @@ export function place(milliseconds: number, { length }: Span): string {
  * Builds the row of tick labels, and the grid lines to draw in every bar.
  * @param zero the scale's origin, in milliseconds since the chart's start
  */
-export function timeScale(span: Span, zero = 0): { readonly row: Markup; readonly lines: readonly Markup[] } {
+export function timeScale(
+  span: TimeRange,
+  zero = 0,
+): { readonly row: Markup; readonly lines: readonly Markup[] } {
   const seconds = (span.length - zero) / 1000;
   const step = steps.find((one) => seconds / one <= 5) ?? Math.ceil(seconds / 5 / 86_400) * 86_400;
   const ticks = Array.from({ length: Math.floor(seconds / step) + 1 }, (_, i) => ({

@@ -6,10 +6,10 @@ import { messageContent } from "./content";
 import { labeller, type Label } from "./label";
 import {
   foldedAroundMarks,
-  type Mark,
-  type Side,
+  type FindingMark,
+  type RowSide,
   sidesOf,
-  type Step,
+  type SequenceStep,
   type Stretch,
   stretchesOf,
 } from "./steps";
@@ -17,16 +17,20 @@ import { markup, Markup } from "../markup";
 
 /** One cell's column of a sequence. */
 export interface Column {
-  readonly side: Side;
+  readonly side: RowSide;
   readonly name: string;
   readonly record: Exchange;
 }
 
 export interface Sequence {
   readonly columns: readonly Column[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly SequenceStep[];
   /** The anchor and the caption of a marked step. */
-  readonly caption: (mark: Mark) => { readonly id: string; readonly text: string; readonly isMain: boolean };
+  readonly caption: (mark: FindingMark) => {
+    readonly id: string;
+    readonly text: string;
+    readonly isMain: boolean;
+  };
 }
 
 /** How many more characters of messages the page can take. Rendering a sequence reduces both. */
@@ -135,7 +139,7 @@ function drawerOf(column: Column): Drawer {
   };
 }
 
-function line(step: Step, drawers: readonly Drawer[], { caption }: Sequence): Markup {
+function line(step: SequenceStep, drawers: readonly Drawer[], { caption }: Sequence): Markup {
   const { gap, mark, testCase, fault } = step;
   if (fault !== undefined)
     return markup`<p class="fault"><b>${oneLine(fault.title, longestLabel)}</b> ${oneLine(fault.detail, 500)}</p>\n`;
@@ -162,7 +166,7 @@ function line(step: Step, drawers: readonly Drawer[], { caption }: Sequence): Ma
   return markup`<details class="step ${isMain ? "first" : "marked"}"><summary id="${id}"><span class="caption">${text}</span>${arrows}</summary><div class="contents">${contents}</div></details>\n`;
 }
 
-function arrow(step: Step, { side, name, label, time, hasSeveralMasters }: Drawer): Markup {
+function arrow(step: SequenceStep, { side, name, label, time, hasSeveralMasters }: Drawer): Markup {
   const message = step[side];
   if (message === undefined) return markup`<span class="half"><time></time><span class="lane"></span></span>`;
   const { title, detail, tone } = label(message);
@@ -181,7 +185,7 @@ function arrow(step: Step, { side, name, label, time, hasSeveralMasters }: Drawe
 }
 
 /** Describes a folded stretch, so that failures and gaps in it can be found without opening it. */
-function overview({ from, to }: Stretch, steps: readonly Step[], drawers: readonly Drawer[]): Markup {
+function overview({ from, to }: Stretch, steps: readonly SequenceStep[], drawers: readonly Drawer[]): Markup {
   const troubles = new Map<string, number>();
   const times: string[] = [];
   const [first, other] = drawers;

@@ -2,32 +2,32 @@ import type { PlacedFault } from "../../fault-moment";
 import { idleMessages } from "./idle";
 import type { Row } from "./rows";
 import type { TimedCase } from "../../../observation/exchange/difference/cases";
-import type { Comparison } from "../../../observation/exchange/difference/result";
+import type { RecordComparison } from "../../../observation/exchange/difference/result";
 import type { Exchange, Gap, Message } from "../../../observation/exchange/message";
 
-export type Side = keyof Row;
+export type RowSide = keyof Row;
 
 /** One line of the sequence: a message of one cell or both, a gap in a record, the start of a test case, or a fault. */
-export interface Step extends Row {
+export interface SequenceStep extends Row {
   /** The empty `202 Accepted` responses to these calls, which get no line of their own. */
   readonly accepted?: Row;
-  readonly gap?: { readonly side: Side; readonly text: string };
+  readonly gap?: { readonly side: RowSide; readonly text: string };
   readonly testCase?: TimedCase;
-  readonly mark?: Mark;
-  readonly fault?: Fault;
+  readonly mark?: FindingMark;
+  readonly fault?: FaultLine;
   /** Set if the cell's own message never arrived. */
   readonly isLost?: true;
   readonly isIdle?: true;
 }
 
 /** A drill's fault, with the text of its line. */
-export interface Fault extends PlacedFault {
+export interface FaultLine extends PlacedFault {
   readonly title: string;
   readonly detail: string;
 }
 
 /** Ties a step to the finding with this index. */
-export interface Mark {
+export interface FindingMark {
   readonly finding: number;
   readonly isReaction: boolean;
 }
@@ -51,16 +51,16 @@ const shortestFold = 3;
 /** Turns aligned records into the lines of a sequence. */
 export function sequenceSteps(
   rows: readonly Row[],
-  records: Partial<Record<Side, Exchange>>,
-  findings: Comparison["findings"],
+  records: Partial<Record<RowSide, Exchange>>,
+  findings: RecordComparison["findings"],
   cases: readonly TimedCase[] = [],
-  fault?: Fault,
-): Step[] {
+  fault?: FaultLine,
+): SequenceStep[] {
   const idle = new Set(Object.values(records).flatMap(({ messages }) => idleMessages(messages, fault?.lost)));
   if (fault?.held !== undefined) idle.delete(fault.held);
   const toBegin = cases.toReversed();
   const marks = marksOf(findings);
-  const steps: Step[] = [];
+  const steps: SequenceStep[] = [];
   const places = {
     failed: new Map<number | undefined, number>(),
     passed: new Map<number | undefined, number>(),
@@ -69,7 +69,7 @@ export function sequenceSteps(
     failed: (records.failed?.gaps ?? []).toReversed(),
     passed: (records.passed?.gaps ?? []).toReversed(),
   };
-  const addGaps = (side: Side, before: number): void => {
+  const addGaps = (side: RowSide, before: number): void => {
     for (
       let gap: Gap | undefined;
       (gap = gaps[side].at(-1)) !== undefined && gap.after < before;
@@ -118,7 +118,7 @@ export function sequenceSteps(
  * Decides which steps are visible at first: those around the marks and the fault or, if there are none, the last ones.
  * Idle steps are folded, and do not count.
  */
-export function stretchesOf(steps: readonly Step[]): Stretch[] {
+export function stretchesOf(steps: readonly SequenceStep[]): Stretch[] {
   const busy = steps.filter((step) => step.isIdle !== true || isMarked(step));
   const around = busy.flatMap((step, i) =>
     isMarked(step)
@@ -134,24 +134,28 @@ export function stretchesOf(steps: readonly Step[]): Stretch[] {
   }));
 }
 
-function isMarked({ mark, fault }: Step): boolean {
+function isMarked({ mark, fault }: SequenceStep): boolean {
   return mark !== undefined || fault !== undefined;
 }
 
 /** Includes the start of the mark's test case, if that is close. */
-function windowStart(steps: readonly Step[], mark: number): number {
+function windowStart(steps: readonly SequenceStep[], mark: number): number {
   const earliest = Math.max(0, mark - 2 * stepsBefore);
   const caseStart = steps.slice(earliest, mark).findLastIndex(({ testCase }) => testCase !== undefined);
   return Math.max(0, Math.min(mark - stepsBefore, caseStart < 0 ? mark : earliest + caseStart));
 }
 
 /** Folds all of a stretch except its marked steps. */
-export function foldedAroundMarks({ from, to }: Stretch, steps: readonly Step[]): Stretch[] {
+export function foldedAroundMarks({ from, to }: Stretch, steps: readonly SequenceStep[]): Stretch[] {
   return foldedExcept(isMarked, from, steps.slice(from, to));
 }
 
 /** @param first the index of the first of these steps in their sequence */
-function foldedExcept(isVisible: (step: Step) => boolean, first: number, steps: readonly Step[]): Stretch[] {
+function foldedExcept(
+  isVisible: (step: SequenceStep) => boolean,
+  first: number,
+  steps: readonly SequenceStep[],
+): Stretch[] {
   const stretches: Stretch[] = [];
   for (const [offset, step] of steps.entries()) {
     const [i, folded] = [first + offset, !isVisible(step)];
@@ -161,13 +165,13 @@ function foldedExcept(isVisible: (step: Step) => boolean, first: number, steps: 
   return stretches;
 }
 
-export function sidesOf({ failed, passed }: Row): (readonly [Side, Message])[] {
+export function sidesOf({ failed, passed }: Row): (readonly [RowSide, Message])[] {
   return [...(failed ? [["failed", failed] as const] : []), ...(passed ? [["passed", passed] as const] : [])];
 }
 
 /** Maps `side id` to a mark. If a message is part of several findings, the most relevant one marks it. */
-function marksOf(findings: Comparison["findings"]): Map<string, Mark> {
-  const marks = new Map<string, Mark>();
+function marksOf(findings: RecordComparison["findings"]): Map<string, FindingMark> {
+  const marks = new Map<string, FindingMark>();
   for (const [finding, { message, counterpart, reaction }] of [...findings.entries()].reverse()) {
     if (reaction !== undefined) marks.set(`failed ${reaction}`, { finding, isReaction: true });
     if (message !== undefined) marks.set(`failed ${message}`, { finding, isReaction: false });
@@ -177,7 +181,7 @@ function marksOf(findings: Comparison["findings"]): Map<string, Mark> {
 }
 
 /** Whether a step has only the message with this id, which the passing cell received in place of another. */
-function isLoneCounterpart(step: Step | undefined, id: number | undefined): boolean {
+function isLoneCounterpart(step: SequenceStep | undefined, id: number | undefined): boolean {
   return id !== undefined && step?.passed?.id === id && step.failed === undefined && step.mark === undefined;
 }
 

@@ -1,6 +1,6 @@
 import { drillCharts } from "./drill";
 import { anchor } from "./matrix";
-import { place, type Span, timeScale } from "./scale";
+import { place, type TimeRange, timeScale } from "./scale";
 import { markup, type Markup } from "../markup";
 import type { CellResult, PhaseSpan, RunReport } from "../../run-report";
 import { drillSummary } from "../../claims";
@@ -32,14 +32,14 @@ ${scale}
 ${prepared(report, run, lines)}${baselines(report, run, lines)}${report.cells.map((cell) => row(cell, run, lines))}</ol>${drillCharts(report.cells)}</section>`;
 }
 
-function row(cell: CellResult, run: Span, lines: readonly Markup[]): Markup {
+function row(cell: CellResult, run: TimeRange, lines: readonly Markup[]): Markup {
   const time = cell.started === null ? "not started" : duration(cell.seconds);
   return markup`<li><a href="#${anchor(cell)}"><span class="v-${standingOf(cell)}" aria-hidden="true">${marks[standingOf(cell)]}</span> ${oneLine(cell.displayName, longestName)}</a>${bar(cell.phases, run, lines, fault(cell, run))}<span class="time">${time}</span><span class="spoken">${words(cell, run.start)}</span></li>
 `;
 }
 
 /** Renders the timeline row for image preparation, which begins before the first cell. */
-function prepared({ images }: RunReport, run: Span, lines: readonly Markup[]): Markup {
+function prepared({ images }: RunReport, run: TimeRange, lines: readonly Markup[]): Markup {
   if (images === null) return markup``;
   const span = { phase: "images" as const, ...images };
   return markup`<li><span>images of all cells</span>${bar([span], run, lines)}<span class="time">${duration(images.seconds)}</span></li>
@@ -47,7 +47,7 @@ function prepared({ images }: RunReport, run: Span, lines: readonly Markup[]): M
 }
 
 /** Renders one row for all baselines, which run before the cells. */
-function baselines({ cells }: RunReport, run: Span, lines: readonly Markup[]): Markup {
+function baselines({ cells }: RunReport, run: TimeRange, lines: readonly Markup[]): Markup {
   const byFolder = new Map(cells.map(({ drill }) => [drill?.baseline?.folder, drill?.baseline]));
   const spans = [...byFolder.values()].flatMap((one) => (one ? { phase: "test" as const, ...one } : []));
   if (spans.length === 0) return markup``;
@@ -67,22 +67,27 @@ function words(cell: CellResult, from: number): string {
   return `from ${at}${cell.phases.length === 0 ? "" : `, ${phaseSummary(cell)}`}`;
 }
 
-function bar(phases: readonly PhaseSpan[], run: Span, lines: readonly Markup[], over = markup``): Markup {
+function bar(
+  phases: readonly PhaseSpan[],
+  run: TimeRange,
+  lines: readonly Markup[],
+  over = markup``,
+): Markup {
   return markup`<svg class="bar" aria-hidden="true" focusable="false">${lines}${phases.map((span) => segment(span, run))}${over}</svg>`;
 }
 
-function segment(span: PhaseSpan, run: Span): Markup {
+function segment(span: PhaseSpan, run: TimeRange): Markup {
   return markup`<rect class="p-${span.phase}" ${extent(span, run)} height="100%"><title>${phaseNames[span.phase]}: ${duration(span.seconds)}</title></rect>`;
 }
 
 /** Renders a drill's fault as a strip along the top of its cell's bar. */
-function fault({ drill }: CellResult, run: Span): Markup {
+function fault({ drill }: CellResult, run: TimeRange): Markup {
   return drill === undefined
     ? markup``
     : markup`<rect class="p-fault" ${extent(drill, run)} height="45%"><title>${oneLine(drillSummary(drill), longestName)}</title></rect>`;
 }
 
-function extent({ started, seconds }: Pick<PhaseSpan, "started" | "seconds">, run: Span): Markup {
+function extent({ started, seconds }: Pick<PhaseSpan, "started" | "seconds">, run: TimeRange): Markup {
   const x = place(Date.parse(started) - run.start, run);
   // Use a minimum width, so that even a very short phase is visible.
   const width = Math.max(0.2, Math.min(100 - Number(x), (seconds * 100_000) / run.length));

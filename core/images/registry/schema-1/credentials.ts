@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { getCACertificates } from "node:tls";
 import { clientConfigFolder } from "../../../engine/docker-address";
 import { runProgram } from "../../../engine/program";
-import { readClientConfig, type Login } from "../../../engine/client-config";
+import { readClientConfig, type RegistryAuth } from "../../../engine/client-config";
 import { basic, loginKey, registryHost, type Registry } from "../login";
 
 /** The timeout in seconds for a credential helper. It is long enough for the user to answer a keychain prompt. */
@@ -19,7 +19,7 @@ export async function authFile(
   registry: Registry | undefined,
   signal: AbortSignal | undefined,
 ): Promise<string> {
-  const auths: Record<string, Login | undefined> = {};
+  const auths: Record<string, RegistryAuth | undefined> = {};
   for (const host of hosts) {
     const own =
       registry !== undefined && registryHost(registry.address) === host ? registry.login : undefined;
@@ -68,7 +68,7 @@ export async function certificateFiles(hosts: readonly string[]): Promise<Record
  * Reads the login saved by `docker login`. If the credential helper fails or has no login, this continues without
  * one, as the docker client does.
  */
-async function savedLogin(host: string, signal: AbortSignal | undefined): Promise<Login | undefined> {
+async function savedLogin(host: string, signal: AbortSignal | undefined): Promise<RegistryAuth | undefined> {
   const { auths = {}, credHelpers = {}, credsStore = "" } = await readClientConfig();
   const key = loginKey(host);
   const helper = credHelpers[key] ?? credsStore;

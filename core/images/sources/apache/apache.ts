@@ -23,7 +23,7 @@ import { enginePlatform, x86 } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
 import { thisMachine } from "../../proxy/machine";
 import { passwordRedaction, proxySettings, type ProxySettings } from "../../proxy/settings";
-import { found, type Found, type ImageOptions } from "../../registry/look-up";
+import { found, type FoundImage, type ImageOptions } from "../../registry/look-up";
 import { crossCompile } from "./cross-compile";
 import { pipFailure } from "./pip-failures";
 import { pipSettings } from "./pip-settings";
@@ -43,7 +43,7 @@ const excluded = /(?:^|\/)(?:tests|__pycache__|\.[^/]+|[^/]+\.(?:md|toml|txt)|ts
  * cached on the engine under a hash of its inputs. The images of different releases differ only in that
  * library.
  */
-export async function apacheImage(version: string, options: ImageOptions): Promise<Found> {
+export async function apacheImage(version: string, options: ImageOptions): Promise<FoundImage> {
   const library = apacheLibrary(version);
   if (library === undefined) {
     throw new PreconditionError(

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { namesLoopback, trustedBundles, type Machine } from "../../proxy/machine";
+import { namesLoopback, trustedBundles, type DownloadEnvironment } from "../../proxy/machine";
 
 /** The settings that let pip in a container reach the same package index as this machine's pip. */
 export interface PipSettings {
@@ -34,7 +34,7 @@ const proxies = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"].flatMap((
  * Reads pip's config files and environment variables in the same way as pip. Also collects the certificates
  * that this machine trusts.
  */
-export function pipSettings(machine: Machine): PipSettings {
+export function pipSettings(machine: DownloadEnvironment): PipSettings {
   const { env, read } = machine;
   const values = new Map<string, string>();
   for (const file of configFiles(machine)) {
@@ -72,7 +72,7 @@ function variable(option: string): string {
 }
 
 /** Lists pip's config files. Later files override earlier ones: https://pip.pypa.io/en/stable/topics/configuration/. */
-function configFiles({ env, home }: Machine): string[] {
+function configFiles({ env, home }: DownloadEnvironment): string[] {
   const config = env.XDG_CONFIG_HOME ?? path.join(home, ".config");
   const { VIRTUAL_ENV, PIP_CONFIG_FILE } = env;
   return [

@@ -15,7 +15,7 @@ import { unavailable } from "../../registry/failures";
 import { readTree, type InstallTree } from "./layout";
 import { sharedLibraries } from "./libraries";
 import { hostLibraryFolder, inImage, pack, type Packed } from "./pack";
-import { found, isFailed, lookUp, type Found, type ImageOptions } from "../../registry/look-up";
+import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "../../registry/look-up";
 
 /**
  * Builds an image from the user's `make install` output, along with the shared libraries it needs from this
@@ -27,7 +27,7 @@ export async function installTreeImage(
   role: MesosRole,
   version: string,
   options: ImageOptions,
-): Promise<Found> {
+): Promise<FoundImage> {
   const tree = await readTree(source.folder, [role === "master" ? masterProgram : agentProgram(version)]);
   const libraries = await librariesOf(tree, options);
   await refuseOtherProcessor(tree, options);

@@ -3,7 +3,7 @@ import { PreconditionError } from "../../../base/errors";
 import { runProgram } from "../../../engine/program";
 
 /** The shared libraries that some binaries need from this machine. */
-export interface Needs {
+export interface NeededLibraries {
   /** Maps each library name to its file on this machine. Excludes libraries that the tree itself contains. */
   readonly found: ReadonlyMap<string, string>;
   /**
@@ -31,7 +31,7 @@ export async function sharedLibraries(
   folder: string,
   files: readonly string[],
   libraries: readonly string[],
-): Promise<Needs> {
+): Promise<NeededLibraries> {
   const root = path.resolve(folder);
   const search = libraries.map((library) => path.join(root, library)).join(":");
   const found = new Map<string, string>();

@@ -9,7 +9,7 @@ import { runDownloadJob } from "../../build/download-job";
 import { packageFunctions } from "../../build/package-functions";
 import { buildOnce } from "../../engine-images";
 import { containerProxy } from "../../proxy/container-proxy";
-import { thisMachine, type Machine } from "../../proxy/machine";
+import { thisMachine, type DownloadEnvironment } from "../../proxy/machine";
 import { mavenSettings, xmlFields } from "./settings";
 
 const folder = path.join(packageRoot, "images", "maven");
@@ -36,7 +36,7 @@ export interface JarRequest {
 export async function downloadJars(
   { name, jars, java }: JarRequest,
   options: WorkOptions,
-  machine: Machine = thisMachine(),
+  machine: DownloadEnvironment = thisMachine(),
 ): Promise<Map<string, Buffer>> {
   const image = await mavenImage(java, options);
   const settings = mavenSettings(machine, await containerProxy());

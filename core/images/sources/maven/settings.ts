@@ -2,14 +2,14 @@ import * as path from "node:path";
 import { unescape } from "node:querystring";
 import { redaction } from "../../../engine/redact";
 import type { DownloadSettings } from "../../build/download-job";
-import { namesLoopback, type Machine } from "../../proxy/machine";
+import { namesLoopback, type DownloadEnvironment } from "../../proxy/machine";
 import { passwordRedaction, proxyAddress, type ProxySettings } from "../../proxy/settings";
 
 /** These variables describe this machine, and would break Maven in a container. */
 const localVariables = /^(?:HOME|PATH|PWD|TMPDIR|\w+_HOME)$/;
 
 /** Collects the user's Maven settings, the variables that they refer to, and the proxy of the environment. */
-export function mavenSettings(machine: Machine, proxy: ProxySettings): DownloadSettings {
+export function mavenSettings(machine: DownloadEnvironment, proxy: ProxySettings): DownloadSettings {
   const files: Record<string, Buffer | string> = { "proxies.xml": proxiesXml(proxy) };
   for (const name of ["settings.xml", "settings-security.xml"]) {
     const content = machine.read(path.join(machine.home, ".m2", name));

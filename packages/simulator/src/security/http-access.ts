@@ -1,6 +1,6 @@
 import { isAuthorizable } from "../releases/acls";
 import { authenticationHas, httpRealm } from "../releases/authentication";
-import { endpointGuard, everyEndpoint, type Guard } from "../../../../core/mesos/api/endpoints";
+import { endpointGuard, everyEndpoint, type AuthCategory } from "../../../../core/mesos/api/endpoints";
 import { acceptsFlag, type MesosRole } from "../../../../core/mesos/flags/flags";
 import { atLeast, inRange } from "../../../../core/mesos/versions";
 import { FatalError } from "../fatal";
@@ -120,7 +120,7 @@ function authenticatorsOf(flags: Flags, flag: string, known: KnownSecrets): read
 }
 
 /** The access class of an endpoint, or `none` if this version does not serve it. */
-function guardOf(role: MesosRole, version: string, path: string): Guard {
+function guardOf(role: MesosRole, version: string, path: string): AuthCategory {
   const found = everyEndpoint().find(
     (one) => one.path === path && (one.role === role || one.role === "both") && inRange(version, one.range),
   );

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { Attempt } from "../../../../automation/observation/exchange/difference/cases";
+import type { RecordedRun } from "../../../../automation/observation/exchange/difference/cases";
 import { explainFailure, listChanges } from "../../../../automation/observation/exchange/difference/compare";
-import type { Comparison } from "../../../../automation/observation/exchange/difference/result";
+import type { RecordComparison } from "../../../../automation/observation/exchange/difference/result";
 import { mismatches } from "../../../../automation/observation/exchange/difference/shape";
 import type { Json } from "../../../../automation/observation/exchange/message";
 import { refusedRequests } from "../../../../automation/observation/exchange/refusals";
@@ -10,7 +10,7 @@ import { Script } from "./script";
 const old = (): Script => new Script("1.4.3").subscribe();
 const recent = (): Script => new Script("1.11.0").subscribe();
 
-function ties({ findings }: Comparison): string[] {
+function ties({ findings }: RecordComparison): string[] {
   return findings.flatMap(({ tie, text, case: name, confirmed }) =>
     tie === undefined ? [] : [name, confirmed && "confirmed", tie, text].filter(Boolean).join(": "),
   );
@@ -229,7 +229,7 @@ describe("what frameworks trip over", () => {
 
 describe("a suite", () => {
   /** @param late by how many milliseconds the estimates of the cases' times are off */
-  function suite(version: string, late = 0): Attempt {
+  function suite(version: string, late = 0): RecordedRun {
     const script = new Script(version);
     const [gone, failure] = version === "1.11.0" ? [404, "no"] : [200, undefined];
     const one = (name: string, steps: (script: Script) => unknown, fails?: string) => {
@@ -261,7 +261,7 @@ describe("a suite", () => {
     });
 
   it("ties a short case to the refusal before its estimate only if its failure quotes the status", () => {
-    const quick = (version: string, status: number, late: number, failure?: string): Attempt => {
+    const quick = (version: string, status: number, late: number, failure?: string): RecordedRun => {
       const script = new Script(version);
       const cases = [
         script.testCase("health", () => script.get("/health", 200)),
@@ -277,7 +277,7 @@ describe("a suite", () => {
   });
 
   it("ties the last case to its refusal whether either cell's estimate is early, exact or late", () => {
-    const quick = (version: string, status: number, offset: number, failure?: string): Attempt => {
+    const quick = (version: string, status: number, offset: number, failure?: string): RecordedRun => {
       const exchange = new Script(version).get("/health").get("/state.json", status).end();
       const times = exchange.messages.map(({ at }) => Date.parse(at));
       const cases = ["health", "agents"].map((name, i) => ({
@@ -300,7 +300,7 @@ describe("a suite", () => {
 
   describe("of quick cases with one request each", () => {
     type Step = readonly [status: number, failure?: string | undefined, usualStatus?: number];
-    const attempt = (steps: readonly Step[], offset: number): Attempt => {
+    const attempt = (steps: readonly Step[], offset: number): RecordedRun => {
       const script = new Script();
       const cases = steps
         .map(([status, failure], i) =>
@@ -374,11 +374,11 @@ describe("a suite", () => {
 });
 
 describe("a lead", () => {
-  const attempt = (first: number, second: number): Attempt => {
+  const attempt = (first: number, second: number): RecordedRun => {
     const script = recent().get("/a", first);
     return { exchange: (first === 200 ? script.get("/b", second) : script).teardown() };
   };
-  const after = (...earlier: Attempt[]): string =>
+  const after = (...earlier: RecordedRun[]): string =>
     ties(explainFailure(attempt(200, 404), attempt(200, 200), earlier)).join();
 
   it("becomes a cause only if an earlier attempt failed at the same difference", () => {
@@ -390,7 +390,7 @@ describe("a lead", () => {
 
 describe("a lead about an answer", () => {
   it("is not confirmed by an attempt whose answer differed in another field", () => {
-    const attempt = (script: Script, body: Json): Attempt => ({
+    const attempt = (script: Script, body: Json): RecordedRun => ({
       exchange: script.get("/x", 200, body).end(),
     });
     const [passed, earlier] = [attempt(old(), { a: 1, b: 1 }), attempt(recent(), { a: "1", b: 1 })];

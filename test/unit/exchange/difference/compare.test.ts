@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Exchange, JsonObject } from "../../../../automation/observation/exchange/message";
+import type { Exchange, JsonFields } from "../../../../automation/observation/exchange/message";
 import { compareExchanges, Script } from "./script";
 
 const old = (): Script => new Script("1.4.3").subscribe();
@@ -80,7 +80,7 @@ describe("the difference that explains a failure", () => {
   });
 
   it("is not an empty field that the libmesos driver added", () => {
-    const against = (offer_constraints: JsonObject): string => {
+    const against = (offer_constraints: JsonFields): string => {
       const failed = new Script().subscribe({ sent: { offer_constraints } }).start("web").teardown();
       const messages = failed.messages.map((one) => ({ ...one, protocol: "libmesos" as const }));
       return first({ ...failed, messages }, old().start("web").teardown());

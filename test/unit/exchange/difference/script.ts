@@ -1,11 +1,11 @@
 import type { Case } from "../../../../automation/observation/exchange/difference/cases";
 import { explainFailure } from "../../../../automation/observation/exchange/difference/compare";
-import type { Comparison } from "../../../../automation/observation/exchange/difference/result";
+import type { RecordComparison } from "../../../../automation/observation/exchange/difference/result";
 import type {
   Exchange,
   Gap,
   Json,
-  JsonObject,
+  JsonFields,
   Message,
 } from "../../../../automation/observation/exchange/message";
 
@@ -36,7 +36,7 @@ export class Script {
     name = "shop",
     sent = {},
     master = {},
-  }: { name?: string; sent?: JsonObject; master?: JsonObject } = {}): this {
+  }: { name?: string; sent?: JsonFields; master?: JsonFields } = {}): this {
     this.#frameworks++;
     this.#stream = this.messages.length + 1;
     this.call("SUBSCRIBE", { framework_info: { name, user: "root" }, ...sent }, 200);
@@ -57,7 +57,7 @@ export class Script {
     return this.event("OFFERS", { offers });
   }
 
-  launch(...tasks: (string | ({ name: string; id?: string; run?: string } & JsonObject))[]): this {
+  launch(...tasks: (string | ({ name: string; id?: string; run?: string } & JsonFields))[]): this {
     const task_infos = tasks.map((task) => {
       const { name, id = name, run = "./serve", ...rest } = typeof task === "string" ? { name: task } : task;
       return { name, task_id: { value: id }, agent_id: { value: "S0" }, command: { value: run }, ...rest };
@@ -66,13 +66,13 @@ export class Script {
   }
 
   /** Sends an update that the framework does not acknowledge. */
-  send(id: string, state: string, more: JsonObject = {}): this {
+  send(id: string, state: string, more: JsonFields = {}): this {
     const uuid = `${this.id}${this.messages.length}`;
     const status = { task_id: { value: id }, state: `TASK_${state}`, timestamp: this.#now, uuid, ...more };
     return this.event("UPDATE", { status });
   }
 
-  update(id: string, state: string, more: JsonObject = {}): this {
+  update(id: string, state: string, more: JsonFields = {}): this {
     const uuid = `${this.id}${this.messages.length}`;
     return this.send(id, state, more).call("ACKNOWLEDGE", { task_id: { value: id }, uuid });
   }
@@ -166,6 +166,10 @@ export function recordText({ messages, gaps, versions, ended }: Exchange): strin
   return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 }
 
-export function compareExchanges(failed?: Exchange, passed?: Exchange, { failure = "" } = {}): Comparison {
+export function compareExchanges(
+  failed?: Exchange,
+  passed?: Exchange,
+  { failure = "" } = {},
+): RecordComparison {
   return explainFailure({ exchange: failed, failure }, { exchange: passed });
 }

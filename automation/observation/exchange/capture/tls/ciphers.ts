@@ -12,7 +12,7 @@ export interface Suite {
 }
 
 /** The parameters that a handshake has negotiated. */
-export interface Agreement {
+export interface Negotiated {
   readonly suite: Suite;
   readonly clientRandom: Buffer;
   readonly serverRandom: Buffer;
@@ -20,7 +20,7 @@ export interface Agreement {
 }
 
 /** The client is 0, and the server 1. */
-export type Side = 0 | 1;
+export type TlsSide = 0 | 1;
 
 /** Decrypts the next record, given with its header. Returns undefined if it was not sealed with these keys. */
 export type Opener = (record: Buffer) => Buffer | undefined;
@@ -49,13 +49,13 @@ export function suiteOf(id: number): Suite | undefined {
 }
 
 /** Returns the openers of both sides of a TLS 1.2 connection. */
-export function openers12(agreement: Agreement, masterSecret: Buffer): readonly [Opener, Opener] {
+export function openers12(agreement: Negotiated, masterSecret: Buffer): readonly [Opener, Opener] {
   const { suite, clientRandom, serverRandom } = agreement;
   const ivSize = suite.mac !== undefined ? 0 : suite.cipher.endsWith("gcm") ? 4 : 12;
   const [macSize, keySize] = [suite.mac === undefined ? 0 : digestSizes[suite.mac], keySizeOf(suite)];
   const seed = Buffer.concat([Buffer.from("key expansion"), serverRandom, clientRandom]);
   const block = expand(suite.hash, masterSecret, seed, 2 * (macSize + keySize + ivSize));
-  const opener = (side: Side): Opener => {
+  const opener = (side: TlsSide): Opener => {
     const part = (start: number, size: number): Buffer =>
       block.subarray(2 * start + side * size, 2 * start + (side + 1) * size);
     const [macKey, key, iv] = [part(0, macSize), part(macSize, keySize), part(macSize + keySize, ivSize)];
@@ -155,7 +155,7 @@ function openAead(
 }
 
 function openCbc(
-  { suite: { cipher, mac = "sha1" }, encryptsThenMacs }: Agreement,
+  { suite: { cipher, mac = "sha1" }, encryptsThenMacs }: Negotiated,
   key: Buffer,
   macKey: Buffer,
   sequence: number,

@@ -1,7 +1,7 @@
 import { ownServerName } from "../../../../../core/plan/own-requests";
 import type { Reader } from "../tcp";
-import { headerSize, nextSecret, type Opener, opener13, openers12, type Side, suiteOf } from "./ciphers";
-import type { Agreement } from "./ciphers";
+import { headerSize, nextSecret, type Opener, opener13, openers12, type TlsSide, suiteOf } from "./ciphers";
+import type { Negotiated } from "./ciphers";
 import {
   fatalAlert,
   isClientHello,
@@ -24,7 +24,7 @@ export interface PlainConnection {
   /** The readers of the client's and the server's bytes. */
   readonly readers: readonly [Reader, Reader];
   /** The end whose secrets are logged. If it is the client, only the server's hello is captured. */
-  readonly logged: Side;
+  readonly logged: TlsSide;
   /** Whether to report a connection that is older than the capture, and still in use. */
   readonly isMissed: boolean;
   isIgnored(): boolean;
@@ -35,7 +35,7 @@ export interface PlainConnection {
 
 /** A whole record, or the end of a side's stream. */
 interface Entry {
-  readonly side: Side;
+  readonly side: TlsSide;
   readonly record: Buffer | undefined;
   readonly at: number;
 }
@@ -62,7 +62,7 @@ export class TlsSession implements Waiter {
   readonly #queue: Entry[] = [];
   #queuedBytes = 0;
   #clientRandom = nothing;
-  #agreement: Agreement | undefined;
+  #agreement: Negotiated | undefined;
   #isTls13 = false;
   readonly #isEncrypted = [false, false];
   #openers: (Opener | undefined)[] = [];
@@ -77,7 +77,7 @@ export class TlsSession implements Waiter {
   /** @param fromStart whether the connection's TCP handshake was captured */
   constructor(plain: PlainConnection, keys: KeyRing, fromStart: boolean) {
     [this.#plain, this.#keys, this.#fromStart] = [plain, keys, fromStart];
-    const reader = (side: Side): Reader => ({
+    const reader = (side: TlsSide): Reader => ({
       data: (bytes, at) => this.#data(side, bytes, at),
       lost: () => this.#lost(side),
       end: (at) => this.#end(side, at),
@@ -101,7 +101,7 @@ export class TlsSession implements Waiter {
     return isOverdue || this.#queue.filter(({ record }) => record === undefined).length === 2;
   }
 
-  #data(side: Side, bytes: Buffer, at: number): void {
+  #data(side: TlsSide, bytes: Buffer, at: number): void {
     if (this.#state === "unknown") this.#classify(side, bytes);
     if (this.#state === "unknown" || this.#state === "plain") this.#plain.readers[side].data(bytes, at);
     else if (this.#plain.isIgnored()) this.#state = "over";
@@ -116,26 +116,26 @@ export class TlsSession implements Waiter {
       this.#fail("it is older than the recording");
   }
 
-  #classify(side: Side, bytes: Buffer): void {
+  #classify(side: TlsSide, bytes: Buffer): void {
     if (side === 0 && (this.#fromStart ? bytes[0] === recordTypes.handshake : isClientHello(bytes)))
       this.#state = "tls";
     else if (this.#fromStart) this.#state = "plain";
     else if (isRecord(bytes)) this.#state = this.#plain.isMissed ? "older" : "over";
   }
 
-  #lost(side: Side): void {
+  #lost(side: TlsSide): void {
     if (side === 1 && this.#plain.logged === 0) return;
     if (this.#state === "unknown" || this.#state === "plain") this.#plain.readers[side].lost();
     else if (this.#state === "tls" && !this.#plain.isIgnored())
       this.#fail("some of its packets were not captured");
   }
 
-  #end(side: Side, at: number): void {
+  #end(side: TlsSide, at: number): void {
     if (this.#state === "unknown" || this.#state === "plain") this.#plain.readers[side].end(at);
     else if (this.#state === "tls") this.#enqueue({ side, record: undefined, at });
   }
 
-  #split(side: Side, bytes: Buffer, at: number): void {
+  #split(side: TlsSide, bytes: Buffer, at: number): void {
     let rest = this.#rest[side].length === 0 ? bytes : Buffer.concat([this.#rest[side], bytes]);
     while (this.#state === "tls" && rest.length >= headerSize) {
       if (!isRecord(rest)) this.#fail("it has a damaged record");
@@ -190,7 +190,7 @@ export class TlsSession implements Waiter {
     return true;
   }
 
-  #readClear(side: Side, record: Buffer): void {
+  #readClear(side: TlsSide, record: Buffer): void {
     if (record[0] === recordTypes.changeCipher) this.#isEncrypted[side] = true;
     else if (record[0] === recordTypes.data) this.#fail("its handshake was not captured");
     else if (side === 1 && this.#agreement === undefined) this.#agree(record);
@@ -212,7 +212,7 @@ export class TlsSession implements Waiter {
     else this.#agreement = { suite, clientRandom: this.#clientRandom, serverRandom, encryptsThenMacs };
   }
 
-  #open12(side: Side, record: Buffer): Buffer | "later" | undefined {
+  #open12(side: TlsSide, record: Buffer): Buffer | "later" | undefined {
     if (this.#openers.length === 0 && this.#agreement !== undefined) {
       const secret = this.#secret("CLIENT_RANDOM");
       if (secret === undefined) return "later";
@@ -222,7 +222,7 @@ export class TlsSession implements Waiter {
   }
 
   /** A side moves on to its next secret after Finished and after each KeyUpdate, which shows as a record that fails. */
-  #open13(side: Side, record: Buffer): Buffer | "later" | undefined {
+  #open13(side: TlsSide, record: Buffer): Buffer | "later" | undefined {
     const plain = this.#openers[side]?.(record);
     if (plain !== undefined || this.#agreement === undefined) return plain;
     const { suite } = this.#agreement;
@@ -239,7 +239,7 @@ export class TlsSession implements Waiter {
     return this.#keys.secret(label, this.#clientRandom.toString("hex"), this);
   }
 
-  #deliver(side: Side, type: number | undefined, content: Buffer, at: number): void {
+  #deliver(side: TlsSide, type: number | undefined, content: Buffer, at: number): void {
     if (type === recordTypes.data && content.length > 0) {
       this.#hasData = true;
       this.#plain.readers[side].data(content, at);
@@ -248,7 +248,7 @@ export class TlsSession implements Waiter {
     if (alert !== undefined) this.#endHandshake(side, alert, at);
   }
 
-  #endHandshake(side: Side, alert: string | undefined, at: number): void {
+  #endHandshake(side: TlsSide, alert: string | undefined, at: number): void {
     this.#state = "over";
     const endedBy = side === 0 ? "client" : "server";
     this.#plain.onFailedHandshake({ endedBy, ...(alert === undefined ? {} : { alert }) }, at);
