@@ -21,9 +21,10 @@ import { relayImage } from "../../core/images/sources/relay";
 import { newRunId } from "../../core/system/names";
 import { packageRoot } from "../../core/system/paths";
 import { ownProcess } from "../../core/system/process-name";
-import { tryEmulation } from "./emulation";
-import { blocker, good, warning, type DoctorFinding } from "./finding";
+import { blocker, type DoctorFinding, good, warning } from "./finding";
 import type { TrialPlan } from "./trial-stack";
+import { installEmulator, NoEmulationError, requireRunnable } from "../../core/images/emulation";
+import { enginePlatform, x86 } from "../../core/images/platform";
 
 /** The id of the check that builds a default cluster's images. */
 export const imagesCheck = "default-images";
@@ -164,4 +165,20 @@ async function remove(name: string, image: string, { say }: Work): Promise<void>
   ]);
   if (left.length > 0) say(`could not remove ${left.join(", ")}\nrun mesos-matrix down ${name}`);
   else await docker(["image", "rm", image]);
+}
+
+/** Runs an x86-64 program on the engine. Returns undefined if the engine needs no emulation for that. */
+async function tryEmulation({ say, signal }: WorkOptions): Promise<DoctorFinding | undefined> {
+  if ((await enginePlatform()) === x86) return undefined;
+  try {
+    const id = await baseImage({ say, signal, registry: undefined }, x86);
+    await requireRunnable({ id, platform: x86 }, "doctor", signal);
+    return good("emulation", "ran an x86-64 program under emulation");
+  } catch (error) {
+    signal?.throwIfAborted();
+    if (!(error instanceof NoEmulationError))
+      return warning("emulation", "x86-64 emulation could not be tried", failureMessage(error), "");
+    const why = "Apache's releases and Marathon need that; Clusterd and the simulator do not";
+    return warning("emulation", "the engine cannot run x86-64 programs", why, installEmulator(x86));
+  }
 }

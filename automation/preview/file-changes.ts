@@ -1,10 +1,11 @@
 import * as path from "node:path";
 import { list } from "../../core/base/text";
-import { type TreeEntry, type FoundPath, type Listing, UnreadableError } from "./files/file-tree";
+import { type FoundPath, type Listing, type TreeEntry, UnreadableError } from "./files/file-tree";
 import { isInside } from "../../core/base/paths";
-import { unlisted } from "./files/unlisted";
 import type { FileUse } from "./named-files";
 import { absolutePath, shownPath, type ConfigSide } from "./side";
+import { type Dirent, readdirSync } from "node:fs";
+import { orUndefined } from "../../core/base/errors";
 
 /** A use whose contents differ between the two sides. */
 export interface FileChange extends Pick<FileUse, "id" | "owner" | "key" | "kind"> {
@@ -177,4 +178,33 @@ function summary(old: Listing, now: Listing, withModes: boolean): string | undef
     return how === undefined ? [] : [`${name} ${how}`.trimStart()];
   });
   return differing.length === 0 ? undefined : list(differing, 4);
+}
+
+/**
+ * Finds what a folder on disk has besides the files in its listing, which is what git ignores there. A folder without
+ * any listed file is named as a whole.
+ * @returns paths relative to `root`
+ */
+export function unlisted(root: string, listing: Listing): string[] {
+  const folders = new Set<string>();
+  for (const name of listing.keys())
+    for (let at = path.dirname(name); at !== "."; at = path.dirname(at)) folders.add(at);
+  const below = (folder: string): string[] =>
+    (entriesOf(path.join(root, folder)) ?? []).flatMap((entry) => {
+      const name = path.join(folder, entry.name);
+      if (entry.name === ".git" || listing.has(name)) return [];
+      if (folders.has(name)) return below(name);
+      return mayHaveContents(entry) ? [name] : [];
+    });
+  return below("");
+}
+
+function mayHaveContents(entry: Dirent): boolean {
+  if (!entry.isDirectory()) return entry.isFile() || entry.isSymbolicLink();
+  return entriesOf(path.join(entry.parentPath, entry.name))?.some(mayHaveContents) ?? true;
+}
+
+/** Returns undefined for an unreadable folder, such as one that a container created as root. */
+function entriesOf(folder: string): Dirent[] | undefined {
+  return orUndefined(() => readdirSync(folder, { withFileTypes: true }));
 }

@@ -11,13 +11,13 @@ import { LockedError, takeLock, type Lock } from "../../core/system/lock-file";
 import { newRunId } from "../../core/system/names";
 import { WorkerPool } from "../worker/pool";
 import type { RunEvent } from "./events";
-import { projectCommit } from "./project-commit";
 import { basicsOf } from "./results/cell-basics";
 import { RunRecord } from "./results/run-record";
 import { steadyClock } from "./results/timeline";
 import { hadFramework } from "./results/verdicts";
 import { withDefaults, type RunnerOptions, type RunSettings } from "./run-options";
 import { chooseCells, type ChosenCell } from "./selection";
+import { runProgram } from "../../core/engine/program";
 
 /** The context that every phase of a run gets. */
 export interface Run {
@@ -102,4 +102,16 @@ function lockFolder(folder: string, work: string): Lock | undefined {
       { cause: error },
     );
   }
+}
+
+/**
+ * Returns the commit of the git repository that contains a folder, or undefined if git cannot tell. As in
+ * `git describe --dirty`, untracked files do not count as changes, because a CI job creates some of its own.
+ */
+export async function projectCommit(folder: string): Promise<CellResult["project"]> {
+  // Refreshing the index would write to the repository, and wake watch mode.
+  const status = ["--no-optional-locks", "status", "--porcelain=v2", "--branch", "--untracked-files=no"];
+  const { code, stdout } = await runProgram("git", ["-C", folder, ...status], { timeout: 30 });
+  const commit = /^# branch\.oid ([0-9a-f]+)$/m.exec(stdout)?.[1];
+  return code === 0 && commit !== undefined ? { commit, changed: /^[^#\n]/m.test(stdout) } : undefined;
 }

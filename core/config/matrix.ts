@@ -32,7 +32,6 @@ import {
   withUpgradeReview,
 } from "./test-upgrade";
 import { targetName, upgradeTarget } from "./upgrade-target";
-import { gradleWarnings } from "./gradle-command";
 import { shellSyntaxWarnings } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
 import { testAddressFaults } from "./containers/container-rules";
@@ -192,4 +191,12 @@ function testSpec({
         }),
     ...buildMounts(mounts),
   };
+}
+
+/** Warns about `gradle cleanTest test`, which earlier releases of `init` wrote. */
+function gradleWarnings([program = "", ...args]: readonly string[]): string[] {
+  if (!/(?:^|\/)gradlew?$/.test(program) || !args.includes("cleanTest")) return [];
+  return [
+    "test.command: Gradle may replay cached tests despite cleanTest, and parallel cells delete each other's results\n  copy command, build and junit from a new file: mesos-matrix init new-matrix.yaml",
+  ];
 }

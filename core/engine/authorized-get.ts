@@ -1,5 +1,4 @@
 // Every request to a master or an agent goes through this file, which knows its scheme, certificate and credentials.
-import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { parseCredentials } from "../mesos/flags/credentials";
 import type { ReadinessNode } from "../plan/types";
@@ -7,8 +6,9 @@ import { flagOfVariable } from "../mesos/flags/variables";
 import { flagFilePath } from "../plan/containers/user-flags";
 import { docker } from "./docker";
 import type { HostLink } from "./hosts";
-import { httpGet, type HttpAnswer, type Route, type TlsAgents } from "./http-get";
-import { httpPost } from "./http-post";
+import { type HttpAnswer, httpGet, requestOptionsOf, type Route, type TlsAgents } from "./http-get";
+import { type IncomingMessage, request } from "node:http";
+import { ownUserAgent } from "../plan/own-requests";
 
 /** The master or agent that a request goes to. */
 export interface Asked {
@@ -118,4 +118,30 @@ async function withRoute<T>({ route, node, engine }: Asked, send: (route: Route)
     if (!["ECONNREFUSED", "ECONNRESET", "EPIPE", "ABORT_ERR"].includes(code)) agents.delete(node);
     throw error;
   }
+}
+
+/**
+ * Sends a POST request with a JSON body, or a form. Resolves as soon as the response headers arrive, because the response may
+ * be an endless stream.
+ */
+function httpPost(
+  route: Route,
+  path: string,
+  body: object,
+  headers: Readonly<Record<string, string>>,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  // `false` bypasses proxies and closes the connection after the response.
+  const agent = route.tls?.single ?? false;
+  const isForm = body instanceof URLSearchParams;
+  const type = isForm ? "application/x-www-form-urlencoded" : "application/json";
+  const usual = { "Content-Type": type, Accept: "application/json", "User-Agent": ownUserAgent };
+  return new Promise((resolve, reject) => {
+    request(
+      { ...requestOptionsOf(route), path, method: "POST", headers: { ...usual, ...headers }, signal, agent },
+      resolve,
+    )
+      .on("error", reject)
+      .end(isForm ? body.toString() : JSON.stringify(body));
+  });
 }

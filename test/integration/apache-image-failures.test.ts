@@ -4,8 +4,12 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { findImage } from "../../core/images/engine-images";
-import { libraryOrder, programsImage, releaseImage } from "../../core/images/sources/apache/apache";
-import { pipFailure } from "../../core/images/sources/apache/pip-failures";
+import {
+  libraryOrder,
+  pipFailure,
+  programsImage,
+  releaseImage,
+} from "../../core/images/sources/apache/apache";
 import { apacheLibrary } from "../../core/mesos/images/apache";
 import { PreconditionError } from "../../core/base/errors";
 import { quietOptions, uniqueName } from "../helpers/harness";

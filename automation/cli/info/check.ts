@@ -1,19 +1,22 @@
 import { existsSync } from "node:fs";
 import { noteLine, refusedCell, reviewCluster } from "../../../core/config/compatibility/review";
 import { loadAnyFile } from "../../../core/config/load";
-import type { ClusterSpec, MatrixSpec } from "../../../core/config/spec";
+import type { ClusterSpec, MatrixSpec, TestSpec } from "../../../core/config/spec";
 import { count, printableLines } from "../../../core/base/text";
 import { withKeys } from "../../../core/config/compose/overrides";
 import { withoutEmptyFields } from "../../../core/config/containers/without-empty";
 import { isMapping } from "../../../core/base/json";
 import { yamlLines } from "../../../core/config/yaml/flow-text";
 import { answer, print, warn } from "../messages";
-import { missingInputs } from "./missing-inputs";
 import { checkCertificates } from "../../../core/system/certificates";
 import { readContents } from "../../../core/system/secrets";
 import { buildNotes, clusterNotes, matrixNotes, notesOfCell } from "../../../core/plan/notes";
-import { contentsOf, type Content } from "../../../core/plan/contents";
+import { type Content, contentsOf, secretVariables } from "../../../core/plan/contents";
 import { sum } from "../../../core/base/collections";
+import * as path from "node:path";
+import { PreconditionError } from "../../../core/base/errors";
+import { imageSources } from "../../../core/images/resolve";
+import { hasFiles, pathOf } from "../../../core/images/sources/user-image";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with
@@ -109,4 +112,39 @@ function matrixJson({ name, cells }: MatrixSpec): object {
       notes: notesOfCell(cell),
     })),
   };
+}
+
+/**
+ * Returns warnings about the secrets and image sources that this machine lacks. They are not errors, because a file
+ * may be checked on one machine, as for a pull request, and run on another.
+ */
+function missingInputs(clusters: readonly ClusterSpec[], test?: TestSpec): string[] {
+  const problems = [...secretProblems(clusters, test), ...missingSources(clusters, test)];
+  // A message may hold several problems, each with an indented remedy.
+  return problems.map((text) => text.replace(/^(?=\S)/gm, "warning: "));
+}
+
+function secretProblems(clusters: readonly ClusterSpec[], test: TestSpec | undefined): string[] {
+  const contents = [...secretVariables(test?.env ?? {}, "test"), ...clusters.flatMap(contentsOf)];
+  try {
+    // A value in a stack's file is encrypted, so only Pulumi can read it.
+    readContents(contents.filter(({ source }) => "secret" in source && !("value" in source.secret)));
+    return [];
+  } catch (error) {
+    if (!(error instanceof PreconditionError)) throw error;
+    return [error.message];
+  }
+}
+
+function missingSources(clusters: readonly ClusterSpec[], test: TestSpec | undefined): string[] {
+  const ofTest = typeof test?.image === "object" ? [test.image] : [];
+  const lines = [...clusters.flatMap(imageSources), ...ofTest, test?.upgrade?.build?.image].flatMap(
+    (source) => {
+      const place = pathOf(source);
+      return source === undefined || place === undefined || hasFiles(source)
+        ? []
+        : [`${source.kind}: ${path.resolve(place)} does not exist\n  create it first, or correct the path`];
+    },
+  );
+  return [...new Set(lines)];
 }

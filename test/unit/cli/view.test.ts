@@ -2,10 +2,9 @@ import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { truncateToWidth } from "../../../automation/terminal/columns";
 import { jsonView } from "../../../automation/terminal/json";
-import { liveView } from "../../../automation/terminal/live";
+import { formatTimeLeft, liveView, secondsLeft } from "../../../automation/terminal/live";
 import { plainView } from "../../../automation/terminal/plain";
 import { statusLine } from "../../../automation/terminal/status-line";
-import { formatTimeLeft, secondsLeft } from "../../../automation/terminal/time-left";
 import { cellResult } from "../report/fixtures";
 
 const result = cellResult({ displayName: "mesos=1.7.1", verdict: "passed", reason: "", seconds: 41.4 });
