@@ -49,7 +49,7 @@ const processes = {
 
 // One module holds a cluster, and one function removes it.
 const removing = {
-  regex: "(^|/)(take-down|destroy-stack|engine-labels|stack-state)(\\.js)?$",
+  regex: "(^|/)(take-down|drop-hosts|engine-labels|stack-state)(\\.js)?$",
   importNames: ["takeDown", "forgetCluster", "removeEverywhere", "removeLeftovers", "removeStack"],
   message: "Call removeCluster: only automation/clusters/removal/remove-cluster.ts removes a cluster.",
 };
@@ -225,7 +225,7 @@ export default defineConfig({
     limit("core/change/change.ts", allowing(...planning)),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
     limit(
-      "automation/clusters/removal/{remove-cluster,take-down,destroy-stack,without-state}.ts",
+      "automation/clusters/removal/{remove-cluster,take-down,drop-hosts,without-state}.ts",
       allowing(removing),
     ),
     limit("automation/clusters/warm/reset.ts", allowing(removing)),

@@ -12,7 +12,7 @@ import type { Change } from "../../core/plan/changes/types";
 import { type Endpoints, urlOf } from "../clusters/access/endpoints";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { applyUp, planUp, readyEndpoints } from "../operations/up";
-import * as removal from "../worker/destroy";
+import * as removal from "../worker/remove-in-worker";
 import {
   argumentProblem,
   checkArgument,

@@ -56,7 +56,7 @@ async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   await requireRemovableHere(name);
   caller.say(`${name} was left by a command that died; replacing it`);
   // An unchanged `up` spends most of its time loading modules, and does not need this one.
-  const { removeInWorker } = await import("../worker/destroy.js");
+  const { removeInWorker } = await import("../worker/remove-in-worker.js");
   const work = { ...caller, onProgress: caller.working };
   const { left } = await removeInWorker(
     { kind: "down", name, forget: [], identity: identityOf(cluster) },

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "commander";
 import type { ClusterSpec } from "../../../core/config/spec";
 import type { DownOptions } from "../../clusters/removal/take-down";
-import { destroyCluster, removeInWorker } from "../../worker/destroy";
+import { destroyCluster, removeInWorker } from "../../worker/remove-in-worker";
 import type { Interruption } from "../../terminal/interruption";
 import { print, rest, say, warn, working } from "../messages";
 import { avoidFullTmpdir } from "../../../core/system/temp-folders";

@@ -11,7 +11,7 @@ import {
   refreshStack,
 } from "../../../core/pulumi/stack-state";
 import { withoutDanglingReferences } from "../../../core/pulumi/state";
-import { dropHosts } from "./destroy-stack";
+import { dropHosts } from "./drop-hosts";
 
 /**
  * Queries Google Cloud for the cluster's machines. Deleted machines and their resources are dropped from the

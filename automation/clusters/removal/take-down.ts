@@ -34,8 +34,8 @@ import { attachedTo, detachOthers } from "./attached";
 import { deleteMachines } from "./deleted-machines";
 import { type RemovalRequest, requireRemovable, storedFacts } from "./facts";
 import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
-import { undoHostSetup } from "./host-setup";
-import { dropHosts, hostsCalled, removeEverywhere, unreachableText } from "./destroy-stack";
+import { undoHostSetup } from "./clean-hosts";
+import { dropHosts, hostsCalled, removeEverywhere, unreachableText } from "./drop-hosts";
 import { hostId } from "../../../core/plan/logical-names";
 
 /** Reports unexpected events during teardown. */

@@ -12,8 +12,8 @@ import { removeStack } from "../../../core/pulumi/stack-state";
 import { detachOthers } from "./attached";
 import { type DownOptions, forgetHere, type OnProgress } from "./take-down";
 import { requireRemovable } from "./facts";
-import { undoHostSetup } from "./host-setup";
-import { removeEverywhere } from "./destroy-stack";
+import { undoHostSetup } from "./clean-hosts";
+import { removeEverywhere } from "./drop-hosts";
 import type { Identity } from "../../../core/plan/inputs";
 import { findStackOf, hasCluster } from "../../../core/inventory/find-stack";
 

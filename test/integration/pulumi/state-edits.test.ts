@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { exportState, followMovedHelpers, type KnownStack } from "../../../core/pulumi/stack-state";
 import { pulumiProgram } from "../../../core/engine/pulumi-cli";
-import { dropHosts } from "../../../automation/clusters/removal/destroy-stack";
+import { dropHosts } from "../../../automation/clusters/removal/drop-hosts";
 import { openStack } from "../../../core/pulumi/stack";
 import type { StackState } from "../../../core/pulumi/state";
 import { Scratch } from "../../helpers/harness";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostCalled } from "../../../automation/clusters/removal/host-lookup";
+import { hostCalled } from "../../../automation/clusters/removal/plan-forgetting";
 import { cleanHostCommand } from "../../../core/hosts/host-advice";
 import type { SshLogin } from "../../../core/config/spec";
 import type { SshHostPlan } from "../../../core/plan/types";
