@@ -49,8 +49,8 @@ const processes = {
 
 // One module holds a cluster, and one function removes it.
 const removing = {
-  regex: "(^|/)(take-down|drop-hosts|engine-labels|stack-state)(\\.js)?$",
-  importNames: ["takeDown", "forgetCluster", "removeEverywhere", "removeLeftovers", "removeStack"],
+  regex: "(^|/)(remove-cluster|clean-hosts|engine-labels|stack-state)(\\.js)?$",
+  importNames: ["forgetCluster", "removeEverywhere", "removeLeftovers", "removeStack"],
   message: "Call removeCluster: only automation/clusters/removal/remove-cluster.ts removes a cluster.",
 };
 const locking = {
@@ -225,7 +225,7 @@ export default defineConfig({
     limit("core/change/change.ts", allowing(...planning)),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
     limit(
-      "automation/clusters/removal/{remove-cluster,take-down,drop-hosts,without-state}.ts",
+      "automation/clusters/removal/{remove-cluster,clean-hosts,forget-host,without-state}.ts",
       allowing(removing),
     ),
     limit("automation/clusters/warm/reset.ts", allowing(removing)),

@@ -7,7 +7,6 @@ import {
   stackOf,
   type Answers,
   type CellOutcome,
-  type DownJob,
   type HostsJob,
   type Job,
   type UpJob,
@@ -17,7 +16,7 @@ import type { UpOutcome } from "../core/pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { checkedApiVariable } from "../core/engine/docker";
 import { expectedFailure } from "../core/engine/failure";
-import { removeCluster, type RemoveOptions } from "./clusters/removal/remove-cluster";
+import { type Removal, removeCluster, type RemoveOptions } from "./clusters/removal/remove-cluster";
 import { outcomeOf } from "./runs/cell/judge";
 import { ClusterHeldError, holdCluster, workFor } from "../core/inventory/holds/hold";
 import { identityOf } from "../core/plan/identity";
@@ -56,18 +55,18 @@ async function runJob(job: Job, context: JobContext): Promise<Answers[keyof Answ
     case "hosts":
       return hosts(job, context);
     case "down":
-      return down(job, context);
+      return remove(job.name, job, context);
   }
 }
 
-async function down(job: DownJob, context: JobContext): Promise<Answers["down"]> {
+async function remove(name: string, options: RemoveOptions, { progress }: JobContext): Promise<Removal> {
   const others: Namesake[] = [];
-  const left = await remove(job.name, { ...job, onNamesakes: (found) => others.push(...found) }, context);
+  const left = await removeCluster(name, {
+    ...options,
+    onProgress: (text) => progress("destroy", text),
+    onNamesakes: (found) => others.push(...found),
+  });
   return { left, others };
-}
-
-function remove(name: string, options: RemoveOptions, { progress }: JobContext): Promise<readonly string[]> {
-  return removeCluster(name, { ...options, onProgress: (text) => progress("destroy", text) });
 }
 
 async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
@@ -82,12 +81,14 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
     onReplanned: (instead) => (change = instead),
   });
   if (outcome.kind === "ready") return change === job.change ? outcome : { ...outcome, moved: change.after };
-  const keep = outcome.kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;
-  if (!keep) progress("destroy", `removing ${stackOf(job)}`);
+  if (outcome.kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason) return outcome;
+  progress("destroy", `removing ${stackOf(job)}`);
   const identity = identityOf(change.after.ownership);
-  const left = keep
-    ? []
-    : await remove(stackOf(job), { identity, isTemporary: job.change.before === undefined }, context);
+  const { left } = await remove(
+    stackOf(job),
+    { identity, isTemporary: job.change.before === undefined },
+    context,
+  );
   for (const thing of left) warn("destroy", `could not be removed: ${thing}`);
   return outcome;
 }
@@ -102,7 +103,7 @@ async function hosts(job: HostsJob, context: JobContext): Promise<UpOutcome> {
   const onProgress = (text: string): void => progress("create", text);
   const up = await makeHostsStack(job, { signal, onProgress });
   if (up.kind === "ready" || up.kind === "locked" || signal.reason === runnerDiedReason) return up;
-  const left = await remove(job.name, {}, context);
+  const { left } = await remove(job.name, {}, context);
   if (left.length === 0) return up;
   return { ...up, message: `${up.message}\ncould not be removed: ${left.join(", ")}` };
 }

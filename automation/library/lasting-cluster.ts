@@ -12,7 +12,8 @@ import type { Change } from "../../core/plan/changes/types";
 import { type Endpoints, urlOf } from "../clusters/access/endpoints";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { applyUp, planUp, readyEndpoints } from "../operations/up";
-import * as removal from "../worker/remove-in-worker";
+import { down } from "../clusters/removal/remove-cluster";
+import { removeInWorker } from "../worker/remove-in-worker";
 import {
   argumentProblem,
   checkArgument,
@@ -209,13 +210,12 @@ export async function destroyCluster(cluster: ClusterSource, options: DestroyOpt
   const { signal, giveUp, warn, working } = scriptCaller(options);
   signal.throwIfAborted();
   setPulumiEnvironment();
-  const { existed, left, note } = await removal.destroyCluster(name, {
-    forgetHosts: options.forgetHosts ?? [],
-    removeAttached: options.removeAttached === true,
-    signal,
-    giveUp,
-    onProgress: working,
-  });
+  const { forgetHosts, removeAttached } = options;
+  const { existed, left, note } = await down(
+    name,
+    { forgetHosts, removeAttached, signal, onProgress: working },
+    (job) => removeInWorker(name, job, { signal, giveUp, working }),
+  );
   if (note !== undefined) warn(note);
   if (left.length === 0) return existed;
   signal.throwIfAborted();

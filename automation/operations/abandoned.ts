@@ -57,11 +57,7 @@ async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   caller.say(`${name} was left by a command that died; replacing it`);
   // An unchanged `up` spends most of its time loading modules, and does not need this one.
   const { removeInWorker } = await import("../worker/remove-in-worker.js");
-  const work = { ...caller, onProgress: caller.working };
-  const { left } = await removeInWorker(
-    { kind: "down", name, forget: [], identity: identityOf(cluster) },
-    work,
-  ).finally(caller.rest);
+  const { left } = await removeInWorker(name, { identity: identityOf(cluster) }, caller).finally(caller.rest);
   if (left.length === 0) return;
   caller.warn(`could not be removed: ${left.join(", ")}`);
   throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);

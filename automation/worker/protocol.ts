@@ -7,13 +7,12 @@ import type { PlanInputs } from "../../core/plan/inputs";
 import type { TestLibmesos } from "../../core/plan/test-libmesos";
 import type { ExpectedOutcome } from "../observation/claims/outcome/claim";
 import type { StackOfCluster } from "../../core/inventory/find-stack";
-import type { DownOptions } from "../clusters/removal/take-down";
+import type { Removal, RemoveOptions } from "../clusters/removal/remove-cluster";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
 import type { HostsOrder } from "../../core/hosts/gcp/hosts-order";
 import type { UpOutcome } from "../../core/pulumi/up-outcome";
 import type { Build, CellResult } from "../report/run-report";
-import type { Namesake } from "../../core/inventory/sighting";
 import type { Warning } from "../report/warnings";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
@@ -94,10 +93,9 @@ export interface HostsJob extends HostsOrder {
   readonly program: string;
 }
 
-export interface DownJob extends Omit<DownOptions, "onNamesakes"> {
+export interface DownJob extends RemoveOptions {
   readonly kind: "down";
   readonly name: string;
-  readonly forget: readonly string[];
 }
 
 export type Job = CellJob | UpJob | HostsJob | DownJob;
@@ -182,13 +180,6 @@ export interface Cleanup {
   readonly engineStop?: EngineStop | undefined;
   /** Whether the user interrupted the run during the removal. */
   readonly interrupted?: boolean;
-}
-
-export interface Removal {
-  /** Descriptions of what could not be removed. */
-  readonly left: readonly string[];
-  /** The clusters of other stacks that have the same name. */
-  readonly others?: readonly Namesake[];
 }
 
 /** The type of the worker's response for each kind of job. */

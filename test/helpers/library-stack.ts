@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Stack } from "@pulumi/pulumi/automation";
-import { takeDown } from "../../automation/clusters/removal/take-down";
+import { removeCluster } from "../../automation/clusters/removal/remove-cluster";
 
 export const settings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" } as const;
 
@@ -17,5 +17,5 @@ export async function resourcesOf(stack: Stack): Promise<Resource[]> {
 
 export async function remove(stack: Stack | undefined, ...clusters: string[]): Promise<void> {
   await stack?.destroy();
-  for (const name of clusters) assert.deepEqual(await takeDown(name, () => undefined), []);
+  for (const name of clusters) assert.deepEqual(await removeCluster(name), []);
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { parseCluster } from "../../core/config/cluster-file";
 import type { ClusterSpec } from "../../core/config/spec";
-import { takeDown } from "../../automation/clusters/removal/take-down";
+import { removeCluster } from "../../automation/clusters/removal/remove-cluster";
 import type { ClusterSettings } from "../../components/settings/cluster.generated";
 import { clusterSpec } from "../../components/program/cluster-spec";
 import { againstDeployed, type ClusterComparison } from "../../automation/preview/against-deployed";
@@ -125,7 +125,7 @@ function describeComparison(
     });
     after(async () => {
       delete process.env.CHANGE_SCENE_SECRET;
-      assert.deepEqual(await takeDown(name, () => undefined), []);
+      assert.deepEqual(await removeCluster(name), []);
       assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
     });
 

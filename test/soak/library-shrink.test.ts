@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { takeDown } from "../../automation/clusters/removal/take-down";
+import { removeCluster } from "../../automation/clusters/removal/remove-cluster";
 import { clusterSpec, MesosCluster, prepareCluster } from "../../components/index";
 import { openStack } from "../../core/pulumi/stack";
 import { docker } from "../../core/engine/docker";
@@ -13,7 +13,7 @@ describe("a Pulumi program that scales from three masters down to one", () => {
   const name = uniqueName("lib-shrink");
   const keys = ["master-1", "master-2", "master-3"];
   after(async () => {
-    assert.deepEqual(await takeDown(name, () => undefined), []);
+    assert.deepEqual(await removeCluster(name), []);
   });
 
   const leader = async (): Promise<string | undefined> => {

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "commander";
 import type { ClusterSpec } from "../../../core/config/spec";
-import type { DownOptions } from "../../clusters/removal/take-down";
-import { destroyCluster, removeInWorker } from "../../worker/remove-in-worker";
+import { down, type RemoveOptions } from "../../clusters/removal/remove-cluster";
+import { removeInWorker } from "../../worker/remove-in-worker";
 import type { Interruption } from "../../terminal/interruption";
 import { print, rest, say, warn, working } from "../messages";
 import { avoidFullTmpdir } from "../../../core/system/temp-folders";
@@ -23,13 +23,17 @@ export async function downCommand(
   avoidFullTmpdir();
   const { signal, giveUp } = interruption;
   interruption.cleaning = () => stillRemoving(name);
-  const { existed, forgotten, left, note } = await destroyCluster(name, {
-    ...{ signal, giveUp, onProgress: working },
+  const spec = await specOf(name, options);
+  const asked = {
+    signal,
+    onProgress: working,
     forgetHosts: options.forgetHost,
     removeAttached: options.removeAttached,
-    withoutState: options.withoutState,
-    spec: await specOf(name, options),
-  });
+  };
+  const { existed, forgotten, left, note } =
+    options.withoutState === true
+      ? await (await import("../../clusters/removal/without-state.js")).downWithoutState(name, spec, asked)
+      : await down(name, asked, (job) => removeInWorker(name, job, { signal, giveUp, working }));
   if (!isGone(left)) return signal.aborted ? 130 : 1;
   const removed = existed && forgotten === undefined;
   if (options.json === true) print(`${JSON.stringify({ cluster: name, removed, forgotten }, null, 2)}\n`);
@@ -69,14 +73,11 @@ function unsetCommand(): string {
 export async function remove(
   name: string,
   interruption: Interruption,
-  options: DownOptions = {},
+  options: RemoveOptions,
 ): Promise<boolean> {
   const { signal, giveUp } = interruption;
   interruption.cleaning ??= () => stillRemoving(name);
-  const { left } = await removeInWorker(
-    { kind: "down", name, forget: [], ...options },
-    { signal, giveUp, onProgress: working },
-  );
+  const { left } = await removeInWorker(name, options, { signal, giveUp, working });
   return isGone(left);
 }
 

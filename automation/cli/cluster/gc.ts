@@ -14,8 +14,8 @@ import type { Interruption } from "../../terminal/interruption";
 import { print, say } from "../messages";
 import { identityOf } from "../../../core/plan/identity";
 import { type Confirmed, confirmGarbage } from "../../../core/inventory/confirm-garbage";
-import { storedFacts } from "../../clusters/removal/facts";
-import { removalRefusal } from "../../../core/plan/guards/removal";
+import { planRemoval } from "../../clusters/removal/plan-removal";
+import { gatherFacts } from "../../clusters/removal/remove-cluster";
 import { findCluster } from "../../../core/inventory/find-cluster";
 import type { Unknown } from "../../../core/pulumi/stack-state";
 
@@ -111,9 +111,9 @@ async function judge(cluster: KnownCluster, isNamed: boolean): Promise<Outcome> 
 async function confirmed(cluster: KnownCluster): Promise<Confirmed | Unknown> {
   const answer = await confirmGarbage(cluster);
   if (answer.kind === "unknown" || !answer.remove) return answer;
-  const asked = { identity: identityOf(cluster) || undefined, skipsLocks: true } as const;
-  const refusal = removalRefusal(await storedFacts(cluster.name, answer.found, asked));
-  return refusal === undefined ? answer : { kind: "unknown", why: `${answer.why}, but ${refusal}` };
+  const identity = identityOf(cluster) || undefined;
+  const plan = planRemoval(await gatherFacts(cluster.name, { mode: "gc", found: answer.found, identity }));
+  return "refusal" in plan ? { kind: "unknown", why: `${answer.why}, but ${plan.refusal}` } : answer;
 }
 
 function outcomeOf({ name }: KnownCluster, answer: Confirmed | Unknown): Outcome {
@@ -124,7 +124,8 @@ function outcomeOf({ name }: KnownCluster, answer: Confirmed | Unknown): Outcome
 
 /** Judges a cluster again while holding it, because it may have been extended, or created anew, since the listing. */
 async function collect(listed: KnownCluster, interruption: Interruption): Promise<Outcome> {
-  const [{ name }, identity] = [listed, identityOf(listed)];
+  const { name } = listed;
+  const identity = identityOf(listed);
   const about = { kind: "cluster", name } as const;
   try {
     using _hold = holdCluster(name, "removal", { work: "gc" });

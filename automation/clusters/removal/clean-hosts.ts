@@ -3,7 +3,38 @@ import { withLinks } from "../../../core/engine/hosts";
 import { HostError } from "../../../core/engine/ssh/link";
 import { chainOf } from "../../../core/plan/hosts/firewall";
 import { withStdin } from "../../../core/base/shell";
+import { onHosts } from "../../../core/inventory/all-engines";
+import { removeLeftovers } from "../../../core/inventory/engine-labels";
+import type { Proof } from "../../../core/plan/identity";
 import type { SshHostPlan } from "../../../core/plan/types";
+
+/**
+ * Removes the objects that `proof` shows to be the cluster's from some hosts, and from the local engine if `here` is set.
+ * @returns descriptions of what could not be removed, and the hosts on which nothing is left
+ */
+export async function removeEverywhere(
+  cluster: string,
+  proof: Proof | undefined,
+  hosts: readonly SshHostPlan[],
+  here: boolean,
+): Promise<{ readonly left: string[]; readonly cleared: SshHostPlan[] }> {
+  const { found, unreachable } = await onHosts(
+    hosts,
+    async ({ engine, host }) => ({ host, left: await removeLeftovers(cluster, engine, { proof }) }),
+    here,
+  );
+  const failures = found.flatMap(({ host, left }) =>
+    left.map((text) => (host === undefined ? text : `${text} on host ${host.key}`)),
+  );
+  return {
+    left: [...failures, ...unreachable.map(unreachableText)],
+    cleared: found.flatMap(({ host, left }) => (host !== undefined && left.length === 0 ? host : [])),
+  };
+}
+
+export function unreachableText({ host: { key }, why }: { host: SshHostPlan; why: string }): string {
+  return `everything on host ${key}: ${why}\n  run this again when the host is back, or pass --forget-host ${key} if it is gone for good`;
+}
 
 /**
  * Removes a cluster's firewall rules and sshd settings from hosts on which its stack could not do that. A failure is only
@@ -17,14 +48,8 @@ export async function undoHostSetup(
 ): Promise<void> {
   const undo = async (host: SshHostPlan): Promise<boolean> => {
     const variables = { MM_HOST: host.key, MM_CHAIN: chainOf(tag), MM_NAME: tag };
-    const line = (
-      [
-        ["firewall", "remove"],
-        ["prepare", "undo"],
-      ] as const
-    )
-      .map(([name, verb]) => withStdin(script([name], variables), asRoot(verb)))
-      .join(" && ");
+    const firewall = withStdin(script(["firewall"], variables), asRoot("remove"));
+    const line = `${firewall} && ${withStdin(script(["prepare"], variables), asRoot("undo"))}`;
     try {
       return await withLinks(
         [host],

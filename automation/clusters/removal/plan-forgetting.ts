@@ -1,4 +1,4 @@
-// Finds the host that `forget-host` was given, and a login for it if the stack no longer has one.
+// The decisions of `forget-host`. Everything here is pure.
 import { printable } from "../../../core/base/text";
 import type { SshLogin } from "../../../core/config/spec";
 import { destinationOf } from "../../../core/config/targets/destination";
@@ -6,7 +6,53 @@ import { addressRule } from "../../../core/config/targets/target-rules";
 import { PreconditionError } from "../../../core/base/errors";
 import { isMade } from "../../../core/plan/hosts/moves";
 import type { SshHostPlan } from "../../../core/plan/types";
-import { isSameHost } from "../../../core/plan/logical-names";
+import { hostId, hostOfResource, isSameHost } from "../../../core/plan/logical-names";
+import type { StackOfCluster } from "../../../core/inventory/find-stack";
+import { hostsWithResources } from "../../../core/inventory/reconcile";
+import { type Sighting, withoutStateCommand } from "../../../core/inventory/sighting";
+import { dockerIdsIn, guardsIn } from "../../../core/pulumi/state";
+
+export interface ForgettingFacts {
+  readonly name: string;
+  /** The host, as the user named it. */
+  readonly wanted: string;
+  readonly host: SshHostPlan;
+  readonly found: Pick<StackOfCluster, "cluster" | "state" | "copy">;
+  /** What the host has of the cluster. */
+  readonly seen: Pick<Sighting, "own" | "objects">;
+}
+
+type ForgettingPlan =
+  | { readonly refusal: string }
+  /** The host leaves the stack, which keeps the hosts with these ids. */
+  | { readonly action: "drop"; readonly staying: readonly string[] }
+  /** The stack no longer has the host, so the cluster's objects are removed from it. */
+  | { readonly action: "clean" };
+
+export function planForgetting({ name, wanted, host, found, seen }: ForgettingFacts): ForgettingPlan {
+  const { resources = [] } = found.state ?? {};
+  const { hosts, containerHosts = {} } = hostsWithResources(found.cluster, resources);
+  // Without a state that shows the other hosts, this one may well be in use.
+  if (hosts === undefined || found.copy !== undefined)
+    return {
+      refusal: `nothing changed: the state of ${name} is damaged, or shows no host\nto remove the whole cluster: ${withoutStateCommand(name, true)}`,
+    };
+  const self = hostId(host);
+  // The user may have given a host that is in use by another of its names, and its address may have passed to another host.
+  const isAnother = seen.objects.some(({ id }) => (containerHosts[id] ?? self) !== self);
+  const isInUse = hosts.includes(self)
+    ? seen.own !== undefined && !isAnother
+    : seen.objects.some(({ kind, id }) => kind === "container" && dockerIdsIn(found.state).includes(id));
+  if (isInUse)
+    return {
+      refusal: `nothing changed: ${wanted} answers, and ${name} still uses it\nif it has a new address, update the cluster\nto give it up, remove it from target.hosts, and update the cluster`,
+    };
+  if (!hosts.includes(self)) return { action: "clean" };
+  const [guard] = guardsIn(resources.filter(({ urn, protect }) => protect && hostOfResource(urn) === self));
+  if (guard !== undefined)
+    return { refusal: `nothing changed: the ${guard.name} is protected\nfirst run pulumi state unprotect` };
+  return { action: "drop", staying: hosts.filter((id) => id !== self) };
+}
 
 interface KnownHosts {
   /** The cluster's name, for messages. */
@@ -16,7 +62,10 @@ interface KnownHosts {
   readonly planned: readonly SshHostPlan[];
 }
 
-/** @throws PreconditionError if `wanted` is neither one host of the cluster, nor an address that a former host can have */
+/**
+ * Finds the host that the user named, and a login for it if the stack no longer has one.
+ * @throws PreconditionError if `wanted` is neither one host of the cluster, nor an address that a former host can have
+ */
 export function hostCalled(wanted: string, { name, recorded, planned }: KnownHosts): SshHostPlan {
   const [sibling] = recorded;
   if (sibling === undefined) throw new PreconditionError(`${name} has no ssh hosts`);

@@ -1,51 +1,251 @@
+// A removal, from top to bottom: hold the cluster, find it, gather the facts, let `planRemoval` decide, and take its steps.
 import { existsSync } from "node:fs";
-import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
-import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import { PreconditionError } from "../../../core/base/errors";
+import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
+import { releaseSubnet } from "../../../core/checks/subnet";
+import { expectedFailure, failureMessage } from "../../../core/engine/failure";
+import { removeNodes } from "../../../core/engine/orphans";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
+import { closeBridges, openBridges } from "../../../core/hosts/provider-connections";
+import { onHosts } from "../../../core/inventory/all-engines";
+import { changeRecord, readRecord, recordStack } from "../../../core/inventory/cluster-record";
+import { restoreRefusal } from "../../../core/inventory/damaged-state";
+import { lastUpdateFailed } from "../../../core/inventory/deployed";
+import { leftoversOf, removeLeftovers } from "../../../core/inventory/engine-labels";
+import {
+  findCluster,
+  isOnAnotherMachine,
+  requireChangeable,
+  stackOf,
+} from "../../../core/inventory/find-cluster";
+import { findStackOf, hasMachines, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
+import { type Hold, holdCluster, holdWhenIdle, removeStaleHolds } from "../../../core/inventory/holds/hold";
+import { forgetHosts, recordedHosts } from "../../../core/inventory/host-record";
+import { removeUnusedLoginFiles } from "../../../core/inventory/login-files";
+import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
+import { forgetProgramPlan } from "../../../core/inventory/program-record";
+import { lookFor, type Namesake, namesakeText, withoutStateCommand } from "../../../core/inventory/sighting";
+import { changeWarm, forgetWarm, readWarm } from "../../../core/inventory/warm-record";
+import { localHost } from "../../../core/plan/host-choice";
+import { hostTag, identityOf } from "../../../core/plan/identity";
+import { defaultBackend, pointerTo } from "../../../core/pulumi/backend-choice";
+import { isPulumiFailure, isRefusal } from "../../../core/pulumi/failure";
+import {
+  pulumiCommandLine,
+  removeStackFolder,
+  stackFolder,
+  stackNames,
+} from "../../../core/pulumi/stack-folder";
+import { clearLocks } from "../../../core/pulumi/stack-lock";
+import {
+  claimStack,
+  destroyStack,
+  followMovedHelpers,
+  type KnownStack,
+  lacksRoom,
+  removeStack,
+  restoreState,
+  type Unknown,
+} from "../../../core/pulumi/stack-state";
+import { stopUserContainers } from "../../../core/readiness/stop-user-containers";
 import { unlessDiskFull } from "../../../core/system/full-disk";
-import { changeRecord } from "../../../core/inventory/cluster-record";
-import { holdCluster, removeStaleHolds } from "../../../core/inventory/holds/hold";
-import { changeWarm } from "../../../core/inventory/warm-record";
-import { removeStackFolder, stackFolder } from "../../../core/pulumi/stack-folder";
-import { isPulumiFailure } from "../../../core/pulumi/failure";
-import { forgetCluster, takeDown, type DownOptions, type OnProgress } from "./take-down";
+import { endLeftoverProcesses, workerOf } from "../../../core/system/leftover-processes";
+import { attachedTo, detachOthers } from "./attached";
+import { removeEverywhere, undoHostSetup, unreachableText } from "./clean-hosts";
+import { deleteMachines } from "./deleted-machines";
+import { dropHosts } from "./drop-hosts";
+import {
+  hostsToClean,
+  isOfAnother,
+  knownLeftovers,
+  planRemoval,
+  proofByLabel,
+  proofOf,
+  remainingSetup,
+  type RemovalFacts,
+  type RemovalPlan,
+  type RemovalRequest,
+  type RemovalStep,
+  removesAll,
+} from "./plan-removal";
 
-export interface RemoveOptions extends DownOptions {
-  readonly onProgress?: OnProgress;
+export interface RemoveOptions extends Pick<RemovalRequest, "identity" | "isTemporary" | "forget"> {
+  /** Whether to also remove the user's containers that are attached to the cluster's network. */
+  readonly removeAttached?: boolean | undefined;
+  /** The stack, if the caller has read it while holding the cluster. Default: the one in the recorded backend. */
+  readonly found?: StackOfCluster | undefined;
+}
+
+interface Listeners {
+  /** Reports unexpected events during teardown. */
+  readonly onProgress?: (text: string) => void;
+  readonly onNamesakes?: (others: readonly Namesake[]) => void;
+}
+
+export interface Removal {
+  /** Descriptions of what could not be removed. */
+  readonly left: readonly string[];
+  /** The clusters of other stacks that have the same name, and stay. */
+  readonly others?: readonly Namesake[];
+}
+
+export interface DownOptions {
+  readonly signal: AbortSignal;
+  readonly onProgress: (text: string) => void;
+  /** The keys of hosts that will not come back. `local` stands for a local cluster's engine. */
+  readonly forgetHosts?: readonly string[] | undefined;
+  readonly removeAttached?: boolean | undefined;
+}
+
+export interface DownOutcome extends Pick<Removal, "left"> {
+  readonly existed: boolean;
+  /** Set if the cluster was out of reach, so that it was only forgotten. */
+  readonly forgotten?: true;
+  /** A message about anything that was left in place on purpose. */
+  readonly note?: string | undefined;
 }
 
 /**
- * Removes a cluster with all of its files. Every removal goes through this function. The caller, or the process that it
- * works for, may already hold the cluster.
- * @returns descriptions of what could not be removed, which is everything if another process holds the cluster or it
- * is on another Docker engine
+ * Removes the cluster that a user has named. It is no error if there is none.
+ * @param inWorker runs `removeCluster` in another process, where Ctrl-C cannot interrupt Pulumi
+ * @throws PreconditionError if the removal is refused
  */
-export async function removeCluster(name: string, options: RemoveOptions = {}): Promise<readonly string[]> {
+export async function down(
+  name: string,
+  options: DownOptions,
+  inWorker: (options: RemoveOptions) => Promise<Removal>,
+): Promise<DownOutcome> {
+  using _hold = await holdForUser(name, options);
+  const plan = planRemoval(await gatherFacts(name, await findNamed(name, options)));
+  if ("refusal" in plan) throw new PreconditionError(plan.refusal);
+  if (plan.mode === "give-up") {
+    await takeSteps(plan, options);
+    removeStaleHolds(name);
+    const note = `only the record and the stack of ${name} were deleted\nif its containers still exist, run on their engine: ${withoutStateCommand(name, false)}`;
+    return { existed: true, forgotten: true, left: [], note };
+  }
+  const { found, forget = [], named } = plan;
+  const existed = named?.kind === "found";
+  if (existed) options.onProgress(`removing ${name}`);
+  const removal = await inWorker({ found, forget, removeAttached: options.removeAttached });
+  const others = removal.others ?? named?.others ?? [];
+  const note = others.length === 0 ? undefined : `${namesakeText(name, others)}, and stays`;
+  return { existed, left: removal.left, note };
+}
+
+/**
+ * Removes a cluster with all of its files. The caller, or the process that it works for, may already hold the cluster.
+ * @returns descriptions of what could not be removed, which is everything if the removal is refused
+ */
+export async function removeCluster(
+  name: string,
+  options: RemoveOptions & Listeners = {},
+): Promise<readonly string[]> {
   try {
     using _hold = holdCluster(name, "removal", { nested: true });
-    return await removeHeld(name, options);
+    using _tidy = tidyAfterwards(name);
+    return await withSharedLogins(async () => {
+      const plan = planRemoval(await gatherFacts(name, await findHeld(name, options)));
+      if ("refusal" in plan) throw new PreconditionError(plan.refusal);
+      if (!isOfAnother(plan)) options.onNamesakes?.(plan.seen.others);
+      return takeSteps(plan, options);
+    });
   } catch (error) {
-    if (error instanceof PreconditionError || isPulumiFailure(error))
-      return [`all of ${name}: ${error.message}`];
-    throw error;
+    if (!(error instanceof PreconditionError || isPulumiFailure(error))) throw error;
+    return [`all of ${name}: ${error.message}`];
   }
 }
 
 /**
- * Deletes the record and the stack of a local cluster whose engine is out of reach. Its containers, if any, stay. The
- * caller must hold the cluster for its removal.
+ * Deletes a cluster's stack and everything that this machine stores about it, but none of its objects.
+ * @throws PreconditionError if the stack is locked or has protected resources
  */
-export async function giveUpCluster(name: string, found: StackOfCluster): Promise<void> {
-  await forgetCluster(name, found);
-  removeStaleHolds(name);
+export async function forgetCluster(name: string, found: StackOfCluster): Promise<void> {
+  const plan = planRemoval(await gatherFacts(name, { mode: "forget", found }));
+  if ("refusal" in plan) throw new PreconditionError(plan.refusal);
+  await takeSteps(plan, {});
 }
 
-async function removeHeld(
-  name: string,
-  { onProgress = () => undefined, ...options }: RemoveOptions,
-): Promise<readonly string[]> {
-  await requireRemovableHere(name);
+/**
+ * Holds a cluster for a user's command, which waits for a warm cluster's reset.
+ * @throws PreconditionError if another process works on the cluster
+ */
+export async function holdForUser(name: string, { signal, onProgress }: DownOptions): Promise<Hold> {
+  const onWait = (): void => onProgress(`waiting for the reset of ${name}`);
+  const hold =
+    readWarm(name) === undefined
+      ? holdCluster(name, "removal")
+      : await holdWhenIdle(name, "removal", { signal, onWait });
+  // We cannot see the hold of a worker that has another state folder.
+  const worker = workerOf(name);
+  if (worker === undefined) return hold;
+  hold.release();
+  throw new PreconditionError(
+    `${name} is in use by process ${worker}\nstop it first (kill ${worker}), then run this again`,
+  );
+}
+
+/** A removal that fails on a colleague's machine must not leave what looks like the remains of a cluster. */
+function tidyAfterwards(name: string): Disposable {
+  const isKnownHere = existsSync(stackFolder(name));
+  return {
+    [Symbol.dispose]() {
+      if (!isKnownHere) removeStackFolder(name);
+      removeStaleHolds(name);
+    },
+  };
+}
+
+/** Searches everywhere for what has the name. With `--forget-host local`, a cluster that is out of reach is given up. */
+async function findNamed(name: string, options: DownOptions): Promise<RemovalRequest | Unknown> {
+  const { signal, forgetHosts: keys = [] } = options;
+  const isLocal = (readRecord(name)?.target ?? "local") === "local";
+  const forget = keys.filter((key) => key !== localHost || !isLocal);
+  const mayGiveUp = forget.length === 0 && keys.length > 0;
+  const giveUp = async (): Promise<RemovalRequest | Unknown> => {
+    signal.throwIfAborted();
+    const found = await findStackOf(name, { backend: readRecord(name)?.backend });
+    return found.kind === "unknown" ? found : { mode: "give-up", found };
+  };
+  if (mayGiveUp && !(await isInReach(name))) return giveUp();
+  const why = mayGiveUp ? undefined : await objectionOf(() => requireRemovableHere(name));
+  if (why !== undefined) return { kind: "unknown", why };
+  // The removal logs in to the hosts anyway.
+  const cluster = await findCluster(name, { skipHosts: true });
+  if (cluster.kind === "unknown") return cluster;
+  if (mayGiveUp && cluster.kind === "found" && isOnAnotherMachine(cluster)) return giveUp();
+  const objection =
+    cluster.kind === "found" ? await objectionOf(() => requireChangeable(cluster)) : undefined;
+  return { mode: "down", found: stackOf(cluster), forget, named: { ...cluster, objection } };
+}
+
+/** Whether the selected engine is the cluster's own, and answers. */
+async function isInReach(name: string): Promise<boolean> {
+  try {
+    await requireRemovableHere(name);
+    await leftoversOf(name);
+    return true;
+  } catch (error) {
+    if (expectedFailure(error) === undefined) throw error;
+    return false;
+  }
+}
+
+/** Turns a check that other commands share, and that throws, into a fact. */
+async function objectionOf(check: () => Promise<void> | void): Promise<string | undefined> {
+  try {
+    await check();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof PreconditionError)) throw error;
+    return error.message;
+  }
+}
+
+/** Reads the stack of a cluster that is about to be removed, and ends the processes that a dead command has left on it. */
+async function findHeld(name: string, options: RemoveOptions): Promise<RemovalRequest | Unknown> {
+  const why = await objectionOf(() => requireRemovableHere(name));
+  if (why !== undefined) return { kind: "unknown", why };
   // Record where the cluster was found, so that an interrupted removal can be finished after its last object is gone.
   if (namesNoEngine(name)) {
     const engine = await selectedEngine();
@@ -53,12 +253,177 @@ async function removeHeld(
   }
   // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
   unlessDiskFull(() => changeWarm(name, { state: "resetting" }));
-  const isKnownHere = existsSync(stackFolder(name));
-  try {
-    return await withSharedLogins(() => takeDown(name, onProgress, options));
-  } finally {
-    // A removal that fails on a colleague's machine must not leave what looks like the remains of a cluster.
-    if (!isKnownHere) removeStackFolder(name);
-    removeStaleHolds(name);
+  const backend = readRecord(name)?.backend ?? pointerTo(defaultBackend());
+  const found = await (options.found
+    ? useStack(name, options.found)
+    : findStackOf(name, { backend, toCreate: true }));
+  if (found.kind === "unknown") return found;
+  const { identity, isTemporary, forget = [] } = options;
+  const request: RemovalRequest = { mode: "remove", found, identity, isTemporary, forget };
+  if (!isOfAnother(request) || found.stored.proof.identities.length === 0) endLeftoverProcesses(name);
+  return request;
+}
+
+/** Gathers what this machine's files, the stack's backend and the engines say. It releases the locks of our dead processes. */
+export async function gatherFacts(
+  name: string,
+  request: RemovalRequest | Unknown,
+): Promise<RemovalFacts | Unknown> {
+  if ("why" in request) return request;
+  const { mode, found } = request;
+  const { cluster, record, stored, program } = found;
+  const hosts = recordedHosts(cluster);
+  const isRemote = hosts.length > 0 || stored.plan?.hosts[0]?.kind === "ssh" || record?.target === "ssh";
+  const place = hasMachines(name, found) ? "machines" : isRemote ? "hosts" : "local";
+  const isTemporary =
+    request.isTemporary === true || (record?.ownership.owner ?? readWarm(name)) !== undefined;
+  const usesStack = !isOfAnother(request);
+  const facts: RemovalFacts = {
+    ...request,
+    name,
+    place,
+    isTemporary,
+    recordedHosts: hosts,
+    restoreRefusal:
+      usesStack && removesAll(request) ? await restoreRefusal(found, request.forget) : undefined,
+    lock: usesStack && mode !== "gc" ? await clearLocks(name, program, () => lacksRoom(name)) : "free",
+    // A local cell needs no room anyway.
+    isDiskFull: (isRemote || !isTemporary) && lacksRoom(name),
+    lastUpdateFailed: lastUpdateFailed(cluster),
+    seen: { own: undefined, others: [], local: [], objects: [], unreachable: [] },
+    hasAttached: false,
+    pulumi: (args) => pulumiCommandLine(name, args, program),
+  };
+  if (mode !== "remove") return facts;
+  // This also reads the keys that only the state has, which the removal by label needs after the destroy.
+  const seen = await lookFor(cluster, proofOf(request), hostsToClean(facts), true);
+  return { ...facts, seen, hasAttached: !isTemporary && (await attachedTo(cluster, seen.local)).length > 0 };
+}
+
+/** A removal in progress. */
+interface Work extends RemovalPlan {
+  readonly cluster: string;
+  readonly stack: KnownStack;
+  readonly removeAttached: boolean;
+  readonly onProgress: (text: string) => void;
+  /** Descriptions of what could not be removed. A step that sets any ends the removal. */
+  left: readonly string[];
+  /** Set once a destroy has succeeded: `stack` if it also removed the stack. */
+  destroyed?: "resources" | "stack";
+}
+
+async function takeSteps(
+  plan: RemovalPlan,
+  { removeAttached = false, onProgress = () => undefined }: RemoveOptions & Listeners,
+): Promise<readonly string[]> {
+  const { name, found } = plan;
+  const stack = { name, state: found.state ?? {} };
+  const work: Work = { ...plan, cluster: found.cluster, stack, removeAttached, onProgress, left: [] };
+  for (const step of plan.steps) {
+    await steps[step](work);
+    if (work.left.length > 0) break;
   }
+  return work.left;
+}
+
+const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
+  "restore-state": ({ stack }) => restoreState(stack),
+  "claim-stack": ({ stack }) => claimStack(stack),
+  // Pulumi deletes volumes by their names, so it must stay away from the engines on which another stack has those.
+  "drop-hosts": ({ stack, hosts }) => dropHosts(stack, [...hosts.gone, ...hosts.shared]),
+  "forget-hosts": ({ cluster, forget }) => forgetHosts(cluster, forget),
+  "stop-user-containers": ({ hosts, userNodes }) =>
+    onHosts(hosts.own, ({ engine }) => stopUserContainers(userNodes, engine), true),
+  "detach-others": ({ cluster, removeAttached, onProgress, seen }) =>
+    detachOthers(cluster, removeAttached, onProgress, seen.local),
+  "kill-forgotten-processes": ({ cluster }) => killForgottenProcesses(cluster),
+  "remove-unrecorded": ({ unrecorded }) => removeNodes(unrecorded, undefined),
+  async "delete-machines"(work) {
+    await followMovedHelpers(work.stack);
+    work.left = await deleteMachines(work.stack, work.onProgress);
+  },
+  async destroy(work) {
+    await followMovedHelpers(work.stack);
+    await destroyResources(work).catch((error: unknown) => {
+      if (isRefusal(error)) throw error;
+      work.left = work.seen.unreachable.map(unreachableText);
+      if (work.left.length > 0) return;
+      const next = `fix that and run this again, or remove it by label: ${withoutStateCommand(work.name, false)}`;
+      throw new PreconditionError(`${failureMessage(error)}\n${next}`, { cause: error });
+    });
+  },
+  /** Only a wrong passphrase, or a lock that may be held, ends the removal. */
+  async "try-destroy"(work) {
+    try {
+      await followMovedHelpers(work.stack);
+      await destroyResources(work);
+    } catch (error) {
+      if (isRefusal(error)) throw error;
+      // The destroy may have failed before it got to the lock.
+      if (work.lock === "unseen") await claimStack(work.stack);
+      work.onProgress("the stack's state is not clean; removing by label");
+    }
+  },
+  /** Pulumi reports success even for an interrupted destroy, and does not know leases or a killed update's containers. */
+  async "remove-by-label"(work) {
+    const listed = knownLeftovers(work, work.destroyed !== undefined);
+    work.left = await removeLeftovers(work.cluster, undefined, { proof: proofByLabel(work), listed });
+  },
+  async "remove-from-hosts"(work) {
+    work.left = (await removeEverywhere(work.cluster, proofByLabel(work), work.hosts.own, true)).left;
+    const { id, hosts } = remainingSetup(work, work.destroyed !== undefined);
+    if (work.left.length === 0) await undoHostSetup(hostTag(work.cluster, id), hosts, work.onProgress);
+  },
+  "record-no-stack": ({ name, found: { record } }) => record && recordStack(name, record.ownership, false),
+  async "remove-stack"({ stack, found, destroyed }) {
+    if (destroyed !== "stack") await removeStack(stack, found.copy !== undefined && destroyed === undefined);
+  },
+  "forget-other-name": ({ cluster }) => forgetLocally(cluster),
+  "forget-here": ({ name }) => forgetHere(name),
+  async "forget-guests"(work) {
+    work.left = await forgetGuests(work.name);
+  },
+  /** Removes the objects of one identity, and nothing that belongs to the stack. */
+  async "remove-namesake"(work) {
+    const { name, proof } = work;
+    work.left = await removeLeftovers(name, undefined, { proof });
+    const recorded = readRecord(name)?.ownership;
+    if (work.left.length === 0 && recorded !== undefined && proof.identities.includes(identityOf(recorded)))
+      removeStackFolder(name);
+  },
+};
+
+async function destroyResources(work: Work): Promise<void> {
+  const { stack, cluster, hosts, place } = work;
+  openBridges(cluster, hosts.own);
+  await using _bridges = { [Symbol.asyncDispose]: () => closeBridges(cluster, hosts.own) };
+  work.destroyed = (await destroyStack(stack, place === "local")) ? "stack" : "resources";
+}
+
+/** Deletes everything that this machine stores about a cluster. */
+export function forgetHere(name: string): void {
+  forgetLocally(name);
+  removeStackFolder(name);
+  forgetWarm(name);
+}
+
+function forgetLocally(name: string): void {
+  forgetHosts(name);
+  forgetProgramPlan(name);
+  releaseSubnet(name);
+  removeUnusedLoginFiles();
+}
+
+/** Deletes the stacks and records of the clusters that ran on a deleted machine pool. */
+async function forgetGuests(pool: string): Promise<string[]> {
+  const left: string[] = [];
+  for (const name of stackNames().filter((guest) => readRecord(guest)?.hostsFrom === pool)) {
+    endLeftoverProcesses(name);
+    const found = await findStackOf(name, { backend: readRecord(name)?.backend });
+    if (found.kind === "read" && found.record !== undefined)
+      await forgetCluster(name, found).catch((error: unknown) =>
+        left.push(`the stack ${name} (${failureMessage(error)})`),
+      );
+  }
+  return left;
 }

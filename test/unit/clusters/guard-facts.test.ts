@@ -4,7 +4,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { gzipSync } from "node:zlib";
-import { requireRemovable, storedFacts } from "../../../automation/clusters/removal/facts";
+import { planRemoval } from "../../../automation/clusters/removal/plan-removal";
+import { forgetCluster, gatherFacts } from "../../../automation/clusters/removal/remove-cluster";
 import { fromRecord } from "../../../core/inventory/find-stack";
 import { localBackend } from "../../../core/pulumi/backend-choice";
 import { prepareStackFolder, stackFolder } from "../../../core/pulumi/stack-folder";
@@ -88,7 +89,7 @@ describe("the facts about a stack", () => {
       const file = write(lockFile(), "");
       noteHolder(ended);
       assert.match(JSON.stringify(await clearLocks(name)), /another update .* cancel --yes/);
-      await assert.rejects(requireRemovable(name, fromRecord(name)), /cancel --yes/);
+      await assert.rejects(forgetCluster(name, fromRecord(name)), /cancel --yes/);
       assert.ok(existsSync(file));
       assert.equal(await clearLocks(name, undefined, () => true), "free");
     });
@@ -173,17 +174,29 @@ describe("the facts about a stack", () => {
       state: { resources: [{ type, urn: `urn:pulumi:${name}::p::${type}::${name}/data`, ...options }] },
     });
 
+    const planFor = async (found: ReturnType<typeof fromRecord>, identity?: string) =>
+      planRemoval(await gatherFacts(name, { mode: "down", found, identity }));
+
     it("have its protected resources and its lock", async () => {
-      await requireRemovable(name, withVolume());
-      await assert.rejects(requireRemovable(name, withVolume({ protect: true })), /protects volume data/);
+      assert.ok("steps" in (await planFor(withVolume())));
+      assert.match(
+        JSON.stringify(await planFor(withVolume({ protect: true }))),
+        /"refusal".*protects volume data/,
+      );
       lockFile();
-      await assert.rejects(requireRemovable(name, withVolume()), /jane on/);
+      assert.match(JSON.stringify(await planFor(withVolume())), /"refusal".*jane on/);
+    });
+
+    it("leave the lock to the removal itself in a check for gc", async () => {
+      lockFile();
+      assert.ok("steps" in planRemoval(await gatherFacts(name, { mode: "gc", found: withVolume() })));
     });
 
     it("take a colleague's cluster for a lasting one, and tell it from a namesake", async () => {
-      assert.equal((await storedFacts(name, withVolume())).isTemporary, false);
-      const { stack } = await storedFacts(name, withVolume(), { identity: "ffffffff" });
-      assert.deepEqual(stack, { kind: "another" });
+      const own = await planFor(withVolume());
+      assert.equal("steps" in own && own.isTemporary, false);
+      const other = await planFor(withVolume(), "ffffffff");
+      assert.deepEqual("steps" in other && other.steps, ["remove-namesake"]);
     });
   });
 });

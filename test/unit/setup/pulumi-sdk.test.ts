@@ -22,7 +22,7 @@ describe("loading of the Pulumi SDK", () => {
     );
     const first = run(`
       const isLoaded = () => Object.keys(require.cache).some((file) => file.includes("/@pulumi/"));
-      const files = ${JSON.stringify([...commands, "./dist/automation/clusters/removal/take-down.js", "@pulumi/pulumi"])};
+      const files = ${JSON.stringify([...commands, "./dist/automation/clusters/removal/remove-cluster.js", "@pulumi/pulumi"])};
       console.log(files.find((file) => (require(file), isLoaded())));`);
     assert.equal(first, "@pulumi/pulumi");
   });

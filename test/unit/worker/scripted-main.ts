@@ -3,7 +3,7 @@ import { serveJobs } from "../../../automation/worker/serve";
 
 serveJobs({
   work: async (job, context) => {
-    const [script = ""] = job.kind === "down" ? job.forget : [];
+    const [script = ""] = job.kind === "down" ? (job.forget ?? []) : [];
     const run = eval(`(async (context, require) => { ${script} })`) as (
       ...args: unknown[]
     ) => Promise<unknown>;

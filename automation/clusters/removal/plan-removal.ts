@@ -1,0 +1,313 @@
+// Decides whether and how a cluster is removed, from the facts that remove-cluster.ts has gathered. Everything here is pure.
+import { shellWord } from "../../../core/base/shell";
+import type { ClusterObject } from "../../../core/inventory/engine-labels";
+import type { AbsentCluster, FoundCluster } from "../../../core/inventory/find-cluster";
+import { hasCluster, type StackOfCluster } from "../../../core/inventory/find-stack";
+import { isPool } from "../../../core/inventory/cluster-record";
+import { namesakeText, type Sighting, withoutStateCommand } from "../../../core/inventory/sighting";
+import { guardText, type LockFacts } from "../../../core/plan/guards/removal";
+import { unseenText, waysToStack } from "../../../core/plan/guards/unseen";
+import { localHost } from "../../../core/plan/host-choice";
+import type { Proof } from "../../../core/plan/identity";
+import { hostId } from "../../../core/plan/logical-names";
+import type { ReadinessNode, SshHostPlan } from "../../../core/plan/types";
+import type { Unknown } from "../../../core/pulumi/stack-state";
+import { dockerIdsIn, guardsIn } from "../../../core/pulumi/state";
+
+export type RemovalMode =
+  /** Removes the objects, the stack and the record. */
+  | "remove"
+  /** Only checks that the user may remove the cluster of that name. */
+  | "down"
+  /** Only checks that the stack allows a removal. It leaves the locks to the removal, which first ends dead commands' processes. */
+  | "gc"
+  /** Only checks that the objects may be removed without their stack. */
+  | "without-state"
+  /** Deletes the stack and the record, but no objects. */
+  | "forget"
+  /** Like `forget`, for a local cluster whose engine the user says is gone. */
+  | "give-up";
+
+export interface RemovalRequest {
+  readonly mode: RemovalMode;
+  readonly found: StackOfCluster;
+  /**
+   * The `identityOf` the cluster to remove. If the stack of that name has another one, the stack stays, and the objects
+   * are removed by their labels.
+   */
+  readonly identity?: string | undefined;
+  /** Whether it is a test's cluster, or one that has just failed to start. */
+  readonly isTemporary?: boolean | undefined;
+  /** The keys of hosts that no longer exist, so the removal should skip them. */
+  readonly forget?: readonly string[];
+  /** For `down`: what has the name, and why the CLI must not change its stack, if that is so. */
+  readonly named?: (FoundCluster | AbsentCluster) & { readonly objection: string | undefined };
+}
+
+export interface RemovalFacts extends RemovalRequest {
+  readonly name: string;
+  readonly place: "local" | "hosts" | "machines";
+  readonly recordedHosts: readonly SshHostPlan[];
+  readonly lock: LockFacts;
+  readonly isDiskFull: boolean;
+  /** Set if a damaged state has no copy that may replace it. */
+  readonly restoreRefusal: string | undefined;
+  readonly lastUpdateFailed: boolean;
+  /** What the engines have under the cluster's name. They are queried only in the mode `remove`. */
+  readonly seen: Sighting;
+  /** Whether the user has attached containers of their own to the network of a lasting cluster. */
+  readonly hasAttached: boolean;
+  /** How to run Pulumi on the stack, for a remedy. */
+  readonly pulumi: (args: string) => string;
+}
+
+export type RemovalStep =
+  | "restore-state"
+  | "claim-stack"
+  | "drop-hosts"
+  | "forget-hosts"
+  | "stop-user-containers"
+  | "detach-others"
+  | "kill-forgotten-processes"
+  | "remove-unrecorded"
+  | "delete-machines"
+  | "destroy"
+  | "try-destroy"
+  | "remove-by-label"
+  | "remove-from-hosts"
+  | "record-no-stack"
+  | "remove-stack"
+  | "forget-other-name"
+  | "forget-here"
+  | "forget-guests"
+  | "remove-namesake";
+
+/** What a removal covers. */
+interface Scope {
+  readonly proof: Proof;
+  /** The hosts to clean, those that are gone for good, and those on which another stack has the name too. */
+  readonly hosts: Record<"own" | "gone" | "shared", readonly SshHostPlan[]>;
+  readonly userNodes: readonly ReadinessNode[];
+  /** The local containers that Pulumi does not know, and that would keep it from deleting the network or a volume. */
+  readonly unrecorded: readonly ClusterObject[];
+}
+
+export interface RemovalPlan extends RemovalFacts, Scope {
+  readonly steps: readonly RemovalStep[];
+}
+
+/** Returns the steps of a removal, or the reason why nothing of the cluster may be stopped or removed. */
+export function planRemoval(facts: RemovalFacts | Unknown): RemovalPlan | { readonly refusal: string } {
+  if ("why" in facts) return { refusal: facts.why };
+  const { name, mode } = facts;
+  const refusal = ownerRefusal(facts) ?? requestRefusal(facts);
+  if (refusal !== undefined) return { refusal };
+  const reason = stackRefusal(facts);
+  // The callers of these two modes name the cluster themselves.
+  const prefix = mode === "remove" || mode === "gc" ? "" : `${name} was not removed: `;
+  if (reason !== undefined) return { refusal: `${prefix}${reason}` };
+  const scope = scopeOf(facts);
+  return { ...facts, ...scope, steps: stepsOf(facts, scope) };
+}
+
+/** Refuses if only the name suggests that the cluster is the user's. */
+function ownerRefusal({ name, named }: RemovalFacts): string | undefined {
+  if (named === undefined) return undefined;
+  const ifLost = `if its state is lost: ${withoutStateCommand(name, false)}`;
+  if (named.kind === "absent") {
+    if (named.others.length === 0 || named.record !== undefined) return undefined;
+    return `nothing changed: ${namesakeText(name, named.others)}\nremove it with that stack's --backend, or with pulumi destroy\nin Pulumi Cloud, ${waysToStack.service}\n${ifLost}`;
+  }
+  if (!named.isOfProgram) return named.objection;
+  if (named.unseen !== undefined) return `nothing changed: ${unseenText(name, named.unseen)}`;
+  const stack = named.program === undefined ? "" : ` --stack ${shellWord(named.program.stack)}`;
+  return `nothing changed: ${name} belongs to the stack of a Pulumi program\nremove it with pulumi destroy${stack}\n${ifLost}`;
+}
+
+/** Refuses to forget a host that the cluster does not have. */
+function requestRefusal({ name, mode, found, forget = [], recordedHosts }: RemovalFacts): string | undefined {
+  if (mode === "give-up") {
+    if (found.unseen?.isInService === true) return unseenText(name, found.unseen);
+    if (found.record === undefined && found.stored.plan?.network === undefined)
+      return `${name} has no host ${localHost}\nrun this again without --forget-host`;
+  }
+  const known = recordedHosts.map(({ key }) => key);
+  const unknown = forget.filter((key) => !known.includes(key));
+  if (mode !== "remove" || unknown.length === 0) return undefined;
+  return `${found.cluster} has no host ${unknown.join(", ")}\nits hosts are ${known.join(", ") || "none"}`;
+}
+
+function stackRefusal(facts: RemovalFacts): string | undefined {
+  const { name, found, place, lock, isTemporary, pulumi } = facts;
+  if (isOfAnother(facts)) return undefined;
+  if (typeof lock === "object") return lock.refusal;
+  const guards = hasStack(found) ? guardsIn(found.state?.resources) : [];
+  if (guards.length > 0) return guardText(guards, pulumi);
+  if (!removesAll(facts)) return undefined;
+  if (hasStack(found)) {
+    if (found.program !== undefined && (place === "machines" || lock === "unseen"))
+      return `it belongs to the stack of a Pulumi program\nto remove it, run:\n  ${pulumi("destroy")}`;
+    return mayGoByLabel(facts) && (isTemporary || facts.isDiskFull) ? undefined : facts.restoreRefusal;
+  }
+  const { unseen, record } = found;
+  if (place === "machines" && unseen?.isInService === true) return unseenText(name, unseen);
+  if (place === "machines" && record !== undefined && record.backend === undefined)
+    return `its stack was not found, and only that can delete its machines\npass its --backend, or run: mesos-matrix down ${name} --without-state`;
+  if (unseen === undefined || facts.seen.own === undefined) return undefined;
+  // A test's stack in a folder is really gone, but in Pulumi Cloud it may only be hidden from this login.
+  return isTemporary && !unseen.isInService ? undefined : unseenText(name, unseen);
+}
+
+function scopeOf(facts: RemovalFacts): Scope {
+  const { found, seen, forget = [] } = facts;
+  const own = hostsToClean(facts);
+  const recorded = dockerIdsIn(found.state);
+  return {
+    proof: proofOf(facts),
+    hosts: {
+      own,
+      gone: facts.recordedHosts.filter(({ key }) => forget.includes(key)),
+      shared: own.filter(({ ip }) => seen.others.some(({ host }) => host?.ip === ip)),
+    },
+    userNodes: found.stored.plan?.readiness.nodes.filter(({ user }) => user !== undefined) ?? [],
+    unrecorded: seen.objects.filter(
+      (one) => one.kind === "container" && seen.local.includes(one) && !recorded.includes(one.id),
+    ),
+  };
+}
+
+/** A lasting cluster is destroyed by Pulumi, if that is possible at all. */
+function stepsOf(facts: RemovalFacts, scope: Scope): RemovalStep[] {
+  const { name, mode, found, place, seen } = facts;
+  if (mode === "forget" || mode === "give-up")
+    return [...when(hasStack(found), "remove-stack"), "forget-here"];
+  if (isOfAnother(facts)) return ["remove-namesake"];
+  const ownsStack = hasStack(found) && found.program === undefined;
+  const byLabel: RemovalStep[] = [
+    scope.hosts.own.length === 0 ? "remove-by-label" : "remove-from-hosts",
+    // If this process is killed next, the stack's absence from Pulumi Cloud must not look like a problem with the login.
+    ...when(ownsStack && found.record !== undefined && found.inPulumi !== undefined, "record-no-stack"),
+    ...when(ownsStack, "remove-stack"),
+    ...when(found.cluster !== name, "forget-other-name"),
+    "forget-here",
+    ...when(isPool(found.record), "forget-guests"),
+  ];
+  if (!ownsStack || skipsPulumi(facts)) return [...preparation(facts, scope, false), ...byLabel];
+
+  const restore = when(found.copy !== undefined, "restore-state");
+  // Pulumi deletes volumes by their names, so it would take those of another stack that has the name here.
+  if (place === "local" && seen.others.some(({ host }) => host === undefined))
+    return [...restore, "claim-stack", ...preparation(facts, scope, false), ...byLabel];
+  const { hosts, unrecorded, userNodes } = scope;
+  const isBlocked =
+    hosts.gone.length + hosts.shared.length + unrecorded.length + userNodes.length > 0 ||
+    (place !== "machines" && facts.lastUpdateFailed) ||
+    facts.hasAttached;
+  // Nothing may be stopped before Pulumi has accepted the lock and the passphrase.
+  const prepare = when(isBlocked, "claim-stack", ...preparation(facts, scope, true));
+  const destroy = place === "machines" ? "delete-machines" : facts.isTemporary ? "try-destroy" : "destroy";
+  return [...restore, ...prepare, destroy, ...byLabel];
+}
+
+/** Stops the user's containers in order, and frees the cluster of whatever would block its removal. */
+function preparation(
+  { seen, lastUpdateFailed }: RemovalFacts,
+  { hosts, userNodes }: Scope,
+  usesPulumi: boolean,
+): RemovalStep[] {
+  const forHosts = [...when(usesPulumi, "drop-hosts"), ...when(hosts.gone.length > 0, "forget-hosts")];
+  // The other steps find containers by the cluster's name.
+  if (seen.own === undefined || seen.others.length > 0) return forHosts;
+  return [
+    ...forHosts,
+    ...when(userNodes.length > 0, "stop-user-containers"),
+    "detach-others",
+    ...when(lastUpdateFailed, "kill-forgotten-processes"),
+    ...when(usesPulumi, "remove-unrecorded"),
+  ];
+}
+
+function when(condition: boolean, ...steps: RemovalStep[]): RemovalStep[] {
+  return condition ? steps : [];
+}
+
+function skipsPulumi(facts: RemovalFacts): boolean {
+  const { found, place, seen, isTemporary = false, isDiskFull } = facts;
+  const isPlain = place === "local" && found.record !== undefined;
+  const isDisposable = isTemporary && (isPlain || found.copy !== undefined);
+  return mayGoByLabel(facts) && (isDiskFull || isDisposable || (isPlain && seen.own === undefined));
+}
+
+/** Only Pulumi can delete machines, or tell whether a lock that we cannot see is held. */
+function mayGoByLabel({ lock, place }: RemovalFacts): boolean {
+  return lock === "free" && place !== "machines";
+}
+
+function hasStack({ state, unseen }: StackOfCluster): boolean {
+  return state !== undefined && unseen === undefined;
+}
+
+/** Whether the request is for both the objects and the stack. */
+export function removesAll({ mode }: RemovalRequest): boolean {
+  return mode === "remove" || mode === "down" || mode === "gc";
+}
+
+/** Whether the stack has another cluster than the one to remove. */
+export function isOfAnother({ found, identity }: RemovalRequest): boolean {
+  const { identities } = found.stored.proof;
+  return (
+    identity !== undefined && !identities.includes(identity) && (identities.length > 0 || hasCluster(found))
+  );
+}
+
+/** The evidence by which the objects to remove are recognised. */
+export function proofOf({ found: { stored }, identity }: RemovalRequest): Proof {
+  const isOfStack = identity === undefined || stored.proof.identities.includes(identity);
+  return isOfStack ? stored.proof : { identities: [identity] };
+}
+
+/** A colleague's update may have cleared a host that is still in this machine's record, and that may be gone by now. */
+export function hostsToClean(
+  facts: RemovalRequest & Pick<RemovalFacts, "place" | "recordedHosts">,
+): SshHostPlan[] {
+  if (facts.place !== "hosts" || isOfAnother(facts)) return [];
+  const { hosts, doubts } = facts.found.stored;
+  return facts.recordedHosts
+    .filter((host) => doubts.length > 0 || hosts?.includes(hostId(host)) !== false)
+    .filter(({ key }) => facts.forget?.includes(key) !== true);
+}
+
+/** The containers that proved a cluster without an id to be ours will be gone before its volumes are. */
+export function proofByLabel({ proof, seen }: RemovalPlan): Proof {
+  return seen.others.length + seen.unreachable.length === 0 ? { identities: proof.identities } : proof;
+}
+
+/**
+ * Returns the local objects to remove by label, if that needs no new query. Whatever the list lacks is found and removed
+ * afterwards, one by one.
+ * @param isDestroyed whether Pulumi's destroy has succeeded
+ */
+export function knownLeftovers(
+  { steps, seen, place }: RemovalPlan,
+  isDestroyed: boolean,
+): readonly ClusterObject[] | undefined {
+  if (isDestroyed) return place === "local" ? [] : undefined;
+  return steps.includes("try-destroy") || steps.includes("delete-machines") ? undefined : seen.local;
+}
+
+/**
+ * Returns the cluster's id, and the hosts that still have its firewall rules after its objects are gone.
+ * @param isDestroyed whether Pulumi's destroy has succeeded
+ */
+export function remainingSetup(
+  { found: { stored }, proof, hosts, seen }: RemovalPlan,
+  isDestroyed: boolean,
+): { readonly id: string | undefined; readonly hosts: readonly SshHostPlan[] } {
+  const id = stored.identity?.id ?? seen.own?.id;
+  if (proof.identities.length === 0) return { id, hosts: [] };
+  const untouched = isDestroyed && !stored.interrupted ? hosts.shared : hosts.own;
+  // Two clusters without an id have the same firewall chain.
+  const sharesChain = ({ ip }: SshHostPlan): boolean =>
+    seen.others.some((one) => one.host?.ip === ip && one.id === id);
+  return { id, hosts: untouched.filter((host) => !sharesChain(host)) };
+}

@@ -1,0 +1,405 @@
+import assert from "node:assert/strict";
+import {
+  knownLeftovers,
+  planRemoval,
+  proofByLabel,
+  remainingSetup,
+  type RemovalFacts,
+  type RemovalPlan,
+} from "../../../automation/clusters/removal/plan-removal";
+import type { ClusterRecord } from "../../../core/inventory/cluster-record";
+import type { StackOfCluster } from "../../../core/inventory/find-stack";
+import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import type { ProgramStack } from "../../../core/pulumi/stack-folder";
+import { facts, host, namesake, object, otherId, ownId, record, resource, sighting, stack } from "./fixtures";
+
+type Change = Partial<RemovalFacts>;
+
+const master = object("container", "master-1");
+const program = { stack: "acme/dev" } as ProgramStack;
+const noStack = stack({ state: undefined });
+const damaged = stack({ copy: { file: "copy.json" } });
+const onHosts: Change = {
+  place: "hosts",
+  recordedHosts: [host(1), host(2)],
+  seen: sighting([master], { local: [] }),
+};
+const withNodes = (...nodes: object[]): StackOfCluster =>
+  stack({}, { plan: { readiness: { nodes } } as unknown as ClusterPlan });
+const guarded = (option: string): StackOfCluster =>
+  stack({ state: { resources: [resource("Volume", "data", { [option]: true })] } });
+const unseen = (isInService: boolean, more: Partial<StackOfCluster> = {}): StackOfCluster =>
+  stack({ state: undefined, unseen: { stack: undefined, backend: "the backend", isInService }, ...more });
+const { backend: _backend, ...oldRecord } = record();
+const poolRecord = {
+  name: "c",
+  target: "gcp",
+  backend: "file:///state",
+  ownership: record().ownership,
+} as ClusterRecord;
+
+function named(more: object): Change {
+  const cluster = {
+    ...stack(),
+    ...sighting([master]),
+    kind: "found",
+    name: "c",
+    isOfProgram: false,
+    ...more,
+  };
+  return { mode: "down", named: cluster as NonNullable<RemovalFacts["named"]> };
+}
+
+function planned(change: Change): RemovalPlan {
+  const plan = planRemoval(facts(change));
+  assert.ok("steps" in plan, JSON.stringify(plan));
+  return plan;
+}
+
+const keysOf = (hosts: readonly SshHostPlan[]): string => hosts.map(({ key }) => key).join();
+
+describe("a removal is refused", () => {
+  it("with the reason why its stack cannot be read", () => {
+    assert.deepEqual(planRemoval({ kind: "unknown", why: "no answer" }), { refusal: "no answer" });
+  });
+
+  const locked = { lock: { refusal: "jane has it" } };
+  const beyondRepair = { found: damaged, restoreRefusal: "no copy fits" };
+  const refusals: readonly [string, Change, RegExp][] = [
+    ["the stack is locked", locked, /^jane has it$/],
+    [
+      "gc finds a protected volume",
+      { mode: "gc", found: guarded("protect") },
+      /^Pulumi protects volume data\n.*\n {2}pulumi state unprotect --all$/,
+    ],
+    [
+      "a volume is retained",
+      { found: guarded("retainOnDelete") },
+      /^retainOnDelete is set for volume data\n.*\n {2}pulumi destroy$/,
+    ],
+    ["down finds a lock", { ...named({}), ...locked }, /^c was not removed: jane has it$/],
+    [
+      "a protected cluster is to go without its state",
+      { mode: "without-state", found: guarded("protect") },
+      /^c was not removed: Pulumi protects/,
+    ],
+    [
+      "only another stack has the name",
+      named({ kind: "absent", record: undefined, others: [namesake()] }),
+      /belongs to another stack.*--backend.*--without-state$/s,
+    ],
+    [
+      "down names a program's cluster",
+      named({ isOfProgram: true }),
+      /Pulumi program\nremove it with pulumi destroy\n.*c --without-state$/,
+    ],
+    [
+      "down names a cluster of a known program",
+      named({ isOfProgram: true, program }),
+      /with pulumi destroy --stack acme\/dev\n/,
+    ],
+    [
+      "down does not see a program's stack",
+      named({ isOfProgram: true, unseen: unseen(true).unseen }),
+      /^nothing changed: c may still run/,
+    ],
+    [
+      "down cannot reach the cluster's stack",
+      named({ objection: "another backend is selected" }),
+      /^another backend is selected$/,
+    ],
+    [
+      "a host to forget is unknown",
+      { ...onHosts, forget: ["h1", "h7", "h8"] },
+      /^c has no host h7, h8\nits hosts are h1, h2$/,
+    ],
+    ["a local cluster is to forget a host", { forget: ["h1"] }, /its hosts are none$/],
+    ["a stack to give up may only be hidden", { mode: "give-up", found: unseen(true) }, /^c may still run/],
+    [
+      "the cluster to give up is not a local one",
+      { mode: "give-up", found: stack({ record: undefined }) },
+      /^c has no host local\n/,
+    ],
+    [
+      "a program's stack has machines",
+      { found: stack({ program }), place: "machines" },
+      /Pulumi program.*\n {2}pulumi destroy$/s,
+    ],
+    ["a program's lock cannot be seen", { found: stack({ program }), lock: "unseen" }, /Pulumi program/],
+    ...(["remove", "down", "gc"] as const).map((mode): [string, Change, RegExp] => [
+      `${mode} finds a lasting cluster's state beyond repair`,
+      { ...beyondRepair, mode },
+      /no copy fits$/,
+    ]),
+    [
+      "the state of temporary machines is beyond repair",
+      { ...beyondRepair, isTemporary: true, place: "machines" },
+      /no copy fits/,
+    ],
+    [
+      "the stack of machines may be hidden",
+      { found: unseen(true), place: "machines", seen: sighting([]) },
+      /^c may still run/,
+    ],
+    [
+      "the stack of machines may be in any backend",
+      { found: { ...noStack, record: oldRecord }, place: "machines" },
+      /only that can delete its machines/,
+    ],
+    ["a lasting cluster runs without its stack", { found: unseen(false) }, /its stack is not in the backend/],
+    ["a test's stack may be hidden", { found: unseen(true), isTemporary: true }, /this login does not see/],
+  ];
+  for (const [what, change, message] of refusals)
+    it(`if ${what}`, () => {
+      const plan = planRemoval(facts(change));
+      assert.match("refusal" in plan ? plan.refusal : "", message);
+    });
+});
+
+describe("a removal is allowed", () => {
+  const local = { plan: { network: {}, readiness: { nodes: [] } } as unknown as ClusterPlan };
+  const allowed: readonly [string, Change][] = [
+    ["down names the user's cluster", named({})],
+    ["nothing has the name", named({ kind: "absent", record: undefined })],
+    ["only this machine's record is left beside a namesake", named({ kind: "absent", others: [namesake()] })],
+    ["down leaves an unknown host for the removal to report", { ...named({}), forget: ["h7"] }],
+    ["the lock is that of another cluster's stack", { identity: otherId, lock: { refusal: "jane has it" } }],
+    [
+      "the protected resources are in an empty stack elsewhere",
+      { found: unseen(false, { state: guarded("protect").state }), seen: sighting([]) },
+    ],
+    [
+      "the cluster to give up is a colleague's local one",
+      { mode: "give-up", found: stack({ record: undefined }, local) },
+    ],
+    ["the stack to give up is missing from a folder", { mode: "give-up", found: unseen(false) }],
+    [
+      "a hidden stack's cluster goes without its state",
+      { mode: "without-state", found: unseen(true), place: "machines" },
+    ],
+    ["a pool's guest has a hidden stack", { mode: "forget", found: unseen(true) }],
+    ["nothing is left of a hidden stack's cluster", { found: unseen(true), seen: sighting([]) }],
+    [
+      "the stack of machines has gone from their recorded backend",
+      { found: unseen(false), place: "machines", seen: sighting([]) },
+    ],
+    ["nothing is known of some machines", { found: { ...noStack, record: undefined }, place: "machines" }],
+    ["an old record's local cluster has no stack", { found: { ...noStack, record: oldRecord } }],
+  ];
+  for (const [what, change] of allowed) it(`if ${what}`, () => void planned(change));
+});
+
+describe("the steps of a removal", () => {
+  const end = "remove-by-label remove-stack forget-here";
+  const endOnHosts = "remove-from-hosts remove-stack forget-here";
+  const claim = "claim-stack drop-hosts";
+  const colleagues = stack({ record: undefined });
+  const table: readonly [string, Change, string][] = [
+    ["a lasting cluster", {}, `destroy ${end}`],
+    ["a cluster with only Mesos' nodes", { found: withNodes({ key: "master-1" }) }, `destroy ${end}`],
+    [
+      "one with a user's container",
+      { found: withNodes({ user: {} }) },
+      `${claim} stop-user-containers detach-others remove-unrecorded destroy ${end}`,
+    ],
+    [
+      "one with an attached container",
+      { hasAttached: true },
+      `${claim} detach-others remove-unrecorded destroy ${end}`,
+    ],
+    [
+      "one with an unrecorded container",
+      { seen: sighting([object("container", "new")]) },
+      `${claim} detach-others remove-unrecorded destroy ${end}`,
+    ],
+    [
+      "one whose update failed",
+      { lastUpdateFailed: true },
+      `${claim} detach-others kill-forgotten-processes remove-unrecorded destroy ${end}`,
+    ],
+    ["one with a damaged state", { found: damaged }, `restore-state destroy ${end}`],
+    [
+      "one with a namesake",
+      { seen: sighting([master], { others: [namesake(host(1)), namesake()] }) },
+      `claim-stack ${end}`,
+    ],
+    [
+      "one with a namesake and a damaged state",
+      { found: damaged, seen: sighting([master], { others: [namesake()] }) },
+      `restore-state claim-stack ${end}`,
+    ],
+    ["one of which nothing is left", { seen: sighting([]) }, end],
+    ["a colleague's, of which nothing is here", { found: colleagues, seen: sighting([]) }, `destroy ${end}`],
+    [
+      "one on a full disk",
+      { isDiskFull: true, found: damaged, restoreRefusal: "no" },
+      `detach-others ${end}`,
+    ],
+    [
+      "one in Pulumi Cloud",
+      { found: stack({ inPulumi: "acme/p/c" }), lock: "unseen" },
+      "destroy remove-by-label record-no-stack remove-stack forget-here",
+    ],
+    ["a colleague's in Pulumi Cloud", { found: { ...colleagues, inPulumi: "acme/p/c" } }, `destroy ${end}`],
+    [
+      "one whose stack has another name",
+      { name: "dev" },
+      "destroy remove-by-label remove-stack forget-other-name forget-here",
+    ],
+    ["a test's cluster", { isTemporary: true }, `detach-others ${end}`],
+    [
+      "a test's cluster whose lock we cannot see",
+      { isTemporary: true, lock: "unseen" },
+      `try-destroy ${end}`,
+    ],
+    ["a colleague's temporary cluster", { isTemporary: true, found: colleagues }, `try-destroy ${end}`],
+    [
+      "a test's cluster whose stack has gone",
+      { isTemporary: true, found: unseen(false, { inPulumi: "acme/p/c" }) },
+      "detach-others remove-by-label forget-here",
+    ],
+    ["a program's cluster", { found: stack({ program }) }, "detach-others remove-by-label forget-here"],
+    ["a cluster on hosts", onHosts, `destroy ${endOnHosts}`],
+    ["one whose hosts have nothing of it", { ...onHosts, seen: sighting([]) }, `destroy ${endOnHosts}`],
+    [
+      "one with a host that is gone",
+      { ...onHosts, forget: ["h2"] },
+      `${claim} forget-hosts detach-others remove-unrecorded destroy ${endOnHosts}`,
+    ],
+    [
+      "one with a namesake on a host",
+      { ...onHosts, seen: sighting([master], { others: [namesake(host(2))] }) },
+      `${claim} destroy ${endOnHosts}`,
+    ],
+    [
+      "one on hosts with a local namesake",
+      { ...onHosts, seen: sighting([master], { others: [namesake()] }) },
+      `destroy ${endOnHosts}`,
+    ],
+    ["a test's cluster on hosts", { ...onHosts, isTemporary: true }, `try-destroy ${endOnHosts}`],
+    [
+      "a test's cluster on hosts with a damaged state",
+      { ...onHosts, isTemporary: true, found: damaged, restoreRefusal: "no" },
+      `detach-others ${endOnHosts}`,
+    ],
+    [
+      "machines, even after a failed update",
+      { ...onHosts, place: "machines", isTemporary: true, lastUpdateFailed: true },
+      `delete-machines ${end}`,
+    ],
+    [
+      "a pool",
+      { place: "machines", found: stack({ record: poolRecord }) },
+      `delete-machines ${end} forget-guests`,
+    ],
+    ["another cluster than the stack's", { identity: otherId }, "remove-namesake"],
+    [
+      "another cluster than that of a stack without labels",
+      { identity: otherId, found: stack({}, { proof: { identities: [] } }) },
+      "remove-namesake",
+    ],
+    ["another cluster than the recorded one", { identity: otherId, found: noStack }, "remove-namesake"],
+    ["the stack's own cluster, by its identity", { identity: ownId }, `destroy ${end}`],
+    [
+      "a cluster whose stack is empty",
+      { identity: otherId, found: stack({ state: {} }, { proof: { identities: [] } }), seen: sighting([]) },
+      end,
+    ],
+    ["a cluster that is given up", { mode: "give-up" }, "remove-stack forget-here"],
+    ["a pool's guest without a stack", { mode: "forget", found: noStack }, "forget-here"],
+  ];
+  for (const [what, change, steps] of table)
+    it(`for ${what} are: ${steps}`, () => assert.equal(planned(change).steps.join(" "), steps));
+});
+
+describe("a removal covers", () => {
+  it("only the requested identity's objects, unless that is one of the stack's", () => {
+    const proof = { identities: [ownId, "earlier"], dockerIds: ["master-1"] };
+    const proofFor = (identity?: string) => planned({ found: stack({}, { proof }), identity }).proof;
+    assert.deepEqual(
+      [proofFor(), proofFor(ownId), proofFor(otherId)],
+      [proof, proof, { identities: [otherId] }],
+    );
+  });
+
+  const hostTable: readonly [string, Change, own: string, gone: string, shared: string][] = [
+    ["every recorded host", {}, "h1,h2", "", ""],
+    ["no host that is gone", { forget: ["h2"] }, "h1", "h2", ""],
+    ["no host that the state has dropped", { found: stack({}, { hosts: [host(2).ip] }) }, "h2", "", ""],
+    [
+      "every host if the state is in doubt",
+      { found: stack({}, { hosts: [host(2).ip], doubts: ["cut off"] }) },
+      "h1,h2",
+      "",
+      "",
+    ],
+    [
+      "a namesake's host only by label",
+      { seen: sighting([master], { others: [namesake(), namesake(host(2))] }) },
+      "h1,h2",
+      "",
+      "h2",
+    ],
+    ["no host of another cluster's stack", { identity: otherId }, "", "", ""],
+    ["no machine, because Pulumi deletes those", { place: "machines" }, "", "", ""],
+  ];
+  for (const [what, change, ...expected] of hostTable)
+    it(what, () => {
+      const { own, gone, shared } = planned({ ...onHosts, ...change }).hosts;
+      assert.deepEqual([own, gone, shared].map(keysOf), expected);
+    });
+
+  it("as unrecorded only the local containers that the state lacks", () => {
+    const local = [master, object("container", "new"), object("volume", "data")];
+    const seen = sighting([...local, object("container", "on-a-host")], { local });
+    assert.deepEqual(planned({ seen }).unrecorded, [local[1]]);
+  });
+
+  it("by label whatever has the identity, unless a namesake may have it too", () => {
+    const proof = { identities: ["stack-dev"], dockerIds: ["master-1"] };
+    const unreachable = [{ host: host(1), why: "timed out" }];
+    const proofs = [{}, { others: [namesake()] }, { unreachable }, { others: [namesake()], unreachable }].map(
+      (more) => proofByLabel(planned({ found: stack({}, { proof }), seen: sighting([master], more) })),
+    );
+    assert.deepEqual(proofs, [{ identities: ["stack-dev"] }, proof, proof, proof]);
+  });
+
+  it("the objects that it saw, unless Pulumi may have changed them", () => {
+    assert.deepEqual(knownLeftovers(planned({ isTemporary: true }), false), [master]);
+    assert.deepEqual(knownLeftovers(planned({}), true), []);
+    assert.equal(knownLeftovers(planned({ place: "hosts" }), true), undefined);
+    assert.equal(knownLeftovers(planned({ isTemporary: true, lock: "unseen" }), false), undefined);
+    assert.equal(knownLeftovers(planned({ place: "machines" }), false), undefined);
+  });
+
+  const shared = (id: string): Change => ({
+    seen: sighting([master], { others: [namesake(), namesake(host(2), id)] }),
+  });
+  const firewallTable: readonly [string, Change, isDestroyed: boolean, string][] = [
+    ["every host without a destroy", {}, false, "h1,h2"],
+    ["no host after a destroy", {}, true, ""],
+    ["every host after an interrupted update", { found: stack({}, { interrupted: true }) }, true, "h1,h2"],
+    ["a namesake's host, which the destroy left out", shared(otherId), true, "h2"],
+    ["no host on which a namesake has the same chain", shared(ownId), false, "h1"],
+    [
+      "no host if nothing proves a cluster to be ours",
+      { found: stack({}, { proof: { identities: [] } }) },
+      false,
+      "",
+    ],
+  ];
+  for (const [what, change, isDestroyed, keys] of firewallTable)
+    it(`the firewall of ${what}`, () => {
+      assert.equal(keysOf(remainingSetup(planned({ ...onHosts, ...change }), isDestroyed).hosts), keys);
+    });
+
+  it("the firewall chain of the stored id, or else of the one on the engines", () => {
+    const idOf = (change: Change) => remainingSetup(planned({ ...onHosts, ...change }), false).id;
+    const ids = [
+      idOf({ found: stack({}, { identity: { id: "stored" } }) }),
+      idOf({}),
+      idOf({ seen: sighting([]) }),
+    ];
+    assert.deepEqual(ids, ["stored", ownId, undefined]);
+  });
+});
