@@ -3,6 +3,7 @@ import type { Earlier, TaskId } from "../../core/plan/drills/earlier";
 import type { ReadinessNode, ReadinessPlan } from "../../core/plan/types";
 import { findLeader } from "../../core/readiness/ask";
 import { queryState } from "../observation/claims/visibility";
+import { isPidOf } from "../../core/readiness/operator-state";
 
 /** What the leading master reports about agents, frameworks and tasks. */
 export interface LeaderView {
@@ -54,11 +55,7 @@ export function viewOf(
   return {
     leader,
     agents: plan.nodes
-      .flatMap((node) =>
-        slaves
-          .filter(({ pid }) => pid.endsWith(`@${node.address}:${node.port}`))
-          .map(({ id }) => ({ id, node })),
-      )
+      .flatMap((node) => slaves.filter(({ pid }) => isPidOf(pid, node)).map(({ id }) => ({ id, node })))
       .filter(({ node }) => node.role === "agent"),
     frameworks: frameworks.filter(({ active }) => active).map(({ id }) => id),
     tasks: tasks

@@ -10,7 +10,7 @@ import { prepareLibmesos } from "../../core/checks/libmesos";
 import type { StageOptions } from "../clusters/update/in-stages";
 import { proveAgain } from "../clusters/update/prove-again";
 import { changeRecord, type GivenCluster } from "../../core/inventory/cluster-record";
-import { isStillDeployed, localPlan } from "../../core/inventory/deployed";
+import { unchangedStack, localPlan } from "../../core/inventory/deployed";
 import { same } from "../../core/base/same";
 import { clusterNotes } from "../../core/plan/notes";
 import { PreconditionError } from "../../core/base/errors";
@@ -186,7 +186,7 @@ async function upgrade(
   const { name, masters } = change.after.spec;
   // Each stage's worker holds the cluster too, but only until that stage ends.
   using _hold = holdCluster(name, "update");
-  if (!(await isStillDeployed(name, change.before))) return concurrentChangeOutcome(name);
+  if ((await unchangedStack(name, change.before)) === undefined) return concurrentChangeOutcome(name);
   return await applyInStages(change, stages, {
     to: masters.commit ?? masters.version,
     apply,

@@ -4,10 +4,10 @@ import { impactOfOperations, reconciled, withImpact } from "../../core/plan/chan
 import type { Impact } from "../../core/plan/changes/losses/types";
 import type { Change, ResourceOperation } from "../../core/plan/changes/types";
 import { count } from "../../core/base/text";
-import { ownerOf } from "../../core/plan/logical-names";
+import { ownerOf, resourceName } from "../../core/plan/logical-names";
 import type { Agreed } from "./against-deployed";
 import type { PlannedNote } from "../../components/program/preview-notes";
-import { nameInUrn, type PulumiStep, type PulumiSteps } from "./pulumi";
+import { type PulumiStep, type PulumiSteps } from "./pulumi";
 import type { ClusterPreview } from "./report";
 
 /** The preview of a user's program, with all of its clusters in one. */
@@ -85,7 +85,7 @@ export function combine(
       remarks: declared === 0 ? ["the program declares no cluster"] : named(({ remarks }) => remarks),
       ...(tasksAtRisk.length === 0 ? {} : { tasksAtRisk }),
       ...(unknown.length === 0 ? {} : { unknown }),
-      pulumi: steps.map(({ urn, operation }) => ({ ...operation, name: nameInUrn(urn) })),
+      pulumi: steps.map(({ urn, operation }) => ({ ...operation, name: resourceName(urn) })),
     },
   };
 }
@@ -128,7 +128,7 @@ function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: r
   const other: Change = {
     subject: "other resources",
     reasons: others.map(({ urn, operation }) => ({
-      what: `${operation.operation} ${nameInUrn(urn)}`,
+      what: `${operation.operation} ${resourceName(urn)}`,
       key: operation.type,
     })),
     touched: [],

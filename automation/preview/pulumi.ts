@@ -1,6 +1,13 @@
 import type { EngineEvent, Stack, StepEventMetadata } from "@pulumi/pulumi/automation";
 import type { Operation, ResourceKind } from "../../core/plan/changes/types";
-import { clusterType, COMMAND, kindOf, ownerOf, typeAndName } from "../../core/plan/logical-names";
+import {
+  clusterType,
+  COMMAND,
+  kindOf,
+  ownerOf,
+  resourceName,
+  typeAndName,
+} from "../../core/plan/logical-names";
 import { idOf, isComponent } from "../../core/inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */
@@ -99,13 +106,8 @@ export async function pulumiSteps(stack: Stack, { refresh, signal }: Options): P
   return {
     steps: [...found.values()],
     declared: clusters.length,
-    unknown: unknown.map(({ urn }) => nameInUrn(urn)).sort(),
+    unknown: unknown.map(({ urn }) => resourceName(urn)).sort(),
   };
-}
-
-/** A resource's name as the program has written it. */
-export function nameInUrn(urn: string): string {
-  return urn.split("::").slice(3).join("::");
 }
 
 function operationOf(metadata: StepEventMetadata): PulumiOperation | undefined {

@@ -98,11 +98,8 @@ export class GcpHosts extends pulumi.ComponentResource {
       this.#host(plan, machine, { login, network, account, value }),
     );
     this.pool = pulumi.all(
-      this.hosts.map(({ name: key, address, port, user, hostKey, privateAddress }) =>
-        pulumi.all([address, hostKey, this.privateKey]).apply(([at, pinned, opens]) => ({
-          ...{ name: key, address: at, port, user, hostKey: pinned, privateAddress },
-          privateKey: opens,
-        })),
+      this.hosts.map(({ name, address, port, user, hostKey, privateAddress }) =>
+        pulumi.output({ name, address, port, user, hostKey, privateAddress, privateKey: this.privateKey }),
       ),
     );
     this.registerOutputs({ privateKey: this.privateKey, pool: this.pool });

@@ -5,7 +5,7 @@ import { ConfigError } from "../../core/config/problems/problem";
 import { isClusterSpec, parseSettings, type Settings } from "../../core/config/settings";
 import type { ClusterSpec } from "../../core/config/spec";
 import { type ClusterInputs, clusterInputs } from "../../core/plan/cluster-inputs";
-import { keyFile } from "../../core/hosts/hosts-of-stack";
+import { writeKeyFile } from "../../core/hosts/hosts-of-stack";
 import { withoutLines } from "../../core/system/argument-checks";
 import { type Component, physicalName, shownName } from "./component-name";
 import { checkShape, configRefusal } from "./constructor-checks";
@@ -19,7 +19,7 @@ import type { StackSettings } from "./stack-config";
  */
 export async function specOf(component: Component, settings: object): Promise<ClusterSpec> {
   if (isClusterSpec(settings)) return settings;
-  const resolved = settingsOf(component, await resolveInputs(settings), isMocked() ? noFile : keyFile);
+  const resolved = settingsOf(component, await resolveInputs(settings), isMocked() ? noFile : writeKeyFile);
   return withoutLines(resolved.shown, () => loadSettings(resolved));
 }
 
@@ -58,9 +58,13 @@ export function checkPlainSettings(component: Component, value: object): void {
   withoutLines(settings.shown, () => parseSettings(settings));
 }
 
-const noFile: typeof keyFile = () => "unwritten-key";
+const noFile: typeof writeKeyFile = () => "unwritten-key";
 
-function settingsOf(component: Component, { value, secrets }: Resolved, write: typeof keyFile): Settings {
+function settingsOf(
+  component: Component,
+  { value, secrets }: Resolved,
+  write: typeof writeKeyFile,
+): Settings {
   const defaultName = physicalName(component.name);
   const { configFile, ownership: _, ...keys } = value as Partial<StackSettings>;
   return {
@@ -78,7 +82,7 @@ function settingsOf(component: Component, { value, secrets }: Resolved, write: t
  * Replaces each host's `privateKey` with the path of a key file (`identity`), because ssh reads keys only from
  * files.
  */
-function withKeyFiles(settings: unknown, owner: string, write: typeof keyFile): unknown {
+function withKeyFiles(settings: unknown, owner: string, write: typeof writeKeyFile): unknown {
   const hosts = valueAt(settings, ["target", "hosts"]);
   if (!isMapping(settings) || !isMapping(settings.target) || !Array.isArray(hosts)) return settings;
   const withFile = (host: unknown, i: number): unknown => {

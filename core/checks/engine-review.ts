@@ -55,7 +55,8 @@ async function queryEngine(): Promise<HostFacts> {
       `the Docker engine did not answer within ${firstAnswerSeconds} s\nrestart it, or check DOCKER_HOST and your Docker context`,
     );
   }
-  const [about, server] = [await info, await version];
+  const about = await info;
+  const server = await version;
   const podman = podmanFacts(server, about);
   const rootless = hasSecurityOption(about, "rootless");
   await rememberPlatform(server);

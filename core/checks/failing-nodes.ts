@@ -31,7 +31,7 @@ export async function failingNodes(
           const failing = (await observe({ ...readiness, nodes }, links)).filter(({ healthy }) => !healthy);
           return { state: failing.length === 0 ? "ready" : "waiting", value: failing };
         },
-        { timeoutSeconds: timeoutSeconds, pauseMilliseconds },
+        { timeoutSeconds, pauseMilliseconds },
       ),
     );
     return new Set(value.map(({ node }) => node.key).filter((key) => keys.has(key)));

@@ -16,6 +16,7 @@ import type { ClusterPlan } from "../plan/types";
 import { shrinkingAgents } from "../plan/work-dirs";
 import { queryLeader } from "../readiness/ask";
 import { emptyAmong } from "./empty-volumes";
+import { isPidOf } from "../readiness/operator-state";
 
 /** An agent in a master's `/slaves`. */
 interface ListedAgent {
@@ -93,9 +94,9 @@ async function agentsOf({ readiness }: ClusterPlan, running: ClusterPlan): Promi
   const answer = await queryLeader(running.readiness, "/slaves").catch(() => undefined);
   const { slaves = [] } = (answer ?? {}) as { readonly slaves?: readonly ListedAgent[] };
   return new Map(
-    readiness.nodes.flatMap(({ key, role, address, port }) => {
-      const listed = role === "agent" && slaves.findLast(({ pid }) => pid?.endsWith(`@${address}:${port}`));
-      return listed ? [[key, listed]] : [];
+    readiness.nodes.flatMap((node) => {
+      const listed = node.role === "agent" && slaves.findLast(({ pid }) => isPidOf(pid, node));
+      return listed ? [[node.key, listed]] : [];
     }),
   );
 }

@@ -10,6 +10,7 @@ import type { VisibleDeployment } from "../inventory/deployed";
 import { programPlace } from "../inventory/program-record";
 import { hostId } from "../plan/logical-names";
 import { silentHostAdvice } from "../hosts/host-advice";
+import { plural } from "../base/text";
 
 /** A node that is down and will not restart automatically. */
 export interface DownNode {
@@ -40,21 +41,19 @@ export async function downNodes(plan: ReadinessPlan, links: HostLinks): Promise<
 export function downLines(cluster: string, down: readonly DownNode[]): string[] {
   const keys = (missing: boolean): string[] =>
     down.filter(({ state }) => (state === "missing") === missing).map(({ node }) => node.key);
-  const [stopped, missing] = [keys(false), keys(true)];
-  const [first = ""] = stopped;
+  const stopped = keys(false);
+  const missing = keys(true);
+  const lines: string[] = [];
+  if (stopped.length === 1)
+    lines.push(`${stopped.join()} is down`, `start it with: mesos-matrix start ${cluster} ${stopped.join()}`);
+  if (stopped.length > 1)
+    lines.push(`${stopped.join(", ")} are down`, `start them with: mesos-matrix start ${cluster}`);
+  if (missing.length === 0) return lines;
+  const containers = `the ${plural(missing.length, "container")} of ${missing.join(", ")}`;
   return [
-    ...(stopped.length === 1
-      ? [`${first} is down`, `start it with: mesos-matrix start ${cluster} ${first}`]
-      : []),
-    ...(stopped.length > 1
-      ? [`${stopped.join(", ")} are down`, `start them with: mesos-matrix start ${cluster}`]
-      : []),
-    ...(missing.length > 0
-      ? [
-          `the ${missing.length === 1 ? "container" : "containers"} of ${missing.join(", ")} ${missing.length === 1 ? "was" : "were"} removed`,
-          recreateAdvice(cluster),
-        ]
-      : []),
+    ...lines,
+    `${containers} ${plural(missing.length, "was", "were")} removed`,
+    recreateAdvice(cluster),
   ];
 }
 

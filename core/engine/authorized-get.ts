@@ -9,6 +9,7 @@ import type { HostLink } from "./hosts";
 import { type HttpAnswer, httpGet, requestOptionsOf, type Route, type TlsAgents } from "./http-get";
 import { type IncomingMessage, request } from "node:http";
 import { ownUserAgent } from "../plan/own-requests";
+import { inspectContainers } from "./docker-queries";
 
 /** The master or agent that a request goes to. */
 export interface Asked {
@@ -76,11 +77,8 @@ export async function loginOf({ node, engine }: Asked): Promise<HttpLogin | unde
   const flag = node.role === "master" ? "credentials" : "http_credentials";
   const read = (file: string): Promise<string> => docker(["exec", node.container, "cat", file], { engine });
   const fromVariable = async (): Promise<string> => {
-    const format = "--format={{json .Config.Env}}";
-    const env = JSON.parse(
-      await docker(["container", "inspect", format, node.container], { engine }),
-    ) as string[];
-    const setting = env.find((one) => flagOfVariable(one.split("=")[0] ?? "") === flag);
+    const [container] = await inspectContainers([node.container], { engine });
+    const setting = container?.Config.Env?.find((one) => flagOfVariable(one.split("=")[0] ?? "") === flag);
     return setting === undefined ? "" : read(setting.replace(/^\w+=(?:file:\/\/)?/, ""));
   };
   try {

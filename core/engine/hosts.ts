@@ -48,6 +48,20 @@ export function withLinks<T>(
   );
 }
 
+/** Like `withLinks`, for one host. */
+export async function withLink<T>(host: Reachable, work: (link: SshLink) => Promise<T>): Promise<T> {
+  const link = await SshLink.open(host);
+  return work(link).finally(() => link.close());
+}
+
+/** Like `withLink`, but returns undefined if the host does not answer. */
+export function ifReachable<T>(host: Reachable, work: (link: SshLink) => Promise<T>): Promise<T | undefined> {
+  return withLink(host, work).catch((error: unknown) => {
+    if (!(error instanceof HostError)) throw error;
+    return undefined;
+  });
+}
+
 /** Like `withLinks`, for connections that the caller is already opening. */
 export async function withOpenedLinks<T>(
   opening: readonly Promise<SshLink>[],

@@ -9,14 +9,10 @@ import { removeUnusedLoginFiles, usesCopiedKey } from "../inventory/login-files"
 import { accessFolder, forgetProgramPlan } from "../inventory/program-record";
 
 async function main(cluster: string): Promise<void> {
-  const hosts = recordedHosts(cluster).filter(
-    ({ login }) => usesCopiedKey(login) || login.stored !== undefined,
-  );
-  if (hosts.length > 0)
-    forgetHosts(
-      cluster,
-      hosts.map(({ key }) => key),
-    );
+  const keys = recordedHosts(cluster)
+    .filter(({ login }) => usesCopiedKey(login) || login.stored !== undefined)
+    .map(({ key }) => key);
+  if (keys.length > 0) forgetHosts(cluster, keys);
   rmSync(accessFolder(cluster), { recursive: true, force: true });
   if (readRecord(cluster) === undefined && (await isGone(cluster))) {
     forgetHosts(cluster);

@@ -1,13 +1,12 @@
 // A host that ssh cannot reach may still run its nodes. Its master then keeps its ZooKeeper session, and leads on.
-import { withLinks } from "../engine/hosts";
 import { reachablePorts } from "../engine/ssh/closed-ports";
-import { HostError } from "../engine/ssh/host-error";
 import { recordedHosts } from "../inventory/host-record";
-import { list } from "../base/text";
+import { list, plural } from "../base/text";
 import { barringForgotten } from "../plan/host-setups";
 import { hostName, isMade, sshHostsOf } from "../plan/hosts/moves";
 import { hostId, isSameHost } from "../plan/logical-names";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
+import { ifReachable } from "../engine/hosts";
 import { loadFirewalls } from "./restore-firewalls";
 
 /**
@@ -48,7 +47,9 @@ async function stillTakingPart(
   const warnings = forgotten.map(async (host) => {
     const nodes = plan.readiness.nodes.filter((node) => node.host === host.key && node.user === undefined);
     const places = nodes.map(({ address, port }) => `${address}:${port}`);
-    const seen = await Promise.all(unguarded.map((from) => answeringAmong(places, from)));
+    const seen = await Promise.all(
+      unguarded.map((from) => ifReachable(from, (link) => reachablePorts(link, places))),
+    );
     const keys = nodes
       .filter((_, i) => seen.some((open) => open?.includes(places[i] ?? "")))
       .map(({ key }) => key);
@@ -58,17 +59,9 @@ async function stillTakingPart(
         ? `${hostName(host)} still takes part in ${plan.cluster} with ${list(keys)}`
         : `${hostName(host)} may still take part in ${plan.cluster}`;
     return [
-      `${finding}: ${list(unguarded.map(hostName))} ${unguarded.length === 1 ? "has" : "have"} no firewall rules of ours against it`,
+      `${finding}: ${list(unguarded.map(hostName))} ${plural(unguarded.length, "has", "have")} no firewall rules of ours against it`,
       `switch it off, or block ${host.ip} on the other hosts`,
     ].join("\n");
   });
   return (await Promise.all(warnings)).flat();
-}
-
-/** Undefined if the host cannot be asked. */
-function answeringAmong(places: readonly string[], from: SshHostPlan): Promise<string[] | undefined> {
-  return withLinks([from], async ([link]) => link && reachablePorts(link, places)).catch((error: unknown) => {
-    if (!(error instanceof HostError)) throw error;
-    return undefined;
-  });
 }

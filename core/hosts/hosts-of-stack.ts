@@ -5,6 +5,7 @@ import { hostSchema } from "../config/targets/target-schema";
 import { writeLoginFile } from "../inventory/login-files";
 import { PreconditionError } from "../base/errors";
 import { findStackOf } from "../inventory/find-stack";
+import { requireKnown } from "../pulumi/stack-state";
 
 /** The schema of a stack's `hosts` output. Each host may include the private key that the stack generated. */
 const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loose()).min(1);
@@ -15,8 +16,7 @@ const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loos
  * @throws PreconditionError if the stack does not exist or outputs no hosts
  */
 export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
-  const place = await findStackOf(stack);
-  if (place.kind === "unknown") throw new PreconditionError(place.why);
+  const place = requireKnown(await findStackOf(stack));
   const found = await (await import("../pulumi/stack.js")).findStack(stack, place);
   if (found === undefined) {
     throw new PreconditionError(
@@ -31,7 +31,7 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
     );
   }
   return given.data.map(({ privateKey, ...rest }, i) => {
-    const identity = privateKey === undefined ? {} : { identity: keyFile(stack, i, privateKey) };
+    const identity = privateKey === undefined ? {} : { identity: writeKeyFile(stack, i, privateKey) };
     const host = hostSchema.safeParse({ ...rest, ...identity });
     if (host.success) return buildHost(host.data, i);
     const wrong = host.error.issues.map(({ path: at, message }) => `${at.join(".")}: ${message}`).join("; ");
@@ -43,6 +43,6 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
  * Writes a private key to a file in the state folder, because ssh reads keys only from files. Only the current
  * user can read the file.
  */
-export function keyFile(stack: string, index: number, key: string): string {
+export function writeKeyFile(stack: string, index: number, key: string): string {
   return writeLoginFile("keys", `${stack}-${index + 1}`, key.endsWith("\n") ? key : `${key}\n`);
 }

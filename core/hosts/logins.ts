@@ -13,13 +13,8 @@ export function usableLogin({ login }: SshHostSpec): SshLogin {
   const { hostKey, identity, knownHosts } = login;
   return {
     ...login,
-    identity: identity === undefined ? undefined : absolute(identity),
-    knownHosts:
-      hostKey !== undefined
-        ? pinned(login, hostKey)
-        : knownHosts === undefined
-          ? undefined
-          : absolute(knownHosts),
+    identity: identity && absolute(identity),
+    knownHosts: hostKey === undefined ? knownHosts && absolute(knownHosts) : pinned(login, hostKey),
   };
 }
 

@@ -2,7 +2,6 @@
 import { cleanHostCommand } from "./host-advice";
 import { listContainers } from "../engine/docker-queries";
 import { expectedFailure } from "../engine/failure";
-import { withLinks } from "../engine/hosts";
 import { PreconditionError } from "../base/errors";
 import { where } from "../engine/ssh/login";
 import { recordedHosts } from "../inventory/host-record";
@@ -12,6 +11,7 @@ import { recognizeHosts, type SeenHost } from "../plan/hosts/recognition";
 import type { RemoteHost } from "../plan/inputs";
 import { hostId } from "../plan/logical-names";
 import type { SshHostPlan } from "../plan/types";
+import { withLink } from "../engine/hosts";
 import { survey } from "./survey";
 
 /**
@@ -26,7 +26,8 @@ export async function identifyHosts(
   const found = recognizeHosts(seen, deployed ?? { plan: undefined }, recordedHosts(cluster));
   const problems = await Promise.all(
     seen.map(async (machine, i) => {
-      const [one, { address }] = [found[i], machine.login];
+      const one = found[i];
+      const { address } = machine.login;
       if (one?.kind === "unclear")
         return [
           `${address} has volumes of ${where(one.host)}, but none of its containers`,
@@ -50,8 +51,8 @@ export async function identifyHosts(
 async function isStillThere(old: SshHostPlan, { containerIds, addresses }: SeenHost): Promise<boolean> {
   // A machine that does not show its addresses may be the old one itself.
   if (addresses.length === 0) return false;
-  return withLinks([old], async ([link]) => {
-    if (link === undefined || !(await survey(link)).addresses.includes(old.ip)) return false;
+  return withLink(old, async (link) => {
+    if (!(await survey(link)).addresses.includes(old.ip)) return false;
     return (await listContainers({}, { engine: link.engine })).some(({ id }) => containerIds.includes(id));
   }).catch((error: unknown) => {
     if (expectedFailure(error) === undefined) throw error;

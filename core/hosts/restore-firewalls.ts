@@ -1,7 +1,7 @@
 // A host without systemd loses its rules when it reboots, and any host does when they are flushed. Pulumi cannot see
 // that, and would bring the cluster back with its ports open.
 import { asRoot, script, sshPort } from "./script";
-import { withLinks } from "../engine/hosts";
+import { ifReachable, withLink } from "../engine/hosts";
 import { HostError, type SshLink } from "../engine/ssh/link";
 import type { CommandResult } from "../engine/ssh/session";
 import { type FirewallPlan, firewallVariables } from "../plan/hosts/firewall";
@@ -9,6 +9,11 @@ import { withStdin } from "../base/shell";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { isSameHost } from "../plan/logical-names";
 import { sshHostsOf } from "../plan/hosts/moves";
+
+interface Guarded {
+  readonly host: SshHostPlan;
+  readonly firewall: FirewallPlan;
+}
 
 /**
  * Loads a cluster's firewall rules on the hosts that have lost them. A host that does not answer is skipped, because the
@@ -21,32 +26,33 @@ export async function restoreFirewalls(
   applied: ClusterPlan | undefined,
   say: (line: string) => void,
 ): Promise<void> {
-  const had = applied === undefined ? [] : firewallsOf(applied).map(({ host }) => host);
-  // The rules may also keep out a host that stays: at its new address, or after `forget-host` or an unfinished update.
-  const peers = sshHostsOf(plan).flatMap((host) => (had.some((one) => isSameHost(one, host)) ? host.ip : []));
-  const failures = await Promise.all(
-    firewallsOf(plan)
-      .filter(({ host }) => had.some((one) => isSameHost(one, host)))
-      .map(({ host, firewall }) =>
-        withLinks([host], async ([link]) => link && restoreOn(link, firewall, peers, say)).catch(
-          (error: unknown) => {
-            if (!(error instanceof HostError)) throw error;
-          },
-        ),
-      ),
+  const { guarded, peers } = firewallsToKeep(plan, applied);
+  const results = await Promise.all(
+    guarded.map(({ host, firewall }) => ifReachable(host, (link) => restoreOn(link, firewall, peers, say))),
   );
-  if (failures.some(Boolean)) throw new HostError(failures.filter(Boolean).join("\n"));
+  const failures = results.filter((failure) => failure !== undefined);
+  if (failures.length > 0) throw new HostError(failures.join("\n"));
+}
+
+/** Lists the hosts that stay in the cluster and have its rules, and the addresses that those rules must let in. */
+export function firewallsToKeep(
+  plan: ClusterPlan,
+  applied: ClusterPlan | undefined,
+): { readonly guarded: readonly Guarded[]; readonly peers: readonly string[] } {
+  const before = applied === undefined ? [] : firewallsOf(applied);
+  const hadRules = (host: SshHostPlan): boolean => before.some((one) => isSameHost(one.host, host));
+  return {
+    guarded: firewallsOf(plan).filter(({ host }) => hadRules(host)),
+    // The rules may also keep out a host that stays: at its new address, or after `forget-host` or an unfinished update.
+    peers: sshHostsOf(plan).flatMap((host) => (hadRules(host) ? host.ip : [])),
+  };
 }
 
 /** Loads a plan's firewall rules. @returns the hosts that do not have them afterwards */
 export async function loadFirewalls(plan: ClusterPlan): Promise<SshHostPlan[]> {
   const failed = sshHostsOf(plan).map(async (host) => {
-    const firewall = plan.setups.find((setup) => setup.host === host.key)?.firewall;
-    const result = await withLinks([host], async ([link]) => link && firewall && load(link, firewall)).catch(
-      (error: unknown) => {
-        if (!(error instanceof HostError)) throw error;
-      },
-    );
+    const firewall = firewallOf(plan, host);
+    const result = firewall && (await ifReachable(host, (link) => load(link, firewall)));
     return result?.code === 0 ? [] : [host];
   });
   return (await Promise.all(failed)).flat();
@@ -55,18 +61,21 @@ export async function loadFirewalls(plan: ClusterPlan): Promise<SshHostPlan[]> {
 /** Lists the hosts that have lost a cluster's firewall rules. */
 export async function unguardedHosts(plan: ClusterPlan): Promise<SshHostPlan[]> {
   const found = firewallsOf(plan).map(({ host, firewall }) =>
-    withLinks([host], async ([link]) => (link && (await hasLostRules(link, firewall)) ? [host] : [])),
+    withLink(host, async (link) => (lacksRules(await listRules(link), firewall) ? [host] : [])),
   );
   return (await Promise.all(found)).flat();
 }
 
 /** Leaves out the machines that a stack creates, which have systemd, and a firewall in front of them. */
-function firewallsOf({ hosts, setups }: ClusterPlan): { host: SshHostPlan; firewall: FirewallPlan }[] {
-  return hosts.flatMap((host) => {
-    if (host.kind !== "ssh" || host.machine !== undefined) return [];
-    const firewall = setups.find((setup) => setup.host === host.key)?.firewall;
-    return firewall === undefined ? [] : [{ host, firewall }];
+function firewallsOf(plan: ClusterPlan): Guarded[] {
+  return sshHostsOf(plan).flatMap((host) => {
+    const firewall = firewallOf(plan, host);
+    return host.machine !== undefined || firewall === undefined ? [] : { host, firewall };
   });
+}
+
+function firewallOf({ setups }: ClusterPlan, { key }: SshHostPlan): FirewallPlan | undefined {
+  return setups.find(({ host }) => host === key)?.firewall;
 }
 
 /** @returns a message if the rules are missing, and cannot be loaded */
@@ -77,7 +86,7 @@ async function restoreOn(
   say: (line: string) => void,
 ): Promise<string | undefined> {
   const { key } = link.host;
-  if (!(await hasLostRules(link, firewall, peers))) return undefined;
+  if (!lacksRules(await listRules(link), firewall, peers)) return undefined;
   say(`${key} has lost the cluster's firewall rules, or has old ones; loading them again`);
   const { code, stderr } = await load(link, firewall);
   if (code === 0) return undefined;
@@ -88,13 +97,19 @@ function load(link: SshLink, firewall: FirewallPlan): Promise<CommandResult> {
   return runAsRoot(link, script(["firewall"], firewallVariables(firewall, link.host.key)), "apply", sshPort);
 }
 
-/** @param peers the addresses that the rules must let in */
-async function hasLostRules(
-  link: SshLink,
-  { chain }: FirewallPlan,
+function listRules(link: SshLink): Promise<CommandResult> {
+  return runAsRoot(link, 'PATH="/usr/sbin:/sbin:$PATH" iptables -w -t mangle -S');
+}
+
+/**
+ * Whether a listing lacks this cluster's rules. One that failed proves nothing.
+ * @param peers the addresses that the rules must let in
+ */
+export function lacksRules(
+  { code, stdout }: Pick<CommandResult, "code" | "stdout">,
+  { chain }: Pick<FirewallPlan, "chain">,
   peers: readonly string[] = [],
-): Promise<boolean> {
-  const { code, stdout } = await runAsRoot(link, 'PATH="/usr/sbin:/sbin:$PATH" iptables -w -t mangle -S');
+): boolean {
   const wanted = [
     `-A PREROUTING -j ${chain}-bar`,
     ...peers.map((ip) => `-A ${chain}-bar -s ${ip}/32 -j RETURN`),

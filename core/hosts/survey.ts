@@ -26,7 +26,7 @@ export async function survey(link: SshLink): Promise<Survey> {
     link.run("sh", "-c", 'echo "$SSH_CONNECTION"'),
   ]);
   return {
-    addresses: ownAddresses(routes.stdout),
+    addresses: localAddresses(routes.stdout),
     listening: listeningPorts(sockets.stdout),
     hostsFile: hostsEntries(hosts.stdout),
     called: connection
@@ -94,7 +94,7 @@ export function listeningPorts(tables: string): ReadonlySet<number> {
 }
 
 /** Parses the kernel's routing table, where each local address is on the line before `/32 host LOCAL`. */
-export function ownAddresses(table: string): string[] {
+export function localAddresses(table: string): string[] {
   const found = [...table.matchAll(/\|-- (\d+\.\d+\.\d+\.\d+)\n\s+\/32 host LOCAL/g)].map(
     ([, address = ""]) => address,
   );

@@ -1,7 +1,7 @@
 import type { ResolvedImage } from "../plan/inputs";
 import { PreconditionError } from "../base/errors";
 import type { SshHostPlan } from "../plan/types";
-import { type Engine, onHosts } from "../inventory/all-engines";
+import { type HostEngine, onHosts } from "../inventory/all-engines";
 import { buildPrefix } from "./build/docker-build";
 import { findImage } from "./engine-images";
 import { enginePlatform, samePlatform } from "./platform";
@@ -90,7 +90,7 @@ async function deliverFromPeers(
   const present = await findPinned({ ...image, id: earlierId ?? image.id }, host.engine);
   if (present !== undefined) return { how: "present", id: present.id };
   for (const peer of peers) {
-    const copy = async ({ engine }: Engine): Promise<Delivered | undefined> => {
+    const copy = async ({ engine }: HostEngine): Promise<Delivered | undefined> => {
       const found = await findPinned(image, engine);
       return found && deliver({ ...image, id: found.id }, host, { ...delivery, from: engine, peers: [] });
     };

@@ -5,7 +5,7 @@ import { where } from "../engine/ssh/login";
 import { recordedHosts } from "./host-record";
 
 /** The address of a Docker engine and the host that it runs on. Both are undefined for the local engine. */
-export interface Engine {
+export interface HostEngine {
   readonly engine: string | undefined;
   readonly host: SshHostPlan | undefined;
 }
@@ -22,7 +22,7 @@ export interface AllEnginesResult<T> {
  */
 export function onEngines<T>(
   cluster: string,
-  ask: (engine: Engine) => Promise<T>,
+  ask: (engine: HostEngine) => Promise<T>,
 ): Promise<AllEnginesResult<T>> {
   return onHosts(recordedHosts(cluster), ask, true);
 }
@@ -30,7 +30,7 @@ export function onEngines<T>(
 /** Queries the engines of the given hosts, and the local engine too if `here` is set. */
 export async function onHosts<T>(
   hosts: readonly SshHostPlan[],
-  ask: (engine: Engine) => Promise<T>,
+  ask: (engine: HostEngine) => Promise<T>,
   here: boolean,
 ): Promise<AllEnginesResult<T>> {
   const unreachable: { host: SshHostPlan; why: string }[] = [];

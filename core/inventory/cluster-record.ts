@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterSpec, RegistrySpec } from "../config/spec";
 import { nameRule } from "../config/fields/name";
@@ -11,6 +11,7 @@ import { replaceFile } from "../system/replace-file";
 import { backendOf, nameInPulumi, pointerTo } from "../pulumi/backend-choice";
 import { fullName } from "../pulumi/stack-name";
 import { project } from "../pulumi/state";
+import { tryReadJson } from "../system/try-read";
 
 /**
  * The local record of a cluster that was created from this machine. Reading it needs neither Docker nor
@@ -185,15 +186,12 @@ function replaceUnlessRemoved(file: string, content: object): void {
 /** Reads a cluster's record. Returns undefined if the record is missing or unreadable. */
 export function readRecord(name: string): ClusterRecord | undefined {
   const record = read(name);
-  if (record === undefined) return undefined;
-  try {
-    const { identity, ...note } = JSON.parse(readFileSync(noteOf(name), "utf8")) as StackNote;
-    const isCurrent =
-      identity === identityOf(record.ownership) && (record.backend ?? note.backend) === note.backend;
-    return isCurrent ? { ...record, ...note } : record;
-  } catch {
-    return record;
-  }
+  const noted = record && (tryReadJson(noteOf(name)) as StackNote | null | undefined);
+  if (!noted) return record;
+  const { identity, ...note } = noted;
+  const isCurrent =
+    identity === identityOf(record.ownership) && (record.backend ?? note.backend) === note.backend;
+  return isCurrent ? { ...record, ...note } : record;
 }
 
 /**
@@ -207,12 +205,8 @@ export function recordedPlan(name: string): RecordedPlan | undefined {
 
 function read(name: string): StoredRecord | undefined {
   if (nameRule(name) !== undefined) return undefined;
-  try {
-    const record = JSON.parse(readFileSync(fileOf(name), "utf8")) as StoredRecord;
-    return record.name === name && (record.schema as number) === 1 ? record : undefined;
-  } catch {
-    return undefined;
-  }
+  const record = tryReadJson(fileOf(name)) as StoredRecord | undefined;
+  return record?.name === name && (record.schema as number) === 1 ? record : undefined;
 }
 
 function write(record: StoredRecord): void {

@@ -27,6 +27,7 @@ export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | 
   });
   if (cluster.kind === "unknown") return cluster;
   const found = cluster.kind === "found" ? cluster : undefined;
+  const now = new Date();
   const facts = {
     isOfStack: cluster.stored.proof.identities.includes(identityOf(listed)),
     isShared: !isPrivate(backendAt(cluster.stored.backend)),
@@ -34,11 +35,11 @@ export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | 
       isOfProgram: found.isOfProgram,
       isStateLost: found.unseen !== undefined,
       hasResources: hasCluster(found),
-      hasSilentHost: hasSilentHost(found),
+      hasSilentHost: hasSilentHost(found, now),
       seen: found.own && { ...knownOf(found), containers: found.own.containers },
     },
   };
-  const decision = judgeConfirmed(listed, facts, new Date());
+  const decision = judgeConfirmed(listed, facts, now);
   if ("kind" in decision) return decision;
   // Even a test's cluster stays, because its stack may only be hidden from this login.
   if (decision.remove && facts.isOfStack && found?.unseen?.isInService === true)

@@ -9,11 +9,12 @@ import { generatedType } from "../plan/generated";
 import { unseenText } from "../plan/guards/unseen";
 import { onlyOn, sshHostsOf } from "../plan/hosts/moves";
 import { ownershipIn, withIdentity } from "../plan/identity";
-import { clusterType, hostId, isSameHost, logicalName, ownerOf } from "../plan/logical-names";
+import { clusterType, hostId, isSameHost, logicalName, ownerOf, resourceName } from "../plan/logical-names";
 import type { Remains } from "../plan/recovered-plan";
 import type { ClusterPlan } from "../plan/types";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
-import { privateState } from "../pulumi/stack-state";
+import type { OwnResource } from "../pulumi/program-state";
+import { privateState, requireKnown } from "../pulumi/stack-state";
 import type { StackState } from "../pulumi/state";
 import { isPool, recordedPlan } from "./cluster-record";
 import { findCluster, type FoundCluster, requireChangeable, stackOf, usable } from "./find-cluster";
@@ -42,7 +43,7 @@ import { requireFreeName } from "./name-reservation";
  * - `program`: the stack of the running Pulumi program, which may hold several clusters.
  * - A `Stack` object: that stack of a Pulumi project.
  */
-export type Source = "cli" | "program" | Stack;
+type Source = "cli" | "program" | Stack;
 
 /**
  * Reads what is deployed for the cluster. Returns undefined if the cluster is in neither the stack's state
@@ -67,8 +68,7 @@ export async function readWithStack(
   name: string,
   options: FindOptions = {},
 ): Promise<{ readonly deployed: Deployed; readonly stack: StackOfCluster } | undefined> {
-  const cluster = await findCluster(name, { toCreate: true, ...options, inPrograms: false });
-  if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
+  const cluster = requireKnown(await findCluster(name, { toCreate: true, ...options, inPrograms: false }));
   await requireRestorable(cluster);
   const isOwn = cluster.kind === "found" && !cluster.isOfProgram;
   if (isOwn) requireChangeable(cluster);
@@ -79,7 +79,8 @@ export async function readWithStack(
   return isOwn ? { deployed: deployedOf(cluster), stack: stackOf(cluster) } : undefined;
 }
 
-function deployedOf({ stored, own, unreachable, record }: FoundCluster): Deployed {
+/** A cluster keeps the ownership that its objects have. It has none once they are all gone. */
+export function deployedOf({ stored, own, unreachable, record }: FoundCluster): Deployed {
   const planned = record?.ownership ?? (stored.plan && ownershipIn(stored.plan));
   // If a host does not answer, assume that the cluster is still there.
   if (own === undefined) return { ...stored, ownership: unreachable.length > 0 ? planned : undefined };
@@ -106,12 +107,11 @@ export async function storedPlans(stack: Stack): Promise<ClusterPlan[]> {
 
 /** Reads the clusters in the running program's stack, each with the resource name of its component. */
 export async function readComponents(): Promise<{ readonly name: string; readonly plan: ClusterPlan }[]> {
-  const { ownState } = await import("../pulumi/program-state.js");
   const resources = await ownState();
   return resources
     .filter(({ type }) => type === clusterType)
     .flatMap(({ urn }) => {
-      const name = urn.split("::").slice(3).join("::");
+      const name = resourceName(urn);
       const plan = storedFor(resources, urn, name).applied?.plan;
       if (plan === undefined || !isReadable(plan)) return [];
       noteStoredHosts(plan.cluster, resources);
@@ -121,7 +121,6 @@ export async function readComponents(): Promise<{ readonly name: string; readonl
 
 /** Reads how the running program's stack knows a cluster, even one that has no plan yet. */
 export async function readIdentity(name: string, plan: ClusterPlan | undefined): Promise<StoredIdentity> {
-  const { ownState } = await import("../pulumi/program-state.js");
   return storedIdentity(await ownState(), name, plan?.labels);
 }
 
@@ -130,19 +129,16 @@ export async function readIdentity(name: string, plan: ClusterPlan | undefined):
  * update failed, or a failed update by release 8f4ca927 dropped its plan.
  */
 export async function readRemains(name: string): Promise<Remains | undefined> {
-  const { ownState } = await import("../pulumi/program-state.js");
   return remainsIn(await ownState(), name);
 }
 
 /** Reads a cluster's apps as the running program's stack has deployed them. */
 export async function readApps(name: string): Promise<ClusterPlan["apps"]> {
-  const { ownState } = await import("../pulumi/program-state.js");
   return deployedApps(await ownState(), name);
 }
 
 /** Reads the keys, certificates and passwords that the running program's stack has generated for a cluster. */
 export async function readGenerated(name: string): Promise<Readonly<Record<string, string>>> {
-  const { ownState } = await import("../pulumi/program-state.js");
   const { values } =
     (await ownState()).find(({ type, urn }) => type === generatedType && ownerOf(urn) === name)?.outputs ??
     {};
@@ -154,25 +150,21 @@ export async function readGenerated(name: string): Promise<Readonly<Record<strin
  * must come before it changes a cluster's inputs, and drops the outputs in which earlier releases stored the plan.
  */
 export async function rememberState(): Promise<void> {
-  const { ownState } = await import("../pulumi/program-state.js");
   await ownState();
 }
 
 /** Whether the running program's stack has a resource. */
 export async function isInState(urn: string): Promise<boolean> {
-  const { ownState } = await import("../pulumi/program-state.js");
   return (await ownState()).some((resource) => resource.urn === urn);
 }
 
 /** Returns the plan that a component of the running program has stored, whichever release wrote it. */
 export async function readStoredFor(urn: string, name: string): Promise<StoredForComponent> {
-  const { ownState } = await import("../pulumi/program-state.js");
   return storedFor(await ownState(), urn, name);
 }
 
 /** Reads the ports that the running program's stack has stored for each container that publishes any. */
 export async function readPublishedPorts(): Promise<Map<string, number[]>> {
-  const { ownState } = await import("../pulumi/program-state.js");
   return new Map(
     (await ownState()).flatMap(({ type, outputs }): [string, number[]][] => {
       const ports = type.startsWith("docker:") ? ((outputs?.ports ?? []) as { external: number }[]) : [];
@@ -183,31 +175,20 @@ export async function readPublishedPorts(): Promise<Map<string, number[]>> {
 
 /** Reads how far the running program's earlier updates of a cluster got. */
 export async function readUpdates(name: string): Promise<Updates> {
-  const { ownState } = await import("../pulumi/program-state.js");
   return updatesIn(await ownState(), name);
 }
 
 /**
- * Whether the Pulumi stack and the cluster's local record still hold the same plans as `before`. Call this
- * while holding the cluster's lock.
- */
-export async function isStillDeployed(name: string, before: Deployed | undefined): Promise<boolean> {
-  return (await unchangedStack(name, before)) !== undefined;
-}
-
-/**
- * Reads a cluster's stack again. Returns undefined unless `isStillDeployed`.
+ * Reads a cluster's stack again, while the caller holds the cluster.
+ * @returns undefined unless the stack and the cluster's record still have the same plans as `before`
  * @throws PreconditionError if the stack cannot be read
  */
 export async function unchangedStack(
   name: string,
   before: Deployed | undefined,
 ): Promise<StackOfCluster | undefined> {
-  const now = await findStackOf(name, {
-    toCreate: true,
-    backend: before?.backend ?? pointerTo(defaultBackend()),
-  });
-  if (now.kind === "unknown") throw new PreconditionError(now.why);
+  const backend = before?.backend ?? pointerTo(defaultBackend());
+  const now = requireKnown(await findStackOf(name, { toCreate: true, backend }));
   const { applied, attempted } = now.stored;
   return same(applied, before?.applied) && same(attempted, before?.attempted) ? now : undefined;
 }
@@ -288,7 +269,8 @@ export function locatedPlan({ stored: { plan } }: FoundCluster): ClusterPlan | u
 }
 
 function planOf(cluster: FoundCluster): ClusterPlan {
-  const [{ name, record }, plan] = [cluster, locatedPlan(cluster)];
+  const { name, record } = cluster;
+  const plan = locatedPlan(cluster);
   if (plan !== undefined) return plan;
   throw new PreconditionError(
     isPool(record)
@@ -297,14 +279,14 @@ function planOf(cluster: FoundCluster): ClusterPlan {
   );
 }
 
-/**
- * Reads what is deployed from inside a Pulumi program. A program sees only its resources' outputs, so it tells
- * from the containers' ids which of them have changed since the plan was stored.
- */
 async function inProgram(name: string): Promise<Stored> {
-  const { ownState } = await import("../pulumi/program-state.js");
   const resources = await ownState();
   noteStoredHosts(name, resources);
+  return storedInProgram(resources, name);
+}
+
+/** A program sees only its resources' outputs, so the containers' ids show which have changed since the plan was stored. */
+export function storedInProgram(resources: readonly OwnResource[], name: string): Stored {
   const stored = plansIn(resources).find(({ plan }) => plan.cluster === name);
   const remains = remainsIn(resources, name);
   const plan = stored && isReadable(stored.plan) ? withReplacements(stored, remains) : undefined;
@@ -319,6 +301,11 @@ async function inProgram(name: string): Promise<Stored> {
     doubts: [],
     interrupted: false,
   };
+}
+
+/** Loads Pulumi's SDK only inside a program, because that is slow. */
+async function ownState(): Promise<OwnResource[]> {
+  return (await import("../pulumi/program-state.js")).ownState();
 }
 
 async function exported(stack: Stack): Promise<StackState> {

@@ -67,12 +67,9 @@ export async function leftoversOf(cluster: string, engine?: string, proof?: Proo
     taskContainers(cluster, engine),
     listObjects(cluster, engine).then((all) => byKind(all, proof)),
   ]);
-  const all: readonly (readonly [Leftover["kind"], readonly string[]])[] = [
-    ["container", [...new Set([...(own.hasName ? tasks : []), ...own.container])]],
-    ["network", own.network],
-    ["volume", own.volume],
-  ];
-  return all.flatMap(([kind, found]) => found.map((name) => ({ kind, name })));
+  const names = { ...own, container: [...new Set([...(own.hasName ? tasks : []), ...own.container])] };
+  const kinds = ["container", "network", "volume"] as const;
+  return kinds.flatMap((kind) => names[kind].map((name) => ({ kind, name })));
 }
 
 /** The names of all Docker objects that have a cluster's label, grouped by kind. The agents are listed separately. */
@@ -113,24 +110,16 @@ const forced: Readonly<Record<Leftover["kind"], readonly string[]>> = {
 };
 
 /** Whether every Docker object in the plan exists on the local engine, and every container is running. */
-export async function isFullyRunning({
-  cluster,
-  containers,
-  network,
-  volumes,
-}: ClusterPlan): Promise<boolean> {
-  const all = await listObjects(cluster);
+export async function isFullyRunning(plan: ClusterPlan): Promise<boolean> {
+  const all = await listObjects(plan.cluster);
   const has = (kind: Leftover["kind"], wanted: readonly { readonly name: string }[]): boolean => {
     const live = all.filter(
       (one) => one.kind === kind && (one.state === "" || liveStates.includes(one.state)),
     );
     return wanted.every(({ name }) => live.some((one) => one.name === name));
   };
-  return (
-    has("container", containers) &&
-    has("network", network === undefined ? [] : [network]) &&
-    has("volume", volumes)
-  );
+  const networks = plan.network === undefined ? [] : [plan.network];
+  return has("container", plan.containers) && has("network", networks) && has("volume", plan.volumes);
 }
 
 interface LeftoverOptions {

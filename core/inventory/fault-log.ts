@@ -1,6 +1,8 @@
-import { appendFileSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { workFolder } from "./program-record";
+import { tryReadText } from "../system/try-read";
+import { orUndefined } from "../base/errors";
 
 /** A fault that `drill` or `kill` caused on purpose. */
 export interface IntendedFault {
@@ -34,26 +36,18 @@ export function forgetDrills(cluster: string): void {
 /** Notes that a fault begins. Disposal notes its end. */
 export function logFault(cluster: string, nodes: readonly string[]): Disposable {
   const fault = { nodes, started: new Date().toISOString() };
-  const append = (line: IntendedFault): void => {
-    try {
-      appendFileSync(faultLogOf(cluster), `${JSON.stringify(line)}\n`);
-    } catch {
-      // The cluster may have been removed meanwhile, and the log only improves a diagnosis.
-    }
-  };
+  // The cluster may have been removed meanwhile, and the log only improves a diagnosis.
+  const append = (line: IntendedFault): void =>
+    orUndefined(() => appendFileSync(faultLogOf(cluster), `${JSON.stringify(line)}\n`));
   append(fault);
   return { [Symbol.dispose]: () => append({ ...fault, ended: new Date().toISOString() }) };
 }
 
 /** @param since leaves out earlier faults, whose end may never have been noted */
 export function intendedFaults(cluster: string, since = ""): IntendedFault[] {
-  try {
-    const lines = readFileSync(faultLogOf(cluster), "utf8").trim().split("\n");
-    const faults = lines.map((line) => JSON.parse(line) as IntendedFault);
-    return [...new Map(faults.map((fault) => [fault.started, fault])).values()].filter(
-      ({ started }) => started >= since,
-    );
-  } catch {
-    return [];
-  }
+  const lines = tryReadText(faultLogOf(cluster))?.trim().split("\n") ?? [];
+  const faults = orUndefined(() => lines.map((line) => JSON.parse(line) as IntendedFault)) ?? [];
+  // A fault's second line has its end.
+  const newest = new Map(faults.map((fault) => [fault.started, fault]));
+  return [...newest.values()].filter(({ started }) => started >= since);
 }

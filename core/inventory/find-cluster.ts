@@ -15,17 +15,17 @@ import { type RecordedHost, recordedHosts } from "./host-record";
 import { labelledClusters } from "./labelled-clusters";
 import { programPlan } from "./program-record";
 import { lookFor, namesakeText, type Sighting } from "./sighting";
-import { printable } from "../base/text";
+import { plural, printable } from "../base/text";
 import { localHost } from "../plan/host-choice";
 import { isPool } from "./cluster-record";
-import type { SshHostPlan } from "../plan/types";
+import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { hostId, isSameHost } from "../plan/logical-names";
 
-interface Facts extends Omit<StackOfCluster, "kind">, Sighting {
+export interface ClusterFacts extends Omit<StackOfCluster, "kind">, Sighting {
   readonly name: string;
 }
 
-export interface FoundCluster extends Facts {
+export interface FoundCluster extends ClusterFacts {
   readonly kind: "found";
   /** Whether it belongs to a user's own Pulumi program, whose stack the CLI never changes. */
   readonly isOfProgram: boolean;
@@ -34,7 +34,7 @@ export interface FoundCluster extends Facts {
 }
 
 /** Neither the stack nor the engines have the cluster. An empty stack, an old record or a namesake may exist. */
-export interface AbsentCluster extends Facts {
+export interface AbsentCluster extends ClusterFacts {
   readonly kind: "absent";
 }
 
@@ -47,6 +47,8 @@ interface ClusterOptions extends FindOptions {
   /** Whether to skip querying the hosts if the stack already shows that the cluster exists. */
   readonly skipHosts?: boolean;
 }
+
+const usingRecord = "using this machine's record, which may be out of date";
 
 /**
  * Finds a cluster by its name. The answer is `absent` only if its backend and its engines were read.
@@ -69,39 +71,63 @@ export async function findCluster(
 
 async function onItsEngines(
   name: string,
-  stack: StackOfCluster,
+  found: StackOfCluster,
   { skipHosts = false }: ClusterOptions = {},
 ): Promise<FoundCluster | AbsentCluster> {
-  const { record } = stack;
-  // A program's stack has no plan until an update has finished.
-  const hasOwnPlan =
-    stack.program === undefined ? hasCluster(stack) || record !== undefined : stack.stored.plan !== undefined;
-  const plan = hasOwnPlan ? undefined : programPlan(name);
-  const stored = { ...stack.stored, ...(plan && { plan, proof: { identities: [identityIn(plan.labels)] } }) };
-  const { hosts, here } = enginesOf({ ...stack, stored });
-  const seen = await lookFor(stack.cluster, stored.proof, skipHosts && hasCluster(stack) ? [] : hosts, here);
-  const facts = { ...stack, ...seen, stored, name };
-  const mayRun = seen.own !== undefined || hasSilentHost(seen);
+  const copiedPlan = hasOwnPlan(found) ? undefined : programPlan(name);
+  const stack = copiedPlan === undefined ? found : withPlan(found, copiedPlan);
+  const { hosts, here } = enginesOf(stack, recordedHosts(stack.cluster));
+  const seen = await lookFor(
+    stack.cluster,
+    stack.stored.proof,
+    skipHosts && hasCluster(stack) ? [] : hosts,
+    here,
+  );
+  return judgeCluster({ ...stack, ...seen, name }, copiedPlan, namesNoEngine(name), new Date());
+}
+
+/** A program's stack has no plan until an update has finished. */
+function hasOwnPlan(stack: StackOfCluster): boolean {
+  const { program, record, stored } = stack;
+  return program === undefined ? hasCluster(stack) || record !== undefined : stored.plan !== undefined;
+}
+
+function withPlan(stack: StackOfCluster, plan: ClusterPlan): StackOfCluster {
+  return { ...stack, stored: { ...stack.stored, plan, proof: { identities: [identityIn(plan.labels)] } } };
+}
+
+/**
+ * Decides whether a cluster exists. It is absent only if nothing of it can still run or cost money.
+ * @param copiedPlan this machine's copy of a program's plan, if that replaces the stack's own
+ * @param mayRunElsewhere whether it may be on an engine that was not queried
+ */
+export function judgeCluster(
+  facts: ClusterFacts,
+  copiedPlan: ClusterPlan | undefined,
+  mayRunElsewhere: boolean,
+  now: Date,
+): FoundCluster | AbsentCluster {
+  const { record, stored, program } = facts;
+  const mayRun = facts.own !== undefined || hasSilentHost(facts, now);
   // No engine shows a pool's machines, or a cloud's network, so only a stack that is certainly gone rules them out.
   const isOnGoogle =
-    record?.target === "gcp" || sshHostsOf(plan).some(({ machine }) => machine !== undefined);
+    record?.target === "gcp" || sshHostsOf(copiedPlan).some(({ machine }) => machine !== undefined);
   const mayBeElsewhere =
     record !== undefined &&
-    (record.backend === undefined || (isPool(record) && !isOver(record.ownership.expires)));
-  const mayCost = isOnGoogle && (mayBeElsewhere || stack.unseen?.isInService === true);
-  const unseen = mayRun || mayCost ? stack.unseen : undefined;
+    (record.backend === undefined || (isPool(record) && !isOver(record.ownership.expires, now)));
+  const mayCost = isOnGoogle && (mayBeElsewhere || facts.unseen?.isInService === true);
+  const unseen = mayRun || mayCost ? facts.unseen : undefined;
   const isUnfinished = record !== undefined && (stored.attempted !== undefined || stored.plan === undefined);
-  return hasCluster(stack) || mayRun || unseen !== undefined || isUnfinished || namesNoEngine(name)
-    ? { ...facts, kind: "found", isOfProgram: (plan ?? stack.program) !== undefined, unseen }
+  return hasCluster(facts) || mayRun || unseen !== undefined || isUnfinished || mayRunElsewhere
+    ? { ...facts, kind: "found", isOfProgram: (copiedPlan ?? program) !== undefined, unseen }
     : { ...facts, kind: "absent" };
 }
 
-/** Leaves out the recorded hosts that have left the plan, which may be gone for good. */
-function enginesOf({ cluster, record, stored: { plan, applied } }: StackOfCluster): {
-  readonly hosts: readonly SshHostPlan[];
-  readonly here: boolean;
-} {
-  const recorded = recordedHosts(cluster);
+/** Chooses the engines to query. Leaves out the recorded hosts that have left the plan, which may be gone for good. */
+export function enginesOf(
+  { record, stored: { plan, applied } }: StackOfCluster,
+  recorded: readonly SshHostPlan[],
+): { readonly hosts: readonly SshHostPlan[]; readonly here: boolean } {
   const planned = [...(applied?.hosts ?? []), ...(plan?.hosts ?? [])].filter((host) => host.kind === "ssh");
   const isLocal = record === undefined ? plan?.network !== undefined : record.target === "local";
   if (planned.length === 0 && !isLocal) return { hosts: recorded, here: recorded.length === 0 };
@@ -114,29 +140,19 @@ function enginesOf({ cluster, record, stored: { plan, applied } }: StackOfCluste
 }
 
 /** The part of an answer that `findStackOf` gave. */
-export function stackOf(facts: Facts): StackOfCluster {
+export function stackOf(facts: ClusterFacts): StackOfCluster {
   const { cluster, inPulumi, unseen, state, copy, program, record, stored } = facts;
-  return {
-    kind: "read",
-    cluster,
-    inPulumi,
-    unseen,
-    state,
-    copy,
-    record,
-    stored,
-    ...(program && { program }),
-  };
+  return { kind: "read", cluster, inPulumi, unseen, state, copy, program, record, stored };
 }
 
 /** Whether a host that may still exist did not answer. */
-export function hasSilentHost({ unreachable }: Sighting): boolean {
-  return unreachable.some(({ host }) => !isOver((host as RecordedHost).until));
+export function hasSilentHost({ unreachable }: Sighting, now: Date): boolean {
+  return unreachable.some(({ host }) => !isOver((host as RecordedHost).until, now));
 }
 
 /** Whether Google has deleted the machines with this end by now. */
-function isOver(time: string | undefined): boolean {
-  return time !== undefined && Date.parse(time) < Date.now();
+function isOver(time: string | undefined, now: Date): boolean {
+  return time !== undefined && Date.parse(time) < now.getTime();
 }
 
 /**
@@ -146,18 +162,14 @@ function isOver(time: string | undefined): boolean {
 export async function usable(cluster: FoundCluster | AbsentCluster | UnknownCluster): Promise<FoundCluster> {
   if (cluster.kind === "unknown") {
     if (cluster.cached === undefined) throw new PreconditionError(cluster.why);
-    warnOf(cluster, "using this machine's record, which may be out of date");
+    warnOf(cluster, usingRecord);
     return usable(cluster.cached);
   }
   const { name, others } = cluster;
   if (others.some(({ containers }) => containers > 0))
     throw new PreconditionError(`${namesakeText(name, others)}\nto use it, pass that stack's --backend`);
   if (cluster.kind === "found") {
-    if (cluster.unseen !== undefined)
-      warnOf(
-        { why: unseenText(name, cluster.unseen) },
-        "using this machine's record, which may be out of date",
-      );
+    if (cluster.unseen !== undefined) warnOf({ why: unseenText(name, cluster.unseen) }, usingRecord);
     return cluster;
   }
   if (cluster.record !== undefined)
@@ -168,7 +180,7 @@ export async function usable(cluster: FoundCluster | AbsentCluster | UnknownClus
   throw new PreconditionError(
     known.length === 0
       ? `there is no cluster ${name}, nor any other, on this machine`
-      : `there is no cluster ${name} on this machine; there ${known.length === 1 ? "is" : "are"} ${known.join(", ")}`,
+      : `there is no cluster ${name} on this machine; there ${plural(known.length, "is", "are")} ${known.join(", ")}`,
   );
 }
 

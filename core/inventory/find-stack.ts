@@ -17,13 +17,20 @@ import type { ProgramStack } from "../pulumi/stack-folder";
 import { fullName, givenFullName, isService } from "../pulumi/stack-name";
 import type { Unknown } from "../pulumi/stack-state";
 import { project, type StackState, type StateResource } from "../pulumi/state";
-import { type ClusterRecord, readRecord, recordedPlan, recordStack } from "./cluster-record";
+import {
+  type ClusterRecord,
+  readRecord,
+  type RecordedPlan,
+  recordedPlan,
+  recordStack,
+} from "./cluster-record";
 import { noteStoredHosts, recordedHosts } from "./host-record";
 import { findInPrograms } from "./program-stack";
 import { reconcile, type Stored } from "./reconcile";
 import { clusterIn, storedIdentity, type StoredIdentity } from "./stored-identity";
 import { plansIn } from "./stored-plans";
 import { shellWord } from "../base/shell";
+import { orUndefined } from "../base/errors";
 
 export interface FindOptions {
   /** Whether the caller creates the cluster if it is absent. Its backend need not exist yet. */
@@ -49,7 +56,7 @@ export interface StackOfCluster {
   /** Set if the state is damaged, and `state` is its newest intact copy. */
   readonly copy?: { readonly file: string | undefined } | undefined;
   /** Set if it is the stack of a user's program. `state` then has only this cluster's resources. */
-  readonly program?: ProgramStack;
+  readonly program?: ProgramStack | undefined;
   /** This machine's record, unless it describes another cluster than the stack. */
   readonly record: ClusterRecord | undefined;
   readonly stored: Stored & StoredIdentity & { readonly backend: string };
@@ -62,25 +69,21 @@ export async function findStackOf(
   name: string,
   options: FindOptions = {},
 ): Promise<StackOfCluster | Unknown> {
-  let found = await chooseStack(name, options);
-  if (
-    found.kind === "read" &&
-    options.inPrograms === true &&
-    !hasCluster(found) &&
-    found.record === undefined
-  ) {
-    const answer = await findInPrograms(name);
-    if (answer.kind === "unknown") return answer;
-    if (answer.kind === "unseen") found = { ...found, unseen: answer.stack };
-    if (answer.kind === "found") {
-      const { url, state, program } = answer.stack;
-      found = { ...merged(name, url, { name, state }), program };
-    }
-  }
+  const own = await chooseStack(name, options);
+  const isAbsent = own.kind === "read" && !hasCluster(own) && own.record === undefined;
+  const found = isAbsent && options.inPrograms === true ? await orInPrograms(name, own) : own;
   if (found.kind === "unknown") return found;
   await useStack(name, found);
   completeRecord(name, found);
   return found;
+}
+
+async function orInPrograms(name: string, own: StackOfCluster): Promise<StackOfCluster | Unknown> {
+  const answer = await findInPrograms(name);
+  if (answer.kind === "unseen") return { ...own, unseen: answer.stack };
+  if (answer.kind !== "found") return answer.kind === "absent" ? own : answer;
+  const { url, state, program } = answer.stack;
+  return { ...withRecord(name, url, { name, state }), program };
 }
 
 /** Notes where the stack is once it has shown the recorded cluster, for a record that lacks that or is out of date. */
@@ -89,11 +92,8 @@ function completeRecord(name: string, found: StackOfCluster): void {
   if (record === undefined || !hasCluster(found) || (record.backend ?? stored.backend) !== stored.backend)
     return;
   if (record.hasStack === true && record.stack === fullName(inPulumi, project)) return;
-  try {
-    recordStack(name, record.ownership);
-  } catch {
-    // A command must still read a cluster if the state folder is full or read-only. The next command tries again.
-  }
+  // A command must still read a cluster if the state folder is full or read-only. The next command tries again.
+  orUndefined(() => recordStack(name, record.ownership));
 }
 
 /** Makes this process use the backend and the hosts of a stack, which another process may have read. */
@@ -108,14 +108,15 @@ export async function useStack(name: string, found: StackOfCluster): Promise<Sta
 
 /** Describes a cluster by its record alone, for when its stack cannot be read, or is known to be new. */
 export function fromRecord(name: string): StackOfCluster {
-  return merged(name, defaultBackend(), undefined);
+  return withRecord(name, defaultBackend(), undefined);
 }
 
 async function chooseStack(name: string, options: FindOptions): Promise<StackOfCluster | Unknown> {
   const { toCreate = false, backend } = options;
   const read = (url: string): Promise<StackOfCluster | Unknown> => readIn(name, url, toCreate);
   if (backend !== undefined) return read(await backendWithPassword(backend));
-  const [recorded, requested] = [await recordedBackend(name), requestedBackend()];
+  const recorded = await recordedBackend(name);
+  const requested = requestedBackend();
   if (recorded === undefined) return search(name, options);
   if (requested === undefined || isSameBackend(requested, recorded)) return read(recorded);
 
@@ -163,7 +164,7 @@ async function search(
 async function unlessAmbiguous(name: string, stack: Located): Promise<StackOfCluster | Unknown> {
   const ours = stack.isAlsoLocal === true ? await readIn(name, defaultBackend(), true) : undefined;
   if (ours === undefined || (ours.kind === "read" && !hasCluster(ours)))
-    return merged(name, stack.url, stack);
+    return withRecord(name, stack.url, stack);
   const choices = [pointerTo(stack.url), localBackend()].map((url) => `  --backend ${shellWord(url)}`);
   return {
     kind: "unknown",
@@ -182,7 +183,7 @@ async function readIn(name: string, url: string, toCreate: boolean): Promise<Sta
     isProven: proverOf(name),
   });
   if (answer.kind === "unknown") return answer;
-  const found = merged(name, url, answer.kind === "found" ? answer.stack : undefined);
+  const found = withRecord(name, url, answer.kind === "found" ? answer.stack : undefined);
   // Only PULUMI_STACK leads to another stack than the recorded one, unless that stack has the recorded cluster.
   const { inPulumi = name } = found;
   const isAnother = inPulumi !== name && (here?.stack ?? inPulumi) !== inPulumi;
@@ -198,9 +199,7 @@ async function readIn(name: string, url: string, toCreate: boolean): Promise<Sta
 /** Returns a function that recognizes the state of the recorded cluster, if there is a record. */
 function proverOf(name: string): ((state: StackState) => boolean) | undefined {
   const record = readRecord(name);
-  return (
-    record && ((state) => contentsOf(name, { state }).proof.identities.includes(identityOf(record.ownership)))
-  );
+  return record && ((state) => isProofOf(contentsOf(name, { state }).proof, record));
 }
 
 type Read = Pick<Located, "name" | "state" | "copy">;
@@ -219,18 +218,36 @@ function contentsOf(
   };
 }
 
-function merged(name: string, url: string, read: Read | undefined): StackOfCluster {
+function withRecord(name: string, url: string, read: Read | undefined): StackOfCluster {
+  return describeStack(name, url, read, readRecord(name), recordedPlan(name));
+}
+
+/** Combines what a backend has under a name with this machine's record of that name. */
+export function describeStack(
+  name: string,
+  url: string,
+  read: Read | undefined,
+  recorded: ClusterRecord | undefined,
+  attempt: RecordedPlan | undefined,
+): StackOfCluster {
   const { state, copy } = read ?? {};
   const { cluster, ...inState } = contentsOf(name, read ?? {});
-  const record = recordFor(name, inState.proof);
-  const stored = reconcile(state, record && recordedPlan(name));
+  // A colleague may since have removed the recorded cluster, and created another one in the same stack.
+  const isCurrent = inState.proof.identities.length === 0 || (recorded && isProofOf(inState.proof, recorded));
+  const record = isCurrent === true ? recorded : undefined;
+  const stored = reconcile(state, record && attempt);
   const byRecord = inState.proof.identities.length === 0 ? record?.ownership : undefined;
   // A new stack goes into the organization that the user names, or else into the default one.
   const inPulumi = isService(url)
     ? (read?.name ?? givenFullName(name, project, process.env.PULUMI_STACK))
     : undefined;
   return {
-    ...{ kind: "read", cluster, inPulumi, state, copy, record },
+    kind: "read",
+    cluster,
+    inPulumi,
+    state,
+    copy,
+    record,
     unseen: record && unseenStack(record, url, read),
     stored: {
       ...stored,
@@ -254,11 +271,8 @@ function unseenStack(record: ClusterRecord, url: string, read: Read | undefined)
   return { stack: record.stack, backend: backendText(searched), isInService: isService(searched) };
 }
 
-/** Reads the record, unless a colleague has since removed that cluster and created another one in the same stack. */
-function recordFor(name: string, { identities }: Proof): ClusterRecord | undefined {
-  const record = readRecord(name);
-  if (record === undefined || identities.length === 0) return record;
-  return identities.includes(identityOf(record.ownership)) ? record : undefined;
+function isProofOf({ identities }: Proof, record: ClusterRecord): boolean {
+  return identities.includes(identityOf(record.ownership));
 }
 
 /** Whether a stack has anything besides what `pulumi destroy` or a refused update leaves. */

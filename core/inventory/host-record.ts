@@ -6,6 +6,7 @@ import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { replaceFile } from "../system/replace-file";
 import { endReservations } from "./login-files";
 import { hostId, isSameHost } from "../plan/logical-names";
+import { sshHostsOf } from "../plan/hosts/moves";
 
 /** A cluster's host, as recorded on this machine. */
 export interface RecordedHost extends SshHostPlan {
@@ -30,17 +31,16 @@ export function noteStoredHosts(cluster: string, resources: Parameters<typeof ho
     (host) => host.login.stored === undefined || stored.some((one) => isSameHost(one, host)),
   );
   if (recorded.length < all.length) write(cluster, recorded);
+  const isRecorded = (host: SshHostPlan): boolean =>
+    recorded.some(
+      (one) =>
+        isSameHost(one, host) &&
+        one.ip === host.ip &&
+        isSameLogin(one.login, host.login) &&
+        hasLoginFiles(one.login),
+    );
   const hosts = stored
-    .filter(
-      (host) =>
-        !recorded.some(
-          (one) =>
-            isSameHost(one, host) &&
-            one.ip === host.ip &&
-            isSameLogin(one.login, host.login) &&
-            hasLoginFiles(one.login),
-        ),
-    )
+    .filter((host) => !isRecorded(host))
     .map((host): RecordedHost => (host.until === undefined ? host : { ...host, made: true }));
   if (hosts.length === 0) unrecorded.delete(cluster);
   else unrecorded.set(cluster, hosts);
@@ -56,10 +56,7 @@ export function noteHosts(cluster: string, hosts: readonly SshHostPlan[]): void 
  * because Docker objects may have been left on them.
  */
 export function recordHosts({ cluster, hosts }: Pick<ClusterPlan, "cluster" | "hosts">): void {
-  keep(
-    cluster,
-    hosts.filter((host): host is SshHostPlan => host.kind === "ssh"),
-  );
+  keep(cluster, sshHostsOf({ hosts }));
 }
 
 /** Records a machine that the cluster's own stack created, once its address is known. */

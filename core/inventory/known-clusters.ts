@@ -58,7 +58,8 @@ export async function inventory(): Promise<KnownCluster[]> {
   const names = [...new Set([...labelled.keys(), ...stacks])].sort();
   const engine = await selectedEngine();
   return names.flatMap((name) => {
-    const [record, all] = [readRecord(name), labelled.get(name) ?? []];
+    const record = readRecord(name);
+    const all = labelled.get(name) ?? [];
     const own = all.find(
       (one) => record === undefined || [identityOf(record.ownership), ""].includes(identityOf(one)),
     );
@@ -103,7 +104,6 @@ function known(
   const containers = plan?.containers.length ?? 0;
   const elsewhere = record !== undefined && record.target !== "local";
   const warm = warmStatus(name);
-  const idleUntil = warm?.state === "in-use" ? undefined : warm?.idleUntil;
   return {
     name,
     id: seen?.id ?? record?.ownership.id,
@@ -118,10 +118,7 @@ function known(
     kept: (seen?.kept ?? false) || (record?.kept ?? false),
     extended: (seen?.extended ?? false) || record?.extended !== undefined,
     created: record?.made ?? seen?.created ?? "",
-    expires: latest([
-      ...(idleUntil === undefined ? [seen?.expires, record?.ownership.expires] : [idleUntil]),
-      record?.extended,
-    ]),
+    expires: expiryOf(seen, record, warm),
     // Use the planned container count for a remote cluster, because querying its hosts would be too slow.
     containers: elsewhere ? containers : (seen?.containers ?? 0),
     running: seen?.running ?? 0,
@@ -133,9 +130,13 @@ function known(
   };
 }
 
-function latest(times: readonly (string | undefined)[]): string | undefined {
-  return times
-    .filter((time) => time !== undefined)
-    .sort()
-    .at(-1);
+/** An idle warm cluster ends with its idle time instead of its planned expiry. An extension counts for any cluster. */
+export function expiryOf(
+  seen: Pick<LabelledCluster, "expires"> | undefined,
+  record: ClusterRecord | undefined,
+  warm: WarmStatus | undefined,
+): string | undefined {
+  const isIdle = warm !== undefined && warm.state !== "in-use";
+  const planned = isIdle ? [warm.idleUntil] : [seen?.expires, record?.ownership.expires];
+  return [...planned, record?.extended].filter(Boolean).sort().at(-1);
 }

@@ -13,6 +13,7 @@ import { readRecord } from "./cluster-record";
 import { findCluster, type FoundCluster } from "./find-cluster";
 import { inventory, type KnownCluster, knownOf } from "./known-clusters";
 import { programClusterNames } from "./program-record";
+import { inBatches } from "../base/collections";
 
 export interface Listed extends Omit<KnownCluster, "running"> {
   /** Undefined if a host did not answer. */
@@ -20,9 +21,6 @@ export interface Listed extends Omit<KnownCluster, "running"> {
   /** Set if the cluster's stack could not be read, so that this is only what the record says. */
   readonly unconfirmed?: true;
 }
-
-/** How many clusters are looked up at once. Each may start Pulumi, and log in to its hosts. */
-const batch = 8;
 
 /** Lists the clusters of the local engine, of this machine's records and of the user's backends, sorted by name. */
 export async function listClusters(): Promise<{ readonly clusters: Listed[]; readonly problems: string[] }> {
@@ -54,9 +52,8 @@ export async function listClusters(): Promise<{ readonly clusters: Listed[]; rea
     return [own, ...visible.filter((one) => one.here && identityOf(one) !== identityOf(own))];
   };
   const names = [...new Set([...known.map(({ name }) => name), ...backends.keys(), ...ofPrograms])].sort();
-  const clusters: Listed[] = [];
-  for (let at = 0; at < names.length; at += batch)
-    clusters.push(...(await Promise.all(names.slice(at, at + batch).map(describe))).flat());
+  // Each look-up may start Pulumi, and log in to the cluster's hosts.
+  const clusters = await inBatches(names, async (some) => (await Promise.all(some.map(describe))).flat());
   return { clusters, problems };
 }
 

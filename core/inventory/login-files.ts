@@ -2,12 +2,13 @@
 // its path, so it cannot live in a cluster's folder. Instead, it exists only while a cluster's host record names it, or
 // a process that is still planning a cluster has reserved it.
 import { createHash, randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import type { SshLogin } from "../config/spec";
 import { lockHolderOf, takeLock, waitForLock, type Lock } from "../system/lock-file";
 import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
+import { namesIn } from "../system/try-read";
 
 const kinds = ["keys", "known_hosts"] as const;
 
@@ -87,7 +88,7 @@ function takeGate(state: string): Disposable {
 }
 
 function filesIn(folder: string): string[] {
-  return existsSync(folder) ? readdirSync(folder).map((file) => path.join(folder, file)) : [];
+  return namesIn(folder).map((file) => path.join(folder, file));
 }
 
 function readIfExists(file: string): string {

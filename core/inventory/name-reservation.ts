@@ -4,49 +4,36 @@ import { docker } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { judgeName, type NameDecision, reserverLabel, untilLabel } from "../plan/guards/reservation";
 import type { Proof } from "../plan/identity";
-import type { ClusterPlan, HostPlan, SshHostPlan } from "../plan/types";
+import type { ClusterPlan, HostPlan } from "../plan/types";
 import { livenessOf, ownProcess } from "../system/process-name";
-import { type Engine, onHosts } from "./all-engines";
+import { type HostEngine, onHosts } from "./all-engines";
 import { type ClusterObject, listClusterVolumes, listObjects } from "./engine-labels";
 import { type Namesake, namesakesAmong, namesakeText, withoutStateCommand } from "./sighting";
 import type { PreparedCluster } from "../plan/prepared-cluster";
 import { after } from "./expiry";
 import type { ClusterChange } from "../plan/cluster-change";
 import { hostId } from "../plan/logical-names";
+import { sshHostsOf } from "../plan/hosts/moves";
 
 const reservationSeconds = 3600;
-
-/** Thrown if another stack has a cluster's name on one of its engines. */
-class NameTakenError extends PreconditionError {
-  constructor(name: string, others: readonly Namesake[]) {
-    const isRemote = others.some(({ host }) => host !== undefined);
-    super(
-      [
-        `nothing changed: ${namesakeText(name, others)}`,
-        "choose another name with --name or the key `name`, or use that stack's backend",
-        `if its state is lost, remove it: ${withoutStateCommand(name, isRemote)}`,
-      ].join("\n"),
-    );
-  }
-}
 
 /** Whether this is a cell's cluster, whose name has a hash of its run. Logging in to reserve that name would waste time. */
 export function hasUniqueName({ spec, ownership }: PreparedCluster): boolean {
   return ownership.owner !== undefined && ownership.cell !== spec.name;
 }
 
-/** @throws NameTakenError */
+/** @throws PreconditionError if another stack has the name on one of the engines */
 export async function requireFreeName(name: string, proof: Proof, hosts: readonly HostPlan[]): Promise<void> {
   const others = await onEach(hosts, async ({ engine, host }) => {
     return namesakesAmong(judged(await listObjects(name, engine), proof).takenBy, host);
   });
-  if (others.length > 0) throw new NameTakenError(name, others);
+  if (others.length > 0) throw nameTakenError(name, others);
 }
 
 /**
  * Reserves a cluster's name on the engines that have nothing of it yet.
  * @returns the hosts on which to call `releaseName`, once they have objects of the cluster or the update has failed
- * @throws NameTakenError
+ * @throws PreconditionError if another stack has the name on one of the engines
  */
 export async function reserveName({ before, after: { plan }, proof }: ClusterChange): Promise<HostPlan[]> {
   const reserved: HostPlan[] = [];
@@ -63,7 +50,7 @@ export async function reserveName({ before, after: { plan }, proof }: ClusterCha
     });
     if (others.length === 0) continue;
     await releaseName(plan.cluster, reserved);
-    throw new NameTakenError(plan.cluster, others);
+    throw nameTakenError(plan.cluster, others);
   }
   return reserved;
 }
@@ -99,6 +86,17 @@ async function removeReservation(cluster: string, engine: string | undefined): P
   await docker(["volume", "rm", "--force", `${cluster}-reservation`], { engine });
 }
 
+function nameTakenError(name: string, others: readonly Namesake[]): PreconditionError {
+  const isRemote = others.some(({ host }) => host !== undefined);
+  return new PreconditionError(
+    [
+      `nothing changed: ${namesakeText(name, others)}`,
+      "choose another name with --name or the key `name`, or use that stack's backend",
+      `if its state is lost, remove it: ${withoutStateCommand(name, isRemote)}`,
+    ].join("\n"),
+  );
+}
+
 function judged(seen: readonly ClusterObject[], proof: Proof): NameDecision<ClusterObject> {
   return judgeName({ seen, proof, isPast: (time) => Date.parse(time) < Date.now(), life: livenessOf });
 }
@@ -107,17 +105,13 @@ function judged(seen: readonly ClusterObject[], proof: Proof): NameDecision<Clus
  * Skips the machines that the stack creates for itself, and hosts whose engine does not answer. Such a host is still to
  * be prepared, or the update fails on it.
  */
-async function onEach<T>(hosts: readonly HostPlan[], ask: (engine: Engine) => Promise<T[]>): Promise<T[]> {
-  const remote = hosts.filter(
-    (host): host is SshHostPlan => host.kind === "ssh" && host.machine === undefined,
-  );
-  return (
-    await onHosts(
-      remote,
-      ask,
-      hosts.some(({ kind }) => kind === "local"),
-    )
-  ).found.flat();
+async function onEach<T>(
+  hosts: readonly HostPlan[],
+  ask: (engine: HostEngine) => Promise<T[]>,
+): Promise<T[]> {
+  const remote = sshHostsOf({ hosts }).filter(({ machine }) => machine === undefined);
+  const here = hosts.some(({ kind }) => kind === "local");
+  return (await onHosts(remote, ask, here)).found.flat();
 }
 
 function engineOf(host: HostPlan): string {

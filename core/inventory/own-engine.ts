@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { clientAddress } from "../engine/docker-address";
-import { PreconditionError } from "../base/errors";
+import { orUndefined, PreconditionError } from "../base/errors";
 import { localHost } from "../plan/host-choice";
 import { shellWord } from "../base/shell";
 import { readRecord } from "./cluster-record";
@@ -75,9 +75,6 @@ function recordedEngine(name: string): string | undefined {
 
 /** Follows symbolic links, because tools that provide an engine point /var/run/docker.sock at their own socket. */
 function resolved(address: string): string {
-  try {
-    return address.replace(/^unix:\/\/(\/.+)$/, (_, socket: string) => `unix://${realpathSync(socket)}`);
-  } catch {
-    return address;
-  }
+  const socket = /^unix:\/\/(\/.+)$/.exec(address)?.[1];
+  return (socket && orUndefined(() => `unix://${realpathSync(socket)}`)) ?? address;
 }

@@ -1,17 +1,17 @@
 // A user's Pulumi program leaves the place of its stack, and a copy of each cluster's plan for when that cannot be read.
 // A copy can outlive its cluster (see hosts/key-removal.ts), so it does not prove that the cluster still exists.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { nameRule } from "../config/fields/name";
 import type { ClusterPlan } from "../plan/types";
 import { stackFolder } from "../pulumi/stack-folder";
 import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
+import { namesIn, tryReadJson, tryReadText } from "../system/try-read";
 
 /** Records the plan that a Pulumi program is about to apply. */
 export function recordProgramPlan(plan: ClusterPlan): void {
-  mkdirSync(programFolder(plan.cluster), { recursive: true });
-  replaceFile(fileOf(plan.cluster), JSON.stringify(plan));
+  write(plan.cluster, "plan.json", JSON.stringify(plan));
 }
 
 /** The last known location of a cluster's stack. */
@@ -25,16 +25,11 @@ export interface ProgramPlace {
 }
 
 export function recordProgramPlace(name: string, place: ProgramPlace): void {
-  mkdirSync(programFolder(name), { recursive: true });
-  replaceFile(path.join(programFolder(name), "stack.json"), JSON.stringify(place));
+  write(name, "stack.json", JSON.stringify(place));
 }
 
 export function programPlace(name: string): ProgramPlace | undefined {
-  try {
-    return JSON.parse(readFileSync(path.join(programFolder(name), "stack.json"), "utf8")) as ProgramPlace;
-  } catch {
-    return undefined;
-  }
+  return tryReadJson(path.join(programFolder(name), "stack.json")) as ProgramPlace | undefined;
 }
 
 export function forgetProgramPlan(name: string): void {
@@ -43,8 +38,7 @@ export function forgetProgramPlan(name: string): void {
 
 /** Lists the clusters that programs on this machine have created, including those that were destroyed since. */
 export function programClusterNames(): string[] {
-  const folder = programFolder("");
-  return existsSync(folder) ? readdirSync(folder).sort() : [];
+  return namesIn(programFolder(""));
 }
 
 /**
@@ -67,16 +61,8 @@ function programFolder(name: string): string {
 
 export function programPlan(name: string): ClusterPlan | undefined {
   if (nameRule(name) !== undefined) return undefined;
-  try {
-    const plan = JSON.parse(readFileSync(fileOf(name), "utf8")) as ClusterPlan;
-    return (plan.schema as number) === 1 ? plan : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-function fileOf(name: string): string {
-  return path.join(programFolder(name), "plan.json");
+  const plan = tryReadJson(path.join(programFolder(name), "plan.json")) as ClusterPlan | undefined;
+  return (plan?.schema as number) === 1 ? plan : undefined;
 }
 
 /** Records the registry of a program's cluster, from which a drill pulls the base of its tools. A login stays in the stack. */
@@ -88,6 +74,10 @@ export function recordProgramRegistry(name: string, address: string | undefined)
 }
 
 export function programRegistry(name: string): string | undefined {
-  const file = path.join(programFolder(name), "registry");
-  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
+  return tryReadText(path.join(programFolder(name), "registry"));
+}
+
+function write(name: string, file: string, text: string): void {
+  mkdirSync(programFolder(name), { recursive: true });
+  replaceFile(path.join(programFolder(name), file), text);
 }

@@ -8,7 +8,7 @@ import { unlessDiskFull } from "../system/full-disk";
 import { backendText, pointerTo } from "../pulumi/backend-choice";
 import {
   backendWithPassword,
-  type Project,
+  type PulumiProject,
   projectAround,
   type Search,
   searchBackends,
@@ -17,9 +17,9 @@ import {
 import { type Located, locateStack } from "../pulumi/locate-stack";
 import type { ProgramStack } from "../pulumi/stack-folder";
 import { isService, namesOrganization, shortName } from "../pulumi/stack-name";
-import { listStacks } from "../pulumi/stack-state";
+import { listStacks, type Unknown } from "../pulumi/stack-state";
 import { project as ownProject, type StackState, type StateResource } from "../pulumi/state";
-import { programPlace, recordProgramPlace } from "./program-record";
+import { programPlace, type ProgramPlace, recordProgramPlace } from "./program-record";
 import { clusterIn } from "./stored-identity";
 import { plansIn } from "./stored-plans";
 
@@ -37,7 +37,8 @@ interface Unseen {
 }
 
 export async function findInPrograms(name: string): Promise<Search<InProgram> | Unseen> {
-  const [here, place] = [projectAround(), programPlace(name)];
+  const here = projectAround();
+  const place = programPlace(name);
   const likely = [process.env.PULUMI_STACK ?? "", place?.folder === here?.folder ? (place?.stack ?? "") : ""];
   const first = likely.find(Boolean) ?? name;
   let answer: Search<InProgram> = { kind: "absent" };
@@ -51,7 +52,7 @@ export async function findInPrograms(name: string): Promise<Search<InProgram> | 
       const where = backend === undefined ? "Pulumi Cloud" : backendText(backend);
       return { kind: "unseen", stack: { stack, backend: where, isInService: true } };
     }
-    answer = clusterOf(name, earlier, located);
+    answer = clusterInStack(name, earlier, located);
   }
   if (answer.kind !== "found") return answer;
   const { program, url } = answer.stack;
@@ -68,25 +69,36 @@ export async function findInPrograms(name: string): Promise<Search<InProgram> | 
 export async function recordOwnPlace(name: string, stack: string): Promise<void> {
   const { PULUMI_BACKEND_URL: given = "" } = process.env;
   const url = given === "" ? await usersBackend(projectAround()) : given;
+  recordProgramPlace(name, ownPlace(process.cwd(), stack, url, given !== ""));
+}
+
+/** @param isGiven whether the backend is in the program's environment, rather than the answer of `pulumi whoami` */
+export function ownPlace(
+  folder: string,
+  stack: string,
+  url: string | Unknown | undefined,
+  isGiven: boolean,
+): ProgramPlace {
   // The `pulumi` on PATH may be another one than the user ran, and may choose another backend.
-  const isPlausible =
-    typeof url === "string" && (given !== "" || isService(url) === namesOrganization(stack));
-  recordProgramPlace(name, {
-    folder: process.cwd(),
+  const isPlausible = typeof url === "string" && (isGiven || isService(url) === namesOrganization(stack));
+  return {
+    folder,
     stack: stack.replace(/^organization\/[^/]+\//, ""),
     backend: isPlausible ? pointerTo(url) : undefined,
-  });
+  };
 }
 
 async function inProject(
   name: string,
-  project: Project,
+  project: PulumiProject,
   url: string,
   first: string,
 ): Promise<Search<InProgram>> {
+  const inStack = async (stack: string): Promise<Search<InProgram>> =>
+    clusterInStack(name, project, await locateStack(stack, { url, folder: project.folder }));
   const isOurs = project.name === ownProject;
   // The caller has read our project's stack of that name.
-  const likely = isOurs && first === name ? undefined : await inStack(name, project, url, first);
+  const likely = isOurs && first === name ? undefined : await inStack(first);
   if (likely !== undefined && likely.kind !== "absent") return likely;
   const listed = await listStacks(url, isOurs ? undefined : project.folder);
   if ("why" in listed) return listed;
@@ -95,8 +107,12 @@ async function inProject(
     existsSync(path.join(project.folder, `Pulumi.${shortName(stack)}.yaml`));
   const answers: Search<InProgram>[] = [];
   for (const { name: stack } of listed)
-    if (stack !== first && (!isOurs || hasConfig(stack)))
-      answers.push(await inStack(name, project, url, stack));
+    if (stack !== first && (!isOurs || hasConfig(stack))) answers.push(await inStack(stack));
+  return onlyMatch(name, answers);
+}
+
+/** Combines the answers for all of a project's stacks. The cluster is absent only if every one was read. */
+export function onlyMatch(name: string, answers: readonly Search<InProgram>[]): Search<InProgram> {
   const found = answers.filter((one) => one.kind === "found");
   if (found.length <= 1)
     return found[0] ?? answers.find(({ kind }) => kind === "unknown") ?? { kind: "absent" };
@@ -107,16 +123,12 @@ async function inProject(
   };
 }
 
-async function inStack(
+/** Picks one cluster's resources from a stack that may have several clusters. */
+export function clusterInStack(
   name: string,
-  project: Project,
-  url: string,
-  stack: string,
-): Promise<Search<InProgram>> {
-  return clusterOf(name, project, await locateStack(stack, { url, folder: project.folder }));
-}
-
-function clusterOf(name: string, project: Project, read: Search<Located>): Search<InProgram> {
+  project: PulumiProject,
+  read: Search<Located>,
+): Search<InProgram> {
   if (read.kind !== "found") return read;
   const hasIt = (one: StateResource): boolean =>
     (plansIn([one])[0]?.plan.cluster ?? clusterIn([one])) === name;

@@ -9,14 +9,14 @@ import { openProjectStack } from "../pulumi/stack";
 import { givenFullName, namesOrganization, shortName } from "../pulumi/stack-name";
 import { findCluster } from "./find-cluster";
 import { programClusterNames, programPlace } from "./program-record";
+import { requireKnown } from "../pulumi/stack-state";
 
 /**
  * Returns undefined if the project has no such stack. The stack runs that project's program rather than an inline one.
  * @throws PreconditionError if that cannot be found out
  */
 export async function projectStack(name: string, folder = process.cwd()): Promise<Stack | undefined> {
-  const answer = await locateStack(name, { folder });
-  if (answer.kind === "unknown") throw new PreconditionError(answer.why);
+  const answer = requireKnown(await locateStack(name, { folder }));
   if (answer.kind === "absent") return requireNoneRunning(name, folder).then(() => undefined);
   const { url, isAlsoLocal } = answer.stack;
   if (isAlsoLocal === true)
@@ -35,8 +35,7 @@ async function requireNoneRunning(name: string, folder: string): Promise<void> {
     const { stack = "" } = programPlace(one) ?? {};
     const isSame = namesOrganization(stack) && stack.endsWith(`/${project}/${shortName(name)}`);
     if (!isSame || (given ?? stack) !== stack) continue;
-    const cluster = await findCluster(one);
-    if (cluster.kind === "unknown") throw new PreconditionError(cluster.why);
+    const cluster = requireKnown(await findCluster(one));
     if (cluster.kind === "found" && cluster.unseen !== undefined)
       throw new PreconditionError(unseenText(cluster.name, cluster.unseen));
   }

@@ -29,6 +29,17 @@ interface DockerOutputs {
     | null;
 }
 
+/** The labels that all of a cluster's objects have in common. */
+const ofCluster: readonly string[] = [
+  LABEL.id,
+  LABEL.creator,
+  LABEL.run,
+  LABEL.cluster,
+  LABEL.cell,
+  LABEL.expires,
+  LABEL.owner,
+];
+
 /** Collects what a stack's resources show of a cluster. Returns undefined if it has neither containers nor volumes. */
 export function remainsIn(resources: readonly Resource[], cluster: string): Remains | undefined {
   const ofKind = (kind: string): [string, DockerOutputs][] =>
@@ -38,7 +49,8 @@ export function remainsIn(resources: readonly Resource[], cluster: string): Rema
         ? [[name, outputs]]
         : [];
     });
-  const [containers, volumes] = [ofKind("container"), ofKind("volume")];
+  const containers = ofKind("container");
+  const volumes = ofKind("volume");
   const [any] = [...volumes, ...containers];
   if (any === undefined) return undefined;
   // The resources that release 0.2.0 created have no cluster in their names.
@@ -47,15 +59,6 @@ export function remainsIn(resources: readonly Resource[], cluster: string): Rema
     ({ urn }) => [cluster, owner].includes(ownerOf(urn)) && urn.includes("mesos:cluster:"),
   );
   const check = own.find(({ urn }) => typeAndName(urn)[1] === COMMAND.readiness)?.outputs?.stdin;
-  const ofCluster: readonly string[] = [
-    LABEL.id,
-    LABEL.creator,
-    LABEL.run,
-    LABEL.cluster,
-    LABEL.cell,
-    LABEL.expires,
-    LABEL.owner,
-  ];
   return {
     containers: new Map(containers.map(([name, outputs]) => [name, storedContainer(outputs, own)])),
     volumes: new Map(volumes.map(([name, outputs]) => [name, outputs.name ?? ""])),

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { stackFolder, stackNames } from "../pulumi/stack-folder";
 import { warmFolder } from "../system/paths";
@@ -6,6 +6,8 @@ import { replaceFile } from "../system/replace-file";
 import { earlierWarmFile } from "../../legacy/data/locks";
 import { holdersOf } from "./holds/hold";
 import type { Holder } from "./holds/purpose";
+import { namesIn, tryReadJson } from "../system/try-read";
+import { nameRule } from "../config/fields/name";
 
 /**
  * The lifecycle state of a warm (reusable) cluster. It is `in-use` during a test, and then moves through
@@ -55,17 +57,17 @@ export interface WarmStatus {
 
 /** Reads a warm cluster's record. Returns undefined if the cluster is not warm or the record is unreadable. */
 export function readWarm(name: string): WarmRecord | undefined {
-  try {
-    const record = JSON.parse(readFileSync(fileOf(name), "utf8")) as WarmRecord;
-    return record.name === name && (record.schema as number) === 1 ? record : undefined;
-  } catch {
-    return undefined;
-  }
+  // A label on the engine may name a cluster that we could not have created.
+  if (nameRule(name) !== undefined) return undefined;
+  const record = tryReadJson(fileOf(name)) as WarmRecord | undefined;
+  return record?.name === name && (record.schema as number) === 1 ? record : undefined;
 }
 
 export function allWarm(): WarmRecord[] {
-  const earlier = existsSync(warmFolder()) ? readdirSync(warmFolder()) : [];
-  const names = new Set([...stackNames(), ...earlier.map((file) => path.basename(file, ".json"))]);
+  const names = new Set([
+    ...stackNames(),
+    ...namesIn(warmFolder()).map((file) => path.basename(file, ".json")),
+  ]);
   return [...names].flatMap((name) => readWarm(name) ?? []);
 }
 

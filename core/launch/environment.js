@@ -5,7 +5,7 @@
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
-const { root, home, cacheDir, stateDir, passphraseFile } = require("./layout");
+const { root, home, cacheDir, backendDir, passphraseFile } = require("./layout");
 const { backendUrl } = require("./backend");
 const { readDecision } = require("./chosen-tools");
 const { loginFolder, mayBeLoggedIn } = require("./login");
@@ -36,7 +36,7 @@ function environmentOf(decision) {
     // Pulumi needs both USER and HOME to identify a user who is not in /etc/passwd.
     USER: userName(),
     HOME: home,
-    PULUMI_BACKEND_URL: backendUrl(stateDir),
+    PULUMI_BACKEND_URL: backendUrl(backendDir),
     PULUMI_SKIP_UPDATE_CHECK: "true",
     NODE_COMPILE_CACHE: path.join(cacheDir, "node-compile"),
     // Use our own PULUMI_HOME. Pulumi downloads any further plugins into it, such as Google Cloud's, when needed.
@@ -113,7 +113,7 @@ function hasOwnBackend(folder) {
   const text = fs.readFileSync(file, "utf8");
   if (!text.includes("backend")) return false;
   const project = require("yaml").parseDocument(text);
-  const stacks = path.join(stateDir, ".pulumi", "stacks", String(project.get("name")));
+  const stacks = path.join(backendDir, ".pulumi", "stacks", String(project.get("name")));
   // The CLI's clusters share a project name with this clone, so count only the stacks that have their config here.
   const isUsed = (fs.existsSync(stacks) ? fs.readdirSync(stacks) : []).some((name) =>
     fs.existsSync(path.join(folder, `Pulumi.${name.replace(/\.json(?:\.gz)?$/, "")}.yaml`)),

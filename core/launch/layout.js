@@ -30,7 +30,7 @@ const xdg = (variable, fallback) => {
 /** The folder for built and downloaded tools. It is safe to delete at any time. */
 const cacheDir = xdg("XDG_CACHE_HOME", ".cache");
 /** The folder in which Pulumi stores the state of our stacks. */
-const stateDir = path.join(xdg("XDG_STATE_HOME", ".local/state"), "pulumi");
+const backendDir = path.join(xdg("XDG_STATE_HOME", ".local/state"), "pulumi");
 /** The passphrase file is stored separately from the state that it encrypts. */
 const passphraseFile = path.join(xdg("XDG_CONFIG_HOME", ".config"), "passphrase");
 /** The file that records which Pulumi CLI and plugins the setup script chose (see chosen-tools.js). */
@@ -62,7 +62,7 @@ module.exports = {
   root,
   home,
   cacheDir,
-  stateDir,
+  backendDir,
   passphraseFile,
   decisionFile,
   ownPulumiHome,

@@ -4,13 +4,13 @@ const fs = require("node:fs");
 const path = require("node:path");
 const crypto = require("node:crypto");
 const { folderOf } = require("./backend");
-const { passphraseFile, stateDir } = require("./layout");
+const { passphraseFile, backendDir } = require("./layout");
 const { Precondition } = require("./precondition");
 
 /** Whether the state folder and the passphrase file exist. The file must be non-empty and private to this user. */
 function statePresent() {
   const file = fs.statSync(passphraseFile, { throwIfNoEntry: false });
-  return fs.existsSync(stateDir) && file !== undefined && file.size > 0 && (file.mode & 0o077) === 0;
+  return fs.existsSync(backendDir) && file !== undefined && file.size > 0 && (file.mode & 0o077) === 0;
 }
 
 /**
@@ -18,7 +18,7 @@ function statePresent() {
  * @param {(line: string) => void} say
  */
 function makeState(say) {
-  fs.mkdirSync(stateDir, { recursive: true, mode: 0o700 });
+  fs.mkdirSync(backendDir, { recursive: true, mode: 0o700 });
   fs.mkdirSync(path.dirname(passphraseFile), { recursive: true, mode: 0o700 });
   if (!fs.existsSync(passphraseFile)) makePassphrase(say);
   // Do not replace an empty file silently: the real passphrase may be stored elsewhere.
@@ -60,7 +60,7 @@ function makeFolder(folder, purpose, variables) {
 }
 
 /** @param {(line: string) => void} say @param {string} state */
-function makePassphrase(say, state = stateDir) {
+function makePassphrase(say, state = backendDir) {
   const stacks = path.join(state, ".pulumi", "stacks");
   if (fs.existsSync(stacks)) say(`warning: ${stacks} may hold stacks that only an earlier passphrase opens`);
   // Write a temporary file and hard-link it into place, so that concurrent setup runs end up with the same passphrase.

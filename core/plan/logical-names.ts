@@ -107,6 +107,11 @@ export function typeAndName(urn: string): readonly [type: string, name: string] 
   return [types.split("$").at(-1) ?? "", name.slice(name.indexOf("/") + 1)];
 }
 
+/** Extracts a resource's name from its URN, with any cluster prefix. The name itself may contain `::`. */
+export function resourceName(urn: string): string {
+  return urn.split("::").slice(3).join("::");
+}
+
 /** Extracts the `hostId` from the name of a resource on a host: `master-1@10.0.0.11`, `h1@10.0.0.11-check`. */
 export function hostOfResource(urn: string): string | undefined {
   return /@(\d+(?:\.\d+){3,})/.exec(typeAndName(urn)[1])?.[1];

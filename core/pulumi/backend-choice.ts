@@ -55,11 +55,11 @@ export function absoluteBackend(url: string, base: string): string {
 }
 
 export function isSameBackend(one: string, other: string): boolean {
-  const [a, b] = [one, other].map((url) => {
+  const normalized = (url: string): string => {
     const folder = launchScript("backend").folderOf(url);
     return folder === undefined ? withoutPassword(url) : path.resolve(folder);
-  });
-  return a === b;
+  };
+  return normalized(one) === normalized(other);
 }
 
 /** Returns what a record or a job stores of a backend. */

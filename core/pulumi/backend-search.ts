@@ -22,14 +22,14 @@ export type Search<Stack> =
   | Unknown;
 
 /** A user's Pulumi project. */
-export interface Project {
+export interface PulumiProject {
   readonly folder: string;
   readonly name: string;
   /** Its `backend.url`. */
   readonly backend: string | undefined;
 }
 
-export function projectAround(folder = process.cwd()): Project | undefined {
+export function projectAround(folder = process.cwd()): PulumiProject | undefined {
   const file = ["yaml", "yml", "json"].map((type) => path.join(folder, `Pulumi.${type}`)).find(existsSync);
   if (file === undefined)
     return path.dirname(folder) === folder ? undefined : projectAround(path.dirname(folder));
@@ -79,7 +79,9 @@ export async function backendWithPassword(pointer: string): Promise<string> {
 }
 
 /** Asks Pulumi which backend it would use without our default. Undefined if the user has none. */
-export async function usersBackend(project: Project | undefined): Promise<string | Unknown | undefined> {
+export async function usersBackend(
+  project: PulumiProject | undefined,
+): Promise<string | Unknown | undefined> {
   const { loginFolder, mayBeLoggedIn } = launchScript("login");
   if (project?.backend === undefined && !mayBeLoggedIn()) return undefined;
   const folder = project?.folder ?? process.cwd();

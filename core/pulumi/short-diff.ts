@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import type { StateResource } from "./state";
 
 /**
  * The variable that stands for a command's long stdin in a diff. `hideDiffs` alone is not enough: if it hides a resource's
@@ -12,10 +13,6 @@ export function digestEnvironment(text: string): Record<string, string> {
 }
 
 /** Whether a command in the state has the variable. */
-export function hasDigest({
-  outputs,
-}: {
-  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
-}): boolean {
+export function hasDigest({ outputs }: Pick<StateResource, "outputs">): boolean {
   return Object.hasOwn(outputs?.environment ?? {}, digestVariable);
 }

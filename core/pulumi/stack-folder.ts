@@ -1,6 +1,6 @@
 // The Pulumi project in which the CLI runs a stack: a folder in our state folder.
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { nameRule } from "../config/fields/name";
 import { helperVariables } from "../engine/helper-command";
@@ -14,6 +14,7 @@ import { backendOf, nameInPulumi, useBackend, variablesFor } from "./backend-cho
 import { withoutPassword } from "./backend-url";
 import { project, type StackState } from "./state";
 import { environment } from "../engine/own-environment";
+import { namesIn } from "../system/try-read";
 
 /** A stack of a user's own Pulumi project. */
 export interface ProgramStack {
@@ -82,8 +83,7 @@ export function pulumiCommandLine(name: string, args: string, program?: ProgramS
 
 /** Names of the stacks that the CLI created on this machine. */
 export function stackNames(): string[] {
-  const folder = path.join(stateDir(), "stacks");
-  return existsSync(folder) ? readdirSync(folder).sort() : [];
+  return namesIn(path.join(stateDir(), "stacks"));
 }
 
 /** Deletes this machine's folder for a stack, with its cluster's record. */
@@ -92,7 +92,7 @@ export function removeStackFolder(name: string): void {
   const folder = stackFolder(name);
   forgetSelection(folder);
   // Delete the cluster's records last. If this process is killed, they tell `gc` to finish the removal.
-  const rest = (existsSync(folder) ? readdirSync(folder) : []).filter((file) => !records.includes(file));
+  const rest = namesIn(folder).filter((file) => !records.includes(file));
   for (const file of rest) rmSync(path.join(folder, file), { recursive: true, force: true });
   rmSync(folder, { recursive: true, force: true });
 }

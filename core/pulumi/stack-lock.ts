@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -16,6 +16,7 @@ import { fullOutput } from "./failure";
 import { type ProgramStack, pulumiCommandLine, stackFolder } from "./stack-folder";
 import { shortName } from "./stack-name";
 import { StateFiles } from "./state-files";
+import { namesIn, tryReadJson } from "../system/try-read";
 
 /** Thrown if a process that may be alive has locked a stack. */
 export class StackLockedError extends PreconditionError {}
@@ -90,17 +91,10 @@ async function noted<T>(name: string, run: () => Promise<T>): Promise<T> {
 
 function startedHere(name: string): StartedPulumi[] {
   const folder = stackFolder(name);
-  const files = (existsSync(folder) ? readdirSync(folder) : []).filter((file) =>
-    /^pulumi-\d+\.json$/.test(file),
-  );
-  return files.flatMap((file) => {
-    try {
-      const { process, ...note } = JSON.parse(readFileSync(path.join(folder, file), "utf8")) as Note;
-      return [{ ...note, pid: pidOf(process), life: livenessOf(process) }];
-    } catch {
-      return [];
-    }
-  });
+  return namesIn(folder)
+    .filter((file) => /^pulumi-\d+\.json$/.test(file))
+    .flatMap((file) => (tryReadJson(path.join(folder, file)) as Note | undefined) ?? [])
+    .map(({ process, ...note }) => ({ ...note, pid: pidOf(process), life: livenessOf(process) }));
 }
 
 /** Returns undefined for other errors. Format: pulumi/pulumi pkg/backend/diy/lock.go. Pulumi Cloud names no holder. */

@@ -18,6 +18,7 @@ import { withStackLock } from "./stack-lock";
 import { isService, shortName } from "./stack-name";
 import type { StackState } from "./state";
 import { privateStacks, StateFiles } from "./state-files";
+import { PreconditionError } from "../base/errors";
 
 /** The answer to a question that could not be answered. `why` ends with a remedy. */
 export interface Unknown {
@@ -59,7 +60,9 @@ export interface ReadOptions {
 }
 
 const fullNames = "--fully-qualify-stack-names";
-const [readSeconds, changeSeconds] = [60, 7200];
+const unattended = ["--yes", "--skip-preview", "--suppress-outputs"];
+const readSeconds = 60;
+const changeSeconds = 7200;
 
 /** Reads the stack of exactly this name. To find a stack, use `locateStack`. */
 export async function readStack(name: string, url: string, options: ReadOptions = {}): Promise<StackRead> {
@@ -70,11 +73,8 @@ export async function readStack(name: string, url: string, options: ReadOptions 
     const known = isPrivate(url) ? files?.read() : undefined;
     if (known !== undefined) return known === "absent" ? { kind: "absent" } : { kind: "found", state: known };
     // `file://.` is relative to the stack's own folder.
-    const exported = await ask(
-      ["stack", "export", "--stack", name],
-      url,
-      folder ?? projectFolder(shortName(name)),
-    );
+    const cwd = folder ?? projectFolder(shortName(name));
+    const exported = await ask(["stack", "export", "--stack", name], url, cwd);
     return { kind: "found", state: (exported as { deployment?: StackState | null }).deployment ?? {} };
   } catch (error) {
     if (isNotFound(error)) return { kind: "absent" };
@@ -134,15 +134,7 @@ export async function refreshStack(
   target: string,
   more: readonly string[] = [],
 ): Promise<void> {
-  await change(stack, [
-    "refresh",
-    "--yes",
-    "--skip-preview",
-    "--suppress-outputs",
-    "--target",
-    target,
-    ...more,
-  ]);
+  await change(stack, ["refresh", ...unattended, "--target", target, ...more]);
 }
 
 /** Reads the state as it is now, also in our private backend. */
@@ -195,14 +187,7 @@ export async function destroyStack(stack: KnownStack, isLocal = false): Promise<
   const files = isLocal && !isPrivate(url) ? StateFiles.of(url, stack.name) : undefined;
   // An unreachable host must not prevent the cleanup of the others.
   const how = isLocal ? ["--parallel", "64"] : ["--continue-on-error"];
-  await change(stack, [
-    "destroy",
-    "--yes",
-    "--skip-preview",
-    "--suppress-outputs",
-    ...how,
-    ...(files ? ["--remove"] : []),
-  ]);
+  await change(stack, ["destroy", ...unattended, ...how, ...(files ? ["--remove"] : [])]);
   files?.removeBackups();
   return files !== undefined;
 }
@@ -226,6 +211,17 @@ export async function removeStack(stack: KnownStack, isDamaged = false): Promise
 export function lacksRoom(name: string): boolean {
   const files = StateFiles.of(backendOf(name), name);
   return files !== undefined && [files.root, stateDir()].some(isNearlyFull);
+}
+
+/**
+ * For a caller that cannot go on without an answer. What could not be read must never count as absent.
+ * @throws PreconditionError if the answer is unknown
+ */
+export function requireKnown<Answer extends { readonly kind: string }>(
+  answer: Answer,
+): Exclude<Answer, Unknown> {
+  if (answer.kind === "unknown") throw new PreconditionError((answer as Answer & Unknown).why);
+  return answer as Exclude<Answer, Unknown>;
 }
 
 export function unreadable(what: string, url: string | undefined, error: unknown): Unknown {
@@ -268,19 +264,9 @@ async function change(
     ...variablesFor(backendOf(name)),
     ...(await withoutDeadAgent()),
   };
-  if (program !== undefined) {
-    await runPulumi([...args, "--stack", program.stack], {
-      folder: program.folder,
-      env,
-      timeout: changeSeconds,
-      input,
-    });
-    return;
-  }
-  const call = { folder: prepareStackFolder(name, state), env, timeout: changeSeconds };
-  await withStackLock(
-    name,
-    () => runPulumi([...args, "--stack", nameInPulumi(name)], { ...call, input }),
-    () => runPulumi(["cancel", "--yes", "--stack", nameInPulumi(name)], call),
-  );
+  const call = { folder: program?.folder ?? prepareStackFolder(name, state), env, timeout: changeSeconds };
+  const stack = ["--stack", program?.stack ?? nameInPulumi(name)];
+  const run = (): Promise<string> => runPulumi([...args, ...stack], { ...call, input });
+  const cancel = (): Promise<string> => runPulumi(["cancel", "--yes", ...stack], call);
+  await (program === undefined ? withStackLock(name, run, cancel) : run());
 }

@@ -23,7 +23,7 @@ import { backendOf, nameInPulumi, useBackend, variablesFor } from "./backend-cho
 import type { Located } from "./locate-stack";
 import { clearLocks, StackLockedError, withStackLock } from "./stack-lock";
 import { isService } from "./stack-name";
-import { inDefaultOrganization, readStack } from "./stack-state";
+import { inDefaultOrganization, readStack, requireKnown } from "./stack-state";
 import { concurrentChangeText } from "./up-outcome";
 import { project, type StackState } from "./state";
 import { addedVariables, environment } from "../engine/own-environment";
@@ -93,8 +93,7 @@ function existing(inPulumi: string, workspace: LocalWorkspace): Promise<Stack> {
 }
 
 async function read(name: string): Promise<Read> {
-  const answer = await readStack(nameInPulumi(name), backendOf(name), { mayBeNew: true });
-  if (answer.kind === "unknown") throw new PreconditionError(answer.why);
+  const answer = requireKnown(await readStack(nameInPulumi(name), backendOf(name), { mayBeNew: true }));
   return { state: answer.kind === "found" ? answer.state : undefined };
 }
 

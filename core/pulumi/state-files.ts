@@ -1,12 +1,13 @@
 // The only module that knows the files of a backend in a folder. It reads and deletes stacks only in our private backend,
 // and on a full disk. Elsewhere it does what Pulumi has no command for: it lists backups and locks.
 // Source: pulumi/pulumi pkg/backend/diy/state.go and lock.go.
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { LockHolder, StackLock } from "../plan/guards/locks";
 import { launchScript } from "../system/launch";
 import { project, type StackState } from "./state";
+import { namesIn } from "../system/try-read";
 
 /** The files of one stack. */
 export class StateFiles {
@@ -103,18 +104,13 @@ function stateIn(file: string): StackState | "damaged" | undefined {
   }
 }
 
-/** @throws if the folder exists, but cannot be read */
 function filesIn(folder: string): string[] {
-  return existsSync(folder)
-    ? readdirSync(folder)
-        .sort()
-        .map((name) => path.join(folder, name))
-    : [];
+  return namesIn(folder).map((name) => path.join(folder, name));
 }
 
 /** Lists the stacks of our private backend. */
 export function privateStacks(url: string): string[] {
-  return filesIn(path.join(StateFiles.of(url, "")?.root ?? "", "stacks", project)).flatMap(
-    (file) => /^(.*)\.json(?:\.gz|\.zst)?$/.exec(path.basename(file))?.[1] ?? [],
+  return namesIn(path.join(StateFiles.of(url, "")?.root ?? "", "stacks", project)).flatMap(
+    (file) => /^(.*)\.json(?:\.gz|\.zst)?$/.exec(file)?.[1] ?? [],
   );
 }

@@ -6,6 +6,7 @@ import {
   customExecutorOf,
   isExecutorFailure,
   isLost,
+  isPidOf,
   type OperatorState,
   type OperatorTask,
 } from "./operator-state";
@@ -101,7 +102,7 @@ type Place = Pick<ReadinessNode, "address" | "port">;
 /** Leaves out the tasks of all other agents. */
 function onAgents(state: OperatorState, agents: readonly Place[]): OperatorState {
   const ids = (state.get_agents?.agents ?? [])
-    .filter(({ pid }) => agents.some(({ address, port }) => pid?.endsWith(`@${address}:${port}`)))
+    .filter(({ pid }) => agents.some((agent) => isPidOf(pid, agent)))
     .map(({ agent_info }) => agent_info.id?.value);
   const tasks = (state.get_tasks?.tasks ?? []).filter((task) => ids.includes(task.agent_id?.value));
   return { ...state, get_tasks: { tasks } };

@@ -109,3 +109,11 @@ export function customExecutorOf(task: OperatorTask, { get_executors }: Operator
 export function isExecutorFailure(reason: string | undefined): boolean {
   return reason === "REASON_EXECUTOR_TERMINATED" || reason === "REASON_EXECUTOR_REREGISTRATION_TIMEOUT";
 }
+
+/** Whether a libprocess pid, such as `slave(1)@10.0.0.7:5051`, is that of a node. */
+export function isPidOf(
+  pid: string | undefined,
+  node: { readonly address: string; readonly port: number },
+): boolean {
+  return pid?.endsWith(`@${node.address}:${node.port}`) === true;
+}

@@ -1,5 +1,5 @@
 // For files that another process may remove at any moment, or that another user may own.
-import { type Dirent, lstatSync, readdirSync, readFileSync, type Stats } from "node:fs";
+import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync, type Stats } from "node:fs";
 import { orUndefined } from "../base/errors";
 import { parseJson } from "../base/json";
 
@@ -21,4 +21,9 @@ export function tryReadFolder(folder: string): Dirent[] {
 /** Inspects a path without following a final link. Returns undefined if it is missing or inaccessible. */
 export function tryLstat(file: string): Stats | undefined {
   return orUndefined(() => lstatSync(file));
+}
+
+/** Lists a folder in alphabetical order. Unlike `tryReadFolder`, it throws if the folder exists but cannot be read. */
+export function namesIn(folder: string): string[] {
+  return existsSync(folder) ? readdirSync(folder).sort() : [];
 }

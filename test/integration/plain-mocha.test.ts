@@ -18,7 +18,7 @@ describe("npx mocha", () => {
     const sabotage = scratch.file(
       "sabotage.js",
       `require("node:assert/strict").deepEqual = () => {
-         throw new Error("state in " + require(${JSON.stringify(path.join(root, "core/launch/layout"))}).stateDir);
+         throw new Error("state in " + require(${JSON.stringify(path.join(root, "core/launch/layout"))}).backendDir);
        };`,
     );
     const file = "test/unit/docs/manual.test.ts";

@@ -11,7 +11,7 @@ const token = "gcp:organizations/getClientConfig:getClientConfig";
  * `pulumi up --json` would print it.
  * @param parent the resource whose provider is queried, or undefined for the default provider
  */
-export async function clientConfig(
+export async function providerCredentials(
   parent?: pulumi.Resource,
 ): Promise<{ accessToken: string; project: string }> {
   const request = new ResourceInvokeRequest();

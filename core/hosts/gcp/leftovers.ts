@@ -1,6 +1,6 @@
 import { printable } from "../../base/text";
 import { exportState } from "../../pulumi/stack-state";
-import { refusalsIn } from "./refusals";
+import { googleRefusalsIn } from "./refusals";
 
 /** The `--target` pattern that selects a stack's machines. */
 export const machineUrns = "**:Instance::*";
@@ -18,7 +18,7 @@ export async function gcpLeftoversMessage(name: string, failure: string): Promis
       const { name: id = "", email = id, project } = outputs as Record<string, string | undefined>;
       return { project, text: `${type.replace(/^.*\/|:\w+$/g, "")} ${email}` };
     });
-  const refusals = refusalsIn(failure, left[0]?.project ?? "PROJECT");
+  const refusals = googleRefusalsIn(failure, left[0]?.project ?? "PROJECT");
   return [
     left.length === 0
       ? `the machines of ${name}`

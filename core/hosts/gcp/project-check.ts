@@ -6,9 +6,9 @@ import type { GcpPlan } from "../../plan/hosts/gcp";
 import { violates, type Policy } from "../../plan/hosts/gcp-policies";
 import { exceededQuotas, type Quota } from "../../plan/hosts/gcp-quotas";
 import { existingCount } from "../../inventory/resource-history";
-import { clientConfig } from "./client-config";
+import { providerCredentials } from "./client-config";
 import { googleApis, type GoogleApis } from "./google-apis";
-import { constraints, forbiddenByPolicy, missingRole, overQuota, refusalsIn, roles } from "./refusals";
+import { constraints, forbiddenByPolicy, missingRole, overQuota, googleRefusalsIn, roles } from "./refusals";
 
 /**
  * The environment variable that disables the Google Cloud project check when set to `off`. This is useful if
@@ -24,11 +24,12 @@ export const checkVariable = "MESOS_MATRIX_GCP_CHECK";
  */
 export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?: Resource): Promise<void> {
   if (process.env[checkVariable] === "off") return;
-  const client = await clientConfig(parent).catch((error: unknown) => {
-    refuse(refusalsIn(failureMessage(error), target.project ?? ""));
+  const client = await providerCredentials(parent).catch((error: unknown) => {
+    refuse(googleRefusalsIn(failureMessage(error), target.project ?? ""));
     return { accessToken: "", project: "" };
   });
-  const [accessToken, project] = [client.accessToken, target.project ?? client.project];
+  const { accessToken } = client;
+  const project = target.project ?? client.project;
   if (accessToken === "" || project === "") return;
 
   const machines = target.count - (await existingCount(plan.network, "gcp:compute/instance:Instance"));
@@ -46,7 +47,7 @@ export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?
   ]);
   refuse(
     answers.flatMap((answer) =>
-      answer.status === "fulfilled" ? answer.value : refusalsIn(failureMessage(answer.reason), project),
+      answer.status === "fulfilled" ? answer.value : googleRefusalsIn(failureMessage(answer.reason), project),
     ),
   );
 }

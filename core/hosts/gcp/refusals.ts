@@ -76,7 +76,7 @@ export function overQuota(
  * Finds known problems in an error from Google's API or provider, and returns our own message for each. Returns
  * an empty list if none is recognised.
  */
-export function refusalsIn(text: string, project: string): string[] {
+export function googleRefusalsIn(text: string, project: string): string[] {
   const all = (pattern: RegExp): RegExpExecArray[] => [...text.matchAll(pattern)];
   const found = [
     ...all(
@@ -132,7 +132,7 @@ export function refusalsIn(text: string, project: string): string[] {
 export function refusalOfUpdate(target: TargetSpec, errors: readonly string[]): string | undefined {
   if (target.kind !== "gcp") return undefined;
   const project = target.project ?? projectOfEnvironment() ?? "PROJECT";
-  const refusals = errors.map((error) => refusalsIn(error, project));
+  const refusals = errors.map((error) => googleRefusalsIn(error, project));
   const others = errors.filter((_, i) => refusals[i]?.length === 0);
   return others.length === errors.length
     ? undefined

@@ -1,7 +1,6 @@
 // A process must hold a cluster before it changes it. Each hold is one lock file, `locks/<name>.<id>.<purpose>`, that
 // names its process, so a hold ends when that process dies. purpose.ts says which holds may overlap.
 import { randomBytes } from "node:crypto";
-import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { nameRule } from "../../config/fields/name";
@@ -21,6 +20,7 @@ import { isAncestor, livenessOf, ownProcess } from "../../system/process-name";
 import { readRecord } from "../cluster-record";
 import { earlierHolders, lockOutEarlierRelease } from "../../../legacy/data/locks";
 import { admits, isPurpose, purposeText, type Holder, type Purpose } from "./purpose";
+import { namesIn } from "../../system/try-read";
 
 /** Lasts until it is released, or its process ends. */
 export interface Hold extends Lock, Disposable {}
@@ -201,7 +201,7 @@ function holdFiles(name: string | undefined): string[] {
 }
 
 function lockFiles(folder: string, name: string | undefined): string[] {
-  return (existsSync(folder) ? readdirSync(folder) : [])
+  return namesIn(folder)
     .filter((file) => name === undefined || file.startsWith(`${name}.`))
     .map((file) => path.join(folder, file));
 }

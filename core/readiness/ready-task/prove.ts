@@ -11,6 +11,7 @@ import { leaderAmong } from "../judge";
 import type { NodeObservation } from "../observation";
 import { readyTaskFramework, hasEnded, runTasks, type Statuses } from "./run";
 import { capabilitiesFor, isFull, type ListedAgent, type ReadyTask, roleFor } from "./tasks";
+import { isPidOf } from "../operator-state";
 
 /** A task that did not finish. */
 export interface TaskFailure {
@@ -71,8 +72,8 @@ export async function proveByTasks(
   const byRole = new Map<string, ReadyTask[]>();
   const failures: TaskFailure[] = [];
   for (const agent of agents) {
-    const { key, address, port } = agent.node;
-    const listed = slaves.findLast(({ pid }) => pid.endsWith(`@${address}:${port}`));
+    const { key } = agent.node;
+    const listed = slaves.findLast(({ pid }) => isPidOf(pid, agent.node));
     if (listed === undefined)
       failures.push({ condition: `${key} runs a task (the master does not list it)`, stderr: [] });
     else if (isFull(listed)) onProgress(`${key} gets no task: other tasks use all of it`);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { bringUp } from "../../../automation/clusters/update/up";
 import { recordCluster } from "../../../core/inventory/cluster-record";
-import { isStillDeployed, localPlan } from "../../../core/inventory/deployed";
+import { localPlan, unchangedStack } from "../../../core/inventory/deployed";
 import { reconcile } from "../../../core/inventory/reconcile";
 import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
 import { preparedCluster, type PreparedCluster } from "../../../core/plan/prepared-cluster";
@@ -28,7 +28,7 @@ describe("concurrent change detection", () => {
       using scratch = new Scratch();
       using _env = withEnv({ XDG_STATE_HOME: scratch.path, PULUMI_BACKEND_URL: undefined });
       if (before !== undefined) recordCluster(first);
-      assert.equal(await isStillDeployed("raced", before), true);
+      assert.ok(await unchangedStack("raced", before));
 
       recordCluster(theirs);
       // Pass a signal that is already aborted, so that no container is created even if the check under test is broken.

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { refusalsIn } from "../../../core/hosts/gcp/refusals";
+import { googleRefusalsIn } from "../../../core/hosts/gcp/refusals";
 import { asUser, script } from "../../../core/hosts/script";
 import { hostSetups } from "../../../core/plan/host-setups";
 import { billingNote, nameOn, planGcp } from "../../../core/plan/hosts/gcp";
@@ -165,7 +165,7 @@ describe("Google Cloud error translation", () => {
       "reset iam.disableServiceAccountCreation",
   })) {
     it(`suggests "gcloud ... ${command}"`, () => {
-      const [refusal = "", ...others] = refusalsIn(`h1: ${error}\nh2: ${error}`, "p");
+      const [refusal = "", ...others] = googleRefusalsIn(`h1: ${error}\nh2: ${error}`, "p");
       assert.match(refusal, /^[^\n]{1,200}\.\n {2}gcloud [^\n]+$/);
       assert.ok(refusal.includes(command), refusal);
       assert.deepEqual(others, []);
@@ -173,7 +173,7 @@ describe("Google Cloud error translation", () => {
   }
 
   it("suggests nothing for a transient server error", () => {
-    assert.deepEqual(refusalsIn("Error 503: Internal error. Please try again", "p"), []);
+    assert.deepEqual(googleRefusalsIn("Error 503: Internal error. Please try again", "p"), []);
   });
 });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { keyFile } from "../../../core/hosts/hosts-of-stack";
+import { writeKeyFile } from "../../../core/hosts/hosts-of-stack";
 import { usableLogin } from "../../../core/hosts/logins";
 import { recordedHosts, recordHosts } from "../../../core/inventory/host-record";
 import { withEnv } from "../../helpers/with-env";
@@ -17,7 +17,7 @@ function recordHost(...clusters: string[]): string[] {
     hostKey: "ssh-ed25519 AAAA",
     knownHosts: undefined,
   };
-  const identity = keyFile("pool", 0, "planted");
+  const identity = writeKeyFile("pool", 0, "planted");
   const login = usableLogin({
     name: "h1",
     login: { ...given, identity },
@@ -31,7 +31,7 @@ function recordHost(...clusters: string[]): string[] {
 
 function inProcess(script: string): void {
   const module = JSON.stringify(require.resolve("../../../core/hosts/hosts-of-stack"));
-  spawnSync(process.execPath, ["-e", `const { keyFile } = require(${module}); ${script}`], {
+  spawnSync(process.execPath, ["-e", `const { writeKeyFile } = require(${module}); ${script}`], {
     stdio: "inherit",
   });
 }
@@ -70,30 +70,30 @@ describe("our copies of ssh keys", () => {
   });
 
   it("do not outlive a process that only planned, as a preview does", () => {
-    inProcess('keyFile("pool", 0, "planted")');
+    inProcess('writeKeyFile("pool", 0, "planted")');
     assert.deepEqual(keys(), []);
   });
 
   it("stay as they are if another key is previewed for an existing cluster", () => {
     const [key = ""] = recordHost("a");
-    inProcess('keyFile("pool", 0, "previewed")');
+    inProcess('writeKeyFile("pool", 0, "previewed")');
     assert.deepEqual([keys(), readFileSync(key, "utf8")], [["pool-1"], "planted\n"]);
   });
 
   it("are replaced once another key is recorded, which then keeps its path", async () => {
     recordHost("a");
-    const identity = keyFile("pool", 0, "new");
+    const identity = writeKeyFile("pool", 0, "new");
     recordHosts({
       cluster: "a",
       hosts: recordedHosts("a").map((host) => ({ ...host, login: { ...host.login, identity } })),
     });
     await docker.run("gc");
     assert.deepEqual([keys(), readFileSync(identity, "utf8")], [[path.basename(identity)], "new\n"]);
-    assert.equal(keyFile("pool", 0, "new"), identity);
+    assert.equal(writeKeyFile("pool", 0, "new"), identity);
   });
 
   it("are deleted by gc if that process was killed, or an earlier release left them", async () => {
-    inProcess('keyFile("pool", 0, "planted"); process.kill(process.pid, "SIGKILL")');
+    inProcess('writeKeyFile("pool", 0, "planted"); process.kill(process.pid, "SIGKILL")');
     mkdirSync(path.join(docker.folder, "mesos-matrix", "hosts"));
     writeFileSync(path.join(docker.folder, "mesos-matrix", "keys", "earlier"), "planted");
     await docker.run("gc", "--dry-run");

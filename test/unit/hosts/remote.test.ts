@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { agentGroup, clusterSpec, image, marathon, planInputs, sshTarget } from "../fixtures";
-import { listeningPorts, ownAddresses } from "../../../core/hosts/survey";
+import { listeningPorts, localAddresses } from "../../../core/hosts/survey";
 import { hostFor } from "../../../core/plan/host-choice";
 import { choosePorts, covers, portsFrom, portsText, type TakenPorts } from "../../../core/plan/ports";
 import { planCluster } from "../../../core/plan/cluster";
@@ -165,6 +165,6 @@ describe("parsing of a host's /proc/net files", () => {
       "     |-- 127.0.0.1",
       "        /32 host LOCAL",
     ].join("\n");
-    assert.deepEqual(ownAddresses(table), ["10.0.0.11"]);
+    assert.deepEqual(localAddresses(table), ["10.0.0.11"]);
   });
 });

@@ -5,8 +5,8 @@ import { load } from "./machine";
 
 describe("a unit test", () => {
   it("has a cache, a state, a passphrase and a Docker socket of its run's own", () => {
-    const { cacheDir, stateDir, passphraseFile } = load("core/launch/layout.js") as Record<string, string>;
-    for (const place of [cacheDir, stateDir, passphraseFile, process.env.DOCKER_HOST])
+    const { cacheDir, backendDir, passphraseFile } = load("core/launch/layout.js") as Record<string, string>;
+    for (const place of [cacheDir, backendDir, passphraseFile, process.env.DOCKER_HOST])
       assert.ok(place?.includes(`${runFolder}/`), place);
   });
 
