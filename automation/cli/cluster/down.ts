@@ -40,8 +40,13 @@ export async function downCommand(
   if (forgotten === undefined)
     say(removed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
   if (note !== undefined) say(note);
-  if (process.env.MESOS_MATRIX_CLUSTER === name)
-    say(`this shell still has the cluster's variables: ${unsetCommand()}`);
+  // If the variables of `eval "$(mesos-matrix env NAME)"` stayed set, they could point a test at another cluster that
+  // now uses the same addresses.
+  if (process.env.MESOS_MATRIX_CLUSTER === name) {
+    const { isTestVariable } = await import("../../clusters/access/test-variables.js");
+    const names = Object.keys(process.env).filter(isTestVariable);
+    say(`this shell still has the cluster's variables: unset ${names.join(" ")}`);
+  }
   return 0;
 }
 
@@ -57,16 +62,6 @@ async function specOf(
   return stackOfFile(file) === undefined
     ? loadClusterFile(file, { name })
     : loadStackConfig({ file, projectKey: stackKey, decrypted: undefined, name });
-}
-
-/**
- * Returns the shell command that undoes `eval "$(mesos-matrix env NAME)"`. If the variables stayed set, they
- * could point a test at another cluster that now uses the same addresses.
- */
-function unsetCommand(): string {
-  const given =
-    /^MESOS_MATRIX_(?:MASTERS?|ZK|MARATHON|DNS|LB|MESOS_VERSION|HOST_IP|CELL|CLUSTER|OUT|CLUSTER_FILE)$/;
-  return ["unset", ...Object.keys(process.env).filter((name) => given.test(name))].join(" ");
 }
 
 /** Removes a cluster that the caller has already found, and reports what could not be removed. */

@@ -6,6 +6,11 @@ import type { ClusterPlan } from "../../../core/plan/types";
 import { containerVariables } from "./container-endpoints";
 import { passwordVariable } from "./credentials";
 import type { Endpoints, ServiceEndpoint } from "./endpoints";
+import {
+  givenVariables,
+  isAddressVariable,
+  optionalVariables,
+} from "../../../core/config/containers/variables";
 
 /** The values of a test's variables that do not come from its cluster. */
 export interface TestIdentity {
@@ -55,6 +60,14 @@ export function clusterVariables(
     ...(library === undefined ? {} : { MESOS_NATIVE_JAVA_LIBRARY: library }),
     ...(setsAddress ? { LIBPROCESS_IP: hostIp } : {}),
   };
+}
+
+/** Whether a variable is one that we give a test: those that the user's containers can have, and a few more. */
+export function isTestVariable(name: string): boolean {
+  const onlyForTests = /^MESOS_MATRIX_(?:CELL|DRILL|OUT|CLUSTER_FILE|PROXY)$/;
+  const forLibmesos = /^(?:MESOS_NATIVE_JAVA_LIBRARY$|LIBPROCESS_IP$|LIBPROCESS_SSL_|SSL_ENABLED$)/;
+  const isForContainers = [...givenVariables, ...optionalVariables].includes(name) || isAddressVariable(name);
+  return isForContainers || onlyForTests.test(name) || forLibmesos.test(name);
 }
 
 /**
