@@ -7,18 +7,16 @@ import { rollOut } from "../readiness/rollout";
 import { sendLostApps } from "./apps";
 import { dismissFormerAgents } from "./vacate";
 import { endGhostTasks } from "./ghost-tasks";
-
-interface Options {
-  /** Whether the cluster's last update did not finish. */
-  readonly isRetry: boolean;
-  readonly onProgress: (line: string) => void;
-}
+import type { RetryOptions, StepOptions } from "./step";
 
 /**
  * Takes the steps that follow Pulumi's own in a program, before its plan is stored.
  * @throws PreconditionError if the cluster does not become ready
  */
-export async function finishUpdate(change: ClusterChange, { isRetry, onProgress }: Options): Promise<void> {
+export async function finishUpdate(
+  change: ClusterChange,
+  { isRetry, onProgress }: RetryOptions,
+): Promise<void> {
   // If the user has gone back to the stored plan, Pulumi sees no reason to undo what a failed update has changed, nor
   // to check the cluster.
   if (isRetry) {
@@ -33,6 +31,18 @@ export async function finishUpdate(change: ClusterChange, { isRetry, onProgress 
     const problem = changesApps ? undefined : await sendLostApps(change.after, onProgress);
     if (problem !== undefined) throw new PreconditionError(problem);
   }
-  await endGhostTasks(change, { onProgress });
-  await dismissFormerAgents(change, { onProgress });
+  await settleAgents(change, { onProgress });
+}
+
+/**
+ * Makes Mesos report the tasks that an update has ended. The CLI and programs both call this after Pulumi's own steps.
+ * @throws PreconditionError if that needs a restart, after which the cluster does not become ready
+ */
+export async function settleAgents(change: ClusterChange, options: StepOptions): Promise<void> {
+  for (const step of [endGhostTasks, dismissFormerAgents]) {
+    if (!(await step(change, options))) continue;
+    const { cluster, readiness } = located(change.after.plan);
+    const proof = await proveReady(readiness, options);
+    if (!("ready" in proof)) throw new PreconditionError(`${cluster} is ${proof.message}`);
+  }
 }

@@ -1,10 +1,8 @@
 import { PreconditionError } from "../base/errors";
 import { withHosts } from "../engine/hosts";
-import { majorityOf } from "../mesos/majority";
 import type { ClusterChange } from "../plan/cluster-change";
 import { sshHostsOf } from "../plan/hosts/moves";
-import { changingPrograms } from "../plan/living-containers";
-import type { ClusterPlan, ReadinessPlan } from "../plan/types";
+import type { ReadinessPlan } from "../plan/types";
 import { handOver } from "../readiness/hand-over";
 import { observe } from "../readiness/observe";
 import { livingPlan } from "../inventory/deployed";
@@ -16,20 +14,16 @@ import { killForgottenProcesses } from "./forgotten-processes";
 import { hostId } from "../plan/logical-names";
 import { findVeteran, isAmong, type EnsembleMember, membersOf } from "../readiness/zookeeper-members";
 import { downNodes } from "../checks/stopped-nodes";
-
-interface Options {
-  readonly signal?: AbortSignal;
-  readonly onProgress: (line: string) => void;
-  /** Whether the cluster's last update did not finish. */
-  readonly isRetry: boolean;
-}
+import { leavingMasters } from "./relocation";
+import type { RetryOptions } from "./step";
 
 /**
  * Takes the steps that must come before Pulumi changes a running cluster.
  * @throws PreconditionError if the change cannot begin
  */
-export async function readyToChange(change: ClusterChange, options: Options): Promise<void> {
-  const [deployed, after] = [change.before, change.after.plan];
+export async function readyToChange(change: ClusterChange, options: RetryOptions): Promise<void> {
+  const deployed = change.before;
+  const after = change.after.plan;
   if (deployed === undefined) return;
   if (deployed.hosts !== undefined)
     keepHosts(after.cluster, [...deployed.hosts, ...sshHostsOf(after).map(hostId)]);
@@ -38,10 +32,11 @@ export async function readyToChange(change: ClusterChange, options: Options): Pr
   // Nothing of a local cluster runs any more if its network has to be created in another subnet.
   if (before === undefined || before.network?.subnet !== after.network?.subnet) return;
   const { readiness } = before;
-  const members = ({ nodes }: ReadinessPlan): string[] => nodes.flatMap(({ member }) => member ?? []);
-  const [old, now] = [members(deployed.plan?.readiness ?? readiness), members(after.readiness)];
-  if (old.length > 0 && now.length > 0 && old.length !== now.length)
-    await requireZookeeperServers(after.cluster, readiness);
+  const members = ({ nodes }: ReadinessPlan): number =>
+    nodes.filter(({ member }) => member !== undefined).length;
+  const old = members(deployed.plan?.readiness ?? readiness);
+  const now = members(after.readiness);
+  if (old > 0 && now > 0 && old !== now) await requireZookeeperServers(after.cluster, readiness);
   if (change.diff.endsMarathon === true) await endMarathon(deployed, before, options);
   else await removeAbandonedApps(change, options.onProgress);
   const going = leavingMasters(before, after);
@@ -82,17 +77,4 @@ async function areAnyDown(readiness: ReadinessPlan, keys: ReadonlySet<string>): 
   const nodes = readiness.nodes.filter(({ key }) => keys.has(key));
   if (nodes.length === 0) return false;
   return (await withHosts(readiness.hosts, (links) => downNodes({ ...readiness, nodes }, links))).length > 0;
-}
-
-/**
- * Returns the masters that are about to be removed, if removing them could leave the remaining masters with an
- * incomplete registry. Otherwise returns an empty set.
- */
-function leavingMasters(before: ClusterPlan, after: ClusterPlan): ReadonlySet<string> {
-  const masters = before.containers.filter(({ role }) => role === "master").map(({ key }) => key);
-  const staying = changingPrograms(before, after);
-  const going = masters.filter((key) => after.containers.every((container) => container.key !== key));
-  const kept = masters.length - going.length;
-  const isSafe = kept + majorityOf(masters.length) > masters.length;
-  return new Set(isSafe || !masters.some((key) => staying.has(key)) ? [] : going);
 }

@@ -6,6 +6,7 @@ import { observeContainers } from "../readiness/observe";
 import { findDownNodes } from "../checks/stopped-nodes";
 import { readPublishedPorts } from "../inventory/deployed";
 import { located } from "../inventory/host-addresses";
+import { plural } from "../base/text";
 
 /**
  * Describes what has happened to a program's containers behind Pulumi's back. Without a refresh, Pulumi would report
@@ -35,11 +36,12 @@ export async function driftWarning(
   });
   const down = findDownNodes(seen).filter(({ state }) => !isRetry || state !== "stopped");
   if (down.length > 0) {
-    const [keys, them] = [down.map(({ node }) => node.key).join(", "), down.length === 1 ? "it" : "them"];
+    const keys = down.map(({ node }) => node.key).join(", ");
+    const them = plural(down.length, "it", "them");
     const remedy = down.some(({ state }) => state === "missing")
       ? `create ${them} again with: pulumi up --refresh`
       : `start ${them} with: mesos-matrix start ${cluster}`;
-    return `${keys} of ${cluster} ${down.length === 1 ? "is" : "are"} down\n${remedy}`;
+    return `${keys} of ${cluster} ${plural(down.length, "is", "are")} down\n${remedy}`;
   }
   const stored = await readPublishedPorts();
   const moved = seen.filter(({ node, container }) => {

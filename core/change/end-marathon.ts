@@ -12,20 +12,13 @@ import { askNode, findLeader, queryTarget } from "../readiness/ask";
 import type { NodeObservation } from "../readiness/observation";
 import { observeContainers } from "../readiness/observe";
 import { waitFor } from "../base/wait";
-
-interface Work {
-  readonly signal?: AbortSignal | undefined;
-  readonly onProgress: (line: string) => void;
-}
+import { electionWait, type StepOptions } from "./step";
 
 interface ListedFramework {
   readonly id: string;
   readonly name: string;
   readonly hostname?: string;
 }
-
-/** Long enough for an election. */
-const patience = { timeoutSeconds: 30, pauseMilliseconds: 500 };
 
 /**
  * @param living the part of the cluster that can be reached
@@ -34,7 +27,7 @@ const patience = { timeoutSeconds: 30, pauseMilliseconds: 500 };
 export async function endMarathon(
   { plan, applied }: Deployed,
   living: ClusterPlan,
-  work: Work,
+  work: StepOptions,
 ): Promise<void> {
   const { cluster, readiness } = living;
   // After an unfinished update, the framework may be that of either plan's Marathon.
@@ -50,7 +43,7 @@ export async function endMarathon(
           const value = await findLeader(readiness, links, work.signal);
           return { state: value === undefined ? "waiting" : "ready", value };
         },
-        { ...patience, signal: work.signal },
+        { ...electionWait, signal: work.signal },
       );
       if (leader === undefined)
         throw new PreconditionError(

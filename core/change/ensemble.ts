@@ -18,20 +18,17 @@ import {
   type EnsembleMember,
   membersOf,
 } from "../readiness/zookeeper-members";
+import { electionWait, type StepOptions } from "./step";
+import { runAsRoot } from "../engine/run-as-root";
 
-export interface EnsembleChange {
+export interface EnsembleChange extends StepOptions {
   /** The plan after the update. */
   readonly plan: ClusterPlan;
   /** The connections to the hosts that the cluster already has. */
   readonly links: HostLinks;
   /** The keys of the hosts that have a new address. */
   readonly readdressed: readonly string[];
-  readonly signal?: AbortSignal | undefined;
-  readonly onProgress: (line: string) => void;
 }
-
-/** Long enough for an election. */
-const patience = { timeoutSeconds: 30, pauseMilliseconds: 500 };
 
 /** Takes the servers' old addresses out of the ensemble, and takes in again the servers that have left it. */
 export async function mendEnsemble(change: EnsembleChange): Promise<void> {
@@ -113,7 +110,7 @@ async function awaitQuorum(
       const { members = [] } = (await findVeteran(nodes, links).catch(() => undefined)) ?? {};
       return { state: nodes.length < majorityOf(members.length) ? "hopeless" : "waiting", value };
     },
-    { ...patience, signal },
+    { ...electionWait, signal },
   );
   return value;
 }
@@ -145,18 +142,6 @@ async function onVolume(
   // The planned image may not be on the host yet.
   const [existing] = await listContainers({ label: [...label, `${LABEL.role}=zookeeper`] }, { engine });
   const image = existing?.imageId ?? server?.labels[LABEL.image] ?? "";
-  const reach = [
-    "--rm",
-    "--pull",
-    "never",
-    "--user",
-    "0",
-    "--network",
-    "none",
-    "--volume",
-    `${volume}:/data`,
-  ];
-  return docker(["run", ...reach, "--entrypoint", "sh", image, "-c", volumeScript, "sh", ...args], {
-    engine,
-  });
+  const options = ["--pull", "never", "--volume", `${volume}:/data`];
+  return runAsRoot(image, ["sh", "-c", volumeScript, "sh", ...args], options, engine);
 }

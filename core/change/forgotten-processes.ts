@@ -4,6 +4,7 @@ import { docker, DockerError } from "../engine/docker";
 import { type ContainerSummary, listContainers } from "../engine/docker-queries";
 import { onEngines, onHosts } from "../inventory/all-engines";
 import { imageWithShell } from "../engine/shell-image";
+import { runAsRoot } from "../engine/run-as-root";
 
 /**
  * Matches the error from an engine that crashed while starting a container. The container's process still
@@ -111,8 +112,7 @@ async function killProcessesOf(
   if (first === undefined) return;
   const image = imageWithShell(all) ?? first.imageId;
   const ids = containers.map(({ id }) => id);
-  const reach = ["--rm", "--user", "0", "--pid", "host", "--network", "none"];
-  await docker(["run", ...reach, "--entrypoint", "sh", image, "-c", killScript, "sh", ...ids], { engine });
+  await runAsRoot(image, ["sh", "-c", killScript, "sh", ...ids], ["--pid", "host"], engine);
 }
 
 /** Checks whether a container is stuck by trying to start it. The engine offers no other way to find out. */

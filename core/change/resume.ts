@@ -13,20 +13,14 @@ import { leaderAmong } from "../readiness/judge";
 import { askNode } from "../readiness/ask";
 import type { ListedAgents } from "../readiness/gone-agents";
 import type { NodeObservation } from "../readiness/observation";
-
-interface Work {
-  readonly signal?: AbortSignal | undefined;
-  readonly onProgress: (line: string) => void;
-}
-
-/** Long enough for an election. */
-const patience = { timeoutSeconds: 30, pauseMilliseconds: 500 };
+import { electionWait, type StepOptions } from "./step";
+import { runAsRoot } from "../engine/run-as-root";
 
 /** An agent that shuts its tasks down logs a few lines for each. */
 const lastRunLines = 100;
 
 /** Starts the stopped nodes of a plan. The readiness check starts the user's containers, in their order. */
-export async function resumeNodes(plan: ClusterPlan, links: HostLinks, work: Work): Promise<void> {
+export async function resumeNodes(plan: ClusterPlan, links: HostLinks, work: StepOptions): Promise<void> {
   const seen = await observeContainers(plan.readiness, links);
   const stopped = findDownNodes(seen).flatMap(({ node, state }) =>
     state === "stopped" && node.user === undefined ? node : [],
@@ -42,7 +36,7 @@ export async function readmitAgents(
   plan: ClusterPlan,
   started: readonly ReadinessNode[],
   links: HostLinks,
-  { signal, onProgress }: Work,
+  { signal, onProgress }: StepOptions,
 ): Promise<void> {
   const waiting = new Set(started.filter(({ role }) => role === "agent"));
   if (waiting.size === 0) return;
@@ -64,7 +58,7 @@ export async function readmitAgents(
       }
       return { state: waiting.size === 0 ? "ready" : "waiting", value: undefined };
     },
-    { ...patience, signal },
+    { ...electionWait, signal },
   );
 }
 
@@ -88,11 +82,8 @@ async function forgetId(
 ): Promise<void> {
   const workDir = containers.find((one) => one.key === key)?.mounts[0]?.path ?? "";
   const [inspected] = await inspectContainers([container], { engine });
-  const reach = ["--rm", "--user", "0", "--network", "none", "--volumes-from", container];
-  await docker(
-    ["run", ...reach, "--entrypoint", "rm", inspected?.Image ?? "", "-f", `${workDir}/${latestAgent.path}`],
-    { engine },
-  );
+  const link = `${workDir}/${latestAgent.path}`;
+  await runAsRoot(inspected?.Image ?? "", ["rm", "-f", link], ["--volumes-from", container], engine);
 }
 
 async function start({ container, host }: ReadinessNode, links: HostLinks): Promise<void> {

@@ -15,8 +15,9 @@ export function repeatGuards({ resources = [] }: StackState = {}): void {
   pulumi.runtime.registerStackTransformation(({ type, name, props, opts }) => {
     const own = name.slice(name.indexOf("/") + 1);
     const stored = guarded.find((one) => one.type === type && typeAndName(one.urn)[1] === own);
-    const [protect, retainOnDelete] = [stored?.protect === true, stored?.retainOnDelete === true];
-    return stored && { props, opts: { ...opts, protect, retainOnDelete } };
+    if (stored === undefined) return undefined;
+    const { protect = false, retainOnDelete = false } = stored;
+    return { props, opts: { ...opts, protect, retainOnDelete } };
   });
 }
 

@@ -29,7 +29,8 @@ export interface StageOptions {
 /** Inspects the running cluster, and divides an upgrade that replaces nodes into stages. Empty for any other change. */
 export async function findStages({ before, after }: ClusterChange, signal: AbortSignal): Promise<Stage[]> {
   if (before?.applied === undefined) return [];
-  const [from, to] = [portablePlan(before.applied), portablePlan(after.plan)];
+  const from = portablePlan(before.applied);
+  const to = portablePlan(after.plan);
   if (stagesOf(from, to).length === 0) return [];
   const { readiness } = located(before.plan ?? before.applied);
   const seen = await withHosts(readiness.hosts, (links) => observe(readiness, links, signal), signal);

@@ -24,9 +24,9 @@ export async function unreachableHostsOutcome(
   if (isPrecondition(error)) return undefined;
   const reasons = await unreachableHostLines(plan);
   if (reasons.length === 0) return undefined;
-  const cure = target.kind === "gcp" ? [unreachableMachinesHint(name, target)] : [];
+  const remedy = target.kind === "gcp" ? [unreachableMachinesHint(name, target)] : [];
   const rest = "the other hosts are unchanged; run up again when the host is back";
-  return { kind: "precondition", message: [...reasons, ...cure, rest].join("\n") };
+  return { kind: "precondition", message: [...reasons, ...remedy, rest].join("\n") };
 }
 
 /** A line for each unreachable host, with the reason. */

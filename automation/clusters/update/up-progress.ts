@@ -23,7 +23,8 @@ export function progressOf(total: number, onProgress: OnCreation): (event: Engin
   let hasCreated = false;
   const kindAt = (urn: string): ResourceKind | undefined => kindOf(...typeAndName(urn));
   return ({ resOutputsEvent, resourcePreEvent, diagnosticEvent }) => {
-    const [begun, done] = [resourcePreEvent?.metadata, resOutputsEvent?.metadata];
+    const begun = resourcePreEvent?.metadata;
+    const done = resOutputsEvent?.metadata;
     if (begun !== undefined && kindAt(begun.urn) === "container") steps.set(begun.urn, begun.op);
     const step = steps.get(done?.urn ?? "") ?? "";
     if (done !== undefined && lastSteps.has(step) && !finished.has(done.urn)) {

@@ -32,8 +32,7 @@ import { open, reportFile, update, updateExisting } from "./update-stack";
 import { isSameHost } from "../../../core/plan/logical-names";
 import { hostsInState } from "../../../core/engine/ssh/stored-login";
 import type { StackState } from "../../../core/pulumi/state";
-import { dismissFormerAgents } from "../../../core/change/vacate";
-import { endGhostTasks } from "../../../core/change/ghost-tasks";
+import { settleAgents } from "../../../core/change/after-change";
 
 export interface BringUpOptions extends Progress {
   /** Called with the change that is applied instead, if another network has taken a new cluster's subnet. */
@@ -165,8 +164,7 @@ async function finish(
     const stuck = await rollOut(located(after.plan).readiness, { signal: options.signal, onProgress });
     if (stuck !== undefined) return notReady(stuck, after.spec.name);
   }
-  await endGhostTasks(change, { signal: options.signal, onProgress });
-  await dismissFormerAgents(change, { signal: options.signal, onProgress });
+  await settleAgents(change, { signal: options.signal, onProgress });
   changeRecord(after.spec.name, { applied: true });
   // Check an existing cluster's readiness here, because Pulumi skips its readiness check if nothing
   // changed.
