@@ -16,23 +16,11 @@ const layers = [
     "worker drills runs operations doctor explain preview terminal library cli declarations",
   ),
 ];
-/** Each folder of legacy/ serves a range of layers. Only those may import it, and it imports nothing above them. */
-const legacy = {
-  "legacy/data/plans": ["core/plan", "core/plan"],
-  "legacy/data": ["core/pulumi", "core/change"],
-  "legacy/resources": ["components", "components"],
-  "legacy/api": ["components", "automation/runs"],
-};
+/** The highest layer that each folder of legacy/ may import. */
+const legacy = { "legacy/data": "core/change", "legacy/api": "automation/runs" };
 const impure = ["@pulumi/*", "child_process", "node:child_process", "node:http", "node:net", "node:os"];
 
-// Restricted imports: some modules are reserved for the planner and others for the state reader (see CONTRIBUTING.md).
-const planning = [
-  {
-    regex: "(^|/)change/prepare(\\.js)?$",
-    message: "Call planChange: only core/change/change.ts prepares a cluster.",
-  },
-];
-const planningNextDoor = [{ ...planning[0], regex: "^\\./prepare(\\.js)?$" }];
+// Restricted imports: some modules are reserved for the readers of stored data (see CONTRIBUTING.md).
 const reading = [
   {
     regex: "/(stack-state|cluster-record|program-state|state-check)(\\.js)?$",
@@ -40,6 +28,11 @@ const reading = [
     message: "Call readDeployed: only core/inventory/deployed.ts reads what is deployed.",
   },
 ];
+
+const oldCode = {
+  regex: "(^|/)legacy/",
+  message: "Convert old data where it is read: only its readers and the public entry points import legacy/.",
+};
 
 const processes = {
   regex: "^(node:)?child_process$",
@@ -68,7 +61,7 @@ const stateFiles = {
   regex: "/state-files(\\.js)?$",
   message: "Call stack-state.ts or stack-lock.ts: nothing else knows Pulumi's files.",
 };
-const restricted = [...planning, ...reading, ...owning, processes, stateFiles];
+const restricted = [...reading, oldCode, ...owning, processes, stateFiles];
 const allowing = (...patterns) => restricted.filter((pattern) => !patterns.includes(pattern));
 
 // A later override replaces the patterns of an earlier override, so each must list every pattern that applies.
@@ -82,13 +75,11 @@ const upwards = "Imports point one way: automation/, components/, core/ (CONTRIB
 /** Limits the imports of files at one depth of a layer. A relative path means something else at every depth. */
 function limit(files, reserved = restricted) {
   const folder = [...layers, ...Object.keys(legacy)].find((name) => files.startsWith(`${name}/`));
-  const level = layers.indexOf(legacy[folder]?.[1] ?? folder);
+  const level = layers.indexOf(legacy[folder] ?? folder);
   const relative = (other) => path.posix.relative(path.posix.dirname(files), other).replaceAll(".", "\\.");
-  const closed = Object.keys(legacy).filter((name) => layers.indexOf(legacy[name][0]) > level);
-  const regex = [
-    ...[...layers.slice(level + 1), "packages", "images"].map((other) => `^${relative(other)}/`),
-    ...closed.map((other) => `^${relative(other)}/[^/]*$`),
-  ].join("|");
+  const regex = [...layers.slice(level + 1), "packages", "images"]
+    .map((other) => `^${relative(other)}/`)
+    .join("|");
   const purity = {
     group: [...impure, "**/base/wait"],
     message: `${folder} is pure: no Pulumi, no processes, no network.`,
@@ -220,9 +211,7 @@ export default defineConfig({
     ...Object.keys(legacy).map((folder) => limit(`${folder}/*.ts`)),
     never("index.ts", [{ regex: "^\\./automation/", message: upwards }, ...restricted]),
     limit("core/engine/program.ts", []),
-    never("core/config/compose/run.ts", [{ regex: "^\\.\\./\\.\\./(?!base/|mesos/)", message: upwards }]),
-    limit("core/change/*.ts", [...restricted, ...planningNextDoor]),
-    limit("core/change/change.ts", allowing(...planning)),
+    never("core/config/compose/run.ts", [{ regex: "^\\.\\./\\.\\./[^bm]", message: upwards }]),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
     limit(
       "automation/clusters/removal/{remove-cluster,clean-hosts,forget-host,without-state}.ts",
@@ -230,7 +219,7 @@ export default defineConfig({
     ),
     limit("automation/clusters/warm/reset.ts", allowing(removing)),
     limit("core/inventory/ownership.ts", allowing(expiring)),
-    ...["core/inventory/holds/hold.ts", "core/inventory/login-files.ts", "legacy/data/locks.ts"].map((file) =>
+    ...["core/inventory/login-files.ts", "legacy/data/locks.ts"].map((file) =>
       limit(file, allowing(locking)),
     ),
     // These lock something other than a cluster: an image build, an upload, a run's folder, and the caretakers' slots.
@@ -243,8 +232,25 @@ export default defineConfig({
     ].map((files) => limit(files, allowing(locking))),
     // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
     limit("core/inventory/{deployed,find-stack,reconcile,resource-history}.ts", allowing(...reading)),
-    limit("legacy/resources/*.ts", allowing(...reading)),
-    limit("core/pulumi/{stack-state,stack-lock}.ts", allowing(stateFiles)),
+    // The readers of stored data.
+    limit("core/inventory/declarations.ts", allowing(oldCode, ...reading)),
+    limit("core/inventory/holds/hold.ts", allowing(oldCode, locking)),
+    ...[
+      "core/inventory/{cluster-record,stored-plans,warm-record}.ts",
+      "core/images/sources/build-inputs.ts",
+      "core/images/sources/install-tree/install-tree.ts",
+      "automation/report/warnings.ts",
+    ].map((files) => limit(files, allowing(oldCode))),
+    // The public entry points.
+    ...[
+      "components/index.ts",
+      "components/hosts/gcp-hosts.ts",
+      "components/program/cluster-spec.ts",
+      "automation/library/{automation,matrix,matrix-spec,spec-from-argument}.ts",
+      "automation/terminal/json.ts",
+    ].map((files) => limit(files, allowing(oldCode))),
+    limit("core/pulumi/stack-lock.ts", allowing(stateFiles)),
+    limit("core/pulumi/stack-state.ts", allowing(stateFiles, oldCode)),
     never("packages/simulator/{src,bench}/**/*.ts", [standalone("core/base", "core/mesos")]),
     never(
       below("images", "load-balancer/bridge docker-tasks/docker-proxy leader/proxy").map(
@@ -253,7 +259,7 @@ export default defineConfig({
       [standalone()],
     ),
     {
-      files: ["core/mesos/**/*.ts", "core/config/**/*.ts", "core/plan/**/*.ts", "legacy/data/plans/*.ts"],
+      files: ["core/mesos/**/*.ts", "core/config/**/*.ts", "core/plan/**/*.ts"],
       excludeFiles: ["core/config/load.ts", "core/config/compose/run.ts"],
       rules: {
         "no-restricted-globals": ["error", "process", "Date"],

@@ -1,68 +1,88 @@
 import * as pulumi from "@pulumi/pulumi";
-import { earlierCredentials } from "../legacy/data/credentials";
-import type { PlannedCluster } from "./deployment";
-import type { GcpHosts } from "./hosts/gcp-hosts";
-import type { PreparedCluster } from "../core/plan/prepared-cluster";
-import { gcpConnections } from "./hosts/gcp-connections";
-import type { MachineOptions } from "./hosts/declare-machines";
 import { registryOf } from "../core/images/registry/look-up";
-import { linkInstallation } from "../core/system/installation";
-import { readContents } from "../core/system/secrets";
-import { connections, ownStack } from "./hosts/connections";
-import { withKeyRemoval } from "./hosts/key-removal";
-import { withRemoteCommands } from "../legacy/resources/remote-commands";
+import { type Declarations, readDeclarations } from "../core/inventory/declarations";
+import { readRemains } from "../core/inventory/deployed";
 import { recordHosts, relyOnRecordedHosts } from "../core/inventory/host-record";
 import { refuseProtectedRemoval } from "../core/inventory/resource-history";
+import type { ClusterInputs } from "../core/plan/cluster-inputs";
 import { contentsOf } from "../core/plan/contents";
 import { portablePlan } from "../core/plan/hosts/logins";
+import { earlierCredentials } from "../core/plan/kept/credentials";
+import type { PreparedCluster } from "../core/plan/prepared-cluster";
 import { usesTls } from "../core/plan/scheme";
 import { generatedInProgram } from "../core/security/generated";
+import { linkInstallation } from "../core/system/installation";
+import { readContents } from "../core/system/secrets";
+import type { HostConnection } from "./hosts/connection";
+import { connections, ownStack } from "./hosts/connections";
+import type { MachineOptions } from "./hosts/declare-machines";
+import { gcpConnections } from "./hosts/gcp-connections";
+import type { GcpHosts } from "./hosts/gcp-hosts";
+import { withKeyRemoval } from "./hosts/key-removal";
+import type { ClusterInfrastructureArgs } from "./infrastructure";
+import type { ProgramUpdate } from "./update-start";
 
-/** Marks a cluster of the user's own stack, which `pulumi destroy` removes instead of `down`. */
-export interface InOwnStack {
-  /** The component that the cluster's resources belong to, if it exists already. */
-  readonly parent?: pulumi.Resource | undefined;
+/** A planned cluster, as `prepareCluster` returns it. The arguments of a `Cluster` are `ClusterArgs`. */
+export interface MesosClusterArgs extends ClusterInfrastructureArgs {
+  /**
+   * Whether to use a Docker provider from `opts`. `prepareCluster` sets this unless the cluster already
+   * exists with its own provider. Default: false.
+   */
+  readonly acceptsProvider?: boolean;
+  /** The component's inputs, for policies. */
+  readonly inputs?: ClusterInputs;
+  /** Decides whether an update has applied the plan. Without it, every update that succeeds stores the plan. */
+  readonly update?: ProgramUpdate;
+}
+
+/** Everything that it takes to declare a cluster's resources. */
+export interface ResourceArgs extends MesosClusterArgs {
+  /** Whether a diff shows only a digest of the readiness check. Default: false. */
+  readonly shortDiff?: boolean;
+  /** The machines that were declared for `target: gcp`. */
+  readonly machines?: GcpHosts | undefined;
 }
 
 /**
- * Builds the arguments of `declareCluster` for a prepared cluster.
- * @param given the machines for the gcp target, if the caller has created them
+ * Adds secrets, files and connections to a planned cluster, and declares the machines of a `gcp` target.
+ * @param own set for a cluster of the user's own stack, which `pulumi destroy` removes instead of `down`. It has the
+ * parent of the machines, and of the command that removes the keys.
  */
-export async function clusterArgs(
-  prepared: PreparedCluster,
-  given?: GcpHosts,
-  own?: InOwnStack,
-): Promise<PlannedCluster> {
+export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptions): Promise<ResourceArgs> {
   const { spec, plan } = prepared;
+  const machines = await machinesFor(prepared, own);
   if (own !== undefined) await refuseProtectedRemoval(plan);
-  const made = given ?? (await machinesOf(prepared));
   // Do not record the hosts of a gcp target here, because their addresses are unknown until they are created.
   if (pulumi.runtime.isDryRun()) relyOnRecordedHosts(spec.name);
   else if (spec.target.kind !== "gcp") recordHosts(plan);
-  const { secrets, files } = readContents(contentsOf(spec));
+  const { secrets, files } = await contentsFor(prepared);
   const generated = await generatedInProgram(prepared);
-  const reached = made === undefined ? await connections(prepared) : gcpConnections(spec.name, made);
-  const hosts = spec.target.kind === "local" ? reached : await withRemoteCommands(spec.name, reached);
+  const reached = machines === undefined ? await connections(prepared) : gcpConnections(spec.name, machines);
+  const hosts = spec.target.kind === "local" ? reached : adopting(reached, await readDeclarations(plan));
   // Any other cluster leaves only its plan, which has no secret and makes no command wait for a host.
   const leavesFiles = spec.target.kind !== "local" || usesTls(plan);
   if (own !== undefined && !pulumi.runtime.isDryRun()) linkInstallation();
   return {
     plan: portablePlan(plan, ownStack()),
     files,
-    secrets: { ...secrets, ...(await earlierCredentials(prepared, secrets)), ...generated?.secrets },
+    secrets: { ...secrets, ...generated?.secrets },
     generated: generated?.values,
     hosts: own !== undefined && leavesFiles ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
-    delivery: {
-      cluster: spec.name,
-      registry: registryOf(spec.registry),
-    },
+    delivery: { cluster: spec.name, registry: registryOf(spec.registry) },
+    machines,
   };
 }
 
-/**
- * Declares the machines that the stack creates for its cluster. Returns undefined if it uses existing hosts.
- */
-export async function machinesOf(
+/** Reads the user's secrets and files, in the form that the cluster's containers get them. */
+export async function contentsFor(prepared: PreparedCluster): Promise<ReturnType<typeof readContents>> {
+  const { secrets, files } = readContents(contentsOf(prepared.spec));
+  // A cell without secrets need not wait for its state.
+  const remains = Object.keys(secrets).length === 0 ? undefined : await readRemains(prepared.spec.name);
+  return { files, secrets: { ...secrets, ...earlierCredentials(prepared, secrets, remains) } };
+}
+
+/** Declares the machines that the stack creates for its cluster. Returns undefined if it uses existing hosts. */
+export async function machinesFor(
   { spec, ownership, plan }: PreparedCluster,
   options: MachineOptions = {},
 ): Promise<GcpHosts | undefined> {
@@ -71,4 +91,13 @@ export async function machinesOf(
   const cgroupV1 = plan.setups.some(({ needs }) => needs.cgroupV1);
   const { declareMachines } = await import("./hosts/declare-machines.js");
   return declareMachines(`${name}-hosts`, { name, target, ownership, cgroupV1 }, options);
+}
+
+function adopting(
+  hosts: Readonly<Record<string, HostConnection>>,
+  { adoptRemoteCommands }: Declarations,
+): Record<string, HostConnection> {
+  return Object.fromEntries(
+    Object.entries(hosts).map(([key, host]) => [key, { ...host, adoptRemoteCommands }]),
+  );
 }

@@ -8,7 +8,8 @@ import { connectCommandOf } from "../core/plan/connect-command";
 import { clusterType } from "../core/plan/logical-names";
 import { ChildNames } from "./child-names";
 import { clientAccess, type ClientCertificate, type Login } from "./client-access";
-import { AlreadyPlanned, type DeclaredCluster, deploy, type PlannedCluster } from "./deployment";
+import { AlreadyPlanned, type DeclaredCluster, deploy } from "./deployment";
+import { type ResourceArgs } from "./cluster-args";
 import type { PoolHost } from "./hosts/gcp-hosts";
 import { ClusterInfrastructure } from "./infrastructure";
 import { declareApps } from "./marathon-app";
@@ -90,6 +91,11 @@ export class Cluster extends pulumi.ComponentResource {
    */
   // eslint-disable-next-line @typescript-eslint/unified-signatures -- see above
   constructor(name: string, args: ClusterArgs, opts?: pulumi.ComponentResourceOptions);
+  /**
+   * Accepts a cluster that the CLI or a matrix has planned before it started Pulumi.
+   * @internal
+   */
+  constructor(name: string, args: AlreadyPlanned);
   constructor(name: string, args: object, opts?: pulumi.ComponentResourceOptions) {
     const source =
       args instanceof AlreadyPlanned ? args : fromSettings({ kind: "Cluster", name }, args, opts);
@@ -139,11 +145,10 @@ const fromSettings: typeof settings.fromSettings = (...args) =>
 /** Declares a cluster that the CLI or a matrix has planned before it started Pulumi. */
 export function plannedCluster(
   name: string,
-  planned: PlannedCluster,
+  planned: ResourceArgs,
   opts?: pulumi.ComponentResourceOptions,
 ): Cluster {
-  // The constructor's signatures show only what users can pass.
-  return new Cluster(name, new AlreadyPlanned(planned, opts) as unknown as ClusterArgs);
+  return new Cluster(name, new AlreadyPlanned(planned, opts));
 }
 
 /**
@@ -151,7 +156,7 @@ export function plannedCluster(
  * @param checked must resolve before any of the cluster's resources is created
  */
 export function declareCluster(
-  args: PlannedCluster,
+  args: ResourceArgs,
   parent: pulumi.Resource,
   checked: Promise<void> = Promise.resolve(),
 ): DeclaredCluster {

@@ -2,22 +2,10 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClientAccess } from "./client-access";
-import type { GcpHosts } from "./hosts/gcp-hosts";
-import type { ClusterInfrastructureArgs } from "./infrastructure";
 import { settled } from "./known-value";
 import type { Readiness } from "./readiness";
 import { storePlan } from "./stored-plan";
-import type { ProgramUpdate } from "./update-start";
-
-/** Everything that it takes to declare a cluster's resources. */
-export interface PlannedCluster extends ClusterInfrastructureArgs {
-  /** Set in a Pulumi program. */
-  readonly update?: ProgramUpdate | undefined;
-  /** Whether a diff shows only a digest of the readiness check. Default: false. */
-  readonly shortDiff?: boolean;
-  /** The machines that were declared for `target: gcp`. */
-  readonly machines?: GcpHosts | undefined;
-}
+import { type ResourceArgs } from "./cluster-args";
 
 /** A cluster's resources. `Cluster` documents the properties that it publishes. */
 export interface DeclaredCluster extends ClientAccess {
@@ -36,7 +24,7 @@ export interface DeclaredCluster extends ClientAccess {
 }
 
 /** Where a cluster's plan comes from, and how its component is registered. */
-export interface ClusterSource {
+export interface PlanSource {
   readonly inputs: pulumi.Inputs;
   readonly options: pulumi.ComponentResourceOptions;
   /** Whether the cluster is planned inside Pulumi, whose update may then leave out parts of it, as with `--target`. */
@@ -44,31 +32,31 @@ export interface ClusterSource {
   /** Calls `declare` once the cluster is planned. In a preview, the result is unknown if the settings are. */
   readonly whenPlanned: (
     cluster: pulumi.Resource,
-    declare: (planned: PlannedCluster) => void,
+    declare: (planned: ResourceArgs) => void,
   ) => pulumi.Output<void>;
 }
 
 /** The source of a cluster that was planned before Pulumi started. */
-export class AlreadyPlanned implements ClusterSource {
+export class AlreadyPlanned implements PlanSource {
   readonly inputs = {};
   readonly isInProgram = false;
 
   constructor(
-    private readonly planned: PlannedCluster,
+    private readonly planned: ResourceArgs,
     readonly options: pulumi.ComponentResourceOptions = {},
   ) {}
 
-  whenPlanned(_: pulumi.Resource, declare: (planned: PlannedCluster) => void): pulumi.Output<void> {
+  whenPlanned(_: pulumi.Resource, declare: (planned: ResourceArgs) => void): pulumi.Output<void> {
     declare(this.planned);
     return pulumi.output(undefined);
   }
 }
 
-type Deployed = PlannedCluster & DeclaredCluster;
+type ClusterParts = ResourceArgs & DeclaredCluster;
 
 interface Deployment {
   /** Makes an output. A resource that uses it waits until the cluster is ready. */
-  readonly output: <T>(pick: (cluster: Deployed) => T | pulumi.Output<T>) => pulumi.Output<T>;
+  readonly output: <T>(pick: (cluster: ClusterParts) => T | pulumi.Output<T>) => pulumi.Output<T>;
   /** Resolves once the children are declared, or a preview has left them out. */
   readonly declared: Promise<void>;
   /** The outputs that the state has of the component. */
@@ -79,15 +67,15 @@ interface Deployment {
 export function deploy(
   cluster: pulumi.Resource,
   name: string,
-  source: ClusterSource,
-  declare: (planned: PlannedCluster, parent: pulumi.Resource) => DeclaredCluster,
+  source: PlanSource,
+  declare: (planned: ResourceArgs, parent: pulumi.Resource) => DeclaredCluster,
 ): Deployment {
   // The result is no value of the output, which would be unknown or secret as a whole if any of its parts were.
-  let result: Deployed | undefined;
+  let result: ClusterParts | undefined;
   const done = source.whenPlanned(cluster, (planned) => {
     result = { ...planned, ...declare(planned, cluster) };
   });
-  const lift = <T>(pick: (found: Deployed) => T | pulumi.Output<T>): pulumi.Output<T> =>
+  const lift = <T>(pick: (found: ClusterParts) => T | pulumi.Output<T>): pulumi.Output<T> =>
     done.apply(() => result && pick(result)) as pulumi.Output<T>;
   // After a refusal, which the outputs report, the stored plan stays as it is.
   const declaration = settled(done).then(

@@ -23,7 +23,8 @@ export { clusterSpec, readClusterFile } from "./program/cluster-spec";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
 export type { ClusterConfig, ClusterWords } from "../legacy/api/config-types";
 export type { ClusterSpec } from "../core/config/spec";
-export { prepareCluster, type MesosClusterArgs, type ProgramOwnership } from "./program/prepare-cluster";
+export { prepareCluster, type ProgramOwnership } from "./program/prepare-cluster";
+export { type MesosClusterArgs } from "./cluster-args";
 export { planCluster } from "../core/plan/cluster";
 export type { PlanInputs, ResolvedImage } from "../core/plan/inputs";
 export type * from "../core/plan/types";

@@ -1,6 +1,6 @@
 import type { Described, ResourceOperation } from "../../core/plan/changes/types";
 import type { ContainerPlan } from "../../core/plan/types";
-import { onlyPathChanged, onlyTransportChanged } from "../../legacy/resources/harmless-updates";
+import { onlyPathChanged, onlyTransportChanged } from "./harmless-updates";
 import type { PulumiOperation } from "./pulumi";
 import { idOf } from "../../core/inventory/resource-ids";
 import { COMMAND } from "../../core/plan/logical-names";

@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../../core/engine/helper-command";
 import type { ScriptOrder } from "../../core/engine/ssh/script-main";
 import { sshHostType } from "../../core/engine/ssh/stored-login";
-import { disarmRemoteCommand } from "../../legacy/resources/disarmed-command";
 import { firewallVariables, type FirewallPlan } from "../../core/plan/hosts/firewall";
 import { checkVariables, prepareVariables } from "../../core/plan/hosts/preparation";
 import type { HostNeeds } from "../../core/plan/hosts/needs";
@@ -84,12 +83,19 @@ export class SshHost extends pulumi.ComponentResource {
         ...(undo === undefined ? disposable : {}),
       },
     );
-    if (undo !== undefined && adoptRemoteCommands)
-      disarmRemoteCommand(`${this.#name}-${name}`, this.#last, {
+    if (undo === undefined || !adoptRemoteCommands) return;
+    // Keep the remote command of an earlier release, but without any script. Dropping it would run its delete script, and
+    // the provider cannot turn it into a local command. Updating or deleting a command without scripts connects to nothing.
+    new command.remote.Command(
+      `${this.#name}-${name}`,
+      { connection: { host: "unused.invalid" } },
+      {
         parent: this,
         aliases: aliasesFromParent(this.#opts, (former) => `${former}-${name}`),
         ...onMachine,
-      });
+        dependsOn: [this.#last],
+      },
+    );
   }
 }
 

@@ -4,11 +4,11 @@ import { inspectNetworks } from "../../core/engine/docker-queries";
 import { errorMessage, PreconditionError } from "../../core/base/errors";
 import { localHost } from "../../core/plan/host-choice";
 import { isMocked } from "./mocked-cluster";
-import type { MesosClusterArgs } from "./prepare-cluster";
+import type { ResourceArgs } from "../cluster-args";
 
 /** A cluster's arguments, updated with the Docker provider from its resource options. */
 export interface WithProvider {
-  readonly args: MesosClusterArgs;
+  readonly args: ResourceArgs;
   /** Rejects if the provider connects to the wrong engine. No resource may be created until this promise resolves. */
   readonly checked: Promise<void>;
 }
@@ -17,7 +17,7 @@ export interface WithProvider {
  * Applies the Docker provider that was passed to the cluster or inherited from its parent. Logs a warning if
  * that provider cannot be used.
  */
-export function withDockerProvider(args: MesosClusterArgs, cluster: pulumi.Resource): WithProvider {
+export function withDockerProvider(args: ResourceArgs, cluster: pulumi.Resource): WithProvider {
   const provider = cluster.getProvider("docker:index/container:Container") as docker.Provider | undefined;
   const unchanged = { args, checked: Promise.resolve() };
   if (provider === undefined || args.hosts[localHost]?.provider !== undefined) return unchanged;

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { ClusterSource, PlannedCluster } from "../deployment";
+import type { PlanSource } from "../deployment";
+import type { ResourceArgs } from "../cluster-args";
 import type { GcpHosts } from "../hosts/gcp-hosts";
 import { settled } from "../known-value";
 import { valueAt } from "../../core/base/json";
@@ -10,12 +11,11 @@ import { rememberState } from "../../core/inventory/deployed";
 import { refusal } from "../../core/pulumi/program-refusal";
 import type { StackSettings } from "./stack-config";
 import { checkShape, configRefusal, isPool } from "./constructor-checks";
-import { noteComponent } from "./declared-clusters";
+import { noteComponent, reserveName } from "./declared-clusters";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf } from "./resolve-inputs";
-import { isMocked } from "./mocked-cluster";
+import { isMocked, mockedArgs } from "./mocked-cluster";
 import { refuseMove } from "./moved-cluster";
-import { prepareInside } from "./prepare-cluster";
 import type { Component } from "./component-name";
 import { checkClusterArguments, inputsOf, specOf } from "./settings-spec";
 
@@ -27,7 +27,7 @@ export function fromSettings(
   component: Component,
   given: object,
   opts: pulumi.ComponentResourceOptions | undefined,
-): ClusterSource {
+): PlanSource {
   if (component.kind === "Cluster") checkClusterArguments(component.name, given);
   else checkShape(component, given);
   noteComponent(component.name);
@@ -39,14 +39,14 @@ export function fromSettings(
     pool && { dependsOn: pool.hosts.map(({ prepared }) => prepared) },
   );
   let self: pulumi.Resource;
-  const whenPlanned: ClusterSource["whenPlanned"] = (cluster, declare) => {
+  const whenPlanned: PlanSource["whenPlanned"] = (cluster, declare) => {
     self = cluster;
     let isKnown = false;
     // Wait for the URN too, because it resolves only after everything in `dependsOn` exists.
     const known = pulumi.unsecret(pulumi.output<unknown>([settings, idsOf(options.dependsOn), cluster.urn]));
     const done = known.apply(async () => {
       isKnown = true;
-      await plan(cluster, component, settings, pool)
+      await argsFromSettings(cluster, component, settings, pool)
         .then(declare)
         .catch((error: unknown) => refuse(error, cluster));
     });
@@ -72,27 +72,28 @@ export function refuse(error: unknown, cluster: pulumi.Resource): never {
   throw expected === undefined ? error : refusal(expected.message, cluster);
 }
 
-async function plan(
+async function argsFromSettings(
   cluster: pulumi.Resource,
   component: Component,
   settings: object,
   pool: GcpHosts | undefined,
-): Promise<PlannedCluster> {
+): Promise<ResourceArgs> {
   const spec = await specOf(component, settings);
-  const prepared = await prepareInside(
-    spec,
-    cluster,
-    component.name,
-    (settings as Partial<StackSettings>).ownership,
-  );
-  const { args, checked } = withDockerProvider(prepared.args, cluster);
+  reserveName(spec.name);
+  const { ownership = {} } = settings as Partial<StackSettings>;
+  const planned = isMocked()
+    ? mockedArgs(spec)
+    : await (
+        await import("./plan-in-program.js")
+      ).planInProgram(spec, ownership, { name: component.name, cluster });
+  const { args, checked } = withDockerProvider(planned, cluster);
   await checked;
   const hosts = { ...args.hosts };
   for (const { name, onMachine } of pool?.hosts ?? []) {
     const connection = hosts[name];
     if (connection !== undefined) hosts[name] = { ...connection, onMachine };
   }
-  return { ...args, hosts, machines: prepared.machines };
+  return { ...args, hosts };
 }
 
 const unknownInPreview =

@@ -24,3 +24,8 @@ export function orUndefined<T>(work: () => T): T | undefined {
 export class PreconditionError extends Error {
   override readonly name = "PreconditionError";
 }
+
+/** Acts on a decision that may be a refusal. @throws PreconditionError if there is a reason */
+export function refuseWith(reason: string | undefined): void {
+  if (reason !== undefined) throw new PreconditionError(reason);
+}

@@ -1,207 +1,257 @@
+// The one way to plan a cluster, for the CLI, a matrix and a Pulumi program alike. This file gathers the facts, and pure
+// functions in core/plan decide. Nothing here changes a cluster.
+import { refuseWith } from "../base/errors";
+import { keepsEngineSocket } from "../checks/direct-socket";
+import { dockerInputs } from "../checks/docker-client";
+import { prepareAccess } from "../checks/engine-access";
+import { engineFacts, reviewForLocalEngine, throwIfRefused } from "../checks/engine-review";
+import { unavailableRights } from "../checks/engine-rights";
+import { failingNodes } from "../checks/failing-nodes";
+import { inspectLosses, outgrownAgents } from "../checks/holdings";
+import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
+import { openFilesLimit } from "../checks/open-files";
+import { keyLogs } from "../checks/preloads";
+import { chooseSubnet } from "../checks/subnet";
 import type { Review } from "../config/compatibility/review";
-import { zookeeperPathOf } from "../config/fields/zookeeper-path";
+import { inspectPath } from "../config/load";
+import { withMountedPaths } from "../config/mounted-paths";
 import type { ClusterSpec } from "../config/spec";
+import { listContainers } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker-stream";
-import { PreconditionError } from "../base/errors";
 import { withSharedLogins } from "../engine/ssh/link";
-import {
-  keepingWithoutNames,
-  lacksResolver,
-  keepingWithoutLeader,
-  keptImages,
-} from "../../legacy/data/plans/withheld-features";
-import { majorityOf } from "../mesos/majority";
-import { changesBetween, emptyPlan } from "../plan/changes/changes";
-import { dangersOf } from "../plan/changes/dangers";
-import { same } from "../base/same";
-import { type HeldBack, holdingBack, stagesOf } from "../plan/changes/stages";
-import type { ClusterChange, Deployed } from "../plan/cluster-change";
-import { withLeaderDecided } from "../plan/containers/leader-proxy";
-import { contentsOf } from "../plan/contents";
-import { portablePlan } from "../plan/hosts/logins";
-import { onlyOn } from "../plan/hosts/moves";
-import { withDeployedHosts } from "../plan/hosts/placement";
-import type { Ownership, PlanInputs } from "../plan/inputs";
-import type { PreparedCluster } from "../plan/prepared-cluster";
-import type { ClusterPlan } from "../plan/types";
-import { pathChangeRefusal } from "../plan/zookeeper-path";
-import { hostsWithImages } from "../images/on-hosts";
-import { isFullyRunning } from "../inventory/engine-labels";
-import { checkCertificates } from "../system/certificates";
-import { requireOpenssl } from "../security/authority";
-import { throwIfRefused, reviewForLocalEngine } from "../checks/engine-review";
-import { requireWrittenRoles } from "../../legacy/data/compose-mesos";
-import { withClusterPasswords } from "../security/passwords";
-import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
-import { findImages, placeAndPlan } from "./prepare";
-import { inspectLosses } from "../checks/holdings";
-import { withAppRevisions } from "../plan/app-revisions";
-import { withIdResets } from "../plan/work-dirs";
-import { localHost } from "../plan/host-choice";
-import { proofWith, withIdentity } from "../plan/identity";
-import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
-import type { StoredIdentity } from "../inventory/stored-identity";
-import { hostId } from "../plan/logical-names";
 import { forgottenHostWarnings } from "../hosts/forgotten-hosts";
+import { targetPlatform } from "../hosts/platform";
+import { hostsWithImages } from "../images/on-hosts";
+import { resolveImages } from "../images/resolve";
+import { isFullyRunning } from "../inventory/engine-labels";
+import { noteNewAddresses } from "../inventory/host-addresses";
+import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
+import { withoutIdResets } from "../plan/agent-identity";
+import { assessChange, diffWithStack, settledPlan } from "../plan/assessment";
+import type { ClusterChange } from "../plan/cluster-change";
+import { logsKeys } from "../plan/containers/key-log";
+import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "../plan/draft";
+import { localHost, sshHostPlan } from "../plan/host-choice";
+import { barredHosts } from "../plan/host-setups";
+import { imageOf, type PlanInputs } from "../plan/inputs";
+import { keptNotes } from "../plan/kept/update";
+import { keptImages, lacksResolver } from "../plan/kept/withheld-features";
+import { LABEL } from "../plan/labels";
+import { changingPrograms } from "../plan/living-containers";
+import type { PreparedCluster } from "../plan/prepared-cluster";
+import { type ChangeRequest, requestFor, type RequestOptions, requestRefusal } from "../plan/request";
+import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import { requireOpenssl } from "../security/authority";
+import { withClusterPasswords } from "../security/passwords";
+import { checkCertificates } from "../system/certificates";
+import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 
-export interface ChangeOptions extends WorkOptions {
-  /** The existing cluster from `readDeployed`, or undefined for a new cluster. */
-  readonly deployed: Deployed | undefined;
-  /** An existing cluster keeps its identity, whichever one this has. */
-  readonly ownership: Ownership;
-  /** How the stack knows the cluster, if `deployed` does not say. */
-  readonly stored?: StoredIdentity;
+export interface ChangeOptions extends RequestOptions, WorkOptions {
   /** Images that the caller has already resolved, as a matrix run does for its cells. */
   readonly images?: PlanInputs["images"];
-  /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
-  readonly refresh?: boolean;
   /**
-   * Whether to publish the cluster on the standard Mesos ports. Defaults to the setting that the cluster was
-   * created with.
+   * The libraries with which nodes log their TLS keys, if the cluster's exchange is to be recorded. A cluster that already
+   * logs its keys keeps its own libraries.
    */
-  readonly fixedPorts?: boolean | undefined;
-  /** The libraries with which nodes log their TLS keys, if the cluster's exchange is to be recorded. */
   readonly keyLogs?: PlanInputs["keyLogs"];
   /** Called with the findings of the compatibility rules, before any slow step begins. */
   readonly onReview?: (review: Review) => void;
-  /** Plan the change even if the compatibility rules refuse it, for callers that only display it. Default: false. */
-  readonly reportOnly?: boolean;
-  /** Whether the caller applies the change with `applyInStages`. Default: false. */
-  readonly inStages?: boolean;
-  /** The nodes that this stage of an upgrade does not change yet. */
-  readonly heldBack?: HeldBack;
 }
 
 /**
- * Plans the creation or update of a cluster: checks that this machine can run it, resolves images, builds the
- * plan and lists the risky changes that need the user's confirmation. All entry points plan through this
- * function. It does not modify the cluster, and the caller decides what to do about the returned `dangers`
- * and `tasksAtRisk`.
+ * Plans the creation or update of a cluster. The caller decides what to do about the returned `dangers` and `tasksAtRisk`,
+ * and then gives `after` to Pulumi.
  * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or another stack has its name
  */
-export function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
-  const spec = withDeployedHosts(wanted, options.deployed?.plan);
-  return withSharedLogins(() => changeTo(spec, options)).catch(async (error: unknown) => {
+export async function planChange(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
+  // Check the mounted paths here as well as when the config file is read. A cluster that is defined in code has no
+  // config file, and a folder may have been deleted in the meantime.
+  const request = requestFor(withMountedPaths(wanted, wanted.name, inspectPath), options);
+  try {
+    return await withSharedLogins(async () => {
+      const review = await checkRequest(request, options);
+      const inputs = await gatherInputs(request, options);
+      const after = await decidePlan(request, inputs, options);
+      await checkHosts(request, after, options);
+      return assessChange(request, { after, review, ...(await inspectEffects(request, after)) });
+    });
+  } catch (error) {
     throw await withWayPastDeadHosts(error, options.deployed);
-  });
+  }
 }
 
-async function changeTo(wanted: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
-  const { deployed: before, refresh = false, fixedPorts, say, signal } = options;
-  const spec = withLeaderDecided(
-    keepingWithoutLeader(keepingWithoutNames(wanted, before?.plan), before?.plan),
-  );
-  const { identity = options.ownership, proof: known = { identities: [] } } = options.stored ?? before ?? {};
-  const ownership = withIdentity(options.ownership, identity);
-  const proof = proofWith(known, ownership);
+/** Refuses what cannot work, before any slow step. */
+async function checkRequest(request: ChangeRequest, { say, onReview }: ChangeOptions): Promise<Review> {
+  const { spec, proof } = request;
   const review = await reviewForLocalEngine(spec);
-  options.onReview?.(review);
-  if (options.reportOnly !== true) {
+  onReview?.(review);
+  if (request.reportOnly !== true) {
     throwIfRefused(spec.name, review);
-    if (before?.ownership !== undefined) requireWrittenRoles(spec, before.applied);
     for (const warning of checkCertificates([spec])) say(warning);
     await requireOpenssl([spec]);
   }
   // For a stack that the CLI manages, `readDeployed` has checked the local engine.
-  if (spec.target.kind === "local" && options.stored !== undefined)
+  if (spec.target.kind === "local" && request.stored !== undefined)
     await requireFreeName(spec.name, proof, [{ kind: "local", key: localHost }]);
+  refuseWith(requestRefusal(request));
+  return review;
+}
 
-  // If none of the cluster's resources exist any more, treat it as new: it has no images to keep and no data
-  // to lose.
-  const running = before?.ownership === undefined ? undefined : before;
-  const refusal = running?.plan && pathChangeRefusal(running.plan, zookeeperPathOf(spec));
-  if (refusal !== undefined) throw new PreconditionError(refusal);
-  const kept = keptImages(spec, running?.plan);
-  const hosts = hostsWithImages(spec, running?.plan);
-  const resolver = refresh || !lacksResolver(running?.plan);
-  const images = options.images ?? (await findImages(spec, { say, signal, refresh, kept, hosts, resolver }));
-  const prepared = await placeAndPlan(spec, ownership, images, {
-    say,
-    signal,
-    refresh,
-    fixedPorts,
-    before: before?.plan,
-    running,
-    keyLogs: options.keyLogs,
-  });
-  if (spec.target.kind === "ssh" && !hasUniqueName(prepared))
-    await requireFreeName(spec.name, proof, prepared.plan.hosts);
-  if (running !== undefined)
-    await Promise.all([
-      reachLeavingHosts(running, prepared.plan),
-      requireCleanNewHosts(running, prepared.plan, proof),
-    ]);
-  if (running?.plan !== undefined && running.hosts !== undefined)
-    for (const warning of await forgottenHostWarnings(running.plan, running.hosts, prepared.plan))
-      say(warning);
-  const staged =
-    options.heldBack === undefined ? prepared.plan : holdingBack(prepared.plan, options.heldBack);
-  const plan =
-    before?.plan === undefined
-      ? staged
-      : withAppRevisions(withIdResets(staged, before.plan, before.applied), before.plan);
-  const after = await withClusterPasswords({ ...prepared, plan }, running !== undefined);
-
-  const planned = changesBetween(
-    portablePlan(stillInStack(before) ?? emptyPlan(after.plan)),
-    portablePlan(after.plan),
-    after.lost,
-  );
-  const { changes, tasksAtRisk } =
-    running === undefined
-      ? { changes: planned.changes, tasksAtRisk: [] }
-      : await inspectLosses(running, after.plan, planned.changes);
-  const diff = { ...planned, changes };
-  const dangers = running?.applied === undefined ? [] : dangersOf(diff.changes, review);
-  const keepsQuorum =
-    options.inStages === true &&
-    running?.applied !== undefined &&
-    spec.masters.count > majorityOf(spec.masters.count) &&
-    stagesOf(portablePlan(running.applied), portablePlan(after.plan)).length > 0;
-  const needsRefresh = await mayDifferFromState(spec, before);
+/** Finds what the planner needs besides the spec: images, addresses, and what the engines can do. */
+async function gatherInputs(request: ChangeRequest, options: ChangeOptions): Promise<PlanInputs> {
+  const { spec, deployed, running, ownership } = request;
+  const before = deployed?.plan && withoutIdResets(deployed.plan);
+  const images = options.images ?? (await findImages(request, options));
+  const place = await findAddresses(request, before, options);
+  const hosts = (place.remote?.hosts ?? []).map(sshHostPlan);
+  noteNewAddresses([running?.applied, before], { cluster: spec.name, hosts });
+  const cgroupV2Hosts = await hostsWithCgroupV2(place);
+  const working = await runningLocally(request, options);
+  const [docker, unavailable] = await Promise.all([
+    dockerInputs(spec, { images, cgroupV2Hosts, ...place }, before, working, options),
+    unavailableRights(spec, images, working, options),
+  ]);
+  const hasKeyLogs = before?.containers.some(logsKeys) === true;
+  const addresses = hosts.map(({ ip }) => ip);
   return {
-    before,
-    after,
-    proof,
-    review,
-    diff,
-    dangers: dangers.filter(({ id }) => !spec.confirm.includes(id) && !(keepsQuorum && id === "quorum-loss")),
-    tasksAtRisk,
-    unchanged: !refresh && !needsRefresh && isApplied(before, after),
-    needsRefresh,
+    ...place,
+    images,
+    docker,
+    ownership,
+    cgroupV2Hosts,
+    keyLogs: hasKeyLogs ? await keyLogs(spec, images, before, options) : options.keyLogs,
+    libmesos: await libmesosForContainers(spec, options),
+    unavailableRights: unavailable,
+    barred: barredHosts(before, running?.hosts, addresses),
   };
 }
 
-/** Returns the applied plan without what `forget-host` has dropped. Its nodes still show what the cluster should have. */
-function stillInStack(before: Deployed | undefined): ClusterPlan | undefined {
-  if (before?.applied === undefined) return undefined;
-  const { applied, hosts, untrackedApps = [] } = before;
-  const left = onlyOn(applied, (host) => hosts?.includes(hostId(host)) !== false);
-  if (left === applied) return applied;
-  const apps = applied.apps.filter(({ key }) => untrackedApps.every((app) => app.key !== key));
-  return { ...left, apps, readiness: applied.readiness };
+/** Drafts the plan, asks the running cluster whether it can keep what the draft keeps, and drafts again if not. */
+async function decidePlan(
+  request: ChangeRequest,
+  inputs: PlanInputs,
+  work: WorkOptions,
+): Promise<PreparedCluster> {
+  const { spec, running, ownership } = request;
+  const lost = lostNodes(running, inputs.remote);
+  let draft = draftPlan(request, inputs, { lost });
+  refuseWith(draftRefusal(running, draft, lost));
+
+  const reused = reusablePlan(request, draft);
+  const outgrown = running === undefined ? [] : await outgrownAgents(running, draft);
+  const failing =
+    reused === undefined ? new Set<string>() : await failingNodes(reused, changingPrograms(reused, draft));
+  if (outgrown.length > 0 || failing.size > 0)
+    draft = draftPlan(request, inputs, { lost, outgrown, failing });
+  for (const note of keptNotes(spec, inputs, draft)) work.say(note);
+
+  const plan = finishPlan(request, reused === undefined ? draft : keepingLibmesos(spec, draft, reused, work));
+  const cluster = {
+    spec,
+    ownership,
+    plan,
+    ...(await engineTraits(spec, inputs, work)),
+    ...(lost.length > 0 && { lost }),
+  };
+  return withClusterPasswords(cluster, running !== undefined);
 }
 
-/**
- * Decides whether Pulumi needs a refresh. A refresh is the slowest part of a small update, but Pulumi needs it to
- * notice containers that were removed or stopped by hand. For a local cluster, the refresh can be skipped if all
- * containers are still running.
- */
-async function mayDifferFromState({ target }: ClusterSpec, before: Deployed | undefined): Promise<boolean> {
-  if (
-    target.kind !== "local" ||
-    before?.applied === undefined ||
-    before.interrupted ||
-    before.attempted !== undefined
-  )
-    return true;
-  return !(await isFullyRunning(before.plan ?? before.applied));
+/** Checks the hosts that the plan adds or leaves. */
+async function checkHosts(
+  request: ChangeRequest,
+  after: PreparedCluster,
+  { say }: WorkOptions,
+): Promise<void> {
+  const { spec, running, proof } = request;
+  const { plan } = after;
+  if (spec.target.kind === "ssh" && !hasUniqueName(after))
+    await requireFreeName(spec.name, proof, plan.hosts);
+  if (running === undefined) return;
+  await Promise.all([reachLeavingHosts(running, plan), requireCleanNewHosts(running, plan, proof)]);
+  if (running.plan === undefined || running.hosts === undefined) return;
+  for (const warning of await forgottenHostWarnings(running.plan, running.hosts, plan)) say(warning);
 }
 
-/**
- * Whether the plan is already deployed. Always false if the plan includes secrets or files, because only Pulumi
- * can tell whether their contents have changed.
- */
-function isApplied(before: Deployed | undefined, { spec, plan }: PreparedCluster): boolean {
-  return before?.doubts.length === 0 && same(before.applied, plan) && contentsOf(spec).length === 0;
+/** Lists what the plan changes, and asks the running cluster which of the possible losses are real. */
+async function inspectEffects(
+  request: ChangeRequest,
+  after: PreparedCluster,
+): Promise<Pick<ClusterChange, "diff" | "tasksAtRisk" | "needsRefresh">> {
+  const { deployed, running } = request;
+  const diff = diffWithStack(deployed, after);
+  const { changes, tasksAtRisk } = await inspectLosses(running, after.plan, diff.changes);
+  const settled = settledPlan(request);
+  const needsRefresh = settled === undefined || !(await isFullyRunning(settled));
+  return { diff: { ...diff, changes }, tasksAtRisk, needsRefresh };
+}
+
+/** Finds, pulls or builds the images of a cluster. */
+async function findImages(
+  { spec, running, refresh = false }: ChangeRequest,
+  { say, signal }: WorkOptions,
+): Promise<PlanInputs["images"]> {
+  return resolveImages(spec, {
+    say,
+    signal,
+    refresh,
+    kept: keptImages(spec, running?.plan),
+    hosts: hostsWithImages(spec, running?.plan),
+    resolver: refresh || !lacksResolver(running?.plan),
+    dockerProxy: refresh || !(await keepsEngineSocket(spec, say)),
+    platform: await targetPlatform(spec, signal),
+  });
+}
+
+/** Finds a free subnet on the local engine, or free ports on the target's hosts. */
+async function findAddresses(
+  { spec, running }: ChangeRequest,
+  before: ClusterPlan | undefined,
+  work: WorkOptions,
+): Promise<Pick<PlanInputs, "subnet" | "remote">> {
+  switch (spec.target.kind) {
+    case "local":
+      await prepareAccess(spec, work);
+      return { subnet: await chooseSubnet(spec), remote: undefined };
+    case "gcp": {
+      const { gcpPorts } = await import("../hosts/gcp/ports.js");
+      return { subnet: undefined, remote: gcpPorts(spec, before) };
+    }
+    case "ssh": {
+      const { prepareRemote } = await import("../hosts/prepare.js");
+      return { subnet: undefined, remote: await prepareRemote(spec, work, before, running) };
+    }
+  }
+}
+
+async function hostsWithCgroupV2({ remote }: Pick<PlanInputs, "remote">): Promise<string[]> {
+  if (remote !== undefined)
+    return remote.hosts.filter(({ cgroupV2 }) => cgroupV2 === true).map(({ name }) => name);
+  return (await engineFacts()).cgroup === "v2" ? [localHost] : [];
+}
+
+/** Lists the deployed containers that are running. They show what the engine can do, which saves starting trial containers. */
+async function runningLocally(
+  { running, refresh }: ChangeRequest,
+  { signal }: WorkOptions,
+): Promise<ContainerPlan[]> {
+  const plan = running?.applied;
+  if (refresh === true || plan?.network === undefined) return [];
+  // Only agents with extra rights, as for Docker tasks, need any trial.
+  if (plan.containers.every(({ capabilities }) => capabilities.length === 0)) return [];
+  const filters = { label: [`${LABEL.cluster}=${plan.cluster}`], status: ["running"] };
+  const names = new Set((await listContainers(filters, { signal })).map(({ name }) => name));
+  return plan.containers.filter(({ name }) => names.has(name));
+}
+
+async function engineTraits(
+  spec: ClusterSpec,
+  { images, remote }: PlanInputs,
+  { signal }: WorkOptions,
+): Promise<Pick<PreparedCluster, "localEngine" | "hostEngines">> {
+  const local = spec.target.kind === "local" ? await engineFacts() : undefined;
+  const openFiles = await openFilesLimit(spec, imageOf(images, "masters").id, signal);
+  return {
+    localEngine: { openFiles, onPodman: local?.podman !== undefined, logDriver: local?.logDriver },
+    hostEngines: Object.fromEntries((remote?.hosts ?? []).map(({ ip, logDriver }) => [ip, { logDriver }])),
+  };
 }

@@ -1,12 +1,11 @@
 // The checks that come before the hosts of a cluster change. Each refuses while nothing has changed yet.
 import { engineVersion } from "../engine/docker-queries";
-import { PreconditionError } from "../base/errors";
+import { PreconditionError, refuseWith } from "../base/errors";
 import { HostError } from "../engine/ssh/host-error";
 import { where } from "../engine/ssh/login";
 import type { Deployed } from "../plan/cluster-change";
-import { hostIdOf, hostName, isMade, moveRefusal, movesBetween, sshHostsOf } from "../plan/hosts/moves";
+import { hostName, isMade, sshHostsOf } from "../plan/hosts/moves";
 import type { Proof } from "../plan/identity";
-import type { RemoteInputs } from "../plan/inputs";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { cleanHostCommand, forgetHostAdvice, silentHostAdvice } from "../hosts/host-advice";
 import { type AllEnginesResult, onHosts } from "../inventory/all-engines";
@@ -14,37 +13,16 @@ import { located } from "../inventory/host-addresses";
 import { recordedHosts } from "../inventory/host-record";
 import { lookFor } from "../inventory/sighting";
 import { hostId, isSameHost } from "../plan/logical-names";
+import { draftRefusal, lostNodes } from "../plan/draft";
+import { type RemoteInputs } from "../plan/inputs";
 
-/**
- * @returns the keys of the nodes whose data is gone, with their host or with its disk
- * @throws PreconditionError if too few ZooKeeper servers or masters would keep theirs
- */
+/** @throws PreconditionError if too few ZooKeeper servers or masters would keep their data */
 export function requireSafeMoves(
-  { applied, plan, hosts }: Deployed,
+  running: Deployed | undefined,
   after: ClusterPlan,
   remote: RemoteInputs | undefined,
-): string[] {
-  if (applied === undefined) {
-    const votes = (role: string): boolean =>
-      (role === "zookeeper" || role === "master") &&
-      after.containers.filter((one) => one.role === role).length > 1;
-    if (plan === undefined || !movesBetween(plan, after).some(({ role }) => votes(role))) return [];
-    throw new PreconditionError(
-      `nothing changed: ${after.cluster} never became ready, so its masters and ZooKeeper servers cannot move\nremove the cluster, and create it again`,
-    );
-  }
-  const lost = applied.readiness.nodes.filter((node) => {
-    if (node.role !== "zookeeper" && node.role !== "master" && node.role !== "agent") return false;
-    const id = hostIdOf(applied, node);
-    const volumes = remote?.hosts.find((host) => hostId(host) === id)?.volumes;
-    const isOwn = (name: string): boolean =>
-      ["data", "work"].some((end) => name.startsWith(`${node.container}-${end}`));
-    return volumes === undefined ? id !== undefined && hosts?.includes(id) === false : !volumes.some(isOwn);
-  });
-  const keys = lost.map(({ key }) => key);
-  const refusal = moveRefusal(applied, after, keys);
-  if (refusal !== undefined) throw new PreconditionError(refusal);
-  return keys;
+): void {
+  refuseWith(draftRefusal(running, after, lostNodes(running, remote)));
 }
 
 /** @throws PreconditionError if a host that the stack does not have runs old nodes, which the firewalls would let in */

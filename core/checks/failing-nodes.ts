@@ -20,6 +20,7 @@ export async function failingNodes(
   plan: ClusterPlan,
   keys: ReadonlySet<string>,
 ): Promise<ReadonlySet<string>> {
+  if (keys.size === 0) return keys;
   const { readiness } = located(plan);
   // Include the Docker proxies, because an agent that has a proxy is reached through the proxy's ports.
   const nodes = readiness.nodes.filter(({ key, role }) => keys.has(key) || role === "docker-proxy");

@@ -1,5 +1,5 @@
 // Inspects a running cluster for the things that an update would lose. It asks only about those, so most updates cost nothing.
-import { shareCgroupRoot } from "../../legacy/data/plans/agent-rights";
+import { shareCgroupRoot } from "../plan/kept/agent-rights";
 import { errorMessage } from "../base/errors";
 import { HostError } from "../engine/ssh/link";
 import { livingPlan } from "../inventory/deployed";
@@ -41,12 +41,12 @@ export interface Inspected {
 
 /** Drops the losses of what the cluster does not have, and names the persistent volumes that it has. */
 export async function inspectLosses(
-  deployed: Pick<Deployed, "plan" | "applied" | "hosts">,
+  deployed: Pick<Deployed, "plan" | "applied" | "hosts"> | undefined,
   after: ClusterPlan,
   changes: readonly Change[],
 ): Promise<Inspected> {
-  const plan = livingPlan(deployed);
-  if (plan === undefined) return { changes, tasksAtRisk: [] };
+  const plan = deployed && livingPlan(deployed);
+  if (deployed === undefined || plan === undefined) return { changes, tasksAtRisk: [] };
   // The losses are those of the applied plan, whose nodes an unfinished update may have dropped from the newest.
   const old = livingPlan({ ...deployed, plan: deployed.applied }) ?? plan;
   const losses = changes.flatMap((change) => change.losses);

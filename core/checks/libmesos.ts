@@ -8,7 +8,7 @@ import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";
 import { registryOf } from "../images/registry/look-up";
 import { same } from "../base/same";
 import { list } from "../base/text";
-import { withEarlierLibmesos } from "../plan/earlier-libmesos";
+import { withEarlierLibmesos } from "../plan/kept/libmesos";
 import type { TestLibmesos } from "../plan/test-libmesos";
 import type { ClusterPlan } from "../plan/types";
 import { isDefaultBridgeRouted } from "./engine-access";

@@ -45,7 +45,7 @@ export interface Deployed {
   readonly backend?: string;
 }
 
-/** A planned change to a cluster, or its creation. Only `core/change/change.ts` creates values of this type. */
+/** A planned change to a cluster, or its creation. Only `planChange` creates values of this type. */
 export interface ClusterChange {
   /** The existing cluster, or undefined if the cluster is new. */
   readonly before: Deployed | undefined;

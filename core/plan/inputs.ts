@@ -65,7 +65,7 @@ export interface PlanInputs {
   readonly keepVarRun?: readonly string[];
   /**
    * The keys of running agents that keep their privileges from an earlier mesos-matrix release. If this is not set,
-   * legacy/data/plans/agent-rights.ts determines them.
+   * core/plan/kept/agent-rights.ts determines them.
    */
   readonly earlierAgents?: readonly string[];
   /** Whether running agents get the current Docker client wrapper and cgroup namespace, even if that replaces them. */

@@ -1,5 +1,5 @@
 import { refusesId } from "./agent-identity";
-import { withEarlierAddresses } from "./earlier-addresses";
+import { withEarlierAddresses } from "./kept/addresses";
 import { keeperProgram, waiting } from "./containers/keeper";
 import { firstMembers, joiningList } from "./containers/zookeeper-members";
 import { movesBetween, readdressedHosts, successionOf } from "./hosts/moves";

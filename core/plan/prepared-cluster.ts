@@ -1,7 +1,5 @@
 import type { ClusterSpec } from "../config/spec";
-import { planUpdate } from "../../legacy/data/plans/update";
-import { planCluster } from "./cluster";
-import type { Ownership, PlanInputs } from "./inputs";
+import type { Ownership } from "./inputs";
 import type { ClusterPlan } from "./types";
 
 /**
@@ -32,17 +30,4 @@ export interface EngineTraits {
   readonly onPodman?: boolean | undefined;
   /** The engine's default log driver. Default: json-file, as on a new installation. */
   readonly logDriver?: string | undefined;
-}
-
-/**
- * Plans a cluster once all inputs are known.
- * @param deployed the plan that the cluster was last deployed with, if any
- */
-export function preparedCluster(
-  spec: ClusterSpec,
-  inputs: PlanInputs,
-  deployed?: ClusterPlan,
-): PreparedCluster {
-  const plan = deployed === undefined ? planCluster(spec, inputs) : planUpdate(deployed, spec, inputs);
-  return { spec, ownership: inputs.ownership, plan };
 }

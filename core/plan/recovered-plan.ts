@@ -1,4 +1,4 @@
-import { withEarlierLog, hasEarlierDefaults } from "../../legacy/data/plans/defaults";
+import { withEarlierLog, hasEarlierDefaults } from "./kept/defaults";
 import { isIdReset } from "./agent-identity";
 import { same } from "../base/same";
 import { LABEL } from "./labels";

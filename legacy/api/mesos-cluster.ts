@@ -5,7 +5,7 @@ import { withDockerProvider } from "../../components/program/docker-provider";
 import { fromSettings, refuse } from "../../components/program/from-settings";
 import { isMocked } from "../../components/program/mocked-cluster";
 import { refuseMove } from "../../components/program/moved-cluster";
-import type { MesosClusterArgs } from "../../components/program/prepare-cluster";
+import type { MesosClusterArgs } from "../../components/cluster-args";
 import type { ClientAccess, ClientCertificate, Login } from "../../components/client-access";
 import { declareCluster } from "../../components/cluster";
 import { deploy } from "../../components/deployment";

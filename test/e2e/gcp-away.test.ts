@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { readRecord, recordCluster, recordPool } from "../../core/inventory/cluster-record";
 import { recordedHosts, recordMadeHost } from "../../core/inventory/host-record";
 import { ownProcess } from "../../core/system/process-name";
-import { preparedCluster } from "../../core/plan/prepared-cluster";
+import { preparedCluster } from "../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
 import { gcpTarget } from "../unit/gcp-fixtures";
 import { cli, Scratch, uniqueName } from "../helpers/harness";

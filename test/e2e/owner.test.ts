@@ -8,7 +8,7 @@ import { holdersOf } from "../../core/inventory/holds/hold";
 import { selectedEngine } from "../../core/inventory/own-engine";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
-import { preparedCluster } from "../../core/plan/prepared-cluster";
+import { preparedCluster } from "../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
 import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";

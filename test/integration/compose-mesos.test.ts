@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
-import { keepingWithoutNames } from "../../legacy/data/plans/withheld-features";
+import { keepingWithoutNames } from "../../core/plan/kept/withheld-features";
 import { planned } from "../../automation/cli/info/plan";
-import { requireWrittenRoles } from "../../legacy/data/compose-mesos";
+import { composeMesosRefusal } from "../../core/plan/kept/compose-mesos";
 import { loadMatrixFile } from "../../core/config/load";
 import { ConfigError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
@@ -250,12 +250,13 @@ describe("the Mesos in a Compose file", function () {
   it("is not taken out of a running cluster until the user writes its roles", () => {
     const file = "services: { master: { image: team/mesos-master }, app: { image: a } }";
     const [kept, recognised] = [load(file, { masters: [] }), load(file, {})];
-    assert.throws(
-      () => requireWrittenRoles(recognised, planned(kept)),
+    assert.match(
+      composeMesosRefusal(recognised, planned(kept)) ?? "",
       /nothing changed: .*\nto replace it, .* masters: \[master\]\nto keep it, .* masters: \[\]$/,
     );
-    for (const spec of [kept, load(file, { masters: ["master"] })]) requireWrittenRoles(spec, planned(kept));
-    requireWrittenRoles(recognised, planned(recognised));
+    for (const spec of [kept, load(file, { masters: ["master"] })])
+      assert.equal(composeMesosRefusal(spec, planned(kept)), undefined);
+    assert.equal(composeMesosRefusal(recognised, planned(recognised)), undefined);
   });
 
   it("gives init its settings, also in format 1 and from a subfolder", async () => {

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type Deployment, LocalWorkspace, PulumiCommand, Stack } from "@pulumi/pulumi/automation";
 import { plannedCluster } from "../../components/cluster";
-import { allowsShortDiff } from "../../legacy/resources/declarations";
-import { clusterArgs } from "../../components/cluster-args";
+import { readDeclarations } from "../../core/inventory/declarations";
+import { resourceArgs } from "../../components/cluster-args";
 import { clusterProgram } from "../../automation/clusters/update/program";
 import { readDeployed } from "../../core/inventory/deployed";
 import { reconcile } from "../../core/inventory/reconcile";
@@ -34,10 +34,10 @@ async function operationsOn(state: Deployment, { spec, madeBy, component }: Stor
         ? reconcile(stored, undefined)
         : await readDeployed(spec().name, "program");
       const prepared = planAgain(spec(), deployed!.plan!);
-      if (component !== undefined) new MesosCluster(component, await clusterArgs(prepared));
+      if (component !== undefined) new MesosCluster(component, await resourceArgs(prepared));
       else if (madeBy === "pulumi up") {
-        const shortDiff = await allowsShortDiff(prepared.plan);
-        plannedCluster(prepared.spec.name, { ...(await clusterArgs(prepared)), shortDiff });
+        const { shortDiff } = await readDeclarations(prepared.plan);
+        plannedCluster(prepared.spec.name, { ...(await resourceArgs(prepared)), shortDiff });
       } else await clusterProgram(prepared);
     },
   });

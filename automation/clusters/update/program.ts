@@ -1,7 +1,7 @@
 import type { Output } from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
 import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
-import { clusterArgs, machinesOf } from "../../../components/cluster-args";
+import { resourceArgs } from "../../../components/cluster-args";
 
 /**
  * The Pulumi program of the CLI's stacks and a matrix's cells. Returns the stack's outputs.
@@ -9,8 +9,8 @@ import { clusterArgs, machinesOf } from "../../../components/cluster-args";
  */
 export async function clusterProgram(prepared: PreparedCluster, isNew = false): Promise<StackOutputs> {
   const { spec } = prepared;
-  const machines = await machinesOf(prepared);
-  const cluster = plannedCluster(spec.name, { ...(await clusterArgs(prepared, machines)), machines, isNew });
+  const args = await resourceArgs(prepared);
+  const cluster = plannedCluster(spec.name, { ...args, isNew });
   return {
     mesos: cluster.mesosVersion,
     leader: cluster.leader,
@@ -21,7 +21,7 @@ export async function clusterProgram(prepared: PreparedCluster, isNew = false): 
     ...(spec.mesosDns && { mesosDns: cluster.mesosDns }),
     ...(spec.loadBalancer && { loadBalancer: cluster.loadBalancer }),
     connect: cluster.connectCommand,
-    ...(machines && { hosts: cluster.hosts }),
+    ...(args.machines && { hosts: cluster.hosts }),
   };
 }
 

@@ -19,7 +19,7 @@ import type { StackState } from "../../../core/pulumi/state";
 import { forgetDeletedMachines } from "../removal/deleted-machines";
 import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
 import { requireSafeMoves } from "../../../core/change/leaving-hosts";
-import { machinesOf } from "../../../components/cluster-args";
+import { machinesFor } from "../../../components/cluster-args";
 import { clusterProgram } from "./program";
 import { type Progress } from "./prove-again";
 import { unreachableHostLines } from "./up-failure";
@@ -107,7 +107,7 @@ export async function update(
     for (const key of deleted)
       onProgress("create", `Google has deleted ${key}; creating it again, without its data`);
     signal.throwIfAborted();
-    if (deleted.length < silent.length) await updateSshRule(stack, () => machinesOf(after), signal);
+    if (deleted.length < silent.length) await updateSshRule(stack, () => machinesFor(after), signal);
     signal.throwIfAborted();
   }
   const follow = progressOf(plan.containers.length, (phase, text) => {

@@ -4,7 +4,7 @@ import type { MountSpec } from "../../config/spec";
 import { bindMountArgs, isMissingBindSource } from "../../engine/bind-mount";
 import { docker, DockerError, NoEngineError } from "../../engine/docker";
 import { runProgram } from "../../engine/program";
-import { libmesosMountPoint } from "../../plan/earlier-libmesos";
+import { libmesosMountPoint } from "../../plan/kept/libmesos";
 
 /** The timeout for loading libmesos, in seconds. It normally takes less than a second, but emulation is slow. */
 const timeout = 120;

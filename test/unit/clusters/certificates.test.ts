@@ -5,7 +5,7 @@ import { mock } from "node:test";
 import { generate } from "../../../core/security/generated";
 import { checkCertificates } from "../../../core/system/certificates";
 import type { ClusterSpec } from "../../../core/config/spec";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { Scratch } from "../../helpers/harness";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { ownCertificate } from "../own-certificates";

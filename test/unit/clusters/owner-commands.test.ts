@@ -7,7 +7,7 @@ import { removeCluster } from "../../../automation/clusters/removal/remove-clust
 import { changeRecord, readRecord, recordCluster } from "../../../core/inventory/cluster-record";
 import { ownProcess } from "../../../core/system/process-name";
 import { LABEL } from "../../../core/plan/labels";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { withEnv } from "../../helpers/with-env";
 import { FakeDocker, inspected } from "../fake-docker";
 import { clusterSpec, planInputs } from "../fixtures";

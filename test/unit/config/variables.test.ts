@@ -9,7 +9,7 @@ import { logicalName } from "../../../core/plan/logical-names";
 import type { StoredContainer } from "../../../core/plan/recovered-plan";
 import { readContents } from "../../../core/system/secrets";
 import { ConfigError } from "../../../core/config/problems/problem";
-import { earlierCredentials } from "../../../legacy/data/credentials";
+import { earlierCredentials } from "../../../core/plan/kept/credentials";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { assertRefused, cluster, clusterFile } from "./problems";
 
@@ -144,8 +144,8 @@ describe("a flag that is set through its MESOS_ variable", () => {
     assert.deepEqual(secrets("MESOS_ROLES", "a,b"), ["a,b"]);
   });
 
-  it("keeps the file that an earlier release uploaded, for as long as Mesos reads it", async () => {
-    const kept = async (version: string, stored: string): Promise<string[]> => {
+  it("keeps the file that an earlier release uploaded, for as long as Mesos reads it", () => {
+    const kept = (version: string, stored: string): string[] => {
       const spec = withLogin(version, "ops pw-71");
       const plan = planCluster(spec, planInputs());
       const uploads = new Map([["/etc/mesos-matrix/MESOS_CREDENTIAL", stored]]);
@@ -153,16 +153,14 @@ describe("a flag that is set through its MESOS_ variable", () => {
         plan.containers.map((one) => [logicalName(plan, one), { uploads } as unknown as StoredContainer]),
       );
       const { secrets } = readContents(contentsOf(spec));
-      return Object.values(
-        await earlierCredentials({ spec, plan }, secrets, () => Promise.resolve({ containers })),
-      );
+      return Object.values(earlierCredentials({ spec, plan }, secrets, { containers }));
     };
     const spaced = '{ "secret": "pw-71", "principal": "ops" }';
-    assert.deepEqual(await kept("1.10.0", "ops pw-71"), ["ops pw-71"]);
-    assert.deepEqual(await kept("1.11.0", spaced), [spaced]);
-    assert.deepEqual(await kept("1.11.0", "ops pw-71"), []);
-    assert.deepEqual(await kept("1.11.0", `{"credentials": [${spaced}]}`), []);
-    assert.deepEqual(await kept("1.10.0", "ops other"), []);
-    assert.deepEqual(await kept("1.10.0", "broken"), []);
+    assert.deepEqual(kept("1.10.0", "ops pw-71"), ["ops pw-71"]);
+    assert.deepEqual(kept("1.11.0", spaced), [spaced]);
+    assert.deepEqual(kept("1.11.0", "ops pw-71"), []);
+    assert.deepEqual(kept("1.11.0", `{"credentials": [${spaced}]}`), []);
+    assert.deepEqual(kept("1.10.0", "ops other"), []);
+    assert.deepEqual(kept("1.10.0", "broken"), []);
   });
 });

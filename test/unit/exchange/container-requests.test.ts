@@ -4,7 +4,7 @@ import type { Capture } from "../../../automation/observation/exchange/capture/c
 import { ContactWatch } from "../../../automation/observation/exchange/capture/contact-watch";
 import type { ExecOptions } from "../../../automation/observation/exchange/capture/container-execs";
 import type { Decoder, PacketSink } from "../../../automation/observation/exchange/capture/decoder";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { userAddressesIn } from "../../../core/plan/user-container-addresses";

@@ -13,7 +13,7 @@ import { apacheBuiltWith } from "../../../core/mesos/images/apache-limits";
 import { realSources, defaultSource } from "../../../core/mesos/images/availability";
 import { vendorTags } from "../../../core/mesos/images/images";
 import { allVersions, twinOf } from "../../../core/mesos/versions";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cellResult, runReport } from "../report/fixtures";
 

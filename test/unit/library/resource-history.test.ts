@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { adoptsUnprefixed, hasOwnProvider } from "../../../legacy/resources/declarations";
+import { adoptsUnprefixed, hasOwnProvider } from "../../../legacy/data/declarations";
 import type { OwnResource } from "../../../core/pulumi/program-state";
 import { packageRoot } from "../../../core/system/paths";
 

@@ -3,10 +3,10 @@ import type { ClusterSpec } from "../../../core/config/spec";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { recipesOf } from "../../../core/plan/generated";
 import type { PlanInputs } from "../../../core/plan/inputs";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
-import { certificateNotes } from "../../../legacy/data/plans/certificate-names";
+import { certificateNotes } from "../../../core/plan/kept/certificate-names";
 import { cluster, clusterFile } from "../config/problems";
 
 const dns = 'mesosDns: "0.6.0"';

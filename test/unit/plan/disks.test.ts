@@ -7,7 +7,7 @@ import { holdingBack } from "../../../core/plan/changes/stages";
 import { isDiskVolume } from "../../../core/plan/containers/disks";
 import { faultsOf } from "../../../core/plan/drills/faults";
 import { withLivingContainers } from "../../../core/plan/living-containers";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { taskRemoval } from "../../../core/plan/removals";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { againstSpec } from "../../../automation/preview/against-spec";
-import { requireSafeMoves } from "../../../core/change/leaving-hosts";
+import { draftRefusal, lostNodes } from "../../../core/plan/draft";
 import type { ClusterSpec, Placement, SshTarget } from "../../../core/config/spec";
 import { placements } from "../../../core/config/targets/agent-placement";
 import { buildHost } from "../../../core/config/targets/target";
@@ -191,7 +191,10 @@ describe("the nodes that have lost their data", () => {
       doubts: [],
       interrupted: false,
     };
-    return requireSafeMoves(deployed, planOf(settings, first), { ...remote, hosts });
+    const keys = lostNodes(deployed, { ...remote, hosts });
+    const refusal = draftRefusal(deployed, planOf(settings, first), keys);
+    if (refusal !== undefined) throw new Error(refusal);
+    return keys;
   }
 
   it("are those of a reinstalled host", () => {

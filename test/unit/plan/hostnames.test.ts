@@ -4,7 +4,7 @@ import { parseCluster } from "../../../core/config/cluster-file";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import type { PlanInputs } from "../../../core/plan/inputs";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 

@@ -1,7 +1,7 @@
 import { hasLeaderAddress } from "../../../core/config/leader-address";
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/config/spec";
-import { keepingWithoutLeader } from "../../../legacy/data/plans/withheld-features";
+import { keepingWithoutLeader } from "../../../core/plan/kept/withheld-features";
 import { leaderAmong } from "../../../images/leader/proxy/election";
 import { planCluster } from "../../../core/plan/cluster";
 import { withLeaderDecided, leaderProxyOf } from "../../../core/plan/containers/leader-proxy";

@@ -4,7 +4,7 @@ import { differences } from "../../../core/plan/changes/differences";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { logSettings } from "../../../core/plan/log-rotation";
 import { buildNotes } from "../../../core/plan/notes";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 

@@ -7,7 +7,7 @@ import type { AgentGroupSpec, ClusterSpec } from "../../../core/config/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { presets } from "../../../core/plan/containers/presets";
 import type { PlanInputs } from "../../../core/plan/inputs";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";

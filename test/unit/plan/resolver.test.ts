@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/config/spec";
-import { lacksResolver } from "../../../legacy/data/plans/withheld-features";
+import { lacksResolver } from "../../../core/plan/kept/withheld-features";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { resolverNetwork } from "../../../core/plan/containers/resolver";
-import { taskNetworkNotes } from "../../../legacy/data/plans/container-settings";
+import { taskNetworkNotes } from "../../../core/plan/kept/container-settings";
 import { hostNetworks } from "../../../core/plan/host-networks";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";

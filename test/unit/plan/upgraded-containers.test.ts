@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { dangersOf } from "../../../core/plan/changes/dangers";
 import { planCluster } from "../../../core/plan/cluster";
-import { libmesosMountPoint, withEarlierLibmesos } from "../../../core/plan/earlier-libmesos";
+import { libmesosMountPoint, withEarlierLibmesos } from "../../../core/plan/kept/libmesos";
 import { withLivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";

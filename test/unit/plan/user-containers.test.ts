@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { hasFixedPorts } from "../../../core/plan/fixed-ports";
 import { choosePorts } from "../../../core/plan/ports";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";

@@ -3,14 +3,14 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
-import { machinesOf } from "../../../components/cluster-args";
+import { machinesFor } from "../../../components/cluster-args";
 import { clusterProgram, type StackOutputs } from "../../../automation/clusters/update/program";
 import { updateSshRule, sshRule } from "../../../automation/clusters/machines/ssh-access";
 import { recordedHosts } from "../../../core/inventory/host-record";
 import { packageRoot } from "../../../core/system/paths";
 import { located } from "../../../core/inventory/host-addresses";
 import { gcpPorts } from "../../../core/hosts/gcp/ports";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
@@ -163,7 +163,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
             return Promise.reject(new Error("the fake stack returns no result"));
           },
         },
-        () => machinesOf({ spec: moved, ownership: planInputs().ownership, plan }),
+        () => machinesFor({ spec: moved, ownership: planInputs().ownership, plan }),
         new AbortController().signal,
       ).catch(() => undefined),
     );

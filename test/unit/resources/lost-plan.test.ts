@@ -1,7 +1,6 @@
 // Recovery from real stack states. test/integration/library-failures.test.ts does it with Pulumi and a running cluster.
 import assert from "node:assert/strict";
-import { recoveryRefusal } from "../../../legacy/data/plans/lost-plan";
-import { recovered } from "../../../core/change/lost-plan";
+import { recovered, recoveryRefusal } from "../../../core/plan/lost-plan";
 import { reconcile } from "../../../core/inventory/reconcile";
 import { ownershipIn } from "../../../core/plan/identity";
 import { remainsIn } from "../../../core/inventory/remains";
@@ -10,7 +9,7 @@ import type { StackState } from "../../../core/pulumi/state";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { same } from "../../../core/base/same";
-import { preparedCluster } from "../../../core/plan/prepared-cluster";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { planAgain, stateOf, type StoredStack, storedStacks } from "../../fixtures/stored/stacks";
 import { forgotten, forgottenSettings, withPlan } from "../../fixtures/stored/lost-plan";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { lacksResolver } from "../../../legacy/data/plans/withheld-features";
+import { lacksResolver } from "../../../core/plan/kept/withheld-features";
 import { imageRequestKeys } from "../../../core/images/resolve";
 import { readRecord, recordedPlan } from "../../../core/inventory/cluster-record";
 import { deployedPlan } from "../../../core/inventory/deployed";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { nodeIdentity } from "../../../legacy/data/images";
+import { nodeIdentity } from "../../../core/images/node-base";
 import { read } from "../../helpers/docs/pages";
 import { load, Machine, run } from "./machine";
 import { needsLinux } from "../../helpers/needs";

@@ -5,7 +5,7 @@ import { atLeast, isVersion } from "../../../mesos/versions";
 import { couldKeepId, idResetOf, offeredBy } from "../../agent-identity";
 import { disksOf } from "../../agent-resources";
 import { placeOfFolder } from "../../containers/disks";
-import { getsOtherAddresses } from "../../earlier-addresses";
+import { getsOtherAddresses } from "../../kept/addresses";
 import { hostName, movesBetween, readdressedHosts } from "../../hosts/moves";
 import { changingPrograms } from "../../living-containers";
 import { logicalName, workDirKey } from "../../logical-names";

@@ -1,6 +1,6 @@
-import { withoutEmptyFields } from "../../../core/config/containers/without-empty";
-import { same } from "../../../core/base/same";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { withoutEmptyFields } from "../../config/containers/without-empty";
+import { same } from "../../base/same";
+import type { ClusterPlan, ContainerPlan } from "../types";
 
 /**
  * Keeps the containers of releases that ignored `logging`. Such a container gets its limits when it is next created, or

@@ -1,6 +1,6 @@
-import { same } from "../base/same";
-import { asCreated } from "./living-containers";
-import type { ClusterPlan, ContainerPlan, HostMountPlan } from "./types";
+import { same } from "../../base/same";
+import { asCreated } from "../living-containers";
+import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../types";
 
 /** The path of the libmesos folder inside a container. */
 export const libmesosMountPoint = "/libmesos";

@@ -1,8 +1,8 @@
-import { LABEL } from "../../core/plan/labels";
-import type { ClusterSpec } from "../../core/config/spec";
-import { engineSocket, proxyFolder, wantsDockerProxy } from "../../core/plan/containers/docker-tasks";
-import { inspectContainers, listContainers } from "../../core/engine/docker-queries";
-import { renewalAdvice } from "./plans/withheld-features";
+import { LABEL } from "../plan/labels";
+import type { ClusterSpec } from "../config/spec";
+import { engineSocket, proxyFolder, wantsDockerProxy } from "../plan/containers/docker-tasks";
+import { inspectContainers, listContainers } from "../engine/docker-queries";
+import { renewalAdvice } from "../plan/kept/withheld-features";
 
 /**
  * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were

@@ -3,26 +3,14 @@ import { same } from "../../core/base/same";
 import { LABEL } from "../../core/plan/labels";
 import { kindOf, ownerOf, scopedName, typeAndName } from "../../core/plan/logical-names";
 import type { ClusterPlan, ReadinessPlan } from "../../core/plan/types";
-import { ownState, type OwnResource } from "../../core/pulumi/program-state";
+import type { OwnResource } from "../../core/pulumi/program-state";
 import { isOurs } from "../../core/inventory/resource-history";
-
-/** Finds out how earlier updates of the current stack declared a cluster's resources. */
-export async function resourceHistory(
-  cluster: string,
-): Promise<{ readonly adoptUnprefixed: boolean; readonly ownProvider: boolean; readonly atRoot: boolean }> {
-  const state = await ownState();
-  return {
-    adoptUnprefixed: adoptsUnprefixed(state, cluster),
-    ownProvider: hasOwnProvider(state, cluster),
-    atRoot: hasPartsAtRoot(state, cluster),
-  };
-}
 
 /**
  * Whether the cluster's machines or the command that removes its keys have no parent, as after `prepareCluster`. They
  * must stay there: under a new URN, the old command would be deleted, and remove the keys of a running cluster.
  */
-function hasPartsAtRoot(state: readonly OwnResource[], cluster: string): boolean {
+export function hasPartsAtRoot(state: readonly OwnResource[], cluster: string): boolean {
   const endings = [
     `::command:local:Command::${scopedName(cluster, "keys")}`,
     `::mesos:cluster:GcpHosts::${cluster}-hosts`,
@@ -53,9 +41,16 @@ export function hasOwnProvider(state: readonly OwnResource[], cluster: string): 
   });
 }
 
+/** Whether an earlier release has set up the cluster's hosts, with remote commands. */
+export function hasRemoteCommands(state: readonly OwnResource[], cluster: string): boolean {
+  return state.some(
+    ({ urn }) => urn.includes(":SshHost$command:remote:Command::") && (ownerOf(urn) ?? cluster) === cluster,
+  );
+}
+
 /** Whether the readiness check can have a digest without running again only for that. */
-export async function allowsShortDiff({ cluster, readiness }: ClusterPlan): Promise<boolean> {
-  const check = (await ownState()).find(
+export function allowsShortDiff(state: readonly OwnResource[], { cluster, readiness }: ClusterPlan): boolean {
+  const check = state.find(
     ({ urn }) =>
       isOurs(urn) && (ownerOf(urn) ?? cluster) === cluster && kindOf(...typeAndName(urn)) === "readiness",
   );

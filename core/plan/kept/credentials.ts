@@ -1,11 +1,10 @@
-import { CredentialsError, parseCredentials, readsCredentials } from "../../core/mesos/flags/credentials";
-import { credentialsIn } from "../../core/mesos/flags/flag-files";
-import { same } from "../../core/base/same";
-import { flagFiles } from "../../core/plan/containers/user-flags";
-import { logicalName } from "../../core/plan/logical-names";
-import type { PreparedCluster } from "../../core/plan/prepared-cluster";
-import { readRemains } from "../../core/inventory/deployed";
-import type { Remains } from "../../core/plan/recovered-plan";
+import { CredentialsError, parseCredentials, readsCredentials } from "../../mesos/flags/credentials";
+import { credentialsIn } from "../../mesos/flags/flag-files";
+import { same } from "../../base/same";
+import { flagFiles } from "../containers/user-flags";
+import { logicalName } from "../logical-names";
+import type { PreparedCluster } from "../prepared-cluster";
+import type { Remains } from "../recovered-plan";
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -13,18 +12,17 @@ type Texts = Readonly<Record<string, string>>;
  * Returns the user's credentials files that the running program's containers have in another form than we write now.
  * Earlier mesos-matrix releases wrote a flag's file in plain text, and a variable's as the user gave it. Rewriting the
  * same credentials would replace those containers, so a file stays for as long as its version of Mesos reads it.
- * @param read finds the containers in the stack's state
+ * @param remains the containers in the stack's state
  */
-export async function earlierCredentials(
+export function earlierCredentials(
   { spec, plan }: Pick<PreparedCluster, "spec" | "plan">,
   secrets: Texts,
-  read: (cluster: string) => Promise<Pick<Remains, "containers"> | undefined> = readRemains,
-): Promise<Texts> {
+  remains: Pick<Remains, "containers"> | undefined,
+): Texts {
   const files = flagFiles(spec).flatMap((file) => {
     const count = credentialsIn(file.flag);
     return count === undefined ? [] : [{ ...file, count }];
   });
-  const remains = files.length === 0 ? undefined : await read(plan.cluster);
   return Object.fromEntries(
     files.flatMap(({ name, path, version, count }) => {
       const stored = plan.containers

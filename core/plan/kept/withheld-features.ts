@@ -1,10 +1,10 @@
 // Features that a running cluster does not get by itself, because adding them would replace its containers.
-import type { ClusterSpec } from "../../../core/config/spec";
-import type { ClusterPlan } from "../../../core/plan/types";
-import { leaderAddressUse, leaderName } from "../../../core/config/leader-address";
-import { leaderProxyOf } from "../../../core/plan/containers/leader-proxy";
-import { tlsMode } from "../../../core/mesos/flags/ssl";
-import type { PlanInputs } from "../../../core/plan/inputs";
+import type { ClusterSpec } from "../../config/spec";
+import type { ClusterPlan } from "../types";
+import { leaderAddressUse, leaderName } from "../../config/leader-address";
+import { leaderProxyOf } from "../containers/leader-proxy";
+import { tlsMode } from "../../mesos/flags/ssl";
+import type { PlanInputs } from "../inputs";
 
 /** Says how to ask for such a feature, both with the CLI and with a program's stack. */
 export function renewalAdvice(effect: string): string {

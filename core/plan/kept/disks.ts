@@ -1,7 +1,7 @@
 // Earlier releases gave an agent's disks no volume. A new volume would replace the container, and so delete the data on the disk.
-import { offeredBy } from "../../../core/plan/agent-identity";
-import { disksOf } from "../../../core/plan/agent-resources";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { offeredBy } from "../agent-identity";
+import { disksOf } from "../agent-resources";
+import type { ClusterPlan, ContainerPlan } from "../types";
 
 /** Leaves out the volumes of the disks that an agent already has without one. */
 export function withPreviousDisks(container: ContainerPlan, old: ContainerPlan): ContainerPlan {

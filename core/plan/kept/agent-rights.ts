@@ -1,11 +1,11 @@
-import type { ClusterSpec } from "../../../core/config/spec";
-import { planCluster } from "../../../core/plan/cluster";
+import type { ClusterSpec } from "../../config/spec";
+import { planCluster } from "../cluster";
 import { renewalNotes, retainedContainers } from "./container-settings";
-import type { PlanInputs } from "../../../core/plan/inputs";
-import { rightsOf, usesCgroupRoot } from "../../../core/mesos/agent-features";
-import { same } from "../../../core/base/same";
-import { plannedFlags } from "../../../core/plan/containers/agent-rights";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { PlanInputs } from "../inputs";
+import { rightsOf, usesCgroupRoot } from "../../mesos/agent-features";
+import { same } from "../../base/same";
+import { plannedFlags } from "../containers/agent-rights";
+import type { ClusterPlan, ContainerPlan } from "../types";
 
 // Earlier mesos-matrix releases gave agents fewer privileges, no shared mounts, and a single shared cgroup root. A
 // running container cannot gain privileges, and an agent whose cgroup root moves loses track of its tasks. Such an

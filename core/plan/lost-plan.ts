@@ -1,9 +1,10 @@
-import { printableLines } from "../../../core/base/text";
-import type { DangerId } from "../../../core/mesos/dangers";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { logicalName } from "../../../core/plan/logical-names";
-import type { Remains } from "../../../core/plan/recovered-plan";
-import type { Role } from "../../../core/plan/types";
+import { printableLines } from "../base/text";
+import type { DangerId } from "../mesos/dangers";
+import type { ClusterChange, Deployed } from "./cluster-change";
+import { logicalName } from "./logical-names";
+import { recoveredPlan, type Remains } from "./recovered-plan";
+import type { ClusterPlan, Role } from "./types";
+import { ownershipIn } from "./identity";
 
 /** What the user accepts by letting a container be replaced or removed without the usual precautions. */
 const dangersByRole: Readonly<Partial<Record<Role, readonly DangerId[]>>> = {
@@ -12,6 +13,30 @@ const dangersByRole: Readonly<Partial<Record<Role, readonly DangerId[]>>> = {
   agent: ["tasks-lost"],
   "docker-proxy": ["tasks-lost"],
 };
+
+/**
+ * Describes a cluster whose plan is missing from the state. If it was never ready, it has no applied plan, and so
+ * nothing to lose.
+ * @param wanted the plan for a new cluster with the current settings
+ */
+export function recovered(wanted: ClusterPlan, remains: Remains): Deployed | undefined {
+  const plan = recoveredPlan(wanted, remains);
+  const { wasReady } = remains;
+  // New masters and ZooKeeper servers would wait to be let in by a cluster that never worked.
+  const isWhole = [remains.containers.size, wanted.containers.length].every(
+    (n) => n === plan.containers.length,
+  );
+  if (!wasReady && !isWhole) return undefined;
+  return {
+    plan,
+    applied: wasReady ? plan : undefined,
+    attempted: wasReady ? undefined : plan,
+    ownership: ownershipIn(plan),
+    unknown: [],
+    doubts: ["the plan was rebuilt from the stack's resources"],
+    interrupted: false,
+  };
+}
 
 /**
  * Returns the reason to refuse an update of a recovered cluster, or undefined if it may go ahead. A recovered plan is

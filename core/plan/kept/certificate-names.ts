@@ -1,9 +1,9 @@
 // A new certificate replaces its master. So the names of Mesos-DNS are added to a running master's certificate only on
 // request, whether an earlier release left them out or the user has added Mesos-DNS since.
-import { mesosDnsMasterNames } from "../../../core/mesos/services/mesos-dns";
-import { same } from "../../../core/base/same";
-import { certificateFile } from "../../../core/plan/containers/tls-settings";
-import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/plan/types";
+import { mesosDnsMasterNames } from "../../mesos/services/mesos-dns";
+import { same } from "../../base/same";
+import { certificateFile } from "../containers/tls-settings";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "../types";
 import { renewalAdvice } from "./withheld-features";
 
 /** Gives a master its deployed certificate, if the new one differs only in the names of Mesos-DNS. */

@@ -1,7 +1,7 @@
 // Each of the user's containers gets the addresses of the masters and ZooKeeper in its variables. Recreating it whenever
 // one of them changes would erase its files, so it keeps the addresses that it has for as long as they lead to the cluster.
-import { differences } from "./changes/differences";
-import type { ContainerPlan } from "./types";
+import { differences } from "../changes/differences";
+import type { ContainerPlan } from "../types";
 
 const addressLists = ["MESOS_MATRIX_MASTER", "MESOS_MATRIX_MASTERS", "MESOS_MATRIX_ZK"];
 

@@ -1,0 +1,30 @@
+import {
+  adoptsUnprefixed,
+  allowsShortDiff,
+  hasOwnProvider,
+  hasPartsAtRoot,
+  hasRemoteCommands,
+} from "../../legacy/data/declarations";
+import type { ClusterPlan } from "../plan/types";
+import { ownState } from "../pulumi/program-state";
+
+/** How a cluster's resources must be declared, so that Pulumi recognises those of earlier updates. */
+export interface Declarations {
+  readonly adoptUnprefixed: boolean;
+  readonly adoptRemoteCommands: boolean;
+  readonly ownProvider: boolean;
+  readonly atRoot: boolean;
+  readonly shortDiff: boolean;
+}
+
+/** Reads how earlier updates of the running program's stack declared a cluster. */
+export async function readDeclarations(plan: ClusterPlan): Promise<Declarations> {
+  const state = await ownState();
+  return {
+    adoptUnprefixed: adoptsUnprefixed(state, plan.cluster),
+    adoptRemoteCommands: hasRemoteCommands(state, plan.cluster),
+    ownProvider: hasOwnProvider(state, plan.cluster),
+    atRoot: hasPartsAtRoot(state, plan.cluster),
+    shortDiff: allowsShortDiff(state, plan),
+  };
+}

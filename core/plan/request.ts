@@ -1,0 +1,66 @@
+// The first decisions of `planChange`: what is asked of this particular cluster, and whether that is allowed at all.
+import { zookeeperPathOf } from "../config/fields/zookeeper-path";
+import type { ClusterSpec } from "../config/spec";
+import type { HeldBack } from "./changes/stages";
+import type { Deployed } from "./cluster-change";
+import { withLeaderDecided } from "./containers/leader-proxy";
+import { withDeployedHosts } from "./hosts/placement";
+import { type Proof, proofWith, withIdentity } from "./identity";
+import type { Ownership } from "./inputs";
+import { composeMesosRefusal } from "./kept/compose-mesos";
+import { keepingWithoutLeader, keepingWithoutNames } from "./kept/withheld-features";
+import { pathChangeRefusal } from "./zookeeper-path";
+
+/** The choices of the caller that affect the plan. */
+export interface RequestOptions {
+  /** The existing cluster from `readDeployed`, or undefined for a new cluster. */
+  readonly deployed: Deployed | undefined;
+  /** An existing cluster keeps its identity, whichever one this has. */
+  readonly ownership: Ownership;
+  /** How the stack knows the cluster, if `deployed` does not say. */
+  readonly stored?: Pick<Deployed, "identity" | "proof">;
+  /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
+  readonly refresh?: boolean;
+  /**
+   * Whether to publish the cluster on the standard Mesos ports. Defaults to the setting that the cluster was
+   * created with.
+   */
+  readonly fixedPorts?: boolean | undefined;
+  /** Plan the change even if the compatibility rules refuse it, for callers that only display it. Default: false. */
+  readonly reportOnly?: boolean;
+  /** Whether the caller applies the change with `applyInStages`. Default: false. */
+  readonly inStages?: boolean;
+  /** The nodes that this stage of an upgrade does not change yet. */
+  readonly heldBack?: HeldBack;
+}
+
+/** What is asked of one cluster, given what exists of it. */
+export interface ChangeRequest extends RequestOptions {
+  /** The user's spec with the hosts in their deployed order, and without the features that the cluster does not get. */
+  readonly spec: ClusterSpec;
+  /** Undefined if none of the cluster's resources exist any more. It then has no images to keep and no data to lose. */
+  readonly running: Deployed | undefined;
+  readonly proof: Proof;
+}
+
+export function requestFor(wanted: ClusterSpec, options: RequestOptions): ChangeRequest {
+  const { deployed, stored } = options;
+  const before = deployed?.plan;
+  const withHosts = withDeployedHosts(wanted, before);
+  const { identity = options.ownership, proof = { identities: [] } } = stored ?? deployed ?? {};
+  const ownership = withIdentity(options.ownership, identity);
+  return {
+    ...options,
+    spec: withLeaderDecided(keepingWithoutLeader(keepingWithoutNames(withHosts, before), before)),
+    running: deployed?.ownership === undefined ? undefined : deployed,
+    ownership,
+    proof: proofWith(proof, ownership),
+  };
+}
+
+/** Returns the reason why the running cluster cannot take the new settings, if it has one. */
+export function requestRefusal({ spec, running, reportOnly }: ChangeRequest): string | undefined {
+  if (running?.plan === undefined) return undefined;
+  const ofCompose = reportOnly === true ? undefined : composeMesosRefusal(spec, running.applied);
+  return ofCompose ?? pathChangeRefusal(running.plan, zookeeperPathOf(spec));
+}
