@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import { bytes, entriesOf, milliseconds, hostEntries } from "../core/config/containers/compose-syntax";
-import { withoutEmptyFields } from "../core/config/containers/without-empty";
+import { nonEmpty } from "../core/config/containers/without-empty";
 import type { ContainerPlan } from "../core/plan/types";
 
 /** Returns the arguments that only the user's containers have. The readiness check starts them. */
@@ -17,7 +17,7 @@ export function userArguments(plan: ContainerPlan): Partial<docker.ContainerArgs
   return {
     start: false,
     mustRun: false,
-    ...withoutEmptyFields({
+    ...nonEmpty({
       healthcheck: check,
       user,
       restart,
@@ -35,13 +35,13 @@ export function settingsArguments({
 }: ContainerPlan): Partial<docker.ContainerArgs> {
   const list = (value: string | string[] | undefined): string[] => [value ?? []].flat();
   const grace = milliseconds(s.stop_grace_period ?? "");
-  return withoutEmptyFields({
+  return nonEmpty({
     ...{ workingDir: s.working_dir, hostname: s.hostname, domainname: s.domainname },
     ...{ stopSignal: s.stop_signal, stopTimeout: grace && Math.ceil(grace / 1000) },
     ...{ init: s.init, stdinOpen: s.stdin_open, tty: s.tty },
     // Docker copies no file into a container whose root is read-only.
     readOnly: uploads.length === 0 ? s.read_only : undefined,
-    capabilities: withoutEmptyFields({ adds: s.cap_add, drops: s.cap_drop }),
+    capabilities: nonEmpty({ adds: s.cap_add, drops: s.cap_drop }),
     ...{ securityOpts: s.security_opt, groupAdds: s.group_add },
     ...{ runtime: s.runtime, usernsMode: s.userns_mode, cgroupParent: s.cgroup_parent },
     ...{ dns: list(s.dns), dnsSearches: list(s.dns_search), dnsOpts: s.dns_opt },

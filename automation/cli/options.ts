@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { InvalidArgumentError, Option } from "commander";
 import { nameRule } from "../../core/config/fields/name";
-import { ConfigError } from "../../core/config/problems/problem";
+import { optionError } from "../../core/config/problems/problem";
 import type { Interruption } from "../terminal/interruption";
 import { durationRule, parseDuration, ttlRule } from "../../core/config/fields/duration";
 import type { Rule } from "../../core/config/problems/fault";
@@ -94,7 +94,7 @@ function withAbsoluteFolder(url: string): string {
 export function checkedName(name: string): string {
   const fault = nameRule(name);
   if (fault === undefined) return name;
-  throw new ConfigError([{ place: { file: "command line", line: 0, column: 0 }, path: "", ...fault }]);
+  throw optionError("", fault.message, fault.cure);
 }
 
 /** Collects the values of a repeatable option. */

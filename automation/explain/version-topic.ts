@@ -23,7 +23,7 @@ import {
   findVersion,
   inRange,
   isVersion,
-  kindOfTag,
+  tagKind,
   releaseOf,
   rulesOf,
   twinOf,
@@ -95,7 +95,7 @@ function betweenTopic(word: string): Topic | undefined {
 function unlistedTopic(name: string): Topic | undefined {
   const version = versionInName(name);
   if (!isVersion(version)) return undefined;
-  const packages = kindOfTag(version) === "clusterd" ? "clusterd, " : "";
+  const packages = tagKind(version) === "clusterd" ? "clusterd, " : "";
   return {
     kind: "version",
     name,

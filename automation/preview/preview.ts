@@ -10,7 +10,7 @@ import {
 } from "../../core/config/load";
 import { stemOf } from "../../core/config/cluster-file";
 import { noteLine } from "../../core/config/compatibility/review";
-import { ConfigError, formatProblem } from "../../core/config/problems/problem";
+import { ConfigError, fileError, formatProblem } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/base/errors";
 import { dangersOf } from "../../core/plan/changes/dangers";
@@ -172,7 +172,7 @@ async function previewOwnProgram(
     if (hasCluster) return undefined;
     const message = "its program declares the clusters, so it can only be compared with what is deployed";
     const cure = `leave out --against; in the GitHub Action, set stack: ${stack}`;
-    throw new ConfigError([{ place: { file: subject, line: 0, column: 0 }, path: "", message, cure }]);
+    throw fileError(subject, message, cure);
   }
   const [{ previewProgram }, { deployedLabel }] = await Promise.all([
     import("./own-program.js"),

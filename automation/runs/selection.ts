@@ -1,6 +1,6 @@
 import { stepAxis, withoutStep } from "../../core/config/axes/axis-names";
 import { nearest } from "../../core/config/problems/nearest";
-import { ConfigError } from "../../core/config/problems/problem";
+import { ConfigError, optionError } from "../../core/config/problems/problem";
 import type { CellSpec, MatrixSpec } from "../../core/config/spec";
 import { show } from "../../core/config/problems/wording";
 import { oneOf } from "../../core/base/text";
@@ -78,7 +78,7 @@ function readFilter(text: string, cells: readonly CellSpec[]): Filter {
     if (axis === undefined) throw unknownAxis(text, pair, axes);
     return { axis, glob: globPattern(pair.slice(axis.length + 1)) };
   });
-  if (wanted.length === 0) throw mistake("--only", "it is empty", `write ${axes[0] ?? "axis"}=VALUE`);
+  if (wanted.length === 0) throw optionError("--only", "it is empty", `write ${axes[0] ?? "axis"}=VALUE`);
   return (cell) =>
     wanted.every(
       ({ axis, glob }) => (axis === stepAxis && isSweep(cell)) || glob.test(cell.coordinates[axis] ?? ""),
@@ -123,7 +123,7 @@ function failedCells(cells: readonly CellSpec[], report: RunReport): readonly Ce
     again.size === 0
       ? `no cell of the run ${report.run} failed`
       : `none of the ${again.size} cells that failed in the run ${report.run} is chosen`;
-  throw mistake(
+  throw optionError(
     "--rerun",
     `${why}, so there is nothing to run again`,
     "leave --rerun out to run the cells again",
@@ -139,7 +139,7 @@ function matchesNothing(only: readonly string[], cells: readonly CellSpec[]): Co
     const more = values.length > maxValues ? ", ..." : "";
     return `${axis} is ${oneOf(values.slice(0, maxValues))}${more}`;
   });
-  return mistake(
+  return optionError(
     "--only",
     `${only.map(show).join(", ")} matches none of the ${cells.length} cells`,
     offered.join("; "),
@@ -151,16 +151,11 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
   const near = nearest(name, axes);
   const cure = near === undefined ? `the axes are ${oneOf(axes)}` : `did you mean ${near}?`;
   if (!pair.includes("=")) {
-    return mistake(
+    return optionError(
       "--only",
       `${show(text)} names no axis`,
       `write ${near ?? axes[0] ?? "axis"}=VALUE; the axes are ${oneOf(axes)}`,
     );
   }
-  return mistake("--only", `${show(name)} is not an axis of this matrix`, cure);
-}
-
-/** Builds the error for an invalid command-line argument or API option. */
-function mistake(path: string, message: string, cure: string): ConfigError {
-  return new ConfigError([{ place: { file: "command line", line: 0, column: 0 }, path, message, cure }]);
+  return optionError("--only", `${show(name)} is not an axis of this matrix`, cure);
 }

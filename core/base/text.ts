@@ -5,6 +5,12 @@ export function list(names: readonly string[], limit = 6): string {
   return `${names.slice(0, limit - 1).join(", ")} and ${names.length - limit + 1} more`;
 }
 
+/** Like `list`, but with commas only: `a, b, c`, or `a, b, c and 4 more`. */
+export function listFirst(names: readonly string[], most: number): string {
+  const shown = names.slice(0, most).join(", ");
+  return names.length > most ? `${shown} and ${names.length - most} more` : shown;
+}
+
 /** Formats a count with its noun: `1 agent`, `3 agents`. */
 export function count(number: number, noun: string): string {
   return `${number} ${plural(number, noun)}`;

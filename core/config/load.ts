@@ -27,7 +27,7 @@ import {
 import { testMounts, withMountedPaths, type MountedPath, type PathInspector } from "./mounted-paths";
 import { parseMatrix } from "./matrix";
 import { nearest } from "./problems/nearest";
-import { ConfigError } from "./problems/problem";
+import { ConfigError, fileError } from "./problems/problem";
 import { parseSettings, type Settings } from "./settings";
 import type { ClusterSpec, MatrixSpec } from "./spec";
 import { readSource } from "./yaml/source";
@@ -322,7 +322,7 @@ export function decodeText(bytes: Uint8Array, file: string): string {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {
     const utf16 = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
-    throw refused(
+    throw fileError(
       file,
       utf16 ? "the file is UTF-16, and must be UTF-8" : "the file is not UTF-8 text",
       utf16
@@ -337,9 +337,9 @@ function readBytes(file: string): Uint8Array {
   const descriptor = open(file);
   try {
     const stat = fstatSync(descriptor);
-    if (stat.isDirectory()) throw refused(file, "this is a directory", "give the path of a file in it");
+    if (stat.isDirectory()) throw fileError(file, "this is a directory", "give the path of a file in it");
     if (!stat.isFile())
-      throw refused(
+      throw fileError(
         file,
         "this is not a regular file",
         "write its text to a file, and give that file's path",
@@ -352,7 +352,7 @@ function readBytes(file: string): Uint8Array {
       if (read === 0) return buffer.subarray(0, length);
       if (length > MAX_BYTES) {
         const size = `${(Math.max(stat.size, length) / MAX_BYTES).toFixed(1)} MiB`;
-        throw refused(
+        throw fileError(
           file,
           `the file is larger than 1 MiB (${size}), too large for a config`,
           "check whether it is the right file",
@@ -370,12 +370,12 @@ function open(file: string): number {
     return openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? "";
-    if (code === "ENOENT") throw refused(file, "there is no such file", similarFileRemedy(file));
-    throw refused(
+    if (code === "ENOENT") throw fileError(file, "there is no such file", similarFileRemedy(file));
+    throw fileError(
       file,
       `the file cannot be read (${WHY[code] ?? code})`,
       "give the path of a file that you may read",
-      error,
+      { cause: error },
     );
   }
 }
@@ -392,8 +392,4 @@ function neighbours(folder: string): string[] {
   // If the file's folder cannot be read either, there are no similar names to suggest.
   const names = orUndefined(() => readdirSync(folder)) ?? [];
   return names.filter((name) => /\.ya?ml$/.test(name)).slice(0, 1000);
-}
-
-function refused(file: string, message: string, cure: string, cause?: unknown): ConfigError {
-  return new ConfigError([{ place: { file, line: 0, column: 0 }, path: "", message, cure }], { cause });
 }

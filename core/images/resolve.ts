@@ -40,7 +40,7 @@ import { taskImage } from "./sources/task";
 import { hasFiles, pathOf, prefersTwin, type AnyImageSource } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../plan/containers/user-containers";
-import { withoutEmptyFields } from "../config/containers/without-empty";
+import { nonEmpty } from "../config/containers/without-empty";
 import { imageFor } from "./sources/container-image";
 
 export interface ResolveOptions extends WorkOptions {
@@ -224,7 +224,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ...(usesTaskImage(spec) ? [beside("apps", { version: undefined }, taskImage)] : []),
     ...(spec.containers ?? []).map((container) => {
       const { name, image, platform, extendsEntrypoint, copies } = container;
-      const more = withoutEmptyFields({
+      const more = nonEmpty({
         platform,
         extendsEntrypoint,
         copies: copies?.map(({ target }) => target),

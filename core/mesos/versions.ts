@@ -48,7 +48,7 @@ const table = flagFile.versions as Readonly<
 
 const all: readonly MesosVersion[] = Object.entries(table).map(([tag, row]) => ({
   tag,
-  kind: kindOfTag(tag),
+  kind: tagKind(tag),
   ...row,
   reports: releaseOf(tag),
 }));
@@ -95,7 +95,7 @@ export function rulesOf(tag: string): MesosVersion | undefined {
 }
 
 function nearestEarlier(tag: string): MesosVersion | undefined {
-  const isClusterd = kindOfTag(tag) === "clusterd";
+  const isClusterd = tagKind(tag) === "clusterd";
   const earlier = all.filter((known) => compareVersions(known.tag, tag) < 0);
   return (
     earlier.findLast(({ kind }) => (kind === "clusterd") === isClusterd) ??
@@ -156,9 +156,7 @@ export function inRange(tag: string, [first, last]: readonly [string, string]): 
  * because it lacks Clusterd's changes.
  */
 export function atLeast(tag: string, first: string): boolean {
-  return (
-    compareVersions(tag, first) >= 0 && (kindOfTag(first) !== "clusterd" || kindOfTag(tag) === "clusterd")
-  );
+  return compareVersions(tag, first) >= 0 && (tagKind(first) !== "clusterd" || tagKind(tag) === "clusterd");
 }
 
 /** Suggests known versions for an unknown tag. Versions from the same minor release are listed first. */
@@ -205,12 +203,12 @@ function sortKey(tag: string): number[] | undefined {
   if (tag === "master") return sortKey(`${MASTER_REPORTS}-rc1`)?.with(4, 0);
   if (!versionPattern.test(tag)) return undefined;
   const [major = 0, minor = 0, patch = 0, ...suffix] = (tag.match(/\d+/g) ?? []).map(Number);
-  const stage = ["candidate", "release", "clusterd"].indexOf(kindOfTag(tag));
+  const stage = ["candidate", "release", "clusterd"].indexOf(tagKind(tag));
   return [major, minor, patch, stage, ...[...suffix, 0, 0, 0].slice(0, 3)];
 }
 
 /** Tells a well-formed tag's kind from its form. */
-export function kindOfTag(tag: string): MesosVersion["kind"] {
+export function tagKind(tag: string): MesosVersion["kind"] {
   if (tag === "master") return "master";
   return tag.includes("-rc") ? "candidate" : tag.includes("-") ? "clusterd" : "release";
 }

@@ -1,12 +1,5 @@
 import { printable } from "../base/text";
-import {
-  allVersions,
-  compareVersions,
-  findVersion,
-  isVersion,
-  kindOfTag,
-  releaseOf,
-} from "../mesos/versions";
+import { allVersions, compareVersions, findVersion, isVersion, tagKind, releaseOf } from "../mesos/versions";
 import type { NodeObservation } from "./observation";
 
 /** How many characters of a commit hash to show in messages. */
@@ -59,7 +52,7 @@ function isOlderThanNewBase(reported: string, base = ""): boolean {
  * and a candidate may be the same commit, so they do not contradict each other.
  */
 function isSibling(asked: string, named: string | undefined): boolean {
-  return named !== undefined && named !== asked && isVersion(named) && kindOfTag(named) === kindOfTag(asked);
+  return named !== undefined && named !== asked && isVersion(named) && tagKind(named) === tagKind(asked);
 }
 
 /** Whether a reported version matches the requested one, ignoring a distributor's suffix as in `1.7.1-1.0`. */

@@ -133,7 +133,9 @@ function clusterInTitle([title = ""]: readonly string[]): string | undefined {
 }
 
 function markedProcesses(): MarkedProcess[] {
-  return processes().flatMap((pid) => {
+  const names = orUndefined(() => readdirSync("/proc")) ?? [];
+  const pids = names.map(Number).filter(Number.isInteger);
+  return pids.flatMap((pid) => {
     if (pid === process.pid) return [];
     const environment = read(`/proc/${pid}/environ`);
     const value = (name: string): string | undefined =>
@@ -151,11 +153,6 @@ function markedProcesses(): MarkedProcess[] {
       : undefined;
     return [{ pid, argv, cluster, test, isForeign: (value(stateVariable) ?? stateDir()) !== stateDir() }];
   });
-}
-
-function processes(): number[] {
-  const names = orUndefined(() => readdirSync("/proc")) ?? [];
-  return names.map(Number).filter(Number.isInteger);
 }
 
 /**

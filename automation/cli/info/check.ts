@@ -4,7 +4,7 @@ import { loadAnyFile } from "../../../core/config/load";
 import type { ClusterSpec, MatrixSpec, TestSpec } from "../../../core/config/spec";
 import { count, printableLines } from "../../../core/base/text";
 import { withKeys } from "../../../core/config/compose/overrides";
-import { withoutEmptyFields } from "../../../core/config/containers/without-empty";
+import { nonEmpty } from "../../../core/config/containers/without-empty";
 import { isMapping } from "../../../core/base/json";
 import { yamlLines } from "../../../core/config/yaml/flow-text";
 import { answer, print, warn } from "../messages";
@@ -46,11 +46,7 @@ export function checkCommand(file: string, options: { readonly json?: boolean })
       ? [clusterJson(found.cluster), clusterLines(found.cluster)]
       : [matrixJson(found.matrix), matrixLines(found.matrix)];
   const containers = addressFixes(clusters);
-  answer(
-    options,
-    { ...value, ...withoutEmptyFields({ containers }) },
-    `${printableLines(lines.join("\n"))}\n`,
-  );
+  answer(options, { ...value, ...nonEmpty({ containers }) }, `${printableLines(lines.join("\n"))}\n`);
   if (options.json !== true && Object.keys(containers).length > 0) {
     print(
       `to correct the addresses, write this under containers${"file" in containers ? ", instead of the file's name" : ", in place of any entry of the same name"}:\n`,

@@ -8,7 +8,7 @@ import type { ComposeProject, ComposeRequest } from "../../../core/config/compos
 import { runCompose } from "../../../core/config/compose/run";
 import { rolesOf, selectServices, type ServiceSelection } from "../../../core/config/compose/selection";
 import { documentOf, mappingAt } from "../../../core/config/compose/file-text";
-import { withoutEmptyFields } from "../../../core/config/containers/without-empty";
+import { nonEmpty } from "../../../core/config/containers/without-empty";
 import { parseAny } from "../../../core/config/load";
 import { ConfigError } from "../../../core/config/problems/problem";
 import { printableLines } from "../../../core/base/text";
@@ -201,7 +201,7 @@ export function withComposeKeys(
   // An empty list keeps a service that only its Dockerfile shows to be no node.
   const { all: guessed } = selectServices(project, request, { roles: {}, inline: {} });
   const none = Object.fromEntries(Object.keys(rolesOf(guessed)).map((role) => [role, []]));
-  const changes = withoutEmptyFields(Object.fromEntries(unset));
+  const changes = nonEmpty(Object.fromEntries(unset));
   const containers = {
     file: files.length === 1 ? files[0] : files,
     ...none,

@@ -1,4 +1,4 @@
-import { ConfigError } from "../../../core/config/problems/problem";
+import { ConfigError, optionError } from "../../../core/config/problems/problem";
 import { realSources, sourceHas } from "../../../core/mesos/images/availability";
 import type { ImageVendor } from "../../../core/mesos/images/images";
 import {
@@ -45,9 +45,6 @@ function line({ tag, date, commit, images }: MesosVersion & { readonly images: r
 }
 
 function unknown(tag: string): ConfigError {
-  const place = { file: "command line", line: 0, column: 0 };
   const message = `${JSON.stringify(tag)} was never a release or a release candidate of Mesos`;
-  return new ConfigError([
-    { place, path: "--since", message, cure: `the nearest are ${nearestVersions(tag).join(", ")}` },
-  ]);
+  return optionError("--since", message, `the nearest are ${nearestVersions(tag).join(", ")}`);
 }

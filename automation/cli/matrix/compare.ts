@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { fileError } from "../../../core/config/problems/problem";
 import { oneOf, printable, printableLines } from "../../../core/base/text";
 import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
 import type { RecordedRun } from "../../observation/exchange/difference/cases";
@@ -108,14 +108,14 @@ function locate(given: string, out: string): Located {
   const located = existsSync(given) ? byPath(given) : byName(given, out);
   if (existsSync(located.record)) return located;
   if (existsSync(path.join(given, dataFile)))
-    throw mistake(given, "is a whole run", `add one of its cells: ${cellsOf(given)}`);
-  throw mistake(given, `has no ${exchangeFile}`, "run the cell again, without test.record: false");
+    throw fileError(given, "is a whole run", `add one of its cells: ${cellsOf(given)}`);
+  throw fileError(given, `has no ${exchangeFile}`, "run the cell again, without test.record: false");
 }
 
 function byPath(given: string): Located {
   const record = statSync(given).isDirectory() ? path.join(given, exchangeFile) : given;
   if (!record.endsWith(".jsonl"))
-    throw mistake(given, "is not a record", `give a cell's folder, or its ${exchangeFile}`);
+    throw fileError(given, "is not a record", `give a cell's folder, or its ${exchangeFile}`);
   const folder = path.dirname(path.resolve(record));
   if (!existsSync(path.join(folder, "..", dataFile))) return { record };
   const { run, cells } = readReport(path.dirname(folder));
@@ -135,8 +135,8 @@ function byName(given: string, out: string): Located {
     if (cell !== undefined) return { record: recordOf({ cell, out: folder }), cell, run: report.run };
   }
   const [newest] = folders;
-  if (newest !== undefined) throw mistake(given, "is not a cell that ran", `choose ${cellsOf(newest)}`);
-  throw mistake(
+  if (newest !== undefined) throw fileError(given, "is not a cell that ran", `choose ${cellsOf(newest)}`);
+  throw fileError(
     given,
     `is neither a folder nor a cell of a run in ${out}`,
     "give a cell's folder, or name the folder of the runs with --out",
@@ -146,8 +146,4 @@ function byName(given: string, out: string): Located {
 function cellsOf(folder: string): string {
   const { cells } = readReport(folder);
   return oneOf(cells.slice(0, 6).map(({ displayName }) => printable(path.join(folder, displayName))));
-}
-
-function mistake(given: string, message: string, cure: string): ConfigError {
-  return new ConfigError([{ place: { file: given, line: 0, column: 0 }, path: "", message, cure }]);
 }

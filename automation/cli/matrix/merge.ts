@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { fileError } from "../../../core/config/problems/problem";
 import {
   baselineFolder,
   beginReports,
@@ -43,7 +43,5 @@ export function mergeCommand(folders: readonly string[], options: MergeCommandOp
 /** Rejects a non-empty output folder, because merging into it could mix the files of two runs. */
 function requireEmptyFolder(out: string): void {
   // If the folder cannot be read, assume that it does not exist yet. Any other problem is reported when it is created.
-  if (tryReadFolder(out).length === 0) return;
-  const place = { file: out, line: 0, column: 0 };
-  throw new ConfigError([{ place, path: "", message: "is not empty", cure: "name a new folder with --out" }]);
+  if (tryReadFolder(out).length > 0) throw fileError(out, "is not empty", "name a new folder with --out");
 }

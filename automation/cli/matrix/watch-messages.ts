@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { printable } from "../../../core/base/text";
+import { listFirst, printable } from "../../../core/base/text";
 import type { FileOwner } from "../../runs/watch/change-filter";
 import { type WatchGap, maxInputFiles, type ProjectWatcher } from "../../runs/watch/project-files";
 
@@ -49,8 +49,7 @@ export function gapNote(gap: WatchGap): string {
 
 /** Formats a list of files, such as `src/a.ts, src/b.ts, src/c.ts and 4 more`. */
 export function fileList(files: readonly string[]): string {
-  const names = files.slice(0, maxNamed).map(shown);
-  return names.join(", ") + (files.length > maxNamed ? ` and ${files.length - maxNamed} more` : "");
+  return listFirst(files.map(shown), maxNamed);
 }
 
 function shown(file: string): string {

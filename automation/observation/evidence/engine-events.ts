@@ -96,7 +96,7 @@ export async function pastEngineEvents(cluster: string, engine: string): Promise
 
 function eventsIn(text: string): EngineEvent[] {
   return text.split("\n").flatMap((line) => {
-    const event = parsed(line);
+    const event = parseJson(line) as RawEvent | undefined;
     const attributes = event?.Actor?.Attributes ?? {};
     if (event?.Action === undefined || event.timeNano === undefined) return [];
     if (attributes[LABEL.role] === "recorder") return [];
@@ -113,10 +113,6 @@ function eventsIn(text: string): EngineEvent[] {
 }
 
 function clusterOf(line: string): string | undefined {
-  const name = parsed(line)?.Actor?.Attributes?.[LABEL.cluster];
+  const name = (parseJson(line) as RawEvent | undefined)?.Actor?.Attributes?.[LABEL.cluster];
   return name !== undefined && /^[a-z0-9-]{1,40}$/.test(name) ? name : undefined;
-}
-
-function parsed(line: string): RawEvent | undefined {
-  return parseJson(line) as RawEvent | undefined;
 }

@@ -1,12 +1,10 @@
 import type { Json } from "./message";
-import { isMapping } from "../../../core/base/json";
+import { valueAt } from "../../../core/base/json";
 
 // A body is whatever a client sent, so every access must tolerate any shape.
 
 export function jsonAt(value: Json | undefined, ...path: string[]): Json | undefined {
-  let found = value;
-  for (const key of path) found = isMapping(found) ? found[key] : undefined;
-  return found;
+  return valueAt(value, path) as Json | undefined;
 }
 
 export function textAt(value: Json | undefined, ...path: string[]): string {

@@ -1,5 +1,6 @@
 import { drillAxis, stepAxis } from "../../../core/config/axes/axis-names";
 import type { CellResult } from "../run-report";
+import { groupBy } from "../../../core/base/collections";
 
 /** A two-dimensional grid of cells. The first axis defines the rows, and the second axis defines the columns. */
 export interface Grid {
@@ -29,14 +30,10 @@ function gridAxes(cells: readonly CellResult[]): string[] {
 export function gridsOf(cells: readonly CellResult[]): { title: string; grid: Grid }[] | undefined {
   const [row, column, ...others] = gridAxes(cells);
   if (row === undefined || column === undefined) return undefined;
-  const groups = new Map<string, CellResult[]>();
-  for (const cell of cells) {
-    const key = JSON.stringify(others.map((axis) => cell.coordinates[axis] ?? ""));
-    groups.set(key, [...(groups.get(key) ?? []), cell]);
-  }
+  const groups = groupBy(cells, (cell) => JSON.stringify(others.map((axis) => cell.coordinates[axis] ?? "")));
   const grids = [...groups.values()].map((group) => {
     const placed = group.map((cell) => ({ ...cell, coordinates: pick(cell, [row, column]) }));
-    const title = others.map((axis) => `${axis}=${group[0]?.coordinates[axis] ?? ""}`).join(" ");
+    const title = others.map((axis) => `${axis}=${group[0].coordinates[axis] ?? ""}`).join(" ");
     return { title, grid: gridOf(placed) };
   });
   const whole = grids.filter((one): one is { title: string; grid: Grid } => one.grid !== undefined);

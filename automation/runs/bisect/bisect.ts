@@ -1,6 +1,6 @@
 import { withDiskFiles } from "../../../core/config/load";
 import { matrixAt, agreeExceptOn, writtenAxis } from "../../../core/config/matrix-of-one-version";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { ConfigError, fileError } from "../../../core/config/problems/problem";
 import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/config/spec";
 import { sourceHas } from "../../../core/mesos/images/availability";
 import { isUnlisted, isVersion, twinOf } from "../../../core/mesos/versions";
@@ -311,14 +311,14 @@ function chooseCell(
 ): { readonly cell: CellSpec; readonly matrix: string } {
   const matrix = matrixAt(text, file, axis, good);
   if (matrix === undefined) {
-    throw mistake(file, `it has no axis ${axis} to search on`, `add axes: { ${axis}: ["${good}"] }`);
+    throw fileError(file, `it has no axis ${axis} to search on`, `add axes: { ${axis}: ["${good}"] }`);
   }
   const { cells } = chooseCells(matrix, { only });
   const [first, second] = cells;
   if (first === undefined || second === undefined) {
-    if (first === undefined) throw mistake(file, "it has no cell", "correct its axes");
+    if (first === undefined) throw fileError(file, "it has no cell", "correct its axes");
     if (first.cell.drill?.when === "every")
-      throw mistake(
+      throw fileError(
         file,
         "a search needs one cell for each version, but when: every makes many",
         "write the when that the failure names",
@@ -331,13 +331,9 @@ function chooseCell(
       .map(([name, value]) => `${name}=${value}`)
       .join(" "),
   );
-  throw mistake(
+  throw fileError(
     "command line",
     `${cells.length} cells of the matrix match each version of Mesos, but a search needs exactly one`,
     `choose one with --only: ${oneOf(others.slice(0, 12))}`,
   );
-}
-
-function mistake(file: string, message: string, cure: string): ConfigError {
-  return new ConfigError([{ place: { file, line: 0, column: 0 }, path: "", message, cure }]);
 }

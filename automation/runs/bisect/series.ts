@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../core/config/problems/problem";
 import { amongKnownVersions, versionInName } from "../../../core/config/axes/version-order";
-import { findVersion, isVersion, kindOfTag, nearestVersions } from "../../../core/mesos/versions";
+import { findVersion, isVersion, tagKind, nearestVersions } from "../../../core/mesos/versions";
 import { show } from "../../../core/config/problems/wording";
 import { oneOf } from "../../../core/base/text";
 
@@ -28,7 +28,7 @@ export function seriesBetween(good: string, bad: string, own: readonly string[] 
     ...(from >= 0 && from === to ? [sameVersion(good)] : []),
   ];
   if (problems.length > 0) throw new ConfigError(problems);
-  const isClusterd = (name: string): boolean => kindOfTag(versionInName(name)) === "clusterd";
+  const isClusterd = (name: string): boolean => tagKind(versionInName(name)) === "clusterd";
   const clusterd = [good, bad].some(isClusterd);
   // A branch, or a second build of some version, has no fixed place in the history.
   const isStep = (name: string): boolean =>

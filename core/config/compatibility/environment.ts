@@ -11,8 +11,7 @@ import { textFinding } from "../flags/flag-values";
 import { suggestFlag } from "../flags/known-flags";
 import { checksRoleNames } from "../flags/role-names";
 import type { ClusterRule, Hit } from "./rule";
-import { nodesOf, variablesOf } from "./settings";
-import type { Node, Variable } from "./settings";
+import { type Node, nodesOf, type Variable, variablesOf } from "./settings";
 
 /** MESOS_ variables that libmesos and executors read, but that are not master or agent flags. */
 export const NO_FLAGS: readonly string[] = ["native_java_library", "native_library", "sandbox", "directory"];

@@ -1,8 +1,13 @@
 import { servesEndpoint } from "../../mesos/api/endpoints";
 import type { Path } from "../problems/fault";
 import type { ClusterSpec } from "../spec";
-import { loadBalancerMarathon, marathonMesos, mesosDnsMesos, servicePairRules } from "./pairs";
-import type { PairFinding } from "./pairs";
+import {
+  loadBalancerMarathon,
+  marathonMesos,
+  mesosDnsMesos,
+  type PairFinding,
+  servicePairRules,
+} from "./pairs";
 import type { ClusterRule, Hit } from "./rule";
 import { masterSetting } from "./settings";
 

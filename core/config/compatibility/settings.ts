@@ -1,8 +1,7 @@
 import { posix } from "node:path";
 import { cgroupFolder } from "../../mesos/host-needs";
 import type { AgentFlags } from "../../mesos/agent-features";
-import { acceptsFlag, canonicalFlag } from "../../mesos/flags/flags";
-import type { MesosRole } from "../../mesos/flags/flags";
+import { acceptsFlag, canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { isKnownImage } from "../../mesos/images/availability";
 import type { Path } from "../problems/fault";
 import type {

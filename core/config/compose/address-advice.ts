@@ -1,6 +1,6 @@
 // Turns a container's stale addresses into warnings, and into the keys that correct them.
 import { hostEntries } from "../containers/compose-syntax";
-import { withoutEmptyFields } from "../containers/without-empty";
+import { nonEmpty } from "../containers/without-empty";
 import { zookeeperPathOf } from "../fields/zookeeper-path";
 import { type Mapping, stringsOf } from "../../base/json";
 import type { ClusterSpec, ContainerSpec } from "../spec";
@@ -64,7 +64,7 @@ export function addressAdvice(
   ].filter(({ found }) => found.length > 0);
   const keysOf = (settings: readonly Setting[]): Mapping =>
     Object.fromEntries(settings.filter(isCorrected).map(({ key, value }) => [key, value]));
-  const keys = { ...withoutEmptyFields({ environment: keysOf(variables) }), ...keysOf(others) };
+  const keys = { ...nonEmpty({ environment: keysOf(variables) }), ...keysOf(others) };
   // The spec's entrypoint may include the command, which must not then run twice.
   const hasCommand =
     "entrypoint" in keys && container.command.length === 0 && stringsOf(context.own.keys.command).length > 0;

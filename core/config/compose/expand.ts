@@ -1,5 +1,5 @@
 // Puts the services of a Compose file in the place of its name, so that the usual rules and axes apply to them.
-import { withoutEmptyFields } from "../containers/without-empty";
+import { nonEmpty } from "../containers/without-empty";
 import { isServiceHost, usableName } from "../containers/names";
 import { emptyVariables, unescaped } from "../containers/variables";
 import type { View } from "../problems/document-part";
@@ -118,7 +118,7 @@ function withUnsetRemedy(
     cure: `${isMesos ? "to leave the file's Mesos out" : `${ifAgent}to unset it`}, ${how}`,
   });
   if (typeof written === "string") {
-    const unset = withoutEmptyFields(
+    const unset = nonEmpty(
       Object.fromEntries(staying.map((one) => [one, unsettingRefused(containerOf(one))])),
     );
     return cure(
@@ -181,13 +181,13 @@ function expanded(
     complete: (built) => {
       const own = built.containers?.map((one) => completed(one, services.get(one.name), project, built));
       const spec = withNodeNames(
-        { ...built, composeFiles: project.files, ...withoutEmptyFields({ containers: own }) },
+        { ...built, composeFiles: project.files, ...nonEmpty({ containers: own }) },
         selection,
       );
       const review = composeReview(spec, { selection, project, services });
       const file = valueAt(cluster.value, ["containers"]);
       const longForm = typeof file === "string" && review.fixes && { fixes: { file, ...review.fixes } };
-      return { ...spec, ...withoutEmptyFields({ composeReview: { ...review, ...longForm } }) };
+      return { ...spec, ...nonEmpty({ composeReview: { ...review, ...longForm } }) };
     },
   };
 }
@@ -218,7 +218,7 @@ function completed(
   return {
     ...spec,
     env,
-    ...withoutEmptyFields({
+    ...nonEmpty({
       mounts,
       aliases: [...(spec.aliases ?? []), ...(isFreeHost(service.service, cluster) ? [service.service] : [])],
       files: service.files,

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { flagStatus } from "../../mesos/flags/flag-history";
-import { withoutEmptyFields } from "../containers/without-empty";
+import { nonEmpty } from "../containers/without-empty";
 import { defaultZookeeperPath } from "../fields/zookeeper-path";
 import { mesosPath, type ServiceWithRole } from "./roles";
 import { droppedSettings, mountOf, type Dropped } from "./dropped-settings";
@@ -74,7 +74,7 @@ export function nodeSettings(all: readonly ServiceWithRole[], context: SettingsC
   };
   const zookeeper = { ...ensemble("zookeeper"), ...(path === defaultZookeeperPath ? {} : { path }) };
   return {
-    keys: withoutEmptyFields({
+    keys: nonEmpty({
       zookeeper,
       masters: ensemble("masters"),
       agents: agentGroups(carried, context),
@@ -112,7 +112,7 @@ function carriedFlags(nodes: readonly ServiceWithRole[], context: SettingsContex
   const master = nodes.find(({ role }) => role === "masters");
   const accepts = (flags: Flags): boolean =>
     context.accepts(
-      withoutEmptyFields({
+      nonEmpty({
         masters: master && nodeKeys(master, flags, context),
         agents: agentGroups(flags, context),
       }),
@@ -156,6 +156,6 @@ function nodeKeys(node: ServiceWithRole, all: Flags, { versions }: SettingsConte
   const isKey = ([name]: [string, unknown]): boolean => role === "agents" && groupKeys.includes(name);
   return {
     ...Object.fromEntries(flags.filter(isKey)),
-    ...withoutEmptyFields({ flags: Object.fromEntries(flags.filter((flag) => !isKey(flag))) }),
+    ...nonEmpty({ flags: Object.fromEntries(flags.filter((flag) => !isKey(flag))) }),
   };
 }

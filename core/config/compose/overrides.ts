@@ -2,7 +2,7 @@
 import { entriesOf, volumeIn } from "../containers/compose-syntax";
 import { containerSchema } from "../containers/container-schema";
 import { dependenciesOf, portsOf } from "../containers/containers";
-import { withoutEmptyFields } from "../containers/without-empty";
+import { nonEmpty } from "../containers/without-empty";
 import { hasDockerSocket } from "../mounted-paths";
 import { isMapping, type Mapping, stringsOf, valueAt } from "../../base/json";
 
@@ -55,8 +55,7 @@ function entryNames(key: string, value: unknown): string[] {
   const parsed = containerSchema.safeParse({ [key]: value }).data ?? {};
   if (key === "ports") return portsOf(parsed).map(String);
   if (key === "depends_on") return Object.keys(dependenciesOf(parsed));
-  if (isMapping(value))
-    return Object.keys(withoutEmptyFields(value)).filter((name) => value[name] !== "Dockerfile");
+  if (isMapping(value)) return Object.keys(nonEmpty(value)).filter((name) => value[name] !== "Dockerfile");
   return stringsOf(value).map((entry) => entry.replace(/=.*/s, ""));
 }
 
@@ -69,7 +68,7 @@ export function unsettingRefused(container: unknown): Mapping {
     .flat()
     .filter((one) => stringsOf(valueAt(one, ["source"])).some(hasDockerSocket))
     .map((one) => ({ target: targetOf(one), source: null }));
-  return { ...Object.fromEntries(refused.map((key) => [key, null])), ...withoutEmptyFields({ volumes }) };
+  return { ...Object.fromEntries(refused.map((key) => [key, null])), ...nonEmpty({ volumes }) };
 }
 
 /** Adds keys to a service's entry in a config file. */

@@ -1,6 +1,6 @@
 // Gives a cluster's nodes the names of the services that they replace, and tells the user what follows from that.
 import { usableName } from "../containers/names";
-import { withoutEmptyFields } from "../containers/without-empty";
+import { nonEmpty } from "../containers/without-empty";
 import { zookeeperPathOf } from "../fields/zookeeper-path";
 import { stringsOf } from "../../base/json";
 import type { ClusterSpec, ComposeReview, NodeNames } from "../spec";
@@ -77,7 +77,7 @@ export function composeReview(
     missing === undefined
       ? []
       : [`the Dockerfiles show a second Mesos; to replace it, write ${flowEntries(missing)} beside file`];
-  return withoutEmptyFields({
+  return nonEmpty({
     replaced: selection.replaced.length === 0 ? undefined : `our nodes replace ${flowEntries(rolesOf(all))}`,
     recognised: selection.recognised,
     notes: [

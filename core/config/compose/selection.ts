@@ -1,6 +1,6 @@
 // Sorts a Compose file's services into those that become containers and those that nodes replace.
 import { usableName } from "../containers/names";
-import { withoutEmptyFields } from "../containers/without-empty";
+import { nonEmpty } from "../containers/without-empty";
 import type { View } from "../problems/document-part";
 import { type Mapping, valueAt } from "../../base/json";
 import type { Fault, Finding, Path } from "../problems/fault";
@@ -61,7 +61,7 @@ export function selectServices(
 /** Lists the services of each role that has any, as the keys beside a file's name do. */
 export function rolesOf(all: readonly ServiceWithRole[]): WrittenRoles {
   const having = (role: string): string[] => all.flatMap((one) => (one.role === role ? one.service : []));
-  return withoutEmptyFields(Object.fromEntries(nodeRoles.map((role) => [role, having(role)])));
+  return nonEmpty(Object.fromEntries(nodeRoles.map((role) => [role, having(role)])));
 }
 
 /** Returns the roles to write if a Dockerfile shows that one of the containers is part of Mesos. */

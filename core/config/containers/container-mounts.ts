@@ -2,7 +2,7 @@ import { join, posix } from "node:path";
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 import type { ContainerMount, ContainerSpec, MountSpec } from "../spec";
-import { withoutEmptyFields } from "./without-empty";
+import { nonEmpty } from "./without-empty";
 import { shortDigest } from "../../base/short-digest";
 
 /**
@@ -56,7 +56,7 @@ function placed(
         readOnly,
       })),
     ],
-    ...withoutEmptyFields({
+    ...nonEmpty({
       mounts: as("mount"),
       copies: [...(rest.copies ?? []), ...as("copy").map(plain)],
       files: [

@@ -9,7 +9,7 @@ import type { Condition, HealthcheckSpec } from "./container-spec";
 import { ignoredKeys, portEntries } from "./ignored-keys";
 import { readLogging } from "./logging";
 import { interpolated, unescaped } from "./variables";
-import { withoutEmptyFields } from "./without-empty";
+import { nonEmpty } from "./without-empty";
 
 type Inputs = Readonly<Record<string, ContainerInput>>;
 
@@ -51,7 +51,7 @@ export function buildContainers(
       healthcheck: one.healthcheck && healthcheckOf(one.healthcheck),
       dependsOn: Object.fromEntries(Object.entries(dependenciesOf(one)).filter(([other]) => other in all)),
       user: one.user,
-      ...withoutEmptyFields({
+      ...nonEmpty({
         mounts,
         isJob: one.job === true || undefined,
         restart: one.restart === false || one.restart === "no" ? undefined : one.restart,
@@ -76,7 +76,7 @@ export function builtImage(input: BuildInput, version: string): Extract<OwnImage
     context: text(context),
     dockerfile: dockerfile && text(dockerfile),
     args: Object.fromEntries(entriesOf(args).map(([name, value]) => [name, text(value ?? "")])),
-    ...withoutEmptyFields({ inline: inline && text(inline), target }),
+    ...nonEmpty({ inline: inline && text(inline), target }),
   };
 }
 

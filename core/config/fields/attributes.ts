@@ -1,8 +1,6 @@
 import type { Finding, Rule } from "../problems/fault";
 import { show } from "../problems/wording";
-
-const RANGES = /^\[\d+-\d+(?:,\d+-\d+)*\]$/;
-const SET = /^\{[^{}[\];,]+(?:,[^{}[\];,]+)*\}$/;
+import { RANGES, SET } from "./resources";
 
 export const attributeNameRule: Rule<string> = (name) =>
   /^[A-Za-z_][\w.-]*$/.test(name)

@@ -2,8 +2,15 @@ import { z } from "zod";
 import { durationRule, ttlRule } from "./duration";
 import { envNameRule } from "./env-names";
 import type { Rule } from "../problems/fault";
-import { customIssue, field, optional, required, withRule, recordWithKeyRule } from "../problems/hints";
-import type { Hint } from "../problems/hints";
+import {
+  customIssue,
+  field,
+  type Hint,
+  optional,
+  recordWithKeyRule,
+  required,
+  withRule,
+} from "../problems/hints";
 import { filePathRule, processTextRule } from "./field-rules";
 
 /** The source of a secret value. */

@@ -5,8 +5,8 @@ import { printable } from "../../base/text";
 import { resourceListRule } from "./resource-list";
 
 const SCALAR = /^\d{1,15}(?:\.\d{1,15})?$/;
-const RANGES = /^\[\d+-\d+(?:,\d+-\d+)*\]$/;
-const SET = /^\{[^{}[\];,]+(?:,[^{}[\];,]+)*\}$/;
+export const RANGES = /^\[\d+-\d+(?:,\d+-\d+)*\]$/;
+export const SET = /^\{[^{}[\];,]+(?:,[^{}[\];,]+)*\}$/;
 /** Matches a resource name with an optional role in parentheses. The role is validated in flags/role-names.ts. */
 const NAME = /^[A-Za-z_][\w.-]*(?:\([^()]*\))?$/;
 

@@ -1,4 +1,4 @@
-import { isVersion, findVersion, kindOfTag, nearestVersions } from "../../mesos/versions";
+import { isVersion, findVersion, tagKind, nearestVersions } from "../../mesos/versions";
 import { sourceName } from "../images/image-source";
 import { type View } from "../problems/document-part";
 import { isMapping, valueAt } from "../../base/json";
@@ -51,7 +51,7 @@ export function unlistedVersionFaults(view: View): Fault[] {
     // The image of a commit is checked in mesos-commit.ts.
     if (version === undefined || findVersion(version) !== undefined || versionPath.at(-1) === "base")
       return [];
-    const isClusterd = kindOfTag(version) === "clusterd";
+    const isClusterd = tagKind(version) === "clusterd";
     if (sourceName(image) === "clusterd" ? isClusterd : isMapping(image)) return [];
     const source =
       image === undefined ? "there is no default image of it" : `image: ${imageName(image)} lacks it`;

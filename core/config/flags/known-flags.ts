@@ -1,6 +1,5 @@
 import { flagStatus } from "../../mesos/flags/flag-history";
-import { acceptsFlag, flagNames } from "../../mesos/flags/flags";
-import type { MesosRole } from "../../mesos/flags/flags";
+import { acceptsFlag, flagNames, type MesosRole } from "../../mesos/flags/flags";
 import { nearest } from "../problems/nearest";
 
 /**

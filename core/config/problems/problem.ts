@@ -35,6 +35,16 @@ export class ConfigError extends Error {
   }
 }
 
+/** Builds the error for a file or folder that cannot be used at all. */
+export function fileError(file: string, message: string, cure: string, options?: ErrorOptions): ConfigError {
+  return new ConfigError([{ place: { file, line: 0, column: 0 }, path: "", message, cure }], options);
+}
+
+/** Builds the error for an invalid command-line argument or API option. */
+export function optionError(path: string, message: string, cure: string): ConfigError {
+  return new ConfigError([{ place: { file: "command line", line: 0, column: 0 }, path, message, cure }]);
+}
+
 /**
  * Formats a problem as `file:line:column: path: message`, with the remedy on the next line. A problem with the whole
  * file is formatted as `file: message`.

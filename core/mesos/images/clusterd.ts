@@ -1,5 +1,5 @@
 import type { Fact } from "../fact";
-import { allVersions, atLeast, isVersion, kindOfTag } from "../versions";
+import { allVersions, atLeast, isVersion, tagKind } from "../versions";
 
 /** The apt repository of a Clusterd release, and the base image that its packages need. */
 export interface ClusterdPackages extends Fact {
@@ -27,7 +27,7 @@ export function clusterdVersions(): string[] {
 
 /** Looks up the packages of a Clusterd release. Returns undefined for any other Mesos version. */
 export function clusterdPackages(version: string): ClusterdPackages | undefined {
-  if (!isVersion(version) || kindOfTag(version) !== "clusterd") return undefined;
+  if (!isVersion(version) || tagKind(version) !== "clusterd") return undefined;
   const [name, system] = atLeast(version, forUbuntu24) ? ["noble", "24.04"] : ["jammy", "22.04"];
   return {
     packages: `http://rpm.aventer.biz/Ubuntu/${name} ${name} main`,

@@ -8,7 +8,7 @@ import {
 } from "../../config/containers/variables";
 import { volumeNameAt } from "../../config/containers/container-mounts";
 import type { ContainerSettings } from "../../config/containers/container-settings";
-import { withoutEmptyFields } from "../../config/containers/without-empty";
+import { nonEmpty } from "../../config/containers/without-empty";
 import { mapScalars } from "../../config/problems/scalars";
 import { stringsOf } from "../../base/json";
 import type { ClusterSpec, ContainerSpec } from "../../config/spec";
@@ -162,7 +162,7 @@ function planContainer(
     argv: own.command.map(filled),
     ...environment,
     uploads: [...environment.uploads, ...filesOf(own, filled)],
-    ...withoutEmptyFields({
+    ...nonEmpty({
       aliases,
       settings: settings as ContainerSettings | undefined,
       privateEnv: Object.keys(own.privateEnv ?? {}),

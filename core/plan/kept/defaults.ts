@@ -1,4 +1,4 @@
-import { withoutEmptyFields } from "../../config/containers/without-empty";
+import { nonEmpty } from "../../config/containers/without-empty";
 import { same } from "../../base/same";
 import type { ClusterPlan, ContainerPlan } from "../types";
 
@@ -18,7 +18,7 @@ export function keepingEarlierLogs(plan: ClusterPlan, deployed: ClusterPlan): Cl
 
 /** Describes a container as one that was created without its limits. */
 export function withEarlierLog({ logging, ...rest }: ContainerPlan): ContainerPlan {
-  return { ...rest, ...withoutEmptyFields({ nextLogging: logging }) };
+  return { ...rest, ...nonEmpty({ nextLogging: logging }) };
 }
 
 /** Whether an agent's arguments contain a default that only earlier mesos-matrix releases set. */

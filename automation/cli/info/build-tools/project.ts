@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync, statSync, type Dirent } from "node:fs";
+import { accessSync, constants, existsSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { tryReadFolder, tryReadText } from "../../../../core/system/try-read";
 
@@ -64,7 +64,7 @@ export class Project {
     const files: string[] = [];
     const folders = [""];
     for (const at of folders) {
-      for (const entry of this.#entries(at)) {
+      for (const entry of tryReadFolder(path.join(this.folder, at))) {
         const name = path.join(at, entry.name);
         if (entry.isDirectory() && !foreign.test(entry.name) && folders.length < maxFolders)
           folders.push(name);
@@ -95,9 +95,5 @@ export class Project {
       // A wrapper that was committed on Windows is not executable.
       return ["sh", wrapper];
     }
-  }
-
-  #entries(at: string): Dirent[] {
-    return tryReadFolder(path.join(this.folder, at));
   }
 }

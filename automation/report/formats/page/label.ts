@@ -1,7 +1,7 @@
 import { listAt, textAt, jsonAt } from "../../../observation/exchange/json";
 import type { Json, Message } from "../../../observation/exchange/message";
 import { groupBy } from "../../../../core/base/collections";
-import { count } from "../../../../core/base/text";
+import { count, listFirst } from "../../../../core/base/text";
 
 /** The label of a message's arrow. */
 export interface Label {
@@ -77,8 +77,7 @@ function tasksOf(operation: Json): Json[] {
 }
 
 function listed(items: readonly string[]): string {
-  const more = items.length - maxListed;
-  return items.slice(0, maxListed).join(", ") + (more > 0 ? ` and ${more} more` : "");
+  return listFirst(items, maxListed);
 }
 
 function joined(parts: readonly string[], separator: string): string {

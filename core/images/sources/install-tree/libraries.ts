@@ -1,6 +1,7 @@
 import * as path from "node:path";
 import { PreconditionError } from "../../../base/errors";
 import { runProgram } from "../../../engine/program";
+import { listFirst } from "../../../base/text";
 
 /** The shared libraries that some binaries need from this machine. */
 export interface NeededLibraries {
@@ -46,7 +47,7 @@ export async function sharedLibraries(
     found: new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1))),
     missing: [...missing]
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, users]) => `${name} (${some(users)})`),
+      .map(([name, users]) => `${name} (${listFirst(users, 3)})`),
   };
 }
 
@@ -79,9 +80,4 @@ async function run(program: string, args: readonly string[], search: string): Pr
   }
   // Ignore the exit code, because ldd fails on a static program, which needs no libraries.
   return `${stdout}\n${stderr}`;
-}
-
-function some(users: readonly string[]): string {
-  const shown = users.slice(0, 3).join(", ");
-  return users.length > 3 ? `${shown} and ${users.length - 3} more` : shown;
 }

@@ -1,7 +1,15 @@
 import { ownServerName } from "../../../../../core/plan/own-requests";
 import type { Reader } from "../tcp";
-import { headerSize, nextSecret, type Opener, opener13, openers12, type TlsSide, suiteOf } from "./ciphers";
-import type { Negotiated } from "./ciphers";
+import {
+  headerSize,
+  type Negotiated,
+  nextSecret,
+  type Opener,
+  opener13,
+  openers12,
+  suiteOf,
+  type TlsSide,
+} from "./ciphers";
 import {
   fatalAlert,
   isClientHello,
