@@ -1,0 +1,229 @@
+// plan-removal.test.ts checks the decisions. This checks that they get the right facts, and that each step does its work.
+import assert from "node:assert/strict";
+import { down, type DownOptions, removeCluster } from "../../../automation/clusters/removal/remove-cluster";
+import { downWithoutState } from "../../../automation/clusters/removal/without-state";
+import { LABEL } from "../../../core/plan/labels";
+import { otherId, ownId, resource } from "./fixtures";
+import { ScriptedMachine } from "./scripted-machine";
+
+const master = resource("Container", "c-master-1");
+const everything = ["c-master-1", "stack", "record"];
+const failing = (command: string, reason: string): string =>
+  `${command}*) echo "error: ${reason}" >&2; exit 255 ;;`;
+const asked = (more: Partial<DownOptions> = {}): DownOptions => ({
+  signal: new AbortController().signal,
+  onProgress: () => undefined,
+  ...more,
+});
+
+describe("on a machine with a lasting cluster,", () => {
+  let machine: ScriptedMachine;
+  beforeEach(() => {
+    machine = new ScriptedMachine();
+    machine.record("c");
+    machine.stack("c", [master]);
+    machine.container("c-master-1");
+  });
+  afterEach(() => machine[Symbol.dispose]());
+
+  const verbs = (): string[] => machine.calls().map((call) => call.replace(/ --?\w+/g, ""));
+  const addNamesake = (): void => machine.container("c-other", { labels: { [LABEL.run]: otherId } });
+
+  describe("removeCluster", () => {
+    it("has Pulumi destroy it, and then removes what is left, the stack and the record", async () => {
+      assert.deepEqual(await removeCluster("c"), []);
+      assert.deepEqual(
+        [verbs(), machine.remains()],
+        [["pulumi destroy", "docker container rm c-master-1"], []],
+      );
+    });
+
+    it("needs no Pulumi if it is a test's", async () => {
+      machine.record("c", { ownership: { run: ownId, owner: "1.1@elsewhere" } });
+      assert.deepEqual(await removeCluster("c"), []);
+      assert.deepEqual([verbs(), machine.remains()], [["docker container rm c-master-1"], []]);
+    });
+
+    it("changes nothing if a resource is protected", async () => {
+      machine.stack("c", [{ ...master, protect: true }]);
+      assert.match(
+        (await removeCluster("c", { isTemporary: true })).join(),
+        /^all of c: Pulumi protects container/,
+      );
+      assert.deepEqual([verbs(), machine.remains()], [[], everything]);
+    });
+
+    for (const [reason, remedy] of [
+      ["the engine is busy", /remove it by label: mesos-matrix down c --without-state$/],
+      ["incorrect passphrase", /passphrase that the stack was created with$/],
+    ] as const)
+      it(`removes nothing by label if the destroy fails with "${reason}"`, async () => {
+        machine.pulumi(failing("destroy", reason));
+        assert.match((await removeCluster("c")).join(), remedy);
+        assert.deepEqual(machine.remains(), everything);
+      });
+
+    for (const [reason, remains] of [
+      ["the engine is busy", []],
+      ["incorrect passphrase", everything],
+    ] as const)
+      it(`leaves ${remains.length} parts of a temporary cluster on hosts if the destroy fails with "${reason}"`, async () => {
+        machine.record("c", { target: "ssh" });
+        machine.pulumi(failing("destroy", reason));
+        await removeCluster("c", { isTemporary: true });
+        assert.deepEqual([verbs()[0], machine.remains()], ["pulumi destroy", remains]);
+      });
+
+    it("keeps the stack and the record while a container is left", async () => {
+      machine.write("stuck", "");
+      assert.match((await removeCluster("c")).join(), /^container c-master-1/);
+      assert.deepEqual(machine.remains(), everything);
+    });
+
+    it("claims the stack, and frees the network and the volumes, before the destroy", async () => {
+      machine.networkWith("mine");
+      machine.container("c-new");
+      await removeCluster("c");
+      const before = verbs().slice(0, verbs().indexOf("pulumi destroy"));
+      assert.deepEqual(
+        [before[0], before[1], before.at(-1)],
+        ["pulumi refresh", "docker network disconnect c-net mine", "docker container rm c-new"],
+      );
+    });
+
+    it("removes an attached container on request", async () => {
+      machine.networkWith("mine");
+      await removeCluster("c", { removeAttached: true });
+      assert.equal(verbs()[1], "docker container rm mine");
+    });
+
+    it("stops the user's containers first", async () => {
+      const nodes = [{ key: "db", container: "c-db", role: "user", user: { dependsOn: [], ports: [] } }];
+      machine.record("c", {
+        plan: { cluster: "c", containers: [], hosts: [], apps: [], readiness: { nodes } },
+      });
+      machine.container("c-db");
+      await removeCluster("c", { isTemporary: true });
+      assert.match(verbs()[0] ?? "", /stop .*c-db/);
+    });
+
+    it("kills the processes of stopped nodes after a failed update", async () => {
+      machine.record("c", { applied: false });
+      machine.container("c-master-1", { status: "created" });
+      await removeCluster("c", { isTemporary: true });
+      assert.match(machine.calls()[0] ?? "", /^docker run .*--pid host/);
+    });
+
+    it("stops nothing if Pulumi refuses the claim", async () => {
+      machine.networkWith("mine");
+      machine.pulumi(failing("refresh", "incorrect passphrase"));
+      assert.match((await removeCluster("c")).join(), /^all of c: .*incorrect passphrase/);
+      assert.deepEqual(verbs(), ["pulumi refresh"]);
+    });
+
+    for (const [identity, remains] of [
+      [ownId, ["c-other"]],
+      [otherId, everything],
+    ] as const)
+      it(`removes only ${identity === ownId ? "the stack's cluster" : "a namesake"}, given its identity`, async () => {
+        addNamesake();
+        assert.deepEqual(await removeCluster("c", { identity }), []);
+        assert.deepEqual(machine.remains(), remains);
+      });
+
+    it("keeps the stack of machines that it cannot delete in two tries", async () => {
+      machine.record("c", { target: "gcp" });
+      machine.pulumi(`${failing("destroy", "quota")} *export*) echo '{}' ;;`);
+      assert.match((await removeCluster("c")).join(), /quota/);
+      assert.deepEqual(
+        [verbs().filter((verb) => verb === "pulumi destroy").length, machine.remains()],
+        [2, everything],
+      );
+    });
+
+    it("forgets only the clusters that ran on a pool, with the pool", async () => {
+      machine.record("c", { target: "gcp", plan: undefined });
+      machine.pulumi("*export*) echo '{}' ;;");
+      for (const [name, hostsFrom] of Object.entries({ guest: "c", stranger: "d" })) {
+        machine.record(name, { hostsFrom });
+        machine.stack(name, []);
+      }
+      assert.deepEqual(await removeCluster("c"), []);
+      assert.deepEqual(
+        ["c", "guest", "stranger"].map((name) => machine.remains(name)),
+        [[], [], ["stack", "record"]],
+      );
+    });
+  });
+
+  describe("down", () => {
+    const downHere = (name: string, options = asked()): ReturnType<typeof down> =>
+      down(name, options, async (job) => ({ left: await removeCluster(name, job) }));
+
+    it("reports that it existed, and names a namesake that stays", async () => {
+      addNamesake();
+      const { existed, left, note = "" } = await downHere("c");
+      assert.deepEqual([existed, left, machine.remains()], [true, [], ["c-other"]]);
+      assert.match(note, /belongs to another stack.*, and stays$/s);
+    });
+
+    it("reports that it did not exist, the second time", async () => {
+      await downHere("c");
+      assert.deepEqual(await downHere("c"), { existed: false, left: [], note: undefined });
+    });
+
+    it("refuses a protected cluster before it starts a worker", async () => {
+      machine.stack("c", [{ ...master, protect: true }]);
+      await assert.rejects(
+        down("c", asked(), () => assert.fail("a worker started")),
+        /c was not removed: Pulumi protects/,
+      );
+    });
+
+    it("refuses a cluster whose stack has gone", async () => {
+      machine.record("d", { hasStack: true });
+      await assert.rejects(downHere("d"), /d may still run/);
+      assert.deepEqual(verbs(), []);
+    });
+
+    it("deletes only the stack and the record of a cluster whose engine is gone", async () => {
+      machine.record("c", { engine: "unix:///elsewhere/docker.sock", ownership: { run: otherId } });
+      const { forgotten } = await downHere("c", asked({ forgetHosts: ["local"] }));
+      assert.deepEqual([forgotten, machine.remains()], [true, ["c-master-1"]]);
+    });
+  });
+
+  describe("down --without-state", () => {
+    const remove = (): ReturnType<typeof down> => downWithoutState("c", undefined, asked());
+
+    it("removes the objects and the record, but not the stack", async () => {
+      machine.networkWith("mine");
+      assert.deepEqual(await remove(), { existed: true, left: [] });
+      assert.deepEqual([verbs()[0], machine.remains()], ["docker network disconnect c-net mine", ["stack"]]);
+    });
+
+    it("removes only a namesake if the user's own cluster has its stack", async () => {
+      addNamesake();
+      assert.match((await remove()).note ?? "", /your own stays/);
+      assert.deepEqual(machine.remains(), everything);
+    });
+
+    it("refuses a protected cluster", async () => {
+      machine.stack("c", [{ ...master, protect: true }]);
+      await assert.rejects(remove(), /Pulumi protects/);
+      assert.deepEqual(machine.remains(), everything);
+    });
+
+    it("keeps the record while a container is left", async () => {
+      machine.write("stuck", "");
+      assert.match((await remove()).left.join(), /^container c-master-1/);
+      assert.deepEqual(machine.remains(), everything);
+    });
+
+    it("says that cloud machines stay", async () => {
+      machine.record("c", { target: "gcp" });
+      const { forgotten, note = "" } = await remove();
+      assert.deepEqual([forgotten, /only its stack can delete the machines/.test(note)], [true, true]);
+    });
+  });
+});

@@ -1,0 +1,175 @@
+// relocation.test.ts checks the decisions. This checks that the steps before and after Pulumi carry them out.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { finishUpdate, settleAgents } from "../../../core/change/after-change";
+import { readyToChange } from "../../../core/change/before-change";
+import { driftWarning } from "../../../core/change/drift";
+import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
+import { reconcile } from "../../../core/inventory/reconcile";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { LABEL } from "../../../core/plan/labels";
+import { preparedCluster } from "../../helpers/prepared-cluster";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { clusterSpec, image, planInputs } from "../fixtures";
+import { ScriptedMachine } from "../removal/scripted-machine";
+
+const images = { ...planInputs().images, "agents[0]": { ...image("agent"), keeper: true } } as const;
+const prepared = preparedCluster(clusterSpec({ name: "c", readyTimeout: 0 }), planInputs(1, { images }));
+const { plan } = prepared;
+const agents = plan.readiness.nodes.filter(({ role }) => role === "agent");
+const quiet = { onProgress: (): void => undefined };
+
+function changeWith(
+  after: object = {},
+  operations: readonly object[] = [],
+  applied: ClusterPlan = plan,
+): ClusterChange {
+  const before = { ...reconcile(undefined, undefined), plan: applied, applied };
+  return { before, after: { ...prepared, ...after }, diff: { operations } } as unknown as ClusterChange;
+}
+
+describe("on a cluster with a leading master,", () => {
+  let machine: ScriptedMachine;
+  let master: Server;
+  /** The master's list of agents, and the ids that it was told are gone. */
+  let listed: object;
+  let gone: string[];
+
+  beforeEach(async () => {
+    listed = {
+      slaves: agents.map(({ key, address, port }) => ({
+        id: key,
+        pid: `slave(1)@${address}:${port}`,
+        active: true,
+      })),
+    };
+    gone = [];
+    master = createServer((request, response) => {
+      void text(request).then((body) => {
+        gone.push(...(/"agent_id":\{"value":"(.*?)"/.exec(body)?.slice(1) ?? []));
+        response.end(
+          JSON.stringify(request.url === "/slaves" ? listed : { "master/elected": 1, version: "1.11.0" }),
+        );
+      });
+    }).listen(0, "127.0.0.1");
+    await once(master, "listening");
+    machine = new ScriptedMachine();
+    machine.container("c-master-1", { ports: { 5050: (master.address() as AddressInfo).port } });
+    for (const { container } of agents) machine.container(container);
+  });
+  afterEach(() => {
+    machine[Symbol.dispose]();
+    master.close().closeAllConnections();
+  });
+
+  /** Makes the master wait for an agent, as it does after a failover. */
+  function awaitAgent(id: string, hostname: string): void {
+    listed = { recovered_slaves: [{ id, hostname, port: 5051 }] };
+  }
+
+  describe("the start of an update", () => {
+    const begin = (change: ClusterChange, isRetry = false): Promise<void> =>
+      readyToChange(change, { ...quiet, isRetry });
+    const starts = (): string[] => machine.calls().filter((call) => !call.startsWith("docker run"));
+
+    it("marks an agent that has lost its disk as gone, and no other", async () => {
+      await begin(changeWith({ lost: ["agent-2"] }));
+      assert.deepEqual([gone, machine.calls()], [["agent-2"], []]);
+    });
+
+    it("restarts a leader that would still wait for that agent", async () => {
+      awaitAgent("old", agents[1]!.address);
+      await begin(changeWith({ lost: ["agent-2"] }));
+      assert.deepEqual([gone, machine.calls()], [["old"], ["docker restart -t 1 c-master-1"]]);
+    });
+
+    it("starts a stopped node only if the last update did not finish", async () => {
+      machine.container("c-agent-1", { status: "exited" });
+      await begin(changeWith());
+      assert.deepEqual(starts(), []);
+      await begin(changeWith(), true);
+      assert.deepEqual([gone, starts()], [[], ["docker start c-agent-1"]]);
+    });
+
+    it("kills what still runs in a stopped node", async () => {
+      machine.container("c-agent-1", { status: "exited" });
+      await begin(changeWith());
+      assert.match(machine.calls().join(), /^docker run --rm --user 0 --network none --pid host /);
+    });
+
+    it("touches no node if the network moves to another subnet", async () => {
+      const old = { ...plan, network: { ...plan.network!, subnet: "10.1.0.0/20" } };
+      await begin(changeWith({ lost: ["agent-2"] }, [], old));
+      assert.deepEqual(gone, []);
+    });
+  });
+
+  describe("the end of an update", () => {
+    const replaced = [{ kind: "container", operation: "replace", key: "agent-1" }];
+
+    it("leaves a recreated agent alone if no old pid has misled it", async () => {
+      await settleAgents(changeWith({}, replaced), quiet);
+      assert.deepEqual(machine.calls(), []);
+    });
+
+    it("restarts Mesos on a recreated agent that was misled, and then requires the cluster to be ready", async () => {
+      machine.write("log", "2026-01-31T12:00:00.000000000Z Killing un-reregistered executor 'web'\n");
+      await assert.rejects(settleAgents(changeWith({}, replaced), quiet), /c is not ready/);
+      assert.match(
+        machine.calls().join(),
+        /^docker exec c-agent-1 .*forked\.pid.*,docker exec c-agent-1 \S+ --use[^,]*$/,
+      );
+    });
+
+    it("marks an agent at its former address as gone, and requires a restarted leader to be ready", async () => {
+      const nodes = plan.readiness.nodes.map((node) =>
+        node === agents[0] ? { ...node, address: "192.0.2.1" } : node,
+      );
+      awaitAgent("old", "192.0.2.1");
+      const change = changeWith({}, [], { ...plan, readiness: { ...plan.readiness, nodes } });
+      await assert.rejects(finishUpdate(change, { ...quiet, isRetry: false }), /c is not ready/);
+      assert.deepEqual([gone, machine.calls()], [["old"], ["docker restart -t 1 c-master-1"]]);
+    });
+
+    it("checks a program's cluster itself only if the last update did not finish", async () => {
+      await finishUpdate(changeWith(), { ...quiet, isRetry: false });
+      await assert.rejects(finishUpdate(changeWith(), { ...quiet, isRetry: true }), /zookeeper-1/);
+    });
+  });
+
+  describe("a program's update warns", () => {
+    it("of a missing node, also in a retry", async () => {
+      assert.equal(
+        await driftWarning(changeWith(), true),
+        "zookeeper-1 of c is down\ncreate it again with: pulumi up --refresh",
+      );
+    });
+
+    it("of stopped nodes", async () => {
+      for (const name of ["c-zookeeper-1", "c-agent-1"]) machine.container(name, { status: "exited" });
+      assert.equal(
+        await driftWarning(changeWith(), false),
+        "zookeeper-1, agent-1 of c are down\nstart them with: mesos-matrix start c",
+      );
+    });
+  });
+
+  describe("a failed update removes a container whose creation Pulumi has missed", () => {
+    const id = "a".repeat(64);
+    const conflict = `The container name "/c-agent-3" is already in use by container "${id}"`;
+
+    for (const [what, labels, errors, removes] of [
+      ["if it has the name that Pulumi wanted", {}, [conflict], true],
+      ["unless it is another stack's", { [LABEL.id]: "ffffffff" }, [conflict], false],
+      ["unless the error is another one", {}, ["no such image"], false],
+    ] as const)
+      it(what, async () => {
+        machine.container(id, { labels });
+        assert.equal(await removeOrphanedContainers(plan, errors), removes);
+        assert.deepEqual(machine.calls(), removes ? [`docker container rm --force ${id}`] : []);
+      });
+  });
+});

@@ -1,0 +1,105 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import * as path from "node:path";
+import {
+  notReady,
+  proveAgain,
+  startApps,
+  startUserContainers,
+} from "../../../automation/clusters/update/prove-again";
+import { lostSubnet } from "../../../automation/clusters/update/subnet-race";
+import { failure } from "../../../automation/clusters/update/up-failure";
+import { PreconditionError } from "../../../core/base/errors";
+import { preparedCluster } from "../../helpers/prepared-cluster";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { StackLockedError } from "../../../core/pulumi/stack-lock";
+import { Scratch } from "../../helpers/harness";
+import { cluster, clusterFile } from "../config/problems";
+import { ScriptedMachine } from "../removal/scripted-machine";
+
+const progress = { signal: new AbortController().signal, onProgress: (): void => undefined };
+
+describe("a cluster whose user's container has failed", () => {
+  const settings = {
+    mesos: "1.11.0",
+    marathon: "1.8.222",
+    containers: { db: { image: "pg", ports: [5432] } },
+  };
+  const apps = [{ id: "/web", cmd: "serve ${MESOS_MATRIX_DB_HOST}" }];
+  const prepare = (more: object): ReturnType<typeof preparedCluster> => {
+    const spec = {
+      ...cluster(clusterFile(JSON.stringify({ ...settings, ...more }))),
+      name: "c",
+      readyTimeout: 1,
+      appsTimeout: 1,
+    };
+    return preparedCluster(spec, unresolvedInputs(spec));
+  };
+  let machine: ScriptedMachine;
+  beforeEach(() => {
+    machine = new ScriptedMachine();
+    machine.container("c-db", { status: "exited" });
+  });
+  afterEach(() => machine[Symbol.dispose]());
+
+  it("is not ready after a reset, if its apps need that container", async () => {
+    const outcome = await startApps(prepare({ apps }), "master-1", progress);
+    assert.match(JSON.stringify(outcome), /^\{"kind":"not-ready","message":"c\b.*\bdb\b/);
+  });
+
+  it("is ready after a reset if it has no apps, until its test starts the container", async () => {
+    const prepared = prepare({});
+    assert.deepEqual(await startApps(prepared, "master-1", progress), { kind: "ready", leader: "master-1" });
+    assert.equal(
+      (await startUserContainers(prepared.plan, progress.signal, progress.onProgress))?.kind,
+      "not-ready",
+    );
+  });
+
+  it("is not ready after an update, if Mesos does not run either", async () => {
+    assert.match(JSON.stringify(await proveAgain(prepare({}), progress)), /^\{"kind":"not-ready".*master-1/);
+  });
+});
+
+describe("the outcome of a failed update", () => {
+  const unmet = { missing: [], blame: undefined };
+  for (const [kind, message, expected] of [
+    ["not-ready", "not ready after 9 s", "c is not ready after 9 s"],
+    ["not-ready", "agent-1 was rolled back", "c: agent-1 was rolled back"],
+    ["wrong-version", "master-1 runs 1.9.0", "master-1 runs 1.9.0"],
+  ] as const)
+    it(`says "${expected}"`, () =>
+      assert.deepEqual(notReady({ ...unmet, kind, message }, "c"), { kind, message: expected }));
+
+  for (const [what, error, errors, kind, message] of [
+    ["a lock", new StackLockedError("jane has it"), ["other"], "locked", "jane has it"],
+    ["a missing prerequisite", new PreconditionError("no Docker"), ["other"], "precondition", "no Docker"],
+    ["Pulumi's errors, each once", new Error("up failed"), ["a", "b", "a"], "error", "a\nb"],
+    ["its own error, if Pulumi has none", new Error("up failed"), [], "error", "up failed"],
+  ] as const)
+    it(`reports ${what}`, () =>
+      assert.deepEqual(failure(error, "c", errors, "no-such-report.json"), { kind, message }));
+
+  it("prefers the readiness check's report", () => {
+    using scratch = new Scratch();
+    const report = path.join(scratch.path, "readiness.json");
+    writeFileSync(report, JSON.stringify({ kind: "not-ready", message: "not ready after 9 s" }));
+    assert.deepEqual(failure(new Error("up failed"), "c", ["a"], report), {
+      kind: "not-ready",
+      message: "c is not ready after 9 s",
+    });
+  });
+
+  it("is a lost subnet only if the engine says so", () => {
+    const errors = [
+      "Pool overlaps with other one",
+      "networks have overlapping IPv4",
+      "subnet 10.1.0.0/20 is already used",
+      "port is already used",
+    ];
+    assert.deepEqual(
+      errors.map((text) => lostSubnet(["update failed", text])),
+      [true, true, true, false],
+    );
+  });
+});
