@@ -94,7 +94,8 @@ async function choices(host: SshHostSpec, cluster: string): Promise<{ port: numb
     (await sshSettings([
       ...(omitted.includes("port") ? [] : ["-p", String(login.port)]),
       ...(omitted.includes("user") ? [] : ["-l", login.user]),
-      ...["--", login.address],
+      "--",
+      login.address,
     ]));
   configured.set(host, settings);
   const port = Number(settings.get("port") ?? login.port);

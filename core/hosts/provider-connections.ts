@@ -36,11 +36,9 @@ export function providerOptions(cluster: string, host: Bridged, socketOf = host)
   return [
     ...bridgeOptions([...helperCommand("engine/ssh/bridge-main"), order]),
     // ssh expands the tilde. The name is short, because socket paths are limited in length.
-    ...[
-      "-oControlMaster=auto",
-      `-oControlPath=~/.ssh/mm-${name.slice(0, 10)}`,
-      `-oControlPersist=${idleSeconds}`,
-    ],
+    "-oControlMaster=auto",
+    `-oControlPath=~/.ssh/mm-${name.slice(0, 10)}`,
+    `-oControlPersist=${idleSeconds}`,
   ];
 }
 

@@ -14,16 +14,19 @@ export interface Registered {
 /**
  * Runs a program against Pulumi's mocks and returns every resource that it registered.
  * @param outputs overrides for the default mock outputs, keyed by resource name without the cluster prefix
+ * @param onCreate called when the inputs of a resource are complete
  */
 export async function graphOf(
   program: () => Promise<void> | void,
   outputs: Readonly<Record<string, object>> = {},
+  onCreate?: (type: string) => void,
 ): Promise<Registered[]> {
   const seen: { type: string; name: string; inputs: Record<string, unknown> }[] = [];
   await pulumi.runtime.setMocks(
     {
       newResource: ({ type, name, inputs }) => {
         const plain = inputs as Record<string, unknown>;
+        onCreate?.(type);
         seen.push({ type, name, inputs: plain });
         return {
           id: `${bare(name)}-id`,

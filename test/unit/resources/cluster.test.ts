@@ -254,6 +254,24 @@ describe("a planned Cluster with Marathon", () => {
     assert.deepEqual(await limitsOn(524_288), [{ name: "nofile", soft: 16_384, hard: 16_384 }]);
   });
 
+  it("lets whatever uses its outputs, and each app's record, wait for the apps, and those for readiness", async () => {
+    const namesOf = async (resources: Iterable<pulumi.Resource>): Promise<string[]> =>
+      (await Promise.all([...resources].map(({ urn }) => promiseOf(urn)))).map((urn) =>
+        urn.replace(/^.*[/:]/, ""),
+      );
+    const dependenciesOf = (wanted: string): Promise<string[]> =>
+      namesOf(graph.find(({ name }) => name === wanted)!.options.dependsOn as pulumi.Resource[]);
+    const output = cluster.marathonUrls as unknown as { allResources: () => Promise<Set<pulumi.Resource>> };
+    assert.deepEqual(await namesOf(await output.allResources()), ["all-apps"]);
+    assert.deepEqual(await dependenciesOf("app-web-applied"), ["all-apps"]);
+    assert.deepEqual(await dependenciesOf("all-apps"), ["readiness"]);
+  });
+
+  it("sends the apps again after Marathon or ZooKeeper was recreated", () => {
+    const { environment } = graph.find(({ name }) => name === "all-apps")!.inputs;
+    assert.deepEqual(environment, { MESOS_MATRIX_TRIGGERS: "zookeeper-1-id marathon-1-id marathon-2-id" });
+  });
+
   it("deploys all apps with one command, after Marathon is ready", () => {
     const commands = graph.filter(({ type }) => type === commandType);
     const apps = commands.filter(({ name }) => name.endsWith("-applied"));

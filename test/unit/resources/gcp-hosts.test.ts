@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { GcpHosts } from "../../../components/hosts/gcp-hosts";
 import { hostSchema } from "../../../core/config/targets/target-schema";
@@ -264,5 +265,22 @@ describe("GcpHosts", () => {
       [],
     );
     assert.ok(graph.some(({ inputs }) => inputs.project === "my-project"));
+  });
+});
+
+describe("the check of a GcpHosts' project", () => {
+  it("is finished before anything is created in Google Cloud", async () => {
+    let isChecked = false;
+    const check = async (hosts: pulumi.Resource): Promise<void> => {
+      await promiseOf(hosts.urn);
+      await setTimeout(200);
+      isChecked = true;
+    };
+    const early: string[] = [];
+    const onCreate = (type: string): void => {
+      if (type.startsWith("gcp:") && !isChecked) early.push(type);
+    };
+    await graphOf(() => void new GcpHosts("nightly", { plan, check }), {}, onCreate);
+    assert.deepEqual([isChecked, early], [true, []]);
   });
 });

@@ -1,0 +1,210 @@
+import assert from "node:assert/strict";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { checkProject } from "../../../core/hosts/gcp/project-check";
+import { identifyHosts } from "../../../core/hosts/new-addresses";
+import { prepareRemote } from "../../../core/hosts/prepare";
+import { hostsWithResources } from "../../../core/inventory/reconcile";
+import type { Deployed } from "../../../core/plan/cluster-change";
+import { planGcp } from "../../../core/plan/hosts/gcp";
+import { sshHostsOf } from "../../../core/plan/hosts/moves";
+import type { SeenHost } from "../../../core/plan/hosts/recognition";
+import type { RemoteInputs } from "../../../core/plan/inputs";
+import { withEnv } from "../../helpers/with-env";
+import { stub, useFakeMachines } from "../fake-machines";
+import { gcpTarget } from "../gcp-fixtures";
+import * as c from "../state/fixtures";
+
+const plan = c.planOf({}, c.onHostsSpec());
+const deployed = { plan, ...hostsWithResources("c", c.stateOf(plan).resources) } as Deployed;
+const routes = (...addresses: string[]): string =>
+  addresses.map((ip) => `|-- ${ip}\n /32 host LOCAL\n`).join("");
+
+describe("inspecting a cluster's hosts", () => {
+  const machines = useFakeMachines();
+  const spec = c.specOf(c.onHostsSpec());
+  let addresses: Record<string, string[]>;
+  let answers: Record<string, object>;
+  const prepare = (of: ClusterSpec = spec, running?: Deployed): Promise<RemoteInputs> =>
+    prepareRemote(of, { say: () => undefined, signal: undefined }, running?.plan, running);
+  const masterPort = ({ ports }: RemoteInputs): number | undefined => ports["master-1"]?.listen[0];
+
+  beforeEach(() => {
+    addresses = { h1: ["192.0.2.1"], h2: ["192.0.2.2"] };
+    answers = {};
+    machines.onHost = (host, command) =>
+      command.includes("fib_trie")
+        ? { stdout: routes(...addresses[host]!) }
+        : (Object.entries(answers).find(([part]) => `${host} ${command}`.match(part))?.[1] ?? {});
+    for (const probe of ["forwardingProblem", "engineProblem"])
+      stub("core/engine/ssh/forwarding", probe, () => Promise.resolve(undefined));
+    stub("core/engine/ssh/own-address", "ownAddress", () =>
+      Promise.resolve({ address: "192.0.2.99", reached: true }),
+    );
+  });
+
+  it("gives the planner their addresses, and the volumes that they have", async () => {
+    machines.engines.h2 = c.objectsOf(plan, "h2");
+    const { hosts, callerIp } = await prepare();
+    const volumes = plan.volumes.filter(({ host }) => host === "h2").map(({ name }) => name);
+    assert.deepEqual(
+      hosts.map((host) => [host.name, host.ip, host.volumes]),
+      [
+        ["h1", "192.0.2.1", []],
+        ["h2", "192.0.2.2", volumes],
+      ],
+    );
+    assert.equal(callerIp, "192.0.2.99");
+  });
+
+  it("does not take a host whose engine fails for an empty one", async () => {
+    machines.withoutEngine = ["h2"];
+    await assert.rejects(prepare(), /no Docker engine answers/);
+  });
+
+  it("keeps a running node's port, and avoids those of other clusters and processes", async () => {
+    answers["^h1 cat /proc/net/tcp"] = { stdout: "0: 00000000:13BA 00000000:0000 0A" };
+    machines.engines.h1 = c.objectsOf(plan, "h1");
+    assert.equal(masterPort(await prepare()), 5050);
+    assert.notEqual(masterPort(await prepare({ ...spec, name: "second" })), 5050);
+    machines.engines = {};
+    await assert.rejects(prepare(), /port 5050, which master-1 needs, is already in use/);
+  });
+
+  it("does not give two clusters that start together the same port", async () => {
+    assert.equal(masterPort(await prepare()), 5050);
+    assert.notEqual(masterPort(await prepare({ ...spec, name: "second" })), 5050);
+  });
+
+  it("refuses one machine under two names", async () => {
+    addresses = { h1: ["192.0.2.1", "192.0.2.2"], h2: ["192.0.2.1", "192.0.2.2"] };
+    await assert.rejects(
+      prepare(),
+      /^HostError: [^\n]*its address 192.0.2.2 is also that of [^\n]*\n[^\n]*$/,
+    );
+    addresses.h2 = ["192.0.2.2"];
+    await prepare();
+  });
+
+  it("tests the way to a new host, but not to one whose firewall is up already", async () => {
+    answers["^h2 bash"] = { stdout: "192.0.2.1:5050\n" };
+    await assert.rejects(prepare(), /cannot reach .* on port 5050 \(master-1\)/);
+    await prepare(spec, deployed);
+    machines.engines.h1 = c.objectsOf(plan, "h1");
+    await prepare();
+  });
+
+  it("keeps the id of a host whose containers are at a new address", async () => {
+    addresses.h3 = ["192.0.2.3"];
+    machines.silent = ["h2"];
+    machines.engines = { h1: c.objectsOf(plan, "h1"), h3: c.objectsOf(plan, "h2") };
+    const { hosts } = await prepare(c.specOf(c.onHostsSpec([1, 3])), deployed);
+    assert.deepEqual(
+      hosts.map(({ id, ip }) => [id ?? ip, ip]),
+      [
+        ["192.0.2.1", "192.0.2.1"],
+        ["192.0.2.2", "192.0.2.3"],
+      ],
+    );
+  });
+});
+
+describe("a machine at a new address", () => {
+  const machines = useFakeMachines();
+  const [, h2] = sshHostsOf(plan);
+  const objects = c.objectsOf(plan, "h2");
+  const seen: SeenHost = {
+    ip: "192.0.2.3",
+    login: { ...h2!.login, address: "192.0.2.3" },
+    addresses: ["192.0.2.3"],
+    containerIds: objects.filter(({ kind }) => kind === "container").map(({ id }) => id),
+  };
+  const identified = async (change: Partial<SeenHost> = {}): Promise<unknown> =>
+    (await identifyHosts("c", [{ ...seen, ...change }], deployed))[0];
+  const moved = { id: "192.0.2.2", ip: "192.0.2.3" };
+
+  it("is the host whose containers it has, unless the old address still has them too", async () => {
+    machines.onHost = () => ({ stdout: routes("192.0.2.2") });
+    machines.engines.h2 = c.objectsOf(c.planOf({ id: c.theirId }));
+    assert.deepEqual(await identified(), moved);
+    machines.engines.h2.push(...objects);
+    await assert.rejects(
+      identified(),
+      /nothing changed in c:\n192.0.2.3 and 192.0.2.2 have the same containers/,
+    );
+    assert.deepEqual(await identified({ addresses: [] }), moved);
+    assert.deepEqual(await identified({ addresses: ["192.0.2.2", "192.0.2.3"] }), {
+      ...moved,
+      ip: "192.0.2.2",
+    });
+    machines.onHost = () => ({ stdout: routes("192.0.2.3") });
+    assert.deepEqual(await identified(), moved);
+    machines.silent = ["h2"];
+    assert.deepEqual(await identified(), moved);
+  });
+
+  it("is refused if it has only the host's volumes, and is a new host if it has nothing", async () => {
+    const volumes = objects.filter(({ kind }) => kind === "volume").map(({ name }) => name);
+    await assert.rejects(
+      identified({ containerIds: [], volumes }),
+      /has volumes of .*\n.*name: h2, address: 192.0.2.3.*\n.*forget-host c root@192.0.2.3:22/,
+    );
+    assert.equal(await identified({ containerIds: [] }), undefined);
+    assert.deepEqual(await identifyHosts("c", [seen], undefined), [undefined]);
+  });
+});
+
+describe("the check of a Google Cloud project", () => {
+  useFakeMachines();
+  const target = gcpTarget();
+  const machines = planGcp("nightly", target, [], { run: "r", cell: "c", expires: undefined });
+  const check = (): Promise<void> => checkProject(machines, target);
+  let quotas: { regional?: object[]; global?: object[] };
+  let withheld: string[];
+  let existing: number;
+
+  beforeEach(() => {
+    quotas = {};
+    withheld = [];
+    existing = 0;
+    stub("core/hosts/gcp/client-config", "providerCredentials", () =>
+      Promise.resolve({ accessToken: "t", project: "default" }),
+    );
+    stub("core/inventory/resource-history", "existingCount", (_: string, type: string) =>
+      Promise.resolve(type.endsWith("Instance") ? existing : 0),
+    );
+    stub("core/hosts/gcp/google-apis", "googleApis", (project: string) => ({
+      project,
+      iam: () => Promise.resolve({}),
+      compute: (path: string) =>
+        Promise.resolve({ guestCpus: 2, quotas: path === "" ? quotas.global : quotas.regional }),
+      resourceManager: (_: string, { permissions }: { permissions?: string[] }) =>
+        Promise.resolve({ permissions: permissions?.filter((name) => !withheld.includes(name)) }),
+    }));
+  });
+
+  it("counts only the machines that are still to be created against a quota", async () => {
+    await check();
+    quotas.regional = [{ metric: "INSTANCES", limit: target.count, usage: 1 }];
+    await assert.rejects(check(), /INSTANCES/);
+    existing = 1;
+    await check();
+  });
+
+  it("respects the project's own quotas, except that for global addresses", async () => {
+    quotas.global = [{ metric: "IN_USE_ADDRESSES", limit: 0, usage: 0 }];
+    await check();
+    quotas.global = [{ metric: "NETWORKS", limit: 1, usage: 1 }];
+    await assert.rejects(check(), /NETWORKS/);
+  });
+
+  it("names a missing role, unless it is turned off or nothing is to be created", async () => {
+    withheld = ["compute.instances.create"];
+    await assert.rejects(check(), /roles\/compute/);
+    {
+      using _ = withEnv({ MESOS_MATRIX_GCP_CHECK: "off" });
+      await check();
+    }
+    existing = target.count;
+    await check();
+  });
+});

@@ -1,0 +1,350 @@
+import assert from "node:assert/strict";
+import { emptyAmong } from "../../../core/checks/empty-volumes";
+import { failingNodes } from "../../../core/checks/failing-nodes";
+import { dataOnFormerHost } from "../../../core/checks/former-data";
+import { type Inspected, inspectLosses, inspectRemoval, outgrownAgents } from "../../../core/checks/holdings";
+import {
+  deadHostLines,
+  downLines,
+  type DownNode,
+  findDownNodes,
+  recreateAdvice,
+} from "../../../core/checks/stopped-nodes";
+import { DockerError } from "../../../core/engine/docker";
+import { HostError } from "../../../core/engine/ssh/link";
+import type { ClusterObject } from "../../../core/inventory/engine-labels";
+import { recordProgramPlace } from "../../../core/inventory/program-record";
+import type { Loss } from "../../../core/plan/changes/losses/types";
+import type { Change } from "../../../core/plan/changes/types";
+import type { Deployed } from "../../../core/plan/cluster-change";
+import { sshHostsOf } from "../../../core/plan/hosts/moves";
+import { LABEL } from "../../../core/plan/labels";
+import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/plan/types";
+import type { NodeObservation } from "../../../core/readiness/observation";
+import { stub, useFakeMachines } from "../fake-machines";
+import { agentGroup, clusterSpec } from "../fixtures";
+import * as c from "./fixtures";
+
+const plan = c.planOf({}, { agents: [agentGroup({ count: 2 })] });
+const remote = c.planOf({}, c.onHostsSpec([1, 2, 3]));
+const nodeOf = (key: string): ReadinessNode => plan.readiness.nodes.find((node) => node.key === key)!;
+const loss = (what: Loss["what"], more: Partial<Loss> = {}): Loss => ({
+  what,
+  node: "agent-1",
+  certainty: "if-any",
+  why: "w",
+  ...more,
+});
+
+describe("the nodes that are down", () => {
+  const machines = useFakeMachines();
+  const cases: [
+    status: string | undefined,
+    user: object | undefined,
+    expected: DownNode["state"] | undefined,
+  ][] = [
+    [undefined, undefined, "missing"],
+    ["running", undefined, undefined],
+    ["restarting", undefined, undefined],
+    ["paused", undefined, "paused"],
+    ["exited", undefined, "stopped"],
+    ["created", { isTest: false }, "stopped"],
+    ["created", { isTest: true }, undefined],
+    ["exited", { finishes: true }, undefined],
+  ];
+  for (const [status, user, expected] of cases)
+    it(`${expected ? "include" : "leave out"} a container that is ${status ?? "missing"} with ${JSON.stringify(user ?? "Mesos")}`, () => {
+      const seen = { node: { ...nodeOf("agent-1"), user }, container: status && { status, exitCode: 0 } };
+      assert.equal(findDownNodes([seen as NodeObservation])[0]?.state, expected);
+    });
+
+  it("are reported with the command that brings them back", () => {
+    const lines = (...states: DownNode["state"][]): string[] =>
+      downLines(
+        "c",
+        states.map((state, i) => ({ node: nodeOf(`agent-${i + 1}`), state })),
+      );
+    const up = "run mesos-matrix up again with the file or options of c";
+    assert.deepEqual(lines(), []);
+    assert.deepEqual(lines("stopped", "paused"), [
+      "agent-1, agent-2 are down",
+      "start them with: mesos-matrix start c",
+    ]);
+    assert.deepEqual(lines("missing", "missing"), ["the containers of agent-1, agent-2 were removed", up]);
+    assert.deepEqual(lines("missing", "stopped"), [
+      "agent-2 is down",
+      "start it with: mesos-matrix start c agent-2",
+      "the container of agent-1 was removed",
+      up,
+    ]);
+    recordProgramPlace("c", { folder: "/infra", stack: "dev", backend: "local" });
+    machines.record(c.recordOf(plan));
+    assert.equal(recreateAdvice("c"), up);
+  });
+
+  it("are named for each host that does not answer", () => {
+    const [h1, , h3] = sshHostsOf(remote);
+    const unreachable = [
+      { host: h1!, why: "h1 is silent" },
+      { host: h3!, why: "h3 is silent" },
+    ];
+    const advice = (address: string): string[] => [
+      "  if that machine has a new address, write it in target.hosts, and update the cluster",
+      `  if that machine is gone for good: mesos-matrix forget-host c ${address}`,
+    ];
+    assert.deepEqual(deadHostLines({ plan: remote, unreachable }), [
+      "h1 is silent",
+      "  it has zookeeper-1, master-1",
+      ...advice("192.0.2.1"),
+      "h3 is silent",
+      ...advice("192.0.2.3"),
+    ]);
+    assert.deepEqual(deadHostLines({ plan: remote }), []);
+  });
+
+  it("are recreated only if they were asked about, and their host answers", async () => {
+    stub("core/base/wait", "waitFor", (look: () => Promise<object>) => look());
+    stub("core/readiness/observe", "observe", ({ nodes }: ClusterPlan["readiness"]) =>
+      Promise.resolve(nodes.map((node) => ({ node, healthy: node.key === "master-1" }))),
+    );
+    const keys = new Set(["master-1", "agent-1"]);
+    machines.silent = ["h3"];
+    assert.deepEqual([...(await failingNodes(remote, keys))], ["agent-1"]);
+    machines.silent = ["h2"];
+    assert.deepEqual([...(await failingNodes(remote, keys))], []);
+  });
+});
+
+describe("what a running cluster would lose", () => {
+  const machines = useFakeMachines();
+  const volume = { name: "disk", type: "SCALAR", scalar: { value: 1 }, disk: { persistence: { id: "db" } } };
+  const agent = (key: string, reserved?: object[]): object => {
+    const { address, port } = nodeOf(key);
+    return {
+      id: key,
+      pid: `slave(1)@${address}:${port}`,
+      reserved_resources_full: reserved && { role: reserved },
+    };
+  };
+  const withContainers = (
+    role: string,
+    change: (one: ContainerPlan) => Partial<ContainerPlan>,
+  ): ClusterPlan => ({
+    ...plan,
+    containers: plan.containers.map((one) => (one.role === role ? { ...one, ...change(one) } : one)),
+  });
+  const restarting = (role: string): ClusterPlan =>
+    withContainers(role, ({ argv, image, entrypoint, labels }) => ({
+      argv: [...argv, "--quiet"],
+      madeWith: { argv, image, entrypoint, labels },
+    }));
+  const changeWith = (...losses: Loss[]): Change => ({ losses, kept: [], dangers: [] }) as unknown as Change;
+  const inspect = (losses: Loss[], after = plan, before = plan): Promise<Inspected> =>
+    inspectLosses({ plan: before, applied: before }, after, [changeWith(...losses)]);
+  const summary = ({ changes }: Inspected): string =>
+    changes[0]!.losses
+      .map((one) => [one.node, one.certainty, one.volume, one.danger].filter(Boolean).join(" "))
+      .join();
+  let leader: Record<string, object | Error | undefined>;
+  let asked: string[];
+  let onDisk: string | undefined;
+
+  beforeEach(() => {
+    leader = {};
+    asked = [];
+    onDisk = "something";
+    stub("core/readiness/ask", "queryLeader", (_: unknown, path: string) => {
+      asked.push(path);
+      return leader[path] instanceof Error ? Promise.reject(leader[path]) : Promise.resolve(leader[path]);
+    });
+    stub("core/engine/container-files", "firstEntry", () => Promise.resolve(onDisk));
+    stub("core/engine/container-files", "hasWrittenFiles", () => Promise.resolve(onDisk !== undefined));
+  });
+
+  const withAcls = c.planOf(
+    {},
+    { agents: [agentGroup()], masters: { ...clusterSpec().masters, flags: { acls: "{}" } } },
+  );
+  const mayHave = "agent-1 if-any data-deleted";
+  const volumes: [what: string, slaves: object[] | Error, expected: string, of?: ClusterPlan][] = [
+    ["the master lists one", [agent("agent-1", [volume])], "agent-1 certain db data-deleted"],
+    ["only another agent has one", [agent("agent-1", []), agent("agent-2", [volume])], ""],
+    [
+      "only the agent's earlier registration has none",
+      [agent("agent-1", []), agent("agent-1", [volume])],
+      "agent-1 certain db data-deleted",
+    ],
+    ["the master does not list the agent", [agent("agent-2", [])], mayHave],
+    ["the master does not list reservations", [agent("agent-1")], mayHave],
+    ["the master fails", new Error("HTTP 500"), mayHave],
+    ["ACLs may hide one", [agent("agent-1", [{ name: "cpus" }])], mayHave, withAcls],
+    [
+      "ACLs show one",
+      [agent("agent-1", [{ name: "cpus" }, volume])],
+      "agent-1 certain db data-deleted",
+      withAcls,
+    ],
+  ];
+  for (const [what, slaves, expected, of = plan] of volumes)
+    it(`${expected ? "includes" : "leaves out"} a persistent volume if ${what}`, async () => {
+      leader["/slaves"] = slaves instanceof Error ? slaves : { slaves };
+      assert.equal(summary(await inspect([loss("persistent-volumes")], of, of)), expected);
+    });
+
+  it("believes an empty disk only if the master does not list the agent", async () => {
+    onDisk = undefined;
+    assert.equal(summary(await inspect([loss("persistent-volumes")])), "");
+    assert.deepEqual((await inspectRemoval(plan, changeWith(loss("persistent-volumes")))).losses, []);
+    leader["/slaves"] = { slaves: [agent("agent-1", [volume])] };
+    assert.match(
+      summary(await inspect([loss("sandboxes", { node: "x" }), loss("persistent-volumes")])),
+      /certain db/,
+    );
+  });
+
+  it("leaves out an empty volume, and unwritten files except in an upgrade", async () => {
+    const losses = [
+      loss("volume", { volume: plan.containers.at(-1)!.mounts[0]!.volume, node: "agent-2" }),
+      loss("files", { danger: "container-data-loss" }),
+      loss("files", { node: "master-1" }),
+    ];
+    const upgraded = c.planOf({}, { agents: [agentGroup({ version: "1.12.0" })] });
+    const nodes = async (after?: ClusterPlan): Promise<unknown> =>
+      (await inspect(losses, after)).changes[0]!.losses.map(({ node }) => node);
+    assert.deepEqual(await nodes(), ["agent-2", "agent-1", "master-1"]);
+    onDisk = undefined;
+    assert.deepEqual(await nodes(), ["master-1"]);
+    assert.deepEqual(await nodes(upgraded), ["agent-1", "master-1"]);
+    assert.deepEqual(asked, []);
+  });
+
+  it("includes the tasks without checkpoints on agents that restart", async () => {
+    const losses = ["agent-1", "agent-2"].map((node) => loss("tasks-without-checkpoints", { node }));
+    const tasks = (...agents: string[]): object[] => agents.map((id) => ({ slave_id: id }));
+    leader["/slaves"] = { slaves: [agent("agent-1"), agent("agent-2")] };
+    leader["/frameworks"] = {
+      frameworks: [
+        { name: "safe", checkpoint: true, tasks: tasks("agent-1") },
+        { name: "idle" },
+        { name: "f", tasks: tasks("agent-2", "gone") },
+      ],
+    };
+    const inspected = await inspect(losses, restarting("agent"));
+    assert.equal(summary(inspected), "agent-2 certain");
+    assert.deepEqual(inspected.tasksAtRisk, [
+      "the framework f did not enable checkpointing (checkpoint: true), so it loses 2 tasks",
+    ]);
+    const unfinished = await inspectLosses(
+      { plan: restarting("agent"), applied: plan },
+      restarting("agent"),
+      [],
+    );
+    assert.equal(unfinished.tasksAtRisk.length, 1);
+    assert.deepEqual((await inspect(losses, restarting("master"))).tasksAtRisk, []);
+    for (const [failure, warnings] of [
+      [new Error("HTTP 500"), 1],
+      [new HostError("silent"), 0],
+      [undefined, 0],
+    ] as const) {
+      leader["/frameworks"] = failure;
+      const unsure = await inspect(losses, restarting("agent"));
+      assert.deepEqual(
+        [
+          summary(unsure),
+          unsure.tasksAtRisk.filter((line) => line.includes("HTTP 500")).length,
+          unsure.tasksAtRisk.length,
+        ],
+        ["agent-1 if-any,agent-2 if-any", warnings, warnings],
+      );
+    }
+  });
+
+  it("stays as planned if there is no plan to inspect by", async () => {
+    const changes = [changeWith(loss("persistent-volumes"))];
+    assert.deepEqual(await inspectLosses({ plan: undefined, applied: undefined }, plan, changes), {
+      changes,
+      tasksAtRisk: [],
+    });
+  });
+
+  it("includes the reservations that a smaller agent could not hold", async () => {
+    const smaller = withContainers("agent", ({ argv }) => ({
+      argv: argv.map((one) => one.replace("cpus:1", "cpus:0.5")),
+    }));
+    const cpus = (value: number): object[] => [
+      { name: "cpus", type: "SCALAR", scalar: { value }, reservations: [{ type: "DYNAMIC", role: "r" }] },
+    ];
+    assert.deepEqual([await outgrownAgents({ plan } as Deployed, plan), asked], [[], []]);
+    assert.deepEqual(await outgrownAgents({ plan } as Deployed, smaller), []);
+    leader["/slaves"] = { slaves: [agent("agent-1", cpus(0.5)), agent("agent-2", cpus(1))] };
+    assert.deepEqual(await outgrownAgents({ plan } as Deployed, smaller), ["agent-2"]);
+    assert.deepEqual(await outgrownAgents({ plan: smaller, applied: plan } as Deployed, smaller), [
+      "agent-2",
+    ]);
+  });
+
+  it("counts nothing as empty that could not be inspected", async () => {
+    const losses = [loss("persistent-volumes"), loss("files", { node: "master-1" })];
+    onDisk = undefined;
+    assert.equal((await emptyAmong(losses, remote)).length, 2);
+    assert.deepEqual(machines.logins, ["h1", "h2"]);
+    assert.deepEqual(await emptyAmong([loss("volume", { volume: "not mounted" })], remote), []);
+    machines.silent = ["h1"];
+    assert.deepEqual(await emptyAmong(losses, remote), losses.slice(0, 1));
+    stub("core/engine/container-files", "firstEntry", () =>
+      Promise.reject(new DockerError("no such container")),
+    );
+    assert.deepEqual(await emptyAmong(losses, remote), []);
+    stub("core/engine/container-files", "firstEntry", () => Promise.reject(new TypeError("a bug")));
+    await assert.rejects(emptyAmong(losses, remote), /a bug/);
+  });
+
+  it("looks for persistent volumes in the work_dir and on every disk", async () => {
+    const disk = {
+      name: "disk",
+      type: "SCALAR",
+      scalar: { value: 9 },
+      disk: { source: { type: "MOUNT", mount: { root: "/mnt/a" } } },
+    };
+    const withDisk = c.planOf({}, { agents: [agentGroup({ resources: JSON.stringify([disk]) })] });
+    for (const filled of [/\/volumes\/roles 2$/, /^\/mnt\/a 1$/]) {
+      stub("core/engine/container-files", "firstEntry", (_: string, path: string, depth: number) =>
+        Promise.resolve(filled.test(`${path} ${depth}`) ? "db" : undefined),
+      );
+      assert.deepEqual(await emptyAmong([loss("persistent-volumes")], withDisk), []);
+    }
+  });
+});
+
+describe("the data on a former host", () => {
+  const machines = useFakeMachines();
+  const [host] = sshHostsOf(remote);
+  const volume = (name: string, role: string, kind = "volume"): ClusterObject =>
+    ({ kind, name, labels: { [LABEL.role]: role } }) as unknown as ClusterObject;
+  const objects = [
+    volume("c-volume-db", "user"),
+    volume("c-agent-1-work-0a1b2c3d", "agent"),
+    volume("c-zookeeper-1-data", "zookeeper"),
+    volume("c-db", "user", "container"),
+  ];
+
+  async function lost(listing: string | Error, all = objects): Promise<string[]> {
+    stub("core/engine/docker-queries", "listContainers", () =>
+      Promise.resolve(machines.engines.h1?.map((one) => ({ ...one, imageId: "i" })) ?? []),
+    );
+    stub("core/engine/docker", "docker", () =>
+      listing instanceof Error ? Promise.reject(listing) : Promise.resolve(listing),
+    );
+    return (await dataOnFormerHost("c", undefined, host!, all)).map(({ what }) => what);
+  }
+
+  it("is in the user's and the agents' volumes, unless those are seen to be empty", async () => {
+    assert.deepEqual([await lost("", objects.slice(2)), machines.logins], [[], []]);
+    assert.deepEqual(await lost(""), ["volume", "persistent-volumes"], "no image has a shell to look with");
+    machines.engines.h1 = c.objectsOf(remote, "h1");
+    assert.deepEqual(await lost(""), []);
+    assert.deepEqual(await lost("slaves\n"), ["volume"]);
+    assert.deepEqual(await lost("volumes\nvolumes/roles/r/db\n"), ["volume", "persistent-volumes"]);
+    assert.deepEqual(await lost(new DockerError("failed")), ["volume", "persistent-volumes"]);
+  });
+});

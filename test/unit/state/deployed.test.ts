@@ -1,0 +1,426 @@
+import assert from "node:assert/strict";
+import { requireRestorable, restoreRefusal } from "../../../core/inventory/damaged-state";
+import * as deployed from "../../../core/inventory/deployed";
+import type { FoundCluster } from "../../../core/inventory/find-cluster";
+import { describeStack, type StackOfCluster } from "../../../core/inventory/find-stack";
+import { recordedHosts, recordHosts } from "../../../core/inventory/host-record";
+import { plannedExpiry } from "../../../core/inventory/planned-expiry";
+import { recordProgramPlan } from "../../../core/inventory/program-record";
+import { hostsWithResources } from "../../../core/inventory/reconcile";
+import { checkState } from "../../../core/inventory/state-check";
+import { storedIdentity } from "../../../core/inventory/stored-identity";
+import { noteVariable } from "../../../core/engine/orphans";
+import { generatedType } from "../../../core/plan/generated";
+import { sshHostsOf } from "../../../core/plan/hosts/moves";
+import { idVariable, ownershipIn } from "../../../core/plan/identity";
+import { LABEL } from "../../../core/plan/labels";
+import type { ClusterPlan } from "../../../core/plan/types";
+import type { StackState, StateResource } from "../../../core/pulumi/state";
+import { stub, useFakeMachines } from "../fake-machines";
+import * as c from "./fixtures";
+
+const ours = c.planOf();
+const theirs = c.planOf({ id: c.theirId });
+const remote = c.planOf({}, c.onHostsSpec());
+const { resources } = c.stateOf(ours);
+const command = (name: string, outputs: Record<string, unknown>, parent = ""): StateResource =>
+  c.resource(`${parent}command:local:Command`, name, { outputs });
+
+describe("how a stack knows its cluster", () => {
+  const withoutId = (ownership: object): StateResource[] => [
+    ...c.stateOf(c.planOf({ id: undefined, creator: undefined, ...ownership })).resources,
+  ];
+  const containerIds = ours.containers.map(({ name }) => `undefined-${name}`);
+  const note = command("c/orphans", { environment: { [noteVariable]: "note" } });
+  const machine = c.resource("gcp:compute/instance:Instance", "c-hosts/h1", {
+    outputs: { labels: { "mesos-matrix-id": c.ourId } },
+  });
+  const cases: [what: string, StateResource[], id: string | undefined, proof: object][] = [
+    ["its objects", [...resources], c.ourId, { identities: [c.ourId] }],
+    [
+      "a command that ran before them",
+      [command("c/orphans", { environment: { [idVariable]: c.ourId } })],
+      c.ourId,
+      { identities: [c.ourId] },
+    ],
+    ["its machines", [machine], c.ourId, { identities: [c.ourId] }],
+    ["a cell's run", withoutId({ cell: "x=1" }), undefined, { identities: ["0a1b2c3d"] }],
+    [
+      "the run of a cluster with an owner",
+      withoutId({ owner: "1.1@x" }),
+      undefined,
+      { identities: ["0a1b2c3d"] },
+    ],
+    [
+      "Docker's ids, if its run may be a copy",
+      [...withoutId({}), note],
+      undefined,
+      { identities: ["0a1b2c3d"], dockerIds: [...containerIds, "note"] },
+    ],
+    [
+      "Docker's ids, if one of its runs is not unique",
+      [...withoutId({ cell: "x=1", run: "stack-dev" }), ...withoutId({}).slice(0, 1)],
+      undefined,
+      { identities: ["stack-dev", "0a1b2c3d"], dockerIds: containerIds },
+    ],
+    [
+      "no id, if an old update only reached its hosts",
+      [c.resource("mesos:cluster:SshHost", "c/h1")],
+      undefined,
+      { identities: [] },
+    ],
+  ];
+  for (const [what, state, id, proof] of cases)
+    it(`is by ${what}`, () => {
+      const stored = storedIdentity(state, "c");
+      assert.deepEqual([stored.identity !== undefined, stored.identity?.id, stored.proof], [true, id, proof]);
+    });
+
+  it("is by its plan's labels, and never by another cluster's resources", () => {
+    const others = [
+      ...c.stateOf(c.planOf({ id: c.theirId }, { ...c.onHostsSpec(), name: "b" })).resources,
+      command("b/orphans", { environment: { [idVariable]: c.theirId } }),
+      command("c/ready", {}),
+    ];
+    assert.deepEqual(storedIdentity(others, "c"), { identity: undefined, proof: { identities: [] } });
+    assert.deepEqual(storedIdentity(others, "c", ours.labels), {
+      identity: { id: c.ourId, creator: "jane@laptop" },
+      proof: { identities: [c.ourId] },
+    });
+  });
+});
+
+describe("comparing a state with its plan", () => {
+  const changed = (name: string, inputs: object): StackState => ({
+    resources: resources.map((one) =>
+      one.urn.endsWith(`/${name}`) ? { ...one, inputs: { ...one.inputs, ...inputs } } : one,
+    ),
+  });
+  const volume = ours.volumes[0]!.key;
+  const envs = Object.entries(ours.containers.at(-1)!.env).map((pair) => pair.join("="));
+  const delivered = command("c/image", { stdout: "sha256:remote" });
+  const cases: [what: string, StackState, unknown: string[]][] = [
+    ["another image", changed("agent-1", { image: "x" }), ["container agent-1"]],
+    ["another command", changed("agent-1", { command: ["x"] }), ["container agent-1"]],
+    ["another variable", changed("agent-1", { envs: [...envs, "A=1"] }), ["container agent-1"]],
+    ["another volume", changed(volume, { name: "x" }), [`volume ${volume}`]],
+    [
+      "unplanned objects",
+      {
+        resources: [
+          ...resources,
+          c.resource("docker:index/volume:Volume", "c/v"),
+          c.resource("docker:index/container:Container", "c/z"),
+        ],
+      },
+      ["container z", "volume v"],
+    ],
+    ["variables in another order", changed("agent-1", { envs: envs.toReversed() }), []],
+    ["encrypted variables", changed("agent-1", { envs: { ciphertext: "x" } }), []],
+    [
+      "the id that an image has on its host",
+      { resources: [...changed("agent-1", { image: "sha256:remote" }).resources!, delivered] },
+      [],
+    ],
+  ];
+  for (const [what, state, unknown] of cases)
+    it(`${unknown.length === 0 ? "accepts" : "doubts"} ${what}`, () => {
+      const doubts =
+        unknown.length === 0
+          ? []
+          : [`the last \`up\` did not finish: the state differs from its plan in ${unknown.join(", ")}`];
+      assert.deepEqual(checkState(state, ours), { applied: ours, unknown, doubts, interrupted: false });
+    });
+
+  it("leaves out of the applied plan what the state has lost", () => {
+    const left = resources.filter(({ urn }) => !urn.endsWith("/agent-1") && !urn.endsWith(`/${volume}`));
+    const { applied, unknown, doubts } = checkState({ resources: left }, ours);
+    assert.deepEqual(
+      [applied?.containers, applied?.volumes, unknown],
+      [ours.containers.slice(0, -1), ours.volumes.slice(1), []],
+    );
+    assert.match(doubts.join(), new RegExp(`in container agent-1, volume ${volume}$`));
+  });
+
+  it("knows nothing of a state without a plan, and reports pending operations", () => {
+    const pending = { resources: resources.slice(-3, -1), pending_operations: [{}, {}] };
+    const { applied, unknown, doubts, interrupted } = checkState(pending, undefined);
+    assert.deepEqual(
+      [applied, unknown, interrupted],
+      [undefined, ["container agent-1", "container master-1"], true],
+    );
+    assert.match(
+      doubts.join("\n"),
+      /^the stack keeps no plan.*\nan update was interrupted in the middle of 2 operations$/,
+    );
+    assert.equal(checkState({ pending_operations: [{}] }, undefined).doubts.length, 2);
+    assert.match(
+      checkState({ resources, pending_operations: [{}] }, ours).doubts.join("\n"),
+      /^an update was interrupted.*$/,
+    );
+  });
+
+  it("lists the hosts on which this cluster has resources", () => {
+    const other = c.stateOf(c.planOf({}, { ...c.onHostsSpec([3]), name: "b" })).resources;
+    const { hosts, containerHosts } = hostsWithResources("c", [...c.stateOf(remote).resources, ...other]);
+    assert.deepEqual(hosts?.toSorted(), ["192.0.2.1", "192.0.2.2"]);
+    const expected = remote.containers.map(({ name, host }) => [
+      `${c.ourId}-${name}`,
+      host.replace("h", "192.0.2."),
+    ]);
+    assert.deepEqual(containerHosts, Object.fromEntries(expected));
+    assert.deepEqual(hostsWithResources("c", resources), {});
+  });
+});
+
+describe("the ownership of a deployed cluster", () => {
+  const own = {
+    id: c.theirId,
+    run: "r",
+    cell: "x=1",
+    owner: "1.1@x",
+    plannedExpiry: c.past,
+    expires: c.future,
+  };
+  const silent = [{ host: sshHostsOf(remote)[0], why: "" }];
+  const cases: [what: string, object, expected: object | undefined][] = [
+    [
+      "that of its objects, without any extension",
+      { own },
+      { id: c.theirId, run: "r", cell: "x=1", owner: "1.1@x", expires: c.past },
+    ],
+    ["none once its objects are gone", { record: c.recordOf(ours) }, undefined],
+    [
+      "the recorded one while a host is silent",
+      { unreachable: silent, record: c.recordOf(theirs) },
+      ownershipIn(theirs),
+    ],
+    ["the planned one while a colleague's host is silent", { unreachable: silent }, ownershipIn(ours)],
+  ];
+  for (const [what, facts, expected] of cases)
+    it(`is ${what}`, () => {
+      const cluster = { stored: { plan: ours }, unreachable: [], ...facts } as unknown as FoundCluster;
+      assert.deepEqual(deployed.deployedOf(cluster), { plan: ours, ownership: expected });
+    });
+});
+
+describe("what the CLI reads of a deployed cluster", () => {
+  const machines = useFakeMachines();
+
+  it("is nothing for a free name, and a refusal for a namesake's, a program's or an unreadable one", async () => {
+    assert.equal(await deployed.readDeployed("c"), undefined);
+    machines.engines.local = c.objectsOf(theirs);
+    await assert.rejects(deployed.readDeployed("c"), /belongs to another stack/);
+    recordProgramPlan(theirs);
+    await assert.rejects(deployed.readDeployed("c"), /belongs to another stack/);
+    machines.record(c.recordOf(ours, { backend: c.team }));
+    machines.unreadable = [c.team];
+    await assert.rejects(deployed.readDeployed("c"), /access denied/);
+    await assert.rejects(deployed.unchangedStack("c", { backend: c.team } as never), /access denied/);
+  });
+
+  it("is its plan and its stack, unless that stack is missing", async () => {
+    machines.engines.local = c.objectsOf(ours);
+    machines.record(c.recordOf(ours));
+    await assert.rejects(deployed.readDeployed("c"), /c may still run/);
+    machines.addStack("c", { resources });
+    const read = await deployed.readWithStack("c");
+    assert.deepEqual([read?.deployed.ownership, read?.stack.state], [ownershipIn(ours), { resources }]);
+    assert.ok(await deployed.unchangedStack("c", read?.deployed));
+    machines.addStack("c", c.stateOf(c.planOf({ expires: c.future })));
+    assert.equal(await deployed.unchangedStack("c", read?.deployed), undefined);
+  });
+
+  it("is the recorded plan for a fault only if it is a test's cluster, when the stack is unreadable", async () => {
+    machines.unreadable = [c.team];
+    for (const plan of [ours, c.planOf({ owner: "1.1@x" })]) {
+      machines.engines.local = c.objectsOf(plan);
+      machines.record(c.recordOf(plan, { backend: c.team }));
+      assert.equal((await deployed.visiblePlan("c")).cluster, "c");
+      if (plan === ours) await assert.rejects(deployed.deployedPlan("c"), /access denied/);
+      else assert.equal((await deployed.deployedPlan("c", { toUpgrade: true })).cluster, "c");
+    }
+    machines.record(c.recordOf(ours, { backend: c.cloud }));
+    await assert.rejects(deployed.deployedPlan("c"), /this login does not see its stack/);
+    machines.record(c.recordOf(ours));
+    await deployed.deployedPlan("c");
+  });
+
+  it("is no plan to upgrade for a program's cluster, and none at all for a pool or a failed start", async () => {
+    machines.engines.local = c.objectsOf(ours);
+    recordProgramPlan(ours);
+    await deployed.deployedPlan("c");
+    await assert.rejects(deployed.deployedPlan("c", { toUpgrade: true }), /belongs to a Pulumi program/);
+    machines.addStack("c", c.stateOf(ours, { withPlan: false }));
+    await assert.rejects(deployed.visiblePlan("c"), /c never became ready/);
+    machines.record(c.poolRecord(undefined));
+    await assert.rejects(deployed.visiblePlan("c"), /c is a set of machines/);
+  });
+
+  it("is the part on the hosts that answer, or that the stack still has", async () => {
+    const keys = (plan: ClusterPlan | undefined): string[] | undefined => plan?.hosts.map(({ key }) => key);
+    machines.addStack("c", c.stateOf(remote));
+    machines.silent = ["h1"];
+    assert.deepEqual(keys(deployed.reachablePart(await deployed.visibleDeployment("c"))), ["h2"]);
+    machines.silent = ["h1", "h2"];
+    const dead = await deployed.visibleDeployment("c");
+    assert.throws(() => deployed.reachablePart(dead), /h1 does not answer\nh2 does not answer/);
+    assert.deepEqual(keys(deployed.livingPlan({ plan: remote, hosts: ["192.0.2.2"] })), ["h2"]);
+    assert.deepEqual(keys(deployed.livingPlan({ plan: remote })), ["h1", "h2"]);
+  });
+
+  it("says that the last update failed only if the record does", () => {
+    assert.equal(deployed.lastUpdateFailed("c"), false);
+    for (const applied of [true, undefined, false]) {
+      machines.record(c.recordOf(ours, { applied }));
+      assert.equal(deployed.lastUpdateFailed("c"), applied === false);
+    }
+  });
+});
+
+describe("what a program reads of its own stack", () => {
+  const machines = useFakeMachines();
+  const other = c.planOf({ id: c.theirId }, { name: "b" });
+  const inStack = (...all: StateResource[]): void =>
+    stub("core/pulumi/program-state", "ownState", () =>
+      Promise.resolve([...c.stateOf(other).resources, ...all]),
+    );
+
+  it("is its cluster's plan, without the containers that the state has lost", async () => {
+    inStack();
+    assert.equal(await deployed.readDeployed("c", "program"), undefined);
+    inStack(...c.stateOf(remote).resources.filter(({ urn }) => !urn.includes("/agent-1@")));
+    const { plan, applied, ownership, ...rest } = (await deployed.readDeployed("c", "program"))!;
+    assert.deepEqual(
+      [plan?.containers.length, applied?.containers.length, ownership],
+      [3, 2, ownershipIn(remote)],
+    );
+    assert.deepEqual(
+      [rest.doubts, rest.unknown, rest.interrupted, recordedHosts("c").length],
+      [[], [], false, 2],
+    );
+    const newer = c.stateOf({ ...ours, schema: 2 } as unknown as ClusterPlan).resources;
+    assert.equal(deployed.storedInProgram(newer, "c").plan, undefined);
+  });
+
+  it("is how far its updates got", async () => {
+    const notes = ["b", "c"].map((name) =>
+      command(`${name}/orphans`, { environment: { [noteVariable]: name } }),
+    );
+    const applied = command(
+      "c/applied-plan",
+      { stdin: JSON.stringify({ plan: ours, update: 3 }) },
+      "mesos:cluster:StoredPlan$",
+    );
+    inStack(command("b/update", { stdin: "9" }), command("c/update", { stdin: "4" }), applied, ...notes);
+    const { begun, finished, note, dockerIds } = await deployed.readUpdates("c");
+    assert.deepEqual(
+      [begun, finished, note, dockerIds.size],
+      [4, 3, "c", other.containers.length + other.volumes.length],
+    );
+    assert.ok(dockerIds.has(`${c.theirId}-b-agent-1`));
+    const none = await deployed.readUpdates("new");
+    assert.deepEqual([none.begun, none.finished, none.note], [0, 0, undefined]);
+  });
+
+  it("is only its own cluster's apps and generated secrets", async () => {
+    const app = (cluster: string, parent = "mesos:cluster:MarathonApp$"): StateResource =>
+      command(
+        `${cluster}/app-web-applied`,
+        { stdin: JSON.stringify({ app: { key: `${cluster} ${parent.length}` } }) },
+        parent,
+      );
+    const generated = (cluster: string): StateResource =>
+      c.resource(generatedType, `${cluster}/generated`, {
+        outputs: { values: JSON.stringify({ of: cluster }) },
+      });
+    inStack(app("b"), app("c", ""), app("c"), generated("b"), command("c/x", {}), generated("c"));
+    assert.deepEqual(await deployed.readApps("c"), [{ key: "c 26" }]);
+    assert.deepEqual(
+      [await deployed.readGenerated("c"), await deployed.readGenerated("new")],
+      [{ of: "c" }, {}],
+    );
+    assert.deepEqual([await deployed.isInState(app("c").urn), await deployed.isInState("x")], [true, false]);
+  });
+
+  it("is each component with a readable plan, by its whole name", async () => {
+    const component = (name: string, plan?: object): StateResource => ({
+      type: "mesos:cluster:MesosCluster",
+      urn: `urn:pulumi:dev::p::mesos:cluster:MesosCluster::${name}`,
+      outputs: { plan },
+    });
+    inStack(component("b"), component("a::z", ours), component("refused"), component("newer", { schema: 2 }));
+    const found = (await deployed.readComponents()).map(({ name, plan }) => `${name} ${plan.cluster}`);
+    assert.deepEqual(found, ["b b", "a::z c"]);
+    assert.equal((await deployed.readStoredFor(component("b").urn, "b")).inherited, undefined);
+    assert.equal(
+      (await deployed.readStoredFor(component("a").urn.replace(/a$/, "a::z"), "a::z")).inherited,
+      ours,
+    );
+  });
+
+  it("is the expiry that its own objects have, or else a new one", async () => {
+    const expired = c.planOf({ expires: c.past });
+    const spec = { ...c.specOf(), ttl: 60 };
+    const isNew = async (): Promise<boolean> => Date.parse((await plannedExpiry(spec))!) > Date.now();
+    inStack(...c.stateOf(expired).resources);
+    const lease = {
+      kind: "volume",
+      id: "l",
+      name: "l",
+      labels: { ...expired.labels, [LABEL.lease]: "kept" },
+    } as const;
+    machines.engines.local = [lease, ...c.objectsOf(c.planOf({ id: c.theirId, expires: c.past }))];
+    assert.ok(await isNew());
+    assert.equal(await plannedExpiry({ ...spec, ...c.onHostsSpec() }), c.past);
+    machines.engines.local = c.objectsOf(expired);
+    assert.equal(await plannedExpiry(spec), c.past);
+    assert.equal(await plannedExpiry(c.specOf()), undefined);
+  });
+});
+
+describe("the copy of a damaged state", () => {
+  const machines = useFakeMachines();
+  const copyOf = (state: StackState, file: string | undefined, record = c.recordOf(remote)): StackOfCluster =>
+    describeStack("c", c.team, { name: "c", state, copy: { file } }, record, undefined);
+
+  it("replaces it only if it has everything that the engines have", async () => {
+    recordHosts(remote);
+    machines.engines = { h1: c.objectsOf(remote, "h1"), h2: c.objectsOf(remote, "h2") };
+    const whole = copyOf(c.stateOf(remote), "/c.json.bak");
+    await requireRestorable(whole);
+    await requireRestorable({ ...whole, record: undefined });
+    await requireRestorable({ ...copyOf({}, undefined), copy: undefined });
+    await assert.rejects(
+      requireRestorable(copyOf({}, undefined)),
+      /nothing changed: the state of c is damaged, and has no intact copy\nto remove .*--without-state$/,
+    );
+    assert.match(
+      (await restoreRefusal(copyOf({}, "/c.json.gz")))!,
+      /copy lacks c-agent-1.*\nto restore.*\n {2}gunzip < \/c.json.gz .* stack import/,
+    );
+    assert.match(
+      (await restoreRefusal(copyOf(c.stateOf(remote, { withPlan: false }), "/c")))!,
+      /has no plan[^]* cat \/c /,
+    );
+    machines.engines.local = c.objectsOf(theirs);
+    assert.match((await restoreRefusal(whole))!, /copy lacks/);
+  });
+
+  it("does not replace it while something cannot be seen", async () => {
+    const whole = copyOf(c.stateOf(remote), "/c.json.bak");
+    assert.equal(await restoreRefusal(copyOf({}, "/c")), undefined);
+    assert.match(
+      (await restoreRefusal({ ...copyOf({}, "/c"), record: undefined }))!,
+      /compared with its hosts, which/,
+    );
+    assert.match(
+      (await restoreRefusal({ ...whole, record: c.poolRecord(undefined) }))!,
+      /with its machines on Google/,
+    );
+    recordHosts(remote);
+    machines.silent = ["h2"];
+    assert.match((await restoreRefusal(whole))!, /cannot be compared with h2\n/);
+    assert.equal(await restoreRefusal(whole, ["h2"]), undefined);
+  });
+});

@@ -1,0 +1,289 @@
+import assert from "node:assert/strict";
+import type { ClusterRecord, RecordedPlan } from "../../../core/inventory/cluster-record";
+import {
+  type ClusterFacts,
+  enginesOf,
+  findCluster,
+  type FoundCluster,
+  judgeCluster,
+  requireChangeable,
+  stackOf,
+  usable,
+} from "../../../core/inventory/find-cluster";
+import { describeStack, findStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
+import type { LabelledCluster } from "../../../core/inventory/labelled-clusters";
+import { requireOwnEngine, requireRemovableHere } from "../../../core/inventory/own-engine";
+import { recordProgramPlan } from "../../../core/inventory/program-record";
+import { writeWarm, type WarmRecord } from "../../../core/inventory/warm-record";
+import { sshHostsOf } from "../../../core/plan/hosts/moves";
+import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import type { StackState } from "../../../core/pulumi/state";
+import { withEnv } from "../../helpers/with-env";
+import { localEngine, useFakeMachines } from "../fake-machines";
+import * as c from "./fixtures";
+
+const ours = c.planOf();
+const theirs = c.planOf({ id: c.theirId, creator: "joe@desk" });
+const remote = c.planOf({}, c.onHostsSpec());
+const [h1, h2] = sshHostsOf(remote) as [SshHostPlan, SshHostPlan];
+
+function stack(
+  state: StackState | undefined,
+  record?: ClusterRecord & Partial<RecordedPlan>,
+): StackOfCluster {
+  const attempt = record?.plan && { plan: record.plan, applied: record.applied };
+  return describeStack("c", c.team, state && { name: "c", state }, record, attempt);
+}
+
+describe("whether a cluster exists", () => {
+  const unseen = { stack: undefined, backend: "b", isInService: false };
+  const hidden = { ...unseen, isInService: true };
+  const own = {} as LabelledCluster;
+  const silent = (until?: string): Partial<ClusterFacts> => ({
+    unreachable: [{ host: { ...h1, until } as SshHostPlan, why: "timed out" }],
+  });
+  const recorded = (change: Partial<ClusterRecord & RecordedPlan>): StackOfCluster =>
+    stack(undefined, c.recordOf(ours, change));
+  const onGoogle = { ...remote, hosts: [h1, { ...h2, machine: "m" }] } as unknown as ClusterPlan;
+  const program = { folder: "/p", project: "p", stack: "dev" };
+
+  const cases: [what: string, Partial<ClusterFacts>, expected: string, copiedPlan?: ClusterPlan][] = [
+    ["nothing shows it", {}, "absent"],
+    ["only its stack has it", stack(c.stateOf(ours)), "found"],
+    ["only an engine has it", { own }, "found"],
+    ["a host does not answer", silent(), "found"],
+    ["a silent machine has time left", silent(c.future), "found"],
+    ["Google has deleted the silent machine", silent(c.past), "absent"],
+    ["only its record is left", { ...recorded({}), unseen }, "absent"],
+    ["its first update failed early", { ...recorded({ applied: false }), unseen: undefined }, "found"],
+    ["its stack is missing, and it runs", { ...recorded({}), unseen, own }, "found unseen"],
+    ["its stack is hidden, and nothing runs", { ...recorded({}), unseen: hidden }, "absent"],
+    ["the stack of its machines is gone", { ...recorded({ target: "gcp" }), unseen }, "absent"],
+    [
+      "the stack of its machines is hidden",
+      { ...recorded({ target: "gcp" }), unseen: hidden },
+      "found unseen",
+    ],
+    [
+      "the backend of its machines is unknown",
+      { ...recorded({ target: "gcp", backend: undefined }), unseen },
+      "found unseen",
+    ],
+    ["it is a pool with time left", { ...stack(undefined, c.poolRecord(c.future)), unseen }, "found unseen"],
+    ["it is a pool that has ended", { ...stack(undefined, c.poolRecord(c.past)), unseen }, "found"],
+    ["a program's stack has it", { ...stack(c.stateOf(ours)), program }, "found program"],
+    ["a program's copied plan runs", { own }, "found program", ours],
+    ["a program's stack without machines is hidden", { unseen: hidden }, "absent", remote],
+    ["a program's stack with machines is hidden", { unseen: hidden }, "found unseen program", onGoogle],
+    ["a program's stack with machines is gone", {}, "absent", onGoogle],
+  ];
+  const judged = (change: Partial<ClusterFacts>, plan?: ClusterPlan, mayRunElsewhere = false): string => {
+    const nothing = { own: undefined, others: [], local: [], objects: [], unreachable: [] };
+    const facts = { ...stack(undefined), ...nothing, name: "c", ...change };
+    const cluster = judgeCluster(facts, plan, mayRunElsewhere, new Date("2026-01-31"));
+    if (cluster.kind === "absent") return cluster.kind;
+    return [cluster.kind, cluster.unseen && "unseen", cluster.isOfProgram && "program"]
+      .filter(Boolean)
+      .join(" ");
+  };
+  for (const [what, change, expected, plan] of cases)
+    it(`is "${expected}" if ${what}`, () => assert.equal(judged(change, plan), expected));
+
+  it('is "found" if it may run on another engine', () => assert.equal(judged({}, undefined, true), "found"));
+});
+
+describe("the engines that may have a cluster", () => {
+  const former = { ...h1, key: "former", ip: "192.0.2.9" };
+  const renamed = { ...h1, key: "as recorded" };
+  const unborn = { ...h2, login: { ...h2.login, address: "" } };
+  const attempt = (plan: ClusterPlan): ClusterRecord => c.recordOf(plan, { applied: false });
+  const cases: [what: string, StackOfCluster, recorded: SshHostPlan[], expected: string][] = [
+    ["an unknown cluster", stack(undefined), [], "here"],
+    ["a cluster of which only hosts are known", stack(undefined), [h1], "h1"],
+    ["a local cluster that once had hosts", stack(c.stateOf(ours)), [former], "here"],
+    ["a local record that once had hosts", stack(undefined, c.recordOf(ours)), [former], "here"],
+    ["a cluster that a host has left", stack(c.stateOf(remote)), [former, renamed], "as recorded, h2"],
+    ["a first update that reached one host", stack(undefined, attempt(remote)), [h2], "h2"],
+    ["a first update that reached no host", stack(undefined, attempt(remote)), [], "here"],
+    ["a machine that was never created", stack(c.stateOf({ ...remote, hosts: [h1, unborn] })), [], "h1"],
+    ["an unfinished move to hosts", stack(c.stateOf(ours), attempt(remote)), [], "h1, h2, here"],
+    ["an unfinished move from hosts", stack(c.stateOf(remote), attempt(ours)), [], "h1, h2, here"],
+  ];
+  for (const [what, found, recorded, expected] of cases)
+    it(`are "${expected}" for ${what}`, () => {
+      const { hosts, here } = enginesOf(found, recorded);
+      assert.equal([...hosts.map(({ key }) => key), ...(here ? ["here"] : [])].join(", "), expected);
+    });
+});
+
+describe("finding a cluster by its name", () => {
+  const machines = useFakeMachines();
+  const found = async (): Promise<FoundCluster> => {
+    const cluster = await findCluster("c");
+    assert.equal(cluster.kind, "found");
+    return cluster;
+  };
+  const use = async (): Promise<FoundCluster> => usable(await findCluster("c"));
+
+  it("tells its own objects from those of a namesake, and refuses to use that one's containers", async () => {
+    machines.addStack("c", c.stateOf(remote));
+    machines.engines = { h1: c.objectsOf(remote, "h1"), h2: c.objectsOf(theirs) };
+    const cluster = await found();
+    assert.deepEqual([cluster.own?.id, cluster.objects.length], [c.ourId, machines.engines.h1!.length]);
+    assert.deepEqual(cluster.local, []);
+    assert.deepEqual(stackOf(cluster), { program: undefined, ...(await findStackOf("c")) });
+    await assert.rejects(
+      use(),
+      /c on h2 belongs to another stack\nit was created by joe@desk on 2026-01-31\n.*--backend/,
+    );
+    machines.engines.h2 = c.objectsOf(theirs).filter(({ kind }) => kind === "volume");
+    await use();
+    assert.deepEqual(machines.warnings, []);
+  });
+
+  it("lists the hosts that refuse a login or whose engine is down", async () => {
+    machines.addStack("c", c.stateOf(remote));
+    machines.silent = ["h1"];
+    machines.withoutEngine = ["h2"];
+    const reasons = (await found()).unreachable.map(({ why }) => why);
+    assert.match(
+      reasons.join("\n"),
+      /^h1 does not answer\n.*192\.0\.2\.2.*: its Docker engine does not answer$/,
+    );
+  });
+
+  it("skips the hosts on request, but only if the stack shows the cluster", async () => {
+    machines.addStack("c", c.stateOf(remote));
+    await findCluster("c", { skipHosts: true });
+    assert.deepEqual(machines.logins, []);
+    machines.record(c.recordOf(remote));
+    machines.write("mesos-matrix/hosts/c.json", [h1]);
+    machines.addStack("c", c.emptyStack);
+    await findCluster("c", { skipHosts: true });
+    assert.deepEqual(machines.logins, ["h1"]);
+  });
+
+  it("fails if the local engine does not answer, rather than finding nothing", async () => {
+    machines.withoutEngine = ["local"];
+    await assert.rejects(findCluster("c"), /no Docker engine answers/);
+  });
+
+  it("names the other clusters if there is no such cluster", async () => {
+    await assert.rejects(use(), /there is no cluster c, nor any other/);
+    machines.engines.local = c.objectsOf(c.planOf({}, { name: "b" }));
+    await assert.rejects(use(), /there is no cluster c on this machine; there is b$/);
+    machines.engines.local.push(...c.objectsOf(c.planOf({}, { name: "a" })));
+    machines.engines.local.push(...c.objectsOf(theirs).filter(({ kind }) => kind === "volume"));
+    await assert.rejects(use(), /there are a, b$/);
+    machines.record(c.recordOf(ours));
+    await assert.rejects(use(), /no cluster c any more: it was removed from the local backend/);
+  });
+
+  it("uses the record of a running cluster whose stack is unreadable, and warns", async () => {
+    machines.record(c.recordOf(ours, { backend: c.team }));
+    machines.unreadable = [c.team];
+    await assert.rejects(use(), /access denied/);
+    machines.record(c.recordOf(ours, { backend: c.team, applied: false }));
+    await assert.rejects(use(), /access denied/);
+    machines.engines.local = c.objectsOf(ours);
+    assert.equal((await findCluster("c")).kind, "unknown");
+    assert.equal((await use()).own?.id, c.ourId);
+    assert.match(machines.warnings[0]!, /access denied[^]*using this machine's record/);
+  });
+
+  it("uses a running cluster whose stack is missing, but does not change it", async () => {
+    machines.record(c.recordOf(ours));
+    machines.engines.local = c.objectsOf(ours);
+    const cluster = await use();
+    assert.match(machines.warnings.join(), /^c may still run, but its stack is not in the local backend/);
+    assert.throws(() => requireChangeable(cluster), /c may still run/);
+  });
+
+  it("uses the copy of a program's plan only if the stack has no plan of its own", async () => {
+    recordProgramPlan(theirs);
+    machines.engines.local = c.objectsOf(theirs);
+    const summary = ({ isOfProgram, own, stored }: FoundCluster): unknown[] => [
+      isOfProgram,
+      own?.id,
+      stored.plan?.labels["mesos-matrix.id"],
+    ];
+    assert.deepEqual(summary(await found()), [true, c.theirId, c.theirId]);
+    machines.logIn(c.team);
+    machines.unreadable = ["c"];
+    assert.deepEqual(summary(await use()), [true, c.theirId, c.theirId]);
+    machines.unreadable = [];
+    machines.enterProject("infra");
+    machines.addStack("dev", c.stateOf(theirs, { withPlan: false }), c.team, "infra");
+    assert.deepEqual(summary(await found()), [true, c.theirId, c.theirId]);
+    machines.record(c.recordOf(ours, { applied: false }));
+    assert.deepEqual(summary(await found()), [false, undefined, c.ourId]);
+  });
+
+  it("does not change a colleague's local cluster, of which this machine has nothing", async () => {
+    using _ = withEnv({ PULUMI_BACKEND_URL: c.team });
+    machines.addStack("c", c.stateOf(ours), c.team);
+    const elsewhere = await found();
+    assert.throws(
+      () => requireChangeable(elsewhere),
+      /local cluster of jane@laptop.*\n.*\n.*--forget-host local/,
+    );
+    requireChangeable({ ...elsewhere, record: c.recordOf(ours) });
+    requireChangeable({ ...elsewhere, own: {} as LabelledCluster });
+    requireChangeable({ ...elsewhere, stored: { ...elsewhere.stored, plan: remote } });
+    requireChangeable({ ...elsewhere, stored: { ...elsewhere.stored, plan: undefined } });
+    requireChangeable({ ...elsewhere, stored: { ...elsewhere.stored, backend: "local" } });
+    recordProgramPlan(ours);
+    requireChangeable(elsewhere);
+  });
+
+  it("does not change a cluster through another backend than its own", async () => {
+    using _ = withEnv({ PULUMI_BACKEND_URL: c.team });
+    machines.record(c.recordOf(ours));
+    machines.addStack("c", c.stateOf(ours));
+    const cluster = await found();
+    assert.throws(
+      () => requireChangeable(cluster),
+      /is in the local backend, but the backend s3:.*\n.*--backend 'file:/,
+    );
+  });
+
+  describe("if its record names another Docker engine", () => {
+    const engine = "tcp://other.invalid";
+    const refusal =
+      /on the Docker engine tcp:\/\/other.*\n.*DOCKER_HOST=tcp:\/\/other.*\n.*--forget-host local/;
+
+    it("does not know it, unless the selected engine has its objects", async () => {
+      machines.record(c.recordOf(ours, { engine }));
+      for (const plan of [c.planOf({}, { name: "b" }), theirs]) {
+        machines.engines.local = c.objectsOf(plan);
+        await assert.rejects(use(), refusal);
+        await assert.rejects(requireRemovableHere("c"), refusal);
+      }
+      machines.engines.local = c.objectsOf(ours);
+      await found();
+      await requireRemovableHere("c");
+    });
+
+    it("takes the engine from a warm cluster's record", async () => {
+      writeWarm({ schema: 1, name: "c", engine } as WarmRecord);
+      machines.engines.local = c.objectsOf(ours);
+      await assert.rejects(requireOwnEngine("c"), refusal);
+      writeWarm({ schema: 1, name: "c", engine: localEngine } as WarmRecord);
+      await requireOwnEngine("c");
+    });
+  });
+
+  it("never calls a local cluster absent or removable here whose record names no engine", async () => {
+    await requireRemovableHere("c");
+    machines.record(c.recordOf(remote));
+    await requireRemovableHere("c");
+    machines.record(c.recordOf(ours, { engine: undefined }));
+    await found();
+    await assert.rejects(
+      requireRemovableHere("c"),
+      /its record names no engine\n.*select that one.*\n.*--forget-host/,
+    );
+    machines.engines.local = c.objectsOf(ours);
+    await requireRemovableHere("c");
+  });
+});

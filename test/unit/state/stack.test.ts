@@ -1,0 +1,273 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync } from "node:fs";
+import * as path from "node:path";
+import { mock } from "node:test";
+import { LocalWorkspace, PulumiCommand } from "@pulumi/pulumi/automation";
+import { projectStack } from "../../../core/inventory/project-stack";
+import { recordProgramPlace, recordProgramPlan } from "../../../core/inventory/program-record";
+import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
+import { searchedBackends } from "../../../core/pulumi/backend-search";
+import { locateStack, type StackQuery } from "../../../core/pulumi/locate-stack";
+import { findStack, openStack } from "../../../core/pulumi/stack";
+import { stackFolder } from "../../../core/pulumi/stack-folder";
+import * as stacks from "../../../core/pulumi/stack-state";
+import { withEnv } from "../../helpers/with-env";
+import { stub, useFakeMachines } from "../fake-machines";
+import * as c from "./fixtures";
+
+const state = c.stateOf(c.planOf());
+const known = { name: "c", state };
+
+describe("opening a stack", () => {
+  const machines = useFakeMachines();
+  const open = (): ReturnType<typeof openStack> => openStack("c", () => Promise.resolve());
+  let created: string[];
+  let environment: Disposable;
+
+  beforeEach(() => {
+    created = [];
+    // The CLI is remembered for each root, and this one must not reach other tests.
+    environment = withEnv({ MESOS_MATRIX_PULUMI_ROOT: machines.folder });
+    mock.method(PulumiCommand, "get", () => Promise.resolve({ run: () => Promise.resolve() }));
+    const createStack = (name: string): Promise<number> => Promise.resolve(created.push(name));
+    mock.method(LocalWorkspace, "create", (options: object) => Promise.resolve({ ...options, createStack }));
+    useBackend("c", c.team);
+  });
+  afterEach(() => environment[Symbol.dispose]());
+
+  it("creates it only if Pulumi says that there is none", async () => {
+    assert.equal(await findStack("c"), undefined);
+    assert.deepEqual([(await open()).existed, created], [false, ["c"]]);
+    machines.addStack("c", state, c.team);
+    const { stack, existed } = await open();
+    assert.deepEqual([existed, created, stack.workspace.envVars.PULUMI_BACKEND_URL], [true, ["c"], c.team]);
+    assert.equal((await findStack("c"))?.name, "c");
+  });
+
+  it("takes an unreadable stack neither for a new one nor for a missing one", async () => {
+    machines.unreadable = ["c"];
+    await assert.rejects(open(), /^PreconditionError: cannot read the stack c in the backend s3:\/\/team/);
+    await assert.rejects(findStack("c"), /^PreconditionError: cannot read the stack c/);
+    await assert.rejects(projectStack("c", machines.enterProject("infra")), /cannot read the stack c/);
+    assert.deepEqual(created, []);
+  });
+
+  it("refuses a stack that another process has locked", async () => {
+    useBackend("c", undefined);
+    machines.write("mesos-matrix/pulumi/.pulumi/locks/organization/mesos-matrix/c/a.json", "");
+    await assert.rejects(open(), /is working on the stack c/);
+    assert.deepEqual(created, []);
+  });
+
+  it("goes on with the full name of a stack that it has created in Pulumi Cloud", async () => {
+    useBackend("c", c.cloud);
+    stub("core/pulumi/stack-state", "inDefaultOrganization", () => Promise.resolve("jane/mesos-matrix/c"));
+    assert.equal((await open()).stack.name, "jane/mesos-matrix/c");
+    assert.deepEqual([backendOf("c"), nameInPulumi("c")], [c.cloud, "jane/mesos-matrix/c"]);
+  });
+
+  it("does not call a project's stack missing while its cluster runs and Pulumi Cloud hides it", async () => {
+    const folder = machines.enterProject("infra");
+    const plan = c.planOf();
+    recordProgramPlan(plan);
+    recordProgramPlace("c", { folder, stack: "acme/infra/dev", backend: c.cloud });
+    assert.equal(await projectStack("dev", folder), undefined);
+    machines.engines.local = c.objectsOf(plan);
+    await assert.rejects(projectStack("dev", folder), /c may still run, but this login does not see/);
+    for (const other of ["prod", "jane/dev"]) assert.equal(await projectStack(other, folder), undefined);
+    machines.addStack("dev", state, localBackend(), "infra");
+    assert.equal((await projectStack("dev", folder))?.name, "dev");
+  });
+});
+
+describe("the backends in which a stack is searched", () => {
+  const machines = useFakeMachines();
+  const located = async (query: StackQuery = {}): Promise<string> => {
+    const answer = await locateStack("c", query);
+    if (answer.kind !== "found") return answer.kind;
+    return `${answer.stack.name} in ${answer.stack.url}${answer.stack.isAlsoLocal ? " and ours" : ""}`;
+  };
+
+  it("are the requested one alone, or else the project's or the login's before ours", async () => {
+    assert.deepEqual(await searchedBackends(), [localBackend()]);
+    machines.logIn(localBackend());
+    assert.deepEqual(await searchedBackends(), [localBackend()]);
+    machines.logIn(c.cloud);
+    assert.deepEqual(await searchedBackends(), [c.cloud, localBackend()]);
+    const folder = machines.enterProject("infra", "backend: { url: file://state }");
+    assert.deepEqual(await searchedBackends(), [`file://${folder}/state`, localBackend()]);
+    using _ = withEnv({ PULUMI_BACKEND_URL: c.team });
+    assert.deepEqual(await searchedBackends(), [c.team]);
+  });
+
+  it("include ours if the login is broken, but not if the project's backend is", async () => {
+    machines.logIn(c.team);
+    machines.unreadable = [c.team];
+    assert.equal(await located(), "unknown");
+    machines.addStack("c", state);
+    mock.method(process.stderr, "write", () => true);
+    assert.equal(await located(), `c in ${localBackend()}`);
+    machines.enterProject("infra", `backend: { url: "${c.team}" }`);
+    assert.equal(await located(), "unknown");
+  });
+
+  it("report a second stack of that name in ours", async () => {
+    machines.logIn(c.team);
+    machines.addStack("c", state, c.team);
+    assert.equal(await located(), `c in ${c.team}`);
+    machines.addStack("c", c.emptyStack);
+    assert.equal(await located(), `c in ${c.team} and ours`);
+  });
+
+  it("do not let a namesake in another organization replace a recorded stack, or an unreadable one", async () => {
+    const recorded = "acme/mesos-matrix/c";
+    const query: StackQuery = {
+      url: c.cloud,
+      recorded,
+      isProven: ({ resources = [] }) => resources.length > 1,
+    };
+    machines.addStack("jane/mesos-matrix/c", c.emptyStack, c.cloud);
+    machines.addStack("jane/mesos-matrix/other", state, c.cloud);
+    assert.equal(await located(query), "absent");
+    assert.equal(await located({ url: c.cloud, recorded }), "absent");
+    machines.addStack("moved/mesos-matrix/c", state, c.cloud);
+    assert.equal(await located(query), `moved/mesos-matrix/c in ${c.cloud}`);
+    for (const unreadable of [recorded, "ls", "jane/mesos-matrix/c"]) {
+      machines.unreadable = [unreadable];
+      assert.equal(await located(query), "unknown", unreadable);
+    }
+  });
+});
+
+describe("the commands that change a stack", () => {
+  const machines = useFakeMachines();
+  const unattended = "--yes --skip-preview --suppress-outputs";
+
+  /** Puts the stack into a backend, and returns the file that stands for its backups if that is a folder. */
+  function inBackend(kind: "ours" | "a folder" | "a bucket" | "Pulumi Cloud"): string {
+    const folder = kind === "ours" ? "mesos-matrix/pulumi" : "shared";
+    const urls = {
+      ours: localBackend(),
+      "a folder": `file://${machines.folder}/shared`,
+      "a bucket": c.team,
+      "Pulumi Cloud": c.cloud,
+    };
+    useBackend("c", urls[kind]);
+    machines.addStack("c", state, urls[kind]);
+    return machines.write(`${folder}/.pulumi/backups/mesos-matrix/c/1.json`, "{}");
+  }
+
+  for (const [kind, isLocal, options] of [
+    ["ours", true, "--parallel 64"],
+    ["a bucket", true, "--parallel 64"],
+    ["a folder", true, "--parallel 64 --remove"],
+    ["a folder", false, "--continue-on-error"],
+  ] as const)
+    it(`destroy a ${isLocal ? "local" : "remote"} cluster in ${kind} with ${options}`, async () => {
+      const backup = inBackend(kind);
+      const removes = options.endsWith("--remove");
+      assert.equal(await (isLocal ? stacks.destroyStack(known, true) : stacks.destroyStack(known)), removes);
+      assert.deepEqual(machines.pulumiCalls, [`destroy ${unattended} ${options} --stack c`]);
+      assert.equal(existsSync(backup), !removes);
+    });
+
+  for (const [kind, isDamaged, call] of [
+    ["ours", false, undefined],
+    ["a folder", true, undefined],
+    ["a folder", false, "stack rm --yes --force --remove-backups --stack c"],
+    ["a bucket", true, "stack rm --yes --force --remove-backups --stack c"],
+    ["Pulumi Cloud", false, "stack rm --yes --force --stack c"],
+  ] as const)
+    it(`delete ${isDamaged ? "a damaged" : "an intact"} stack in ${kind} ${call ? "with" : "without"} Pulumi`, async () => {
+      stub("core/system/full-disk", "isNearlyFull", () => false);
+      const backup = inBackend(kind);
+      await (isDamaged ? stacks.removeStack(known, true) : stacks.removeStack(known));
+      assert.deepEqual([machines.pulumiCalls[0], existsSync(backup)], [call, call !== undefined]);
+      assert.equal(stacks.privateState("c"), undefined);
+    });
+
+  it("delete a stack without Pulumi if the backend's disk is full", async () => {
+    stub("core/system/full-disk", "isNearlyFull", (folder: string) => folder.includes("shared"));
+    const backup = inBackend("a folder");
+    await stacks.removeStack(known);
+    assert.deepEqual([machines.pulumiCalls, existsSync(backup)], [[], false]);
+  });
+
+  it("take a stack that is gone for deleted, but not one that Pulumi refuses", async () => {
+    useBackend("c", c.team);
+    await stacks.removeStack(known);
+    machines.unreadable = ["c"];
+    await assert.rejects(stacks.removeStack(known), /access denied/);
+  });
+
+  it("claim a stack by a refresh of nothing, which drops pending creations only on request", async () => {
+    inBackend("a bucket");
+    await stacks.claimStack(known);
+    await stacks.claimStack(known, true);
+    const refresh = `refresh ${unattended} --target **::no-such-resource`;
+    assert.deepEqual(machines.pulumiCalls, [
+      `${refresh} --stack c`,
+      `${refresh} --clear-pending-creates --stack c`,
+    ]);
+  });
+
+  it("import an edited or restored state, and nothing if the edit changes nothing", async () => {
+    inBackend("a bucket");
+    assert.equal(await stacks.editState(known, () => undefined), false);
+    await stacks.followMovedHelpers(known);
+    assert.deepEqual(machines.pulumiCalls, ["stack export --stack c"]);
+    assert.equal(
+      await stacks.editState(known, ({ resources = [] }) => ({ resources: resources.slice(-1) })),
+      true,
+    );
+    assert.equal((await stacks.exportState("c")).deployment.resources?.length, 1);
+    await stacks.restoreState(known);
+    assert.deepEqual(await stacks.exportState("c"), { version: 3, deployment: state });
+  });
+
+  it("edit a program's stack in its own project, without creating a folder for it", async () => {
+    const program = { folder: machines.enterProject("infra"), project: "infra", stack: "dev" };
+    useBackend("c", c.team);
+    machines.addStack("dev", state, c.team, "infra");
+    await stacks.editState({ ...known, program }, () => ({}));
+    assert.deepEqual((await stacks.exportState("c", program)).deployment, {});
+    assert.ok(!existsSync(stackFolder("c")));
+  });
+});
+
+describe("reading a backend in a folder", () => {
+  const machines = useFakeMachines();
+
+  it("needs no Pulumi for ours, and takes it for empty before its first use", async () => {
+    assert.deepEqual(await stacks.listStacks(localBackend()), []);
+    assert.equal((await stacks.readStack("c", localBackend(), { wasUsed: true })).kind, "absent");
+    machines.addStack("c", state);
+    machines.write("mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/c.json.bak", "{}");
+    assert.deepEqual(await stacks.listStacks(localBackend()), [{ name: "c", current: false }]);
+    assert.deepEqual(await stacks.readStack("c", localBackend()), { kind: "found", state });
+    assert.deepEqual(stacks.privateState("c"), state);
+    assert.equal((await stacks.readStack("other", localBackend())).kind, "absent");
+    assert.deepEqual(machines.pulumiCalls, []);
+  });
+
+  it("leaves any other to Pulumi, once its folder exists", async () => {
+    const url = `file://${machines.folder}/shared`;
+    assert.match(
+      JSON.stringify(await stacks.listStacks(url)),
+      /cannot read the stacks in .*folder does not exist/,
+    );
+    mkdirSync(path.join(machines.folder, "shared"));
+    machines.addStack("c", state, url);
+    assert.equal((await stacks.readStack("c", url)).kind, "found");
+    machines.write("shared/.pulumi/stacks/mesos-matrix/c.json", { checkpoint: {} });
+    assert.deepEqual(await stacks.readStack("c", url), { kind: "found", state });
+    useBackend("c", url);
+    assert.equal(stacks.privateState("c"), undefined);
+  });
+
+  it("offers no copy of a damaged state if Pulumi fails for another reason", async () => {
+    machines.write("mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/c.json", "{");
+    machines.unreadable = ["c"];
+    assert.equal((await stacks.readStack("c", localBackend())).kind, "unknown");
+  });
+});
