@@ -72,8 +72,10 @@ describe("the example configuration", () => {
     }
   });
 
-  it("in docs/services.md is valid, as are the other snippets on that page", () => {
-    const page = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
+  it("in docs/services.md is valid, as are the snippets in that guide's reference", () => {
+    const guide = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
+    const reference = readFileSync(join(packageRoot, "docs", "services-reference.md"), "utf8");
+    const page = guide + reference;
     const [whole = "", dns = "", balancer = ""] = [...page.matchAll(/^```yaml\n([^]*?)^```$/gm)].map(
       ([, text = ""]) => text,
     );
