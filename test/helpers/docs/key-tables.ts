@@ -38,7 +38,7 @@ const inParentRow = [
 /** Each of these sets of keys has one row, which leads to the page that explains them. */
 const groups: Readonly<Record<string, readonly unknown[]>> = {
   "[The login](api/mesos-matrix.md#sshlogin), for one host or all": Object.values(loginKeys),
-  "[Google's machines](hosts.md#google-cloud)": Object.values(gcpFields).flatMap((key) => [
+  "[Google's machines](hosts-reference.md#google-cloud)": Object.values(gcpFields).flatMap((key) => [
     key,
     ...Object.values(shapeOf(key)),
   ]),
