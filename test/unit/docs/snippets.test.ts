@@ -5,6 +5,7 @@ import { program } from "../../../automation/cli/program";
 import { parseCluster } from "../../../core/config/cluster-file";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import type { ComposeProject } from "../../../core/config/compose/request";
+import { stackKey } from "../../../core/config/load";
 import { parseMatrix } from "../../../core/config/matrix";
 import { codeBlocks, inlineCode, pages, read } from "../../helpers/docs/pages";
 
@@ -90,11 +91,12 @@ for (const page of pages) {
 }
 
 /**
- * Returns the problems in a YAML block. If the block is only a fragment of a matrix or a cluster, the missing
- * required keys are added first.
+ * Returns the problems in a YAML block. If the block is a stack's config, or only a fragment of a matrix or a
+ * cluster, the missing required keys are added first.
  */
 function problemsOf(block: string): string[] {
-  const written = parse(block) as Record<string, unknown>;
+  const parsed = parse(block) as { config?: Record<string, Record<string, unknown>> };
+  const written: Record<string, unknown> = parsed.config?.[stackKey] ?? parsed;
   const whole = "apiVersion" in written ? written : completed(written);
   const file = whole === written ? block : JSON.stringify(whole);
   try {
