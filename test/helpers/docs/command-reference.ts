@@ -35,14 +35,15 @@ export function commandReference(): string {
     ]),
     "## Exit codes",
     list(exitCodes),
-    "`up -- CMD` and `connect -- CMD` exit with the code of CMD. For `run`, see [verdicts](matrix.md#verdicts-and-exit-codes).",
+    "`mesos-matrix up -- CMD` and `mesos-matrix connect -- CMD` exit with the code of CMD. For `run`, see [verdicts](matrix.md#verdicts-and-exit-codes).",
   ];
   return `${blocks.join("\n\n")}\n`;
 }
 
 function table(commands: readonly Command[]): string {
   const rows = commands.map(
-    (command) => `| ${nameOf(command)} | ${markdown(command.summary())} | \`${exampleOf(command.name())}\` |`,
+    (command) =>
+      `| ${fullNameOf(command)} | ${markdown(command.summary())} | \`${exampleOf(command.name())}\` |`,
   );
   return ["| command | purpose | example |", "| --- | --- | --- |", ...rows].join("\n");
 }
@@ -50,7 +51,7 @@ function table(commands: readonly Command[]): string {
 function optionsSection(command: Command): string[] {
   const options = command.options.filter((option) => !option.hidden && !isUsualJson(option));
   if (options.length === 0) return [];
-  return [`## Options of ${nameOf(command)}`, list(options.map(optionRow))];
+  return [`## Options of ${fullNameOf(command)}`, list(options.map(optionRow))];
 }
 
 /** Nearly every command has this option, so the page lists it once. */
@@ -60,6 +61,11 @@ function isUsualJson({ long, description }: Option): boolean {
 
 function nameOf(command: Command): string {
   return `\`${command.name()}\``;
+}
+
+/** Includes the program's name, because Pulumi has an `up` and a `preview` too. */
+function fullNameOf(command: Command): string {
+  return `\`mesos-matrix ${command.name()}\``;
 }
 
 function optionRow(option: Option): string[] {
