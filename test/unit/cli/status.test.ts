@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { exitLines, versionsText } from "../../../automation/cli/cluster/status-text";
+import { exitLines, versionsText } from "../../../automation/cli/cluster/status";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { clientScheme } from "../../../core/plan/scheme";

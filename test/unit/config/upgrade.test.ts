@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { readTarget } from "../../../automation/cli/cluster/upgrade-to";
+import { readTarget } from "../../../automation/cli/cluster/upgrade";
 import { parseCluster } from "../../../core/config/cluster-file";
 import { nodesLeft } from "../../../core/config/upgrade-target";
 import { matrixNotes } from "../../../core/plan/notes";

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import * as path from "node:path";
 import { PassThrough } from "node:stream";
 import { apacheLibrary, apacheVersions, type ApacheLibrary } from "../../../mesos/images/apache";
-import { DockerError, NoEngineError } from "../../../engine/docker";
+import { docker, DockerError, NoEngineError } from "../../../engine/docker";
 import { dockerStream } from "../../../engine/docker-stream";
 import { PreconditionError } from "../../../base/errors";
 import { packageRoot } from "../../../system/paths";
@@ -12,19 +12,18 @@ import { filesBelow } from "../../content-hash";
 import { baseImage } from "../../debian-base";
 import { requireRunnable } from "../../emulation";
 import {
+  type BuildContext,
   buildOnce,
   buildReference,
-  inspectBuiltImage,
-  findOrBuild,
-  type BuildContext,
   type BuiltImage,
+  findOrBuild,
+  inspectBuiltImage,
 } from "../../engine-images";
 import { enginePlatform, x86 } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
 import { thisMachine } from "../../proxy/machine";
 import { passwordRedaction, proxySettings, type ProxySettings } from "../../proxy/settings";
 import { found, type FoundImage, type ImageOptions } from "../../registry/look-up";
-import { crossCompile } from "./cross-compile";
 import { pipSettings } from "./pip-settings";
 
 /** The build timeout in seconds. */
@@ -215,4 +214,37 @@ export function pipFailure(output: string): string {
   return (
     known.find(([pattern]) => pattern.test(output))?.[1] ?? output.trim().split("\n").slice(-3).join("\n")
   );
+}
+
+/** The files of images/mesos that do not affect the compiled programs. */
+const notCompiled = /^(?:tasks|page|release)\//;
+
+/**
+ * Compiles our programs for x86-64 in a container of another platform, and copies them into a build context.
+ * A multi-stage build cannot do this, because the legacy builder allows only one platform per build.
+ * @param files the files of images/mesos, by name
+ */
+async function crossCompile(
+  files: Readonly<Record<string, string>>,
+  platform: string,
+  context: string,
+  options: ImageOptions,
+): Promise<void> {
+  const sources = Object.entries(files).filter(([name]) => !notCompiled.test(name));
+  const { id } = await buildOnce(
+    {
+      name: "apache-compiler",
+      files: { ...Object.fromEntries(sources), Dockerfile: files["Dockerfile.cross"] ?? "" },
+      args: { BASE: await baseImage(options, platform) },
+    },
+    options,
+  );
+  const container = `mesos-matrix-copy-${randomUUID()}`;
+  try {
+    await docker(["create", "--name", container, "--network", "none", id, "true"], { timeout: 120 });
+    const copy = ["cp", `${container}:/compiled.tar`, path.join(context, "compiled.tar")];
+    await docker(copy, { timeout: 120, signal: options.signal });
+  } finally {
+    await docker(["rm", "--force", container]).catch(() => undefined);
+  }
 }
