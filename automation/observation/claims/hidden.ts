@@ -2,6 +2,7 @@ import type { ReadinessNode, Role } from "../../../core/plan/types";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import type { OperatorState } from "../../../core/readiness/operator-state";
 import { tasksOfAgent } from "./queries";
+import { count } from "../../../core/base/text";
 
 /** The two requests for a node's state. Each has its own authentication flag, so they may show different things. */
 export type Endpoint = "/state" | "GET_STATE";
@@ -67,8 +68,8 @@ export function shortfall(role: Role, before: Metrics, listed: Counts, after: Me
 
 /** Reports what a node hides, and names the ACL entries that would show it. */
 export function hiddenText({ key, role }: ReadinessNode, endpoint: Endpoint, missing: Counts): string {
-  const [count, noun] =
-    missing.frameworks > 0 ? [missing.frameworks, "framework"] : [missing.tasks, "running task"];
+  const hidden =
+    missing.frameworks > 0 ? count(missing.frameworks, "framework") : count(missing.tasks, "running task");
   const lists = [
     ...(missing.frameworks > 0 ? ["view_frameworks"] : []),
     // An agent lists a task only if it may show the task's executor.
@@ -76,7 +77,7 @@ export function hiddenText({ key, role }: ReadinessNode, endpoint: Endpoint, mis
     "view_tasks",
   ];
   return [
-    `the ACLs of ${key} hide ${count} ${noun}${count === 1 ? "" : "s"} from ${endpoint}`,
+    `the ACLs of ${key} hide ${hidden} from ${endpoint}`,
     // Mesos applies the first entry that matches.
     `in its acls, put {"principals": {"type": "ANY"}, "users": {"type": "ANY"}} first in ${new Intl.ListFormat("en-GB").format(lists)}`,
   ].join("\n");

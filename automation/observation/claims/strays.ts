@@ -1,3 +1,4 @@
+import { count } from "../../../core/base/text";
 import { recoveryChanges } from "../../../core/mesos/changes/recovery";
 import { isOwnFramework } from "../../../core/plan/drills/earlier";
 import type { OperatorTask } from "../../../core/readiness/operator-state";
@@ -33,7 +34,7 @@ export function straysClaim(facts: Facts): Finding {
       ...silent.map(({ key }) => notChecked(`${key} did not answer GET_STATE`)),
     ],
     passed(
-      `the agents run ${running.length} ${running.length === 1 ? "task" : "tasks"} of the test, and none is orphaned or already replaced`,
+      `the agents run ${count(running.length, "task")} of the test, and none is orphaned or already replaced`,
     ),
   );
 }

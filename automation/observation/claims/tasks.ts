@@ -1,3 +1,4 @@
+import { count } from "../../../core/base/text";
 import { isOwnFramework, isOwnTask } from "../../../core/plan/drills/earlier";
 import { isExecutorFailure, isLost } from "../../../core/readiness/operator-state";
 import {
@@ -35,10 +36,10 @@ export function tasksClaim(facts: Facts): Finding {
   });
   if (tasks.length === 0) return skipped("no task of the test was running when the fault began");
   const lost = tasks.filter(({ loss }) => loss !== undefined);
-  const count = `${lost.length} of ${tasks.length} running ${tasks.length === 1 ? "task" : "tasks"} lost`;
+  const summary = `${lost.length} of ${count(tasks.length, "running task")} lost`;
   return worstOf(
     lost.flatMap(({ loss, excuse }) => (excuse === undefined ? (loss ?? []) : [])),
-    passed(lost[0] === undefined ? count : `${count}, as expected: ${lost[0].excuse ?? ""}`),
+    passed(lost[0] === undefined ? summary : `${summary}, as expected: ${lost[0].excuse ?? ""}`),
   );
 }
 

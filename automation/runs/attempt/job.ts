@@ -3,7 +3,7 @@ import { upgradedCluster } from "../../../core/config/test-upgrade";
 import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
 import { targetPlatform } from "../../../core/hosts/platform";
 import { resolveImages } from "../../../core/images/resolve";
-import type { CellJob, ClusterUpgrade, VerdictPolicy } from "../../worker/protocol";
+import type { CellJob, ClusterUpgrade, Keep, VerdictPolicy } from "../../worker/protocol";
 import type { PreparedRun } from "../prepare-run";
 import type { PlannedCluster } from "./cluster";
 import type { Attempt } from "./context";
@@ -12,20 +12,34 @@ import type { Attempt } from "./context";
 export async function jobOf(attempt: Attempt, { change, checkout }: PlannedCluster): Promise<CellJob> {
   const { run, cell, about, source, signal } = attempt;
   const { test, images, options } = run;
-  // A failed cluster is not kept if a retry follows, because the retry needs the same resources.
-  const isLast = attempt.number > options.retries;
   return {
-    ...{ kind: "cell", change, test, out: attempt.folder, key: run.key },
+    kind: "cell",
+    change,
+    test,
+    out: attempt.folder,
+    key: run.key,
     policy: { ...policyOf(run), allow: change.after.spec.allow },
-    ...{ testImage: images.testImage, libmesos: images.libmesos.get(source), recorder: images.recorder },
-    ...{ drill: cell.drill, isBaseline: cell.isBaseline, expected: cell.expected },
+    testImage: images.testImage,
+    libmesos: images.libmesos.get(source),
+    recorder: images.recorder,
+    drill: cell.drill,
+    isBaseline: cell.isBaseline,
+    expected: cell.expected,
     isSecondBaseline: cell.isSecondBaseline,
     ...(test.upgrade && { upgrade: await upgradeOf(change.after, test.upgrade, signal) }),
     names: [about.name, cell.displayName],
-    keep: { passed: options.keep === "always", failed: options.keep !== "never" && isLast },
+    keep: keepPolicy(options, attempt.number),
     warm: checkout && { leader: checkout.leader },
     isAhead: attempt.turn.isAhead,
   };
+}
+
+/** A failed cluster is not kept if a retry follows, because the retry needs the same resources. */
+export function keepPolicy(
+  { keep, retries }: Pick<PreparedRun["options"], "keep" | "retries">,
+  attempt: number,
+): Keep {
+  return { passed: keep === "always", failed: keep !== "never" && attempt > retries };
 }
 
 export function policyOf({ test, options }: PreparedRun): VerdictPolicy {

@@ -1,5 +1,5 @@
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
-import { clip, count } from "../../../core/base/text";
+import { clip, count, plural } from "../../../core/base/text";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import { executorRemedy } from "../../observation/claims/tasks";
 import { otherAgentRule } from "../../../core/config/compatibility/observed";
@@ -252,7 +252,7 @@ function missingRequests(
     reach.gap === undefined
       ? {
           mark: "untested",
-          text: lines(noContact(reached), policy.service ? "" : serviceHint(clients, containers)),
+          text: lines(noContact(reached), policy.service ? "" : serviceRemedy(clients, containers)),
         }
       : { mark: "unverified", text: `could not observe whether the test reached its cluster\n${reach.gap}` };
   // With `record: false`, the user has chosen not to have this observed.
@@ -260,7 +260,7 @@ function missingRequests(
 }
 
 /** A command may only wait for a container that has the real test. */
-function serviceHint(clients: readonly string[], containers: ContainersAfterTest | undefined): string {
+function serviceRemedy(clients: readonly string[], containers: ContainersAfterTest | undefined): string {
   const finished = containers !== undefined && "finished" in containers ? containers.finished : [];
   const key = clients.find((one) => finished.includes(one));
   if (key === undefined) return "";
@@ -270,7 +270,7 @@ function serviceHint(clients: readonly string[], containers: ContainersAfterTest
 /** @param reached the keys of the user's containers that the test did reach */
 function noContact(reached: readonly string[]): string {
   if (reached.length === 0) return "the test reached no node of its cluster";
-  const which = `${reached.length === 1 ? "container" : "containers"} ${reached.join(", ")}`;
+  const which = `${plural(reached.length, "container")} ${reached.join(", ")}`;
   return `the test reached only your ${which}, which did not contact Mesos`;
 }
 

@@ -5,7 +5,7 @@ import type { TestEvidence } from "../../observation/evidence/evidence";
 import type { AttemptFacts, KeptEvidence } from "../../observation/evidence/facts";
 import { TestLines } from "../../observation/evidence/test-lines";
 import { warningsWith } from "../../report/warnings";
-import type { CellJob, CellOutcome, Judgement } from "../../worker/protocol";
+import type { CellJob, CellOutcome, Judged, Judgement } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { hideInFolder, judgeAndWord } from "../hide-secrets";
 import { isPass } from "../results/verdicts";
@@ -88,7 +88,7 @@ async function judge(cell: Cell, ofTest: TestFacts): Promise<Judgement> {
   return judgeAndWord({ ...facts(), engineStop }, job.policy, secrets);
 }
 
-function needsEvidence({ up, isUnused }: Cell, judged: Judgement["judged"]): boolean {
+export function needsEvidence({ up, isUnused }: Cell, judged: Judged): boolean {
   return !isPass(judged) && up.kind !== "precondition" && !isUnused;
 }
 

@@ -117,8 +117,8 @@ function twice(shards: readonly Shard[], isRenumbered: boolean): ConfigError["pr
   });
 }
 
-function problem(file: string, message: string, cure: string): ConfigError["problems"][number] {
-  return { place: { file, line: 0, column: 0 }, path: "", message, cure };
+function problem(file: string, message: string, remedy: string): ConfigError["problems"][number] {
+  return { place: { file, line: 0, column: 0 }, path: "", message, cure: remedy };
 }
 
 function distinct(values: readonly string[]): string[] {

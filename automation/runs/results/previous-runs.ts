@@ -42,8 +42,8 @@ export function previousReport(where: {
   if (newest !== undefined) return { ...newest, cells: [...last.values()] };
   const place = { file: where.out, line: 0, column: 0 };
   const message = `contains no results of an earlier run of the matrix ${where.matrix}`;
-  const cure = "name the folder of one with --previous, or leave --rerun out";
-  throw new ConfigError([{ place, path: "", message, cure }]);
+  const remedy = "name the folder of one with --previous, or leave --rerun out";
+  throw new ConfigError([{ place, path: "", message, cure: remedy }]);
 }
 
 /** Reads results from a run's folder or its `report.json`. @throws ConfigError listing every problem */

@@ -106,11 +106,11 @@ export function readReport(folder: string): RunReport {
   }
   const checked = runReportSchema.safeParse(value);
   if (!checked.success) {
-    const cure = "it is damaged or was changed by hand: use the file that the run wrote";
+    const remedy = "it is damaged or was changed by hand: use the file that the run wrote";
     throw new ConfigError(
       checked.error.issues
         .slice(0, maxProblems)
-        .map(({ path: at, message }) => problem(file, message, cure, at.map(String).join("."))),
+        .map(({ path: at, message }) => problem(file, message, remedy, at.map(String).join("."))),
     );
   }
   const { cells, total } = checked.data;
@@ -172,10 +172,15 @@ function parsed(text: string, file: string): unknown {
   }
 }
 
-function broken(file: string, message: string, cure: string): ConfigError {
-  return new ConfigError([problem(file, message, cure)]);
+function broken(file: string, message: string, remedy: string): ConfigError {
+  return new ConfigError([problem(file, message, remedy)]);
 }
 
-function problem(file: string, message: string, cure: string, at = ""): Problem {
-  return { place: { file, line: 0, column: 0 }, path: printable(at), message: printable(message), cure };
+function problem(file: string, message: string, remedy: string, at = ""): Problem {
+  return {
+    place: { file, line: 0, column: 0 },
+    path: printable(at),
+    message: printable(message),
+    cure: remedy,
+  };
 }

@@ -82,7 +82,12 @@ export function scene(name: DrillName, steps: readonly Step[], options: Options 
   const last = steps.at(-1);
   const on = (agent: number) => (last?.tasks ?? []).filter(({ agent_id }) => agent_id?.value === `S${agent}`);
   const node = (role: "master" | "agent", n: number): ReadinessNode => ({
-    ...{ key: `${role}-${n}`, container: "", host: "local", role, version, reports: version },
+    key: `${role}-${n}`,
+    container: "",
+    host: "local",
+    role,
+    version,
+    reports: version,
     ...(role === "master" ? { address: `10.0.0.${n}`, port: 5050 } : { address: `10.0.1.${n}`, port: 5051 }),
   });
   const ledger = new Ledger();

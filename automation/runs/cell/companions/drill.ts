@@ -122,9 +122,13 @@ async function runDrill(
     }
     context.onPrepared();
     if (gate === undefined) await aborted(AbortSignal.any([context.begun, testEnded]));
-    const needsFramework = test.framework !== false;
     return performDrill(plan, drill, site, {
-      ...{ signal, testEnded, witness, needsFramework, onStep: step, onWaiting: say },
+      signal,
+      testEnded,
+      witness,
+      needsFramework: test.framework !== false,
+      onStep: step,
+      onWaiting: say,
       // Otherwise only the test's timeout limits the wait.
       momentSeconds: (expected?.seconds ?? Infinity) + drill.recovery,
       cell: {

@@ -1,0 +1,164 @@
+import assert from "node:assert/strict";
+import type { CellResult } from "../../../automation/report/run-report";
+import {
+  combineAttempts,
+  hadFramework,
+  isMoot,
+  isPass,
+  judgeContact,
+  judgeRefused,
+  mayPassOnRetry,
+  mayRunAgain,
+  runExitCode,
+} from "../../../automation/runs/results/verdicts";
+import type { RuleNote } from "../../../core/config/spec";
+import { cellResult } from "../report/fixtures";
+
+/** @param text such as `failed 5` */
+function cell(text: string, more: Partial<CellResult> = {}): CellResult {
+  const [verdict, exitCode] = text.split(" ");
+  return cellResult({ verdict: verdict as CellResult["verdict"], exitCode: Number(exitCode), ...more });
+}
+
+describe("a verdict", () => {
+  for (const [text, passes, isRetried, isRerun] of [
+    ["passed 0", true, false, false],
+    ["flaky 5", true, false, false],
+    ["failed 5", false, true, true],
+    ["not-ready 4", false, true, true],
+    ["error 1", false, true, true],
+    ["error 3", false, false, true],
+    ["refused 2", false, false, false],
+    ["skipped 1", false, false, true],
+    ["interrupted 130", false, false, true],
+  ] as const)
+    it(`${text}: passes ${passes}, is retried ${isRetried}, is chosen by --rerun ${isRerun}`, () => {
+      assert.deepEqual(
+        [isPass, mayPassOnRetry, mayRunAgain].map((is) => is(cell(text))),
+        [passes, isRetried, isRerun],
+      );
+    });
+
+  for (const [text, mark, expected] of [
+    ["passed 0", { untested: true }, true],
+    ["failed 5", { unverified: true }, true],
+    ["passed 0", { unverified: true }, false],
+    ["failed 5", {}, false],
+  ] as const)
+    it(`${text} with ${JSON.stringify(mark)} says ${expected ? "nothing" : "something"} about its version`, () => {
+      assert.equal(isMoot(cell(text, mark)), expected);
+    });
+
+  it("of a refused cell is an error only with --strict, and has a line for each rule", () => {
+    const notes = ["a", "b"].map(
+      (rule) => ({ rule, message: `breaks ${rule}`, cure: "c" }) as unknown as RuleNote,
+    );
+    assert.deepEqual(
+      [false, true].map((strict) => judgeRefused(notes, strict).exitCode),
+      [0, 2],
+    );
+    assert.equal(judgeRefused(notes, false).verdict, "refused");
+    assert.match(judgeRefused(notes, false).reason, /breaks a.*explain a\n.*breaks b/s);
+  });
+});
+
+describe("the exit code of a run", () => {
+  for (const [cells, total, expected] of [
+    [[], 0, 1],
+    [[], 3, 0],
+    [["passed 0", "refused 0"], 2, 0],
+    [["refused 0", "refused 0"], 2, 2],
+    [["refused 0", "skipped 0"], 2, 1],
+    [["passed 0", "refused 2"], 2, 2],
+    [["refused 2", "error 3"], 2, 3],
+    [["error 3", "not-ready 4"], 2, 4],
+    [["not-ready 4", "failed 5"], 2, 5],
+    [["failed 5", "error 1"], 2, 1],
+    [["error 1", "interrupted 130"], 2, 130],
+  ] as const)
+    it(`is ${expected} for [${cells.join(", ")}] of ${total} cells`, () => {
+      assert.equal(
+        runExitCode(
+          cells.map((text) => cell(text)),
+          total,
+        ),
+        expected,
+      );
+    });
+});
+
+describe("a cell with several attempts", () => {
+  const first = cell("failed 5", { reason: "no offer", seconds: 0.1, started: "first" });
+
+  for (const [last, strict, expected, reason] of [
+    [cell("passed 0"), false, "flaky 0", "passed on attempt 2"],
+    [cell("passed 0", { reason: "a note" }), true, "flaky 5", "a note\npassed on attempt 2"],
+    [cell("not-ready 4", { reason: "no leader" }), false, "not-ready 4", "attempt 2: no leader"],
+  ] as const)
+    it(`is ${expected} if the second is ${last.verdict}${strict ? ", with --strict" : ""}`, () => {
+      const combined = combineAttempts([first, last], strict);
+      assert.equal(`${combined.verdict} ${combined.exitCode}`, expected);
+      assert.equal(combined.reason, `${reason}\nattempt 1: failed: no offer`);
+    });
+
+  it("keeps the times, events, warnings and contact of all", () => {
+    const parts = (text: string) =>
+      ({ phases: [text], events: [text], warnings: [text] }) as unknown as CellResult;
+    const tests = { files: 1, total: 1, failures: 1, errors: 0, skipped: 0, cases: [] };
+    const second = cell("error 1", {
+      ...parts("b"),
+      seconds: 0.2,
+      started: null,
+      contact: "framework",
+      tests,
+    });
+    const combined = combineAttempts(
+      [{ ...first, ...parts("a") }, second, cell("passed 0", { seconds: 0 })],
+      false,
+    );
+    assert.partialDeepStrictEqual(combined, {
+      seconds: 0.3,
+      started: "first",
+      phases: ["a", "b"],
+      events: ["a", "b"],
+      warnings: ["a", "b"],
+    });
+    assert.deepEqual(combined.attempts, [
+      { verdict: "failed", reason: "no offer", started: "first", seconds: 0.1, testTail: [] },
+      { verdict: "error", reason: "", started: "", seconds: 0.2, testTail: [], contact: "framework", tests },
+    ]);
+    assert.deepEqual([first, second, combined].map(hadFramework), [false, true, true]);
+  });
+
+  it("is its only attempt, and needs one", () => {
+    assert.equal(combineAttempts([first], true), first);
+    assert.throws(() => combineAttempts([], true), /without an attempt/);
+  });
+});
+
+describe("a cell next to one that had a framework", () => {
+  for (const [text, contact, fails, expected] of [
+    ["passed 0", "none", false, "passed 0 untested"],
+    ["flaky 0", "none", true, "failed 5 untested"],
+    ["passed 0", "unknown", true, "passed 0 unverified"],
+    ["passed 0", "framework", true, "passed 0 unverified"],
+    ["error 1", "none", true, "error 1 unverified"],
+  ] as const)
+    it(`goes from ${text} to ${expected} with the contact "${contact}"`, () => {
+      const own = cell(text, { contact, unverified: true });
+      const judged = judgeContact(own, true, fails);
+      const marks = ["untested", "unverified"].filter((mark) => mark in judged);
+      assert.equal([judged.verdict, judged.exitCode, ...marks].join(" "), expected);
+      assert.equal(judgeContact(own, false, fails), own);
+    });
+
+  it("explains that once, before its own reason", () => {
+    const judged = judgeContact(cell("passed 0", { contact: "none", reason: "a note" }), true, false);
+    assert.match(
+      judged.reason,
+      /^may not have been tested\n.*no framework.*\n.*another cell.*\ncheck test\.log.*\na note$/,
+    );
+    assert.deepEqual(judgeContact(judged, true, false), judged);
+    assert.match(judgeContact(cell("passed 0", { contact: "none" }), true, false).reason, /tests$/);
+  });
+});
