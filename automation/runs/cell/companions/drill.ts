@@ -142,6 +142,8 @@ async function runDrill(
       },
     });
   }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
+  // If the setup failed, the test has yet to start, and `finish` waits for its end.
+  context.onPrepared();
   await gate?.gate.release();
   const { result } = outcome;
   if (result === undefined || compared === undefined || signal.aborted) {
