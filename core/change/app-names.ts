@@ -4,6 +4,7 @@ import { marathonFrameworkName } from "../plan/containers/marathon";
 import type { ClusterPlan } from "../plan/types";
 import { observe } from "../readiness/observe";
 import { waitFor } from "../base/wait";
+import { dnsSettings } from "../plan/node-settings";
 
 /** The default refresh interval of Mesos-DNS and an extra grace period, both in seconds. */
 const defaultRefresh = 60;
@@ -59,14 +60,4 @@ export async function waitForNames(
   );
   // Do not fail if a name is missing, because the user's Mesos-DNS config may change how names are formed.
   if (outcome.ended !== "ready") say(`not yet: ${outcome.value.join("; ")}`);
-}
-
-/** Reads the config file of Mesos-DNS from the plan. Commands such as `wait` have no spec. */
-function dnsSettings({ containers }: ClusterPlan): { domain: string; refreshSeconds?: unknown } | undefined {
-  const file = containers
-    .find(({ role }) => role === "mesos-dns")
-    ?.uploads.find(({ path }) => path === "/config.json");
-  if (file === undefined) return undefined;
-  const template = "generated" in file && file.generated.kind === "text" ? file.generated.template : "{}";
-  return { domain: "mesos", ...(JSON.parse("content" in file ? file.content : template) as object) };
 }

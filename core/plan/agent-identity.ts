@@ -5,8 +5,8 @@ import { shortDigest } from "../base/short-digest";
 import { type IdentityFlag, identityFlags, latestAgent } from "../mesos/agent-recovery";
 import { acceptsFlag } from "../mesos/flags/flags";
 import { hasAllOf, includesRanges, type Offered } from "./agent-resources";
-import { plannedFlags } from "./containers/agent-rights";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
+import { flagOf } from "./node-settings";
 
 type Identity = Readonly<Record<IdentityFlag["flag"], string | undefined>>;
 
@@ -43,11 +43,6 @@ function hasPolicies({ key }: ContainerPlan, { readiness }: ClusterPlan): boolea
 
 export function offeredBy(agent: ContainerPlan): Offered {
   return offered(identityOf(agent));
-}
-
-/** Reads a flag of a master or agent from its arguments or its environment. */
-export function flagOf(node: ContainerPlan, flag: string): string | undefined {
-  return plannedFlags(node, "master").value(flag);
 }
 
 /** Returns the file that makes a container's agent forget its id. Its content differs from one reset to the next. */

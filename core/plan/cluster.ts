@@ -1,6 +1,6 @@
 import { hasLeaderAddress } from "../config/leader-address";
 import { zookeeperPathOf } from "../config/fields/zookeeper-path";
-import { zookeeperPathIn } from "./zookeeper-path";
+import { zookeeperPathIn } from "./node-settings";
 import { LABEL } from "./labels";
 import type { AgentGroupSpec, ClusterSpec } from "../config/spec";
 import { networkName } from "./network-name";

@@ -1,4 +1,5 @@
 import type { ClusterPlan, ContainerPlan } from "./types";
+import { marathonFlag, zookeeperTick } from "./node-settings";
 
 /**
  * Marathon's default ZooKeeper session timeout since 0.11. Earlier releases request 30 minutes, but that does not delay
@@ -11,12 +12,11 @@ const defaultMilliseconds = 10_000;
  * sessions at the next tick. Source: ZooKeeper programmer's guide, "ZooKeeper Sessions".
  */
 export function marathonSessionSeconds(
-  { containers }: Pick<ClusterPlan, "containers">,
-  { argv }: ContainerPlan,
+  plan: Pick<ClusterPlan, "containers">,
+  marathon: ContainerPlan,
 ): number {
-  const requested = /--zk_session_timeout[ =](\d+)/.exec(argv.join(" "))?.[1];
-  const files = containers.find(({ role }) => role === "zookeeper")?.uploads;
-  const tick = Number(/tickTime=(\d+)/.exec(JSON.stringify(files ?? []))?.[1] ?? 2000);
+  const requested = marathonFlag(marathon, "zk_session_timeout");
+  const tick = zookeeperTick(plan);
   const granted = Math.min(Math.max(Number(requested ?? defaultMilliseconds), 2 * tick), 20 * tick);
   return (granted + tick) / 1000;
 }

@@ -3,6 +3,7 @@ import { cgroupRootOf } from "./containers/agent-rights";
 import { LABEL } from "./labels";
 import { asCreated } from "./living-containers";
 import type { ClusterPlan, ContainerPlan, HostPlan, RetirementPlan, TaskRemovalPlan } from "./types";
+import { flagOf } from "./node-settings";
 
 /** Lists the cluster's containers that may run on a host. */
 export function retirementPlan(
@@ -27,7 +28,7 @@ export function taskRemoval(
   { cluster, hosts, volumes }: Pick<ClusterPlan, "cluster" | "hosts" | "volumes">,
   container: ContainerPlan,
 ): TaskRemovalPlan | undefined {
-  const { role, hostProcesses, mounts, sharesMounts, securityOptions, argv } = container;
+  const { role, hostProcesses, mounts, sharesMounts, securityOptions } = container;
   const host = hosts.find(({ key }) => key === container.host);
   const volume = volumes.find(({ key }) => key === mounts[0]?.volume)?.name;
   if (role !== "agent" || host === undefined || volume === undefined) return undefined;
@@ -35,7 +36,7 @@ export function taskRemoval(
   // may still need to be cleaned up.
   const cleans =
     (hostProcesses && securityOptions !== undefined) ||
-    argv.includes(`--cgroups_root=${cgroupRootOf(volume)}`);
+    flagOf(container, "cgroups_root") === cgroupRootOf(volume);
   const idReset = hostProcesses ? idResetOf(container) : undefined;
   const tasks = { host, volume, ...(idReset !== undefined && { idReset }) };
   if (!cleans) return hostProcesses ? tasks : undefined;

@@ -1,16 +1,5 @@
-import { defaultZookeeperPath } from "../config/fields/zookeeper-path";
 import type { ClusterPlan } from "./types";
-
-/** Reads the path from the masters' arguments, which stored and recovered plans have too. */
-export function zookeeperPathIn({ containers }: Pick<ClusterPlan, "containers">): string {
-  const argv = containers.flatMap((one) => (one.role === "master" ? one.argv : []));
-  const url = argv.find((word) => word.startsWith("--zk="));
-  return pathOfUrl(url) ?? defaultZookeeperPath;
-}
-
-export function pathOfUrl(url: string | undefined): string | undefined {
-  return /zk:\/\/[^/]*(\/.*)$/.exec(url ?? "")?.[1];
-}
+import { zookeeperPathIn } from "./node-settings";
 
 /** Masters change one after another, and those on different paths would hold separate elections over one registry. */
 export const whyPathIsFixed =

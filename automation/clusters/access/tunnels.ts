@@ -1,7 +1,7 @@
 import type { TunnelOpener } from "../../../core/engine/tunnel-opener";
 import { serviceAddress, zookeeperUrlAt } from "../../../core/plan/cluster";
 import type { ClusterPlan } from "../../../core/plan/types";
-import { zookeeperPathIn } from "../../../core/plan/zookeeper-path";
+import { zookeeperPathIn } from "../../../core/plan/node-settings";
 import { republished, type Endpoints } from "./endpoints";
 
 /**

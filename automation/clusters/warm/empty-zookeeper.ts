@@ -8,7 +8,7 @@ import type { Client, Stat } from "node-zookeeper-client";
 import { isRouted } from "../../../core/engine/routed";
 import { inZookeeper, removeTree } from "../../../core/engine/zookeeper-session";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
-import { zookeeperPathIn } from "../../../core/plan/zookeeper-path";
+import { zookeeperPathIn } from "../../../core/plan/node-settings";
 import { replaceFile } from "../../../core/system/replace-file";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 

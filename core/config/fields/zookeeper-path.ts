@@ -37,3 +37,7 @@ export const zookeeperPathRule: Rule<string> = (path) => {
     cure: isValid ? `write ${meant}` : "write it like /mesos or /staging/mesos",
   };
 };
+
+export function pathOfUrl(url: string | undefined): string | undefined {
+  return /zk:\/\/[^/]*(\/.*)$/.exec(url ?? "")?.[1];
+}

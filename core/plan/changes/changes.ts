@@ -4,7 +4,7 @@ import { SecretFilter } from "../hidden/filter";
 import { learnPlan, learnVariables } from "../hidden/in-cluster";
 import type { ClusterPlan, Role } from "../types";
 import { marathonEnd } from "../marathon-end";
-import { zookeeperPathIn } from "../zookeeper-path";
+import { zookeeperPathIn } from "../node-settings";
 import { impactsOf, lossesOfRemoval, reconciled, withImpact } from "./losses/impacts";
 import type { Impact } from "./losses/types";
 import { effectOnAgents } from "./effects/agents";

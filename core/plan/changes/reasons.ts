@@ -5,7 +5,7 @@ import { LABEL } from "../labels";
 import type { ContainerPlan, Role } from "../types";
 import { dockerWrapper } from "../containers/docker-wrapper";
 import { certificateFile } from "../containers/tls-settings";
-import { pathOfUrl } from "../zookeeper-path";
+import { pathOfUrl } from "../../config/fields/zookeeper-path";
 import { fastFlags } from "../containers/flags";
 import { isPatched } from "../containers/mesos-dns";
 import { howChanged } from "./changed-values";

@@ -6,6 +6,7 @@ import { type Right, type RightRow, rights } from "../../mesos/rights";
 import type { PlanInputs } from "../inputs";
 import type { ContainerPlan, HostMountPlan } from "../types";
 import type { Flag } from "./user-flags";
+import { flagOf } from "../node-settings";
 
 /** The extra privileges, mounts and flags that an agent's container gets beyond Docker's defaults. */
 export interface AgentAccess {
@@ -77,11 +78,8 @@ export function agentAccess(
 }
 
 /** Reads an agent's flags from its planned container. `version` matters only for Mesos before 0.25 and for Clusterd. */
-export function plannedFlags({ argv, env }: ContainerPlan, version: string): AgentFlags {
-  const value = (flag: string): string | undefined =>
-    argv.find((word) => word.startsWith(`--${flag}=`))?.slice(flag.length + 3) ??
-    env[`MESOS_${flag.toUpperCase()}`];
-  return { version, value };
+export function plannedFlags(agent: ContainerPlan, version: string): AgentFlags {
+  return { version, value: (flag) => flagOf(agent, flag) };
 }
 
 function legacyRights(needed: ReadonlyMap<Right, string[]>): Map<Right, string[]> {

@@ -6,6 +6,7 @@ import type { Place, Places } from "../addresses-and-ports";
 import { portsText } from "../ports";
 import { keeperProgram } from "./keeper";
 import type { ContainerPlan, NodeTls, PortPlan, ReadinessNode, Role, VolumePlan } from "../types";
+import { flagOf } from "../node-settings";
 
 /** A planned container, with its volume and readiness details. */
 export interface Planned {
@@ -125,8 +126,7 @@ export function readinessNode({
 }
 
 /** Masters before 1.0 are never asked about their log, so their stored plans stay as they are. */
-function isWithoutLog({ argv, env }: ContainerPlan, version = ""): boolean {
+function isWithoutLog(master: ContainerPlan, version = ""): boolean {
   if (isVersion(version) && !atLeast(version, "1.0.0-rc1")) return false;
-  const flag = argv.find((word) => word.startsWith("--registry="));
-  return (flag?.slice("--registry=".length) ?? env.MESOS_REGISTRY) === "in_memory";
+  return flagOf(master, "registry") === "in_memory";
 }

@@ -11,6 +11,7 @@ import { common, type Planned, published, type ServiceContext } from "./containe
 import { withTls } from "./security";
 import { generatedUpload, passwordIn } from "../generated";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../types";
+import { marathonFlag } from "../node-settings";
 
 /** A file that a Marathon flag refers to. */
 export interface MarathonFile {
@@ -120,11 +121,6 @@ function marathonEnvironment({ address, network, ports }: Place): Record<string,
 export function hasSimulatedMarathon({ images: { marathon: image }, containers }: ClusterPlan): boolean {
   if (image?.source !== "unresolved") return image?.env.SIMULATED_MARATHON !== undefined;
   return containers.some(({ role, entrypoint }) => role === "marathon" && entrypoint[0] === simulatedProgram);
-}
-
-/** Reads the value of a flag from a planned Marathon. */
-export function marathonFlag({ argv }: ContainerPlan, name: string): string | undefined {
-  return argv.find((_, i) => argv[i - 1] === `--${name}`);
 }
 
 /** Returns the name under which a planned Marathon registers with Mesos. */

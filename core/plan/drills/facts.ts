@@ -2,6 +2,7 @@ import type { DrillFacts } from "../../config/drills/obstacles";
 import { agentTimeout } from "../../mesos/agent-timeout";
 import { durationSeconds } from "../../mesos/flags/flag-values";
 import type { ClusterPlan } from "../types";
+import { masterFlag } from "../node-settings";
 
 /** The default of `--zk_session_timeout` in all Mesos releases, in seconds. */
 const defaultSessionSeconds = 10;
@@ -19,11 +20,4 @@ export function factsOfPlan(plan: ClusterPlan): DrillFacts {
 /** Seconds until ZooKeeper expires an unresponsive master's session, after which another master can become leader. */
 export function masterSessionSeconds(plan: ClusterPlan): number {
   return durationSeconds(masterFlag(plan, "zk_session_timeout") ?? "") ?? defaultSessionSeconds;
-}
-
-function masterFlag({ containers }: ClusterPlan, name: string): string | undefined {
-  const master = containers.find(({ role }) => role === "master");
-  const prefix = `--${name}=`;
-  const argument = master?.argv.find((one) => one.startsWith(prefix));
-  return argument?.slice(prefix.length) ?? master?.env[`MESOS_${name.toUpperCase()}`];
 }

@@ -4,8 +4,9 @@ import { placedApps } from "../../config/compatibility/placed-apps";
 import { isMapping, type Mapping, valueAt } from "../../base/json";
 import type { ClusterSpec } from "../../config/spec";
 import { list } from "../../base/text";
-import type { ClusterPlan, ContainerPlan, SshHostPlan } from "../types";
+import type { ClusterPlan, SshHostPlan } from "../types";
 import { anyPorts } from "./firewall";
+import { balancerGroups } from "../node-settings";
 
 /** A port of an app that the load balancer serves. It is 0 if Marathon has yet to choose it. */
 export interface ServicePort {
@@ -47,7 +48,7 @@ export function exposedBalancer({ containers, hosts, setups }: ClusterPlan): Exp
   const { ports, servicePorts: strict } = firewall;
   return {
     host,
-    groups: groupsOf(balancer),
+    groups: balancerGroups(balancer),
     closed: [...ports, anyPorts, ...(strict ?? [])],
     isStrict: strict !== undefined,
   };
@@ -108,12 +109,4 @@ function declaredPorts(app: Mapping): unknown[] {
   if (Array.isArray(app.portDefinitions)) return app.portDefinitions.map((one) => valueAt(one, ["port"]));
   // Marathon gives one port to an app that lists none.
   return Array.isArray(app.ports) ? app.ports : [0];
-}
-
-/** Reads the groups from the settings of our bridge, or from marathon-lb's arguments. Any other program may serve all. */
-function groupsOf({ uploads: [settings], argv }: ContainerPlan): readonly string[] {
-  if (settings !== undefined && "content" in settings)
-    return (JSON.parse(settings.content) as { groups: string[] }).groups;
-  const groups = argv.filter((_, i) => argv[i - 1] === "--group");
-  return groups.length > 0 ? groups : ["*"];
 }

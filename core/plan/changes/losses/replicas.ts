@@ -3,7 +3,7 @@ import type { DangerId } from "../../../mesos/dangers";
 import { majorityOf } from "../../../mesos/majority";
 import { downgradesBetween, fromOneMaster } from "../../../mesos/upgrades";
 import { isVersion } from "../../../mesos/versions";
-import { flagOf } from "../../agent-identity";
+import { flagOf } from "../../node-settings";
 import type { ContainerPlan } from "../../types";
 import { changesMembers, type Owner } from "../owners";
 import { count } from "../../../base/text";

@@ -1,0 +1,60 @@
+// The only readers of a planned node's arguments and files. Released plans hold these settings nowhere else, and a second
+// copy in the plan would change every stack, and could disagree with a node that was held back or rebuilt from the state.
+import { defaultZookeeperPath, pathOfUrl } from "../config/fields/zookeeper-path";
+import type { ClusterPlan, ContainerPlan, Role } from "./types";
+
+type Nodes = Pick<ClusterPlan, "containers">;
+
+/** Reads a flag of a master or agent from its arguments or its environment. */
+export function flagOf({ argv, env }: Pick<ContainerPlan, "argv" | "env">, flag: string): string | undefined {
+  const prefix = `--${flag}=`;
+  return (
+    argv.find((word) => word.startsWith(prefix))?.slice(prefix.length) ?? env[`MESOS_${flag.toUpperCase()}`]
+  );
+}
+
+/** Reads a flag of the first master. */
+export function masterFlag(plan: Nodes, flag: string): string | undefined {
+  const master = firstWith(plan, "master");
+  return master && flagOf(master, flag);
+}
+
+export function marathonFlag({ argv }: ContainerPlan, flag: string): string | undefined {
+  return argv.find((_, i) => argv[i - 1] === `--${flag}`);
+}
+
+/** The znode below which the masters elect their leader. */
+export function zookeeperPathIn(plan: Nodes): string {
+  return pathOfUrl(masterFlag(plan, "zk")) ?? defaultZookeeperPath;
+}
+
+/** ZooKeeper's `tickTime` in milliseconds. */
+export function zookeeperTick(plan: Nodes): number {
+  const config = fileOf(firstWith(plan, "zookeeper"), "/conf/zoo.cfg") ?? "";
+  return Number(/^tickTime=(\d+)$/m.exec(config)?.[1] ?? 2000);
+}
+
+/** The config of Mesos-DNS, if the cluster has it. */
+export function dnsSettings(plan: Nodes): { domain: string; refreshSeconds?: unknown } | undefined {
+  const config = fileOf(firstWith(plan, "mesos-dns"), "/config.json");
+  return config === undefined ? undefined : { domain: "mesos", ...(JSON.parse(config) as object) };
+}
+
+/** Reads the groups from the settings of our bridge, or from marathon-lb's arguments. Any other program may serve all. */
+export function balancerGroups({ uploads: [settings], argv }: ContainerPlan): readonly string[] {
+  if (settings !== undefined && "content" in settings)
+    return (JSON.parse(settings.content) as { groups: string[] }).groups;
+  const groups = argv.filter((_, i) => argv[i - 1] === "--group");
+  return groups.length > 0 ? groups : ["*"];
+}
+
+function firstWith({ containers }: Nodes, wanted: Role): ContainerPlan | undefined {
+  return containers.find(({ role }) => role === wanted);
+}
+
+/** Returns a file's text, with placeholders for any generated passwords. A secret file shows no settings. */
+function fileOf(node: ContainerPlan | undefined, wanted: string): string | undefined {
+  const file = node?.uploads.find(({ path }) => path === wanted);
+  if (file === undefined || "content" in file) return file?.content;
+  return "generated" in file && file.generated.kind === "text" ? file.generated.template : "{}";
+}
