@@ -4,6 +4,7 @@ import { asCreated, asRecreated, changingPrograms } from "../living-containers";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "../types";
 import { ownerName } from "./owners";
 import { same } from "../../base/same";
+import { plural } from "../../base/text";
 
 /** Masters or agents that change in one update. */
 export interface Stage {
@@ -66,9 +67,8 @@ export function stagesOf(
 
 /** Describes a stage for a plan or a progress line. */
 export function stageText({ keys, replaces }: Stage, to: string): string {
-  const [becomes, its] = keys.length === 1 ? ["becomes", "its container"] : ["become", "their containers"];
-  const how = replaces ? `in ${keys.length === 1 ? "a new container" : "new containers"}` : `inside ${its}`;
-  return `${keys.join(" and ")} ${becomes} Mesos ${to} ${how}`;
+  const how = replaces ? `in ${plural(keys.length, "a new container", "new containers")}` : `inside ${plural(keys.length, "its container", "their containers")}`;
+  return `${keys.join(" and ")} ${plural(keys.length, "becomes", "become")} Mesos ${to} ${how}`;
 }
 
 /** Returns a plan in which some nodes, with their volumes and images, are as they were. */

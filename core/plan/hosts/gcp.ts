@@ -4,6 +4,7 @@ import { placements } from "../../config/targets/agent-placement";
 import { ipNumber, ipText } from "../subnet";
 import type { Ownership } from "../inputs";
 import { prepareVariables } from "./preparation";
+import { plural } from "../../base/text";
 
 /**
  * The plan for a set of Google Cloud machines, made before any of them is created. Resource names start with the value
@@ -159,7 +160,7 @@ export function nameOn(network: string, plan: GcpPlan, planned: string): string 
 /** Summarises what Google will charge for, in one line for previews. */
 export function billingNote({ count, machineType, spot, disk, ttl }: GcpTargetSpec): string {
   const hours = (seconds: number): number => Math.round(seconds / 360) / 10;
-  const machines = `${count} ${machineType}${spot ? " spot" : ""} ${count === 1 ? "machine" : "machines"}`;
+  const machines = `${count} ${machineType}${spot ? " spot" : ""} ${plural(count, "machine")}`;
   const parts = `a ${disk.size} GB ${disk.type} disk and an external address`;
   const time = `for at most ${hours(ttl)} h (ttl)`;
   return `Google bills ${machines}${count === 1 ? "" : ", each"} with ${parts}, ${time}`;

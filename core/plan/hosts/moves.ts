@@ -1,6 +1,6 @@
 // Decides how the nodes of a running cluster get to other hosts. Previews, refusals and the update itself all read this.
 import { majorityOf } from "../../mesos/majority";
-import { count, list } from "../../base/text";
+import { count, list, plural } from "../../base/text";
 import type { ClusterPlan, HostPlan, ReadinessNode, SshHostPlan } from "../types";
 import { hostId, isSameHost } from "../logical-names";
 
@@ -86,7 +86,7 @@ export function successionOf(
   if (left.length < quorum)
     return {
       kind: "refused",
-      why: `only ${list(left)} of ${count(old.length, noun)} still ${left.length === 1 ? "has its" : "have their"} data, and the quorum is ${quorum}`,
+      why: `only ${list(left)} of ${count(old.length, noun)} still ${plural(left.length, "has its", "have their")} data, and the quorum is ${quorum}`,
       remedy: "remove the cluster, and create it again",
     };
   if (old.length !== now.length)

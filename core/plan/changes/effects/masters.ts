@@ -7,7 +7,7 @@ import { flagOf, zookeeperPathIn } from "../../node-settings";
 import { whyPathIsFixed } from "../../zookeeper-path";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
-import { count, list } from "../../../base/text";
+import { count, list, plural } from "../../../base/text";
 import { effectOfSuccession } from "./moves";
 
 /** Describes how changes to the masters affect leadership and clients. */
@@ -141,6 +141,6 @@ export function appliesTo({ flags }: UpgradeRule, { before, after }: Owner): boo
 export function lost(role: "master" | "agent", before: string, after: string): Consequence[] {
   const paths = endpointsLost(role, before, after);
   if (paths.length === 0) return [];
-  const text = `${list(paths, 20)} ${paths.length === 1 ? "is" : "are"} gone from ${role}s`;
+  const text = `${list(paths, 20)} ${plural(paths.length, "is", "are")} gone from ${role}s`;
   return [{ about: "endpoints", text }];
 }

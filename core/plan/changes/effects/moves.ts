@@ -2,7 +2,7 @@ import { majorityOf } from "../../../mesos/majority";
 import { hostName } from "../../hosts/moves";
 import type { Owner } from "../owners";
 import type { Effect, Reason } from "../types";
-import { list } from "../../../base/text";
+import { list, plural } from "../../../base/text";
 
 export function moveReasons({ moves }: Owner): Reason[] {
   return moves.map(({ key, from, to }) => ({
@@ -33,7 +33,7 @@ export function effectOfSuccession({ role, succession, replaced }: Owner): Effec
   const order =
     recreated.length > 0
       ? `${list(recreated)} recreated at the same time: no quorum until ${quorum} are back`
-      : `${of - leaving.length} of quorum ${quorum} stay while ${list(leaving)} ${leaving.length === 1 ? "is" : "are"} replaced: at most a new election`;
+      : `${of - leaving.length} of quorum ${quorum} stay while ${list(leaving)} ${plural(leaving.length, "is", "are")} replaced: at most a new election`;
   return {
     consequences: [{ about: "quorum", text: order }],
     dangers: recreated.length > 0 ? ["quorum-loss"] : [],

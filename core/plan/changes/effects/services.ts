@@ -3,7 +3,7 @@ import type { ClusterPlan, Role } from "../../types";
 import { withDependencies } from "../../user-dependencies";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
-import { list } from "../../../base/text";
+import { list, plural } from "../../../base/text";
 
 const downtimeConsequences: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
   "leader-proxy": [
@@ -25,7 +25,7 @@ export function effectOnService({ role, before, replaced, deleted, after, moves 
       consequences: [
         {
           about: "endpoints",
-          text: `${list(deleted)} ${deleted.length === 1 ? "is" : "are"} removed permanently`,
+          text: `${list(deleted)} ${plural(deleted.length, "is", "are")} removed permanently`,
         },
       ],
       dangers: [],

@@ -2,7 +2,7 @@ import { majorityOf } from "../../../mesos/majority";
 import type { DangerId } from "../../../mesos/dangers";
 import { changesMembers, type Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
-import { count, list } from "../../../base/text";
+import { count, list, plural } from "../../../base/text";
 import { effectOfSuccession } from "./moves";
 
 /** Describes how changes to the ZooKeeper servers affect the quorum. */
@@ -22,7 +22,7 @@ export function effectOnZookeeper(owner: Owner): Effect {
   if (replaced.length > 0 && staying < is) {
     consequences.push({
       about: "quorum",
-      text: `${count(replaced.length, "ZooKeeper server")} recreated at the same time: masters lose their sessions, the leading master restarts, and one is elected when ${is} ${is === 1 ? "server is" : "servers are"} back`,
+      text: `${count(replaced.length, "ZooKeeper server")} recreated at the same time: masters lose their sessions, the leading master restarts, and one is elected when ${is} ${plural(is, "server is", "servers are")} back`,
     });
     dangers.push("quorum-loss");
   } else if (replaced.length > 0) {
