@@ -1,0 +1,239 @@
+// Stand-ins answer for the stack, the engine and planChange. test/integration/library-updates.test.ts uses real ones.
+import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
+import { resourceArgs, contentsFor } from "../../../components/cluster-args";
+import { displacedClusters } from "../../../components/program/declared-clusters";
+import { planInProgram, refreshVariable } from "../../../components/program/plan-in-program";
+import { programUpdate } from "../../../components/program/update-steps";
+import { pullOnHosts, restartOutdatedApps } from "../../../core/change/app-images";
+import { type ChangeOptions, planChange } from "../../../core/change/change";
+import { driftWarning } from "../../../core/change/drift";
+import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
+import { restoreImages } from "../../../core/change/restore-images";
+import { failingNodes } from "../../../core/checks/failing-nodes";
+import { inspectRemoval } from "../../../core/checks/holdings";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { restoreFirewalls } from "../../../core/hosts/restore-firewalls";
+import { readDeclarations } from "../../../core/inventory/declarations";
+import { readApps, readDeployed, readIdentity, readRemains } from "../../../core/inventory/deployed";
+import { plannedExpiry } from "../../../core/inventory/planned-expiry";
+import { recordProgramPlan, recordProgramRegistry } from "../../../core/inventory/program-record";
+import { recordOwnPlace } from "../../../core/inventory/program-stack";
+import { assessChange, diffWithStack } from "../../../core/plan/assessment";
+import type { Deployed } from "../../../core/plan/cluster-change";
+import { LABEL } from "../../../core/plan/labels";
+import { recovered, recoveryRefusal } from "../../../core/plan/lost-plan";
+import { requestFor } from "../../../core/plan/request";
+import { ownStack } from "../../../components/hosts/connections";
+import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { withEnv } from "../../helpers/with-env";
+import { planOf, specOf } from "../plan/edits";
+import { deployedWith } from "../plan/requests";
+import { mock } from "node:test";
+
+interface Stack {
+  readonly deployed?: Deployed;
+  readonly labels?: Record<string, string>;
+  readonly declarations?: object;
+  readonly displaced?: object[];
+  readonly hasSteps?: boolean;
+  readonly isPreview?: boolean;
+}
+
+const component = { name: "mesos", cluster: {} as pulumi.Resource };
+const twoAgents = { agents: [{ count: 2 }] };
+const deployed = deployedWith(planOf(twoAgents));
+
+/** Plans in a program whose stack is as given, and returns what it logged, recorded and passed on. */
+async function inProgram(
+  settings: object,
+  stack: Stack = {},
+  configured = {},
+  own: typeof component | null = component,
+) {
+  const logs: string[] = [];
+  const steps: string[] = [];
+  for (const level of ["info", "warn"] as const)
+    mock.method(pulumi.log, level, (line: string) => Promise.resolve(logs.push(`${level}: ${line}`)));
+  mock.method(pulumi.runtime, "isDryRun", () => stack.isPreview === true);
+  standIn(ownStack, () => "org/project/dev");
+  standIn(readDeployed, () => stack.deployed);
+  standIn(readRemains, () => stack.labels && { labels: stack.labels, containers: new Map() });
+  standIn(readApps, () => []);
+  standIn(readIdentity, () => ({ identity: undefined, proof: { identities: [] } }));
+  standIn(readDeclarations, () => stack.declarations ?? {});
+  standIn(plannedExpiry, ({ ttl }: ClusterSpec) => (ttl === undefined ? undefined : "from the ttl"));
+  standIn(displacedClusters, () => stack.displaced ?? []);
+  standIn(inspectRemoval, (_, change: unknown) => change);
+  standIn(contentsFor, () => ({ secrets: {}, files: {} }));
+  standIn(programUpdate, () => ({
+    isRetry: false,
+    begin: stack.hasSteps === true ? () => undefined : undefined,
+  }));
+  standIn(driftWarning, () => "something has drifted");
+  const effects = [
+    recordOwnPlace,
+    restoreFirewalls,
+    restoreImages,
+    pullOnHosts,
+    restartOutdatedApps,
+    killForgottenProcesses,
+    recordProgramPlan,
+    recordProgramRegistry,
+  ];
+  for (const step of effects) standIn(step, () => void steps.push(step.name));
+  const planned = standIn(planChange, (spec: ClusterSpec, options: ChangeOptions) => {
+    const after = { spec, ownership: options.ownership, plan: planOf(settings) };
+    const review = { refused: [], warnings: [] };
+    return assessChange(requestFor(spec, options), {
+      after,
+      review,
+      diff: diffWithStack(options.deployed, after),
+      tasksAtRisk: [],
+      needsRefresh: true,
+    });
+  });
+  const passed = standIn(resourceArgs, () => ({}));
+  const args = await planInProgram(specOf(settings), configured, own ?? undefined);
+  await new Promise(setImmediate);
+  return {
+    args,
+    steps,
+    log: logs.join("\n"),
+    options: planned.map((call) => call[1] as ChangeOptions),
+    own: passed[0]![1],
+  };
+}
+
+describe("planning in a Pulumi program", () => {
+  afterEach(restoreFunctions);
+
+  const labels = { [LABEL.run]: "old-run", [LABEL.cell]: "old-cell" };
+  const config = { run: "configured", expires: "from the config" };
+  const owners = [
+    ["a new cluster", {}, {}, {}, ["stack-test", "test", undefined]],
+    ["a new cluster with a ttl", { ttl: "1h" }, {}, {}, ["stack-test", "test", "from the ttl"]],
+    [
+      "a new cluster with labels in the config",
+      { ttl: "1h" },
+      {},
+      config,
+      ["configured", "test", "from the config"],
+    ],
+    [
+      "an existing cluster that never expires",
+      {},
+      { deployed, labels },
+      config,
+      ["old-run", "old-cell", undefined],
+    ],
+    [
+      "an existing cluster that expires",
+      {},
+      { deployed, labels: { ...labels, [LABEL.expires]: "soon" } },
+      config,
+      ["old-run", "old-cell", "from the config"],
+    ],
+  ] as const;
+  for (const [title, settings, stack, configured, expected] of owners)
+    it(`labels ${title}`, async () => {
+      const { run, cell, expires } = (await inProgram(settings, stack, configured)).options[0]!.ownership;
+      assert.deepEqual([run, cell, expires], expected);
+    });
+
+  it("gives a cluster without a component the labels that the program names", async () => {
+    const { run, expires } = (await inProgram({}, { deployed, labels }, config, null)).options[0]!.ownership;
+    assert.deepEqual({ run, expires }, config);
+  });
+
+  it("warns about a danger and about drift, and only reports a harmless change", async () => {
+    const { log } = await inProgram({ marathon: "1.8.244" }, { deployed });
+    assert.match(
+      log,
+      /^info: changes to test:\n[^]*^warn: this change to test is dangerous:[^]*tasks-lost[^]*^warn: something has drifted/m,
+    );
+  });
+
+  for (const isDeleted of [true, false])
+    it(`${isDeleted ? "warns if" : "does not warn unless"} a new cluster takes the place of another`, async () => {
+      const displaced = [
+        { plan: { ...deployed.plan, cluster: "old" }, isDeleted: Promise.resolve(isDeleted) },
+      ];
+      assert.equal(
+        (await inProgram({}, { displaced })).log.includes("Pulumi creates an empty cluster, and deletes old"),
+        isDeleted,
+      );
+      restoreFunctions();
+      assert.doesNotMatch((await inProgram(twoAgents, { deployed, displaced })).log, /deletes old/);
+    });
+
+  const first = ["recordOwnPlace", "restoreFirewalls", "restoreImages"];
+  const last = ["recordProgramPlan", "recordProgramRegistry"];
+  const updates = [
+    ["nothing in a preview", { deployed, isPreview: true }, "", []],
+    ["the records and repairs for a new cluster", {}, "", [...first, "recordProgramRegistry"]],
+    [
+      "the end of forgotten processes, if the update has no steps of its own",
+      { deployed },
+      "",
+      [...first, "killForgottenProcesses", ...last],
+    ],
+    ["no such end if it has", { deployed, hasSteps: true }, "", [...first, ...last]],
+    [
+      "new images for the apps on request",
+      { deployed, hasSteps: true },
+      "true",
+      [...first, "pullOnHosts", "restartOutdatedApps", ...last],
+    ],
+  ] as const;
+  for (const [title, stack, refresh, expected] of updates)
+    it(`does, before Pulumi's own steps, ${title}`, async () => {
+      using _env = withEnv({ [refreshVariable]: refresh });
+      const { steps, options } = await inProgram(twoAgents, stack);
+      assert.deepEqual([steps, options[0]!.refresh], [expected, refresh !== ""]);
+    });
+
+  for (const isEarlier of [true, false])
+    it(`declares a cluster as ${isEarlier ? "an earlier release" : "this release"} did`, async () => {
+      const declarations = {
+        adoptUnprefixed: isEarlier,
+        ownProvider: isEarlier,
+        atRoot: isEarlier,
+        shortDiff: !isEarlier,
+      };
+      const { args, own } = await inProgram({}, { declarations });
+      assert.deepEqual(own, {
+        adoptUnprefixed: isEarlier,
+        parent: isEarlier ? undefined : component.cluster,
+      });
+      assert.deepEqual(
+        [args.adoptUnprefixed, args.acceptsProvider, args.shortDiff],
+        [isEarlier, !isEarlier, !isEarlier],
+      );
+    });
+
+  it("plans again from the containers if the stack has lost its plan, but records only a stored plan", async () => {
+    standIn(recovered, () => deployed);
+    const { options, log, steps } = await inProgram(twoAgents, { labels });
+    assert.deepEqual(
+      options.map((one) => one.deployed),
+      [undefined, deployed],
+    );
+    assert.match(log, /rebuilt from the containers/);
+    assert.ok(!steps.includes("recordProgramPlan"));
+  });
+
+  it("then refuses to replace a container unless it is failing", async () => {
+    const attempt = (failing: string[]) => {
+      restoreFunctions();
+      standIn(recovered, () => deployed);
+      standIn(failingNodes, (_, keys: Set<string>) => new Set(failing.filter((key) => keys.has(key))));
+      standIn(recoveryRefusal, (_, __, keys: Set<string>) =>
+        keys.has("agent-2") ? undefined : "agent-2 would be replaced",
+      );
+      return inProgram(twoAgents, { labels });
+    };
+    await assert.rejects(attempt([]), /agent-2 would be replaced/);
+    assert.equal((await attempt(["agent-2"])).options.length, 2);
+  });
+});
