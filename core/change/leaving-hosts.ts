@@ -14,7 +14,7 @@ import { recordedHosts } from "../inventory/host-record";
 import { lookFor } from "../inventory/sighting";
 import { hostId, isSameHost } from "../plan/logical-names";
 import { draftRefusal, lostNodes } from "../plan/draft";
-import { type RemoteInputs } from "../plan/inputs";
+import type { RemoteInputs } from "../plan/inputs";
 
 /** @throws PreconditionError if too few ZooKeeper servers or masters would keep their data */
 export function requireSafeMoves(

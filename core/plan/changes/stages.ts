@@ -67,7 +67,9 @@ export function stagesOf(
 
 /** Describes a stage for a plan or a progress line. */
 export function stageText({ keys, replaces }: Stage, to: string): string {
-  const how = replaces ? `in ${plural(keys.length, "a new container", "new containers")}` : `inside ${plural(keys.length, "its container", "their containers")}`;
+  const how = replaces
+    ? `in ${plural(keys.length, "a new container", "new containers")}`
+    : `inside ${plural(keys.length, "its container", "their containers")}`;
   return `${keys.join(" and ")} ${plural(keys.length, "becomes", "become")} Mesos ${to} ${how}`;
 }
 

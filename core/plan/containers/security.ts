@@ -13,6 +13,7 @@ import type { ContainerPlan, NodeTls, UploadPlan } from "../types";
 import type { Planned } from "./container";
 import { authorityFile, certificateFile, keyFile, tlsVariables } from "./tls-settings";
 import { flagFilePath, type Flag, type UserFlags } from "./user-flags";
+import { parseJson } from "../../base/json";
 
 export const tokenKeyFile = "/etc/mesos-matrix/token-key";
 
@@ -164,10 +165,6 @@ function nodeTls(env: ContainerPlan["env"]): NodeTls {
 }
 
 function inlineObject(text: string | undefined): object | undefined {
-  try {
-    const value: unknown = JSON.parse(text ?? "");
-    return typeof value === "object" && value !== null ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(text ?? "");
+  return typeof value === "object" && value !== null ? value : undefined;
 }

@@ -1,5 +1,5 @@
 // Which hidden values are searched for in other text, and what they may look like there.
-import { stringsOf } from "../../base/json";
+import { parseJson, stringsOf } from "../../base/json";
 import { CredentialsError, parseCredentials } from "../../mesos/flags/credentials";
 
 /** Anything shorter would match unrelated text. A declared secret is worth that risk from four characters on. */
@@ -91,11 +91,7 @@ export function xmlEscaped(text: string): string {
 /** Parses text that is a JSON object or array. Returns undefined for any other text. */
 export function jsonIn(text: string): object | undefined {
   if (!/^\s*(?:\{\s*"|\[\s*["{])/.test(text)) return undefined;
-  try {
-    return JSON.parse(text) as object;
-  } catch {
-    return undefined;
-  }
+  return parseJson(text) as object | undefined;
 }
 
 /** Short lines are left out, because they are mostly brackets. */

@@ -38,15 +38,15 @@ import { planOf, specOf } from "../plan/edits";
 import { deployedWith, onHosts, ownership } from "../plan/requests";
 
 const healthy = {
-  refused: [] as object[],
+  refused: [] as readonly object[],
   engine: { cgroup: "v1", logDriver: "journald" } as object,
-  failing: [] as string[],
-  outgrown: [] as string[],
-  running: [] as string[],
+  failing: [] as readonly string[],
+  outgrown: [] as readonly string[],
+  running: [] as readonly string[],
   isFullyRunning: true,
   hasDirectSocket: false,
   /** Overrides for the ssh hosts, by their place in the list. */
-  hosts: [] as object[],
+  hosts: [] as readonly object[],
 };
 
 function machine(change: Partial<typeof healthy> = {}) {
@@ -213,7 +213,7 @@ describe("planChange", () => {
   ] as const;
   for (const [title, facts, keys] of inPlace)
     it(`changes a flag in place on ${title}`, async () => {
-      const { libmesos, passwords } = machine(facts as object);
+      const { libmesos, passwords } = machine(facts);
       assert.deepEqual([...changingPrograms(before, (await plan(newFlag, { deployed })).after.plan)], keys);
       assert.deepEqual([libmesos.length, passwords[0]![1]], [1, true]);
     });
@@ -288,7 +288,7 @@ describe("planChange", () => {
   ] as const;
   for (const [title, settings, facts, expected] of cgroups)
     it(`finds the hosts that have only cgroup v2, for ${title}`, async () => {
-      machine(facts as object);
+      machine(facts);
       const asked = standIn(dockerInputs, () => undefined);
       await plan(settings);
       assert.deepEqual((asked[0]![1] as { cgroupV2Hosts: string[] }).cgroupV2Hosts, expected);
@@ -298,12 +298,17 @@ describe("planChange", () => {
     [false, ["agent-1"]],
     [true, []],
   ] as const)
-    it(`${refresh ? "tries the engine's rights again with --refresh-images" : "takes running agents as proof of the engine's rights"}`, async () => {
-      const { rights } = machine({ running: ["test-agent-1"] });
-      await plan(dockerTasks, { deployed: deployedWith(planOf(dockerTasks)), refresh });
-      assert.deepEqual(
-        (rights[0]![2] as ContainerPlan[]).map(({ key }) => key),
-        expected,
-      );
-    });
+    it(
+      refresh
+        ? "tries the engine's rights again with --refresh-images"
+        : "takes running agents as proof of the engine's rights",
+      async () => {
+        const { rights } = machine({ running: ["test-agent-1"] });
+        await plan(dockerTasks, { deployed: deployedWith(planOf(dockerTasks)), refresh });
+        assert.deepEqual(
+          (rights[0]![2] as ContainerPlan[]).map(({ key }) => key),
+          expected,
+        );
+      },
+    );
 });

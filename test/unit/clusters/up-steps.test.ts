@@ -1,0 +1,268 @@
+// Stand-ins answer for the stack, planChange and the worker. test/e2e/up.test.ts uses real ones.
+import assert from "node:assert/strict";
+import { applyInStages, findStages } from "../../../automation/clusters/update/in-stages";
+import { proveAgain } from "../../../automation/clusters/update/prove-again";
+import { requireNeverWarm } from "../../../automation/clusters/warm/blueprint";
+import { deployedUnlessAbandoned } from "../../../automation/operations/abandoned";
+import type { Caller } from "../../../automation/operations/caller";
+import { applyUp, planUp, type UpRequest } from "../../../automation/operations/up";
+import type { UpJob } from "../../../automation/worker/protocol";
+import { startWorker, withSignalForwarding } from "../../../automation/worker/spawn";
+import { pullOnHosts, restartOutdatedApps } from "../../../core/change/app-images";
+import { type ChangeOptions, planChange } from "../../../core/change/change";
+import { engineFacts } from "../../../core/checks/engine-review";
+import { prepareLibmesos } from "../../../core/checks/libmesos";
+import type { ClusterSpec } from "../../../core/config/spec";
+import { changeRecord } from "../../../core/inventory/cluster-record";
+import { unchangedStack, localPlan } from "../../../core/inventory/deployed";
+import { holdCluster, requireHoldable } from "../../../core/inventory/holds/hold";
+import { extendCluster } from "../../../core/inventory/lease";
+import type { Deployed } from "../../../core/plan/cluster-change";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { installPlugins } from "../../../core/pulumi/plugins";
+import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { planOf, specOf } from "../plan/edits";
+import { deployedWith, ownership } from "../plan/requests";
+
+const settings = { marathon: "1.8.244", apps: [{ id: "/web", cmd: "sleep 1", cpus: 0.1, mem: 32 }] };
+const plan = planOf(settings);
+const deployed = deployedWith(plan);
+const expiring = deployedWith(plan, { ownership: { ...ownership, expires: "2030-01-01T00:00:00Z" } });
+
+interface World {
+  readonly deployed?: Deployed;
+  readonly unchanged?: boolean;
+  readonly recorded?: ClusterPlan;
+  readonly outcome?: object;
+  readonly stages?: number;
+  readonly isOvertaken?: boolean;
+  readonly appProblem?: string;
+}
+
+/** Plans and applies a request, and returns the steps that could change something. */
+async function up(request: Partial<UpRequest>, world: World = {}) {
+  const steps: string[] = [];
+  const nothing = (): undefined => undefined;
+  const step = (real: (...args: never[]) => unknown, answer?: unknown) =>
+    standIn(real, () => (steps.push(real.name), answer));
+  const outcome = world.outcome ?? { kind: "ready" };
+  for (const check of [
+    requireNeverWarm,
+    requireHoldable,
+    engineFacts,
+    prepareLibmesos,
+    installPlugins,
+    holdCluster,
+  ])
+    standIn(check, nothing);
+  standIn(localPlan, () => world.recorded);
+  standIn(unchangedStack, () => (world.isOvertaken === true ? undefined : {}));
+  standIn(findStages, () => Array.from({ length: world.stages ?? 0 }));
+  standIn(withSignalForwarding, () => ({ answer: outcome }));
+  const found = standIn(deployedUnlessAbandoned, () => world.deployed);
+  const planning = standIn(planChange, (spec: ClusterSpec, options: ChangeOptions) => ({
+    before: options.deployed,
+    after: { spec, plan },
+    unchanged: world.unchanged === true,
+  }));
+  const jobs = step(startWorker);
+  step(proveAgain, outcome);
+  step(applyInStages, outcome);
+  step(pullOnHosts);
+  step(restartOutdatedApps, world.appProblem);
+  step(changeRecord);
+  step(extendCluster);
+  const caller = {
+    signal: new AbortController().signal,
+    say: nothing,
+    warn: nothing,
+    working: nothing,
+    rest: nothing,
+  } as unknown as Caller;
+  const planned = await planUp(specOf(settings), { given: undefined, ...request }, caller);
+  const applied = await applyUp(planned, caller);
+  return {
+    planned,
+    applied,
+    steps,
+    isToStay: found[0]![1],
+    options: planning[0]![1] as ChangeOptions,
+    job: jobs[0]?.[0] as UpJob | undefined,
+  };
+}
+
+describe("mesos-matrix up", () => {
+  afterEach(restoreFunctions);
+
+  const lives = [
+    ["a new cluster", {}, {}, { keep: false, isTemporary: false, isToStay: true }],
+    ["a new cluster for a test", { hasTest: true }, {}, { keep: false, isTemporary: true, isToStay: false }],
+    [
+      "such a cluster with --keep",
+      { hasTest: true, keep: true },
+      {},
+      { keep: true, isTemporary: false, isToStay: true },
+    ],
+    [
+      "an existing cluster that runs a test",
+      { hasTest: true },
+      { deployed },
+      { keep: true, isTemporary: false, isToStay: false },
+    ],
+    [
+      "a cluster of which nothing is left",
+      { hasTest: true },
+      { deployed: { ...deployed, ownership: undefined } },
+      { keep: false, isTemporary: true, isToStay: false },
+    ],
+  ] as const;
+  for (const [title, request, world, expected] of lives)
+    it(`${expected.isTemporary ? "ties" : "does not tie"} ${title} to its process`, async () => {
+      const { planned, isToStay, options, job } = await up(request, world);
+      assert.deepEqual({ keep: planned.keep, isTemporary: planned.isTemporary, isToStay }, expected);
+      assert.deepEqual(
+        [options.ownership.owner !== undefined, job?.keepFailed],
+        [expected.isTemporary, expected.keep],
+      );
+    });
+
+  it("keeps an existing cluster's labels, and passes the flags on to the planner", async () => {
+    const { options } = await up({ refreshImages: true, fixedPorts: true, isUpgrade: true }, { deployed });
+    assert.deepEqual(
+      [options.ownership, options.refresh, options.fixedPorts, options.inStages],
+      [deployed.ownership, true, true, true],
+    );
+    restoreFunctions();
+    const plain = (await up({}, { deployed })).options;
+    assert.deepEqual([plain.refresh, plain.inStages], [false, false]);
+  });
+
+  it("refuses --ttl for a cluster that never expires", async () => {
+    await assert.rejects(up({ ttl: 60 }, { deployed }), /was created without a ttl/);
+  });
+
+  for (const [title, request, world, expected] of [
+    ["a new cluster's test", { hasTest: true }, {}, true],
+    ["a new cluster without a test", {}, {}, undefined],
+    ["an existing cluster's test", { hasTest: true }, { deployed }, undefined],
+  ] as const)
+    it(`${expected ? "leaves" : "does not leave"} the start of the user's containers to ${title}`, async () => {
+      const { job, applied } = await up(request, world);
+      assert.deepEqual([job?.startsContainers, applied.isFresh], [expected, !("deployed" in world)]);
+    });
+
+  const failed = { kind: "not-ready", message: "no" };
+  const other = planOf({});
+  const ways = [
+    ["runs Pulumi for a change", {}, { deployed }, ["startWorker", "changeRecord"], "ready"],
+    [
+      "only checks an unchanged cluster",
+      {},
+      { deployed, unchanged: true, recorded: plan },
+      ["proveAgain", "changeRecord"],
+      "ready",
+    ],
+    [
+      "does so without a record too",
+      {},
+      { deployed, unchanged: true },
+      ["proveAgain", "changeRecord"],
+      "ready",
+    ],
+    [
+      "runs Pulumi if a colleague's change has outdated the record",
+      {},
+      { deployed, unchanged: true, recorded: other },
+      ["startWorker", "changeRecord"],
+      "ready",
+    ],
+    [
+      "upgrades in one update if it has no stages",
+      { isUpgrade: true },
+      { deployed },
+      ["startWorker", "changeRecord"],
+      "ready",
+    ],
+    [
+      "upgrades in stages otherwise",
+      { isUpgrade: true },
+      { deployed, stages: 2 },
+      ["applyInStages", "changeRecord"],
+      "ready",
+    ],
+    [
+      "uses no stages for other updates",
+      {},
+      { deployed, stages: 2 },
+      ["startWorker", "changeRecord"],
+      "ready",
+    ],
+    [
+      "does not upgrade a cluster that another command has changed",
+      { isUpgrade: true },
+      { deployed, stages: 2, isOvertaken: true, recorded: plan },
+      [],
+      "locked",
+    ],
+    [
+      "records the file of a failed update that has begun",
+      {},
+      { deployed, outcome: failed, recorded: plan },
+      ["startWorker", "changeRecord"],
+      "not-ready",
+    ],
+    [
+      "keeps the earlier file if it has not",
+      {},
+      { deployed, outcome: failed, recorded: other },
+      ["startWorker"],
+      "not-ready",
+    ],
+    [
+      "extends an existing cluster",
+      { ttl: 60 },
+      { deployed: expiring },
+      ["startWorker", "changeRecord", "extendCluster"],
+      "ready",
+    ],
+    ["does not extend a new one", { ttl: 60 }, {}, ["startWorker", "changeRecord"], "ready"],
+    [
+      "does not extend one that failed",
+      { ttl: 60 },
+      { deployed: expiring, outcome: failed },
+      ["startWorker"],
+      "not-ready",
+    ],
+    [
+      "restarts apps with new images after the update",
+      { refreshImages: true },
+      { deployed },
+      ["pullOnHosts", "startWorker", "changeRecord", "restartOutdatedApps"],
+      "ready",
+    ],
+    [
+      "fails if they do not come back",
+      { refreshImages: true },
+      { deployed, appProblem: "no" },
+      ["pullOnHosts", "startWorker", "changeRecord", "restartOutdatedApps"],
+      "not-ready",
+    ],
+    [
+      "restarts none after a failed update",
+      { refreshImages: true },
+      { deployed, outcome: failed },
+      ["pullOnHosts", "startWorker"],
+      "not-ready",
+    ],
+  ] as const;
+  for (const [title, request, world, expected, kind] of ways)
+    it(title, async () => {
+      const { steps, applied } = await up(request, world);
+      assert.deepEqual([steps, applied.up.kind], [expected, kind]);
+    });
+
+  it("returns the plan that the worker used, if it had to choose another subnet", async () => {
+    const moved = { plan: other };
+    assert.equal((await up({}, { outcome: { kind: "ready", moved } })).applied.prepared, moved);
+  });
+});
