@@ -3,7 +3,7 @@
 // resources behind, but no running processes.
 import "../core/system/patches";
 import {
-  runnerDiedReason,
+  removesAfter,
   stackOf,
   type Answers,
   type CellOutcome,
@@ -81,7 +81,7 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
     onReplanned: (instead) => (change = instead),
   });
   if (outcome.kind === "ready") return change === job.change ? outcome : { ...outcome, moved: change.after };
-  if (outcome.kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason) return outcome;
+  if (!removesAfter(outcome, job.keepFailed, signal.reason)) return outcome;
   progress("destroy", `removing ${stackOf(job)}`);
   const identity = identityOf(change.after.ownership);
   const { left } = await remove(
@@ -102,7 +102,7 @@ async function hosts(job: HostsJob, context: JobContext): Promise<UpOutcome> {
   const { makeHostsStack } = await import("./clusters/machines/machines-stack.js");
   const onProgress = (text: string): void => progress("create", text);
   const up = await makeHostsStack(job, { signal, onProgress });
-  if (up.kind === "ready" || up.kind === "locked" || signal.reason === runnerDiedReason) return up;
+  if (up.kind === "ready" || !removesAfter(up, false, signal.reason)) return up;
   const { left } = await remove(job.name, {}, context);
   if (left.length === 0) return up;
   return { ...up, message: `${up.message}\ncould not be removed: ${left.join(", ")}` };

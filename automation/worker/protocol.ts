@@ -11,7 +11,7 @@ import type { Removal, RemoveOptions } from "../clusters/removal/remove-cluster"
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
 import type { HostsOrder } from "../../core/hosts/gcp/hosts-order";
-import type { UpOutcome } from "../../core/pulumi/up-outcome";
+import type { UpFailure, UpOutcome } from "../../core/pulumi/up-outcome";
 import type { Build, CellResult } from "../report/run-report";
 import type { Warning } from "../report/warnings";
 
@@ -115,6 +115,11 @@ export interface Abort {
  * cluster. `ls` still lists the cluster, and `down` can remove it.
  */
 export const runnerDiedReason = "the runner is gone";
+
+/** Whether a worker removes what its failed job has created. A locked stack is another process's, and has not changed. */
+export function removesAfter({ kind }: UpFailure, keepFailed: boolean, abortReason: unknown): boolean {
+  return kind !== "locked" && !keepFailed && abortReason !== runnerDiedReason;
+}
 
 /**
  * The phases of a job. `images` uploads images to the cluster's hosts, `create` creates the containers, and

@@ -16,6 +16,7 @@ import { findVeteran, isAmong, type EnsembleMember, membersOf } from "../readine
 import { downNodes } from "../checks/stopped-nodes";
 import { leavingMasters } from "./relocation";
 import type { RetryOptions } from "./step";
+import { plural } from "../base/text";
 
 /**
  * Takes the steps that must come before Pulumi changes a running cluster.
@@ -67,7 +68,7 @@ async function requireZookeeperServers(cluster: string, readiness: ReadinessPlan
   if (silent.length === 0) return;
   throw new PreconditionError(
     [
-      `nothing changed: ${silent.map(({ key }) => key).join(" and ")} ${silent.length === 1 ? "is" : "are"} down, and ZooKeeper servers can join or leave only while all of them are up`,
+      `nothing changed: ${silent.map(({ key }) => key).join(" and ")} ${plural(silent.length, "is", "are")} down, and ZooKeeper servers can join or leave only while all of them are up`,
       `run mesos-matrix start ${cluster}, then try again`,
     ].join("\n"),
   );

@@ -84,10 +84,6 @@ async function removeFramework(
   leader: NodeObservation,
   links: HostLinks,
 ): Promise<void> {
-  const isMarathon = ({ name, hostname }: ListedFramework): boolean =>
-    marathons.some(
-      (one) => name === marathonFrameworkName(one) && hostname === marathonFlag(one, "hostname"),
-    );
   const to = await queryTarget(leader, links);
   const { value, failure } = await askNode<{ readonly frameworks: readonly ListedFramework[] }>(
     leader,
@@ -95,11 +91,23 @@ async function removeFramework(
     links,
   );
   if (to === undefined || value === undefined) throw new Error(failure);
-  for (const { id } of value.frameworks.filter(isMarathon)) {
+  for (const { id } of frameworksOfMarathon(marathons, value.frameworks)) {
     const form = new URLSearchParams({ frameworkId: id });
     const first = await postAsUser(to, "/master/teardown", form);
     // The endpoint had another name before Mesos 0.23.
     const { status, body } = first.status === 404 ? await postAsUser(to, "/master/shutdown", form) : first;
     if (status !== 200) throw new Error(`${leader.node.key} did not remove its framework: ${status} ${body}`);
   }
+}
+
+/** A name is not enough, because a user may run a Marathon of their own. */
+export function frameworksOfMarathon(
+  marathons: readonly ContainerPlan[],
+  listed: readonly ListedFramework[],
+): ListedFramework[] {
+  return listed.filter(({ name, hostname }) =>
+    marathons.some(
+      (one) => name === marathonFrameworkName(one) && hostname === marathonFlag(one, "hostname"),
+    ),
+  );
 }

@@ -4,6 +4,7 @@ import { allWarm } from "../../../core/inventory/warm-record";
 import { removeWarm } from "../../clusters/warm/remove-warm";
 import type { Interruption } from "../../terminal/interruption";
 import { print, rest, say, warn, working } from "../messages";
+import { count } from "../../../core/base/text";
 
 interface Outcome {
   readonly cluster: string;
@@ -32,7 +33,7 @@ export async function downWarmCommand(
     return { cluster, removed: left.length === 0, inUse: false };
   };
   if (names.length === 0) say("there are no warm clusters; nothing to remove");
-  else working(`removing ${names.length} warm ${names.length === 1 ? "cluster" : "clusters"}`);
+  else working(`removing ${count(names.length, "warm cluster")}`);
   const outcomes = await Promise.all(names.sort().map(remove)).finally(rest);
   if (options.json === true) print(`${JSON.stringify(outcomes, null, 2)}\n`);
   return outcomes.every(({ removed, inUse }) => removed || inUse) ? 0 : 1;

@@ -11,7 +11,6 @@ import { guardsIn, type StackState } from "../../../core/pulumi/state";
 /** Pulumi drops an option that the program does not repeat. Commands may lose it, because changes replace them. */
 export function repeatGuards({ resources = [] }: StackState = {}): void {
   const guarded = resources.filter((one) => /^(?:docker|gcp):/.test(one.type) && guardsIn([one]).length > 0);
-  if (guarded.length === 0) return;
   pulumi.runtime.registerStackTransformation(({ type, name, props, opts }) => {
     const own = name.slice(name.indexOf("/") + 1);
     const stored = guarded.find((one) => one.type === type && typeAndName(one.urn)[1] === own);

@@ -51,16 +51,25 @@ export async function findStages({ before, after }: ClusterChange, signal: Abort
 export async function applyInStages(
   { before, after }: ClusterChange,
   stages: readonly Stage[],
-  { to, apply, onStep, signal }: StageOptions,
+  options: StageOptions,
 ): Promise<UpOutcome> {
+  const { apply, signal } = options;
   const from = before?.applied;
   if (from === undefined) throw new Error("only a cluster that was ready can be upgraded in stages");
   const { spec, ownership, plan } = after;
-  const applyWith = async (held: Omit<HeldBack, "from">): Promise<UpOutcome> => {
+  return takeStages(stages, options, async (held) => {
     const { deployed, stack } = (await readWithStack(spec.name)) ?? {};
     const given = { deployed, ownership, images: plan.images, heldBack: { from, ...held } };
     return apply(await planChange(spec, { ...given, say: () => undefined, signal }), stack);
-  };
+  });
+}
+
+/** @param applyWith applies the upgrade to all nodes but those that are held back */
+export async function takeStages(
+  stages: readonly Stage[],
+  { to, onStep, signal }: Omit<StageOptions, "apply">,
+  applyWith: (held: Omit<HeldBack, "from">) => Promise<UpOutcome>,
+): Promise<UpOutcome> {
   let up: UpOutcome = { kind: "ready" };
   for (const [i, stage] of stages.entries()) {
     signal.throwIfAborted();

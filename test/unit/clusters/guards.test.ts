@@ -10,6 +10,7 @@ import {
   type SeenObject,
 } from "../../../core/plan/guards/recovery";
 import { judgeName, reserverLabel, untilLabel } from "../../../core/plan/guards/reservation";
+import { isUnseen, unseenText, waysToStack } from "../../../core/plan/guards/unseen";
 import { LABEL } from "../../../core/plan/labels";
 
 const many = { numRuns: 3000 };
@@ -70,6 +71,26 @@ describe("a stack's locks", () => {
       },
     );
     fc.assert(property, many);
+  });
+
+  it("are released if they were taken within 30 seconds of that process's start", () => {
+    const isReleased = (time: number): boolean =>
+      "release" in judgeLocks([lockOf({ ...ours, time })], [ours]);
+    assert.deepEqual([130_000, 131_000].map(isReleased), [true, false]);
+  });
+
+  it("are released if they were cut off, but only on a full disk", () => {
+    const cutOff: StackLock = { id: "empty", isCutOff: true };
+    assert.deepEqual(judgeLocks([cutOff], [], true), { release: ["empty"] });
+    assert.deepEqual(judgeLocks([cutOff], []), { holder: "another update", isOurs: false });
+  });
+
+  it("name their holder, and whether it is our own running process", () => {
+    const holder = { ...ours, time: 100_000, username: "jane", timestamp: "12:00:00.123Z" };
+    assert.deepEqual(judgeLocks([{ id: "a", holder }], [{ ...ours, life: "lives" }]), {
+      holder: "jane on runner (process 57, since 12:00:00Z)",
+      isOurs: true,
+    });
   });
 
   it("are released after our own Pulumi was killed", () => {
@@ -143,6 +164,18 @@ describe("a recovery", () => {
     fc.assert(property, many);
   });
 
+  const nodes = (...numbers: number[]): SeenObject[] => numbers.map((n) => object("container", n, own));
+  const helper = { ...object("container", 9, own, true), labels: { [LABEL.role]: "recorder" } };
+  for (const [objection, objects, unseen, hasPlan] of [
+    ["cannot be compared with h1, h2", [], ["h1", "h2"], true],
+    ["has no plan", nodes(0), [], false],
+    ["lacks c-1, c-2, c-3", [...nodes(3, 0, 1, 2, 1), helper], [], true],
+    ["lacks c-1, c-2, c-3 and 2 more", nodes(1, 2, 3, 4, 5), [], true],
+  ] as const)
+    it(`says of a copy that it ${objection}`, () => {
+      assert.equal(restoreObjection({ copy: { ids: ["id-0"], hasPlan }, seen: objects, unseen }), objection);
+    });
+
   it("removes exactly the stack's own nodes and networks that its state lacks", () => {
     const property = fc.property(seen, ids, (all, recorded) => {
       const expected = all.filter(
@@ -153,6 +186,38 @@ describe("a recovery", () => {
     });
     fc.assert(property, many);
   });
+});
+
+describe("a stack", () => {
+  for (const [wasCreated, found, isRecordedPlace, expected] of [
+    [true, "nothing", true, true],
+    [undefined, "nothing", true, true],
+    [false, "nothing", false, false],
+    [true, "an empty stack", true, false],
+    [true, "an empty stack", false, true],
+    [true, "the cluster", false, false],
+  ] as const)
+    it(`${expected ? "is" : "is not"} unseen if its creation is ${wasCreated}, and ${isRecordedPlace ? "the recorded" : "another"} place has ${found}`, () => {
+      assert.equal(isUnseen({ wasCreated, found, isRecordedPlace }), expected);
+    });
+
+  for (const [stack, isInService, finding, ways] of [
+    [
+      "acme/p/c",
+      true,
+      "this login does not see its stack acme/p/c in B",
+      [waysToStack.service, waysToStack.backend],
+    ],
+    [undefined, true, "this login does not see its stack in B", [waysToStack.service, waysToStack.backend]],
+    [undefined, false, "its stack is not in B", [waysToStack.backend]],
+  ] as const)
+    it(`is reported with "${finding}", and the ways to find it before the way to give it up`, () => {
+      assert.deepEqual(unseenText("c", { stack, backend: "B", isInService }).split("\n"), [
+        `c may still run, but ${finding}`,
+        ...ways,
+        "if its state is lost, remove the cluster: mesos-matrix down c --without-state",
+      ]);
+    });
 });
 
 describe("a cluster's name", () => {

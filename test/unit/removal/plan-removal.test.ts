@@ -217,6 +217,11 @@ describe("the steps of a removal", () => {
       { lastUpdateFailed: true },
       `${claim} detach-others kill-forgotten-processes remove-unrecorded destroy ${end}`,
     ],
+    [
+      "a local one, if only a host has a namesake",
+      { seen: sighting([master], { others: [namesake(host(1))] }) },
+      `destroy ${end}`,
+    ],
     ["one with a damaged state", { found: damaged }, `restore-state destroy ${end}`],
     [
       "one with a namesake",

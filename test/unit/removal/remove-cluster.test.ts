@@ -6,6 +6,7 @@ import { LABEL } from "../../../core/plan/labels";
 import { otherId, ownId, resource } from "./fixtures";
 import { ScriptedMachine } from "./scripted-machine";
 
+const name = "doomed";
 const master = resource("Container", "c-master-1");
 const everything = ["c-master-1", "stack", "record"];
 const failing = (command: string, reason: string): string =>
@@ -19,9 +20,9 @@ const asked = (more: Partial<DownOptions> = {}): DownOptions => ({
 describe("on a machine with a lasting cluster,", () => {
   let machine: ScriptedMachine;
   beforeEach(() => {
-    machine = new ScriptedMachine();
-    machine.record("c");
-    machine.stack("c", [master]);
+    machine = new ScriptedMachine(name);
+    machine.record(name);
+    machine.stack(name, [master]);
     machine.container("c-master-1");
   });
   afterEach(() => machine[Symbol.dispose]());
@@ -31,7 +32,7 @@ describe("on a machine with a lasting cluster,", () => {
 
   describe("removeCluster", () => {
     it("has Pulumi destroy it, and then removes what is left, the stack and the record", async () => {
-      assert.deepEqual(await removeCluster("c"), []);
+      assert.deepEqual(await removeCluster(name), []);
       assert.deepEqual(
         [verbs(), machine.remains()],
         [["pulumi destroy", "docker container rm c-master-1"], []],
@@ -39,27 +40,27 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("needs no Pulumi if it is a test's", async () => {
-      machine.record("c", { ownership: { run: ownId, owner: "1.1@elsewhere" } });
-      assert.deepEqual(await removeCluster("c"), []);
+      machine.record(name, { ownership: { run: ownId, owner: "1.1@elsewhere" } });
+      assert.deepEqual(await removeCluster(name), []);
       assert.deepEqual([verbs(), machine.remains()], [["docker container rm c-master-1"], []]);
     });
 
     it("changes nothing if a resource is protected", async () => {
-      machine.stack("c", [{ ...master, protect: true }]);
+      machine.stack(name, [{ ...master, protect: true }]);
       assert.match(
-        (await removeCluster("c", { isTemporary: true })).join(),
-        /^all of c: Pulumi protects container/,
+        (await removeCluster(name, { isTemporary: true })).join(),
+        /^all of doomed: Pulumi protects container/,
       );
       assert.deepEqual([verbs(), machine.remains()], [[], everything]);
     });
 
     for (const [reason, remedy] of [
-      ["the engine is busy", /remove it by label: mesos-matrix down c --without-state$/],
+      ["the engine is busy", /remove it by label: mesos-matrix down doomed --without-state$/],
       ["incorrect passphrase", /passphrase that the stack was created with$/],
     ] as const)
       it(`removes nothing by label if the destroy fails with "${reason}"`, async () => {
         machine.pulumi(failing("destroy", reason));
-        assert.match((await removeCluster("c")).join(), remedy);
+        assert.match((await removeCluster(name)).join(), remedy);
         assert.deepEqual(machine.remains(), everything);
       });
 
@@ -68,22 +69,22 @@ describe("on a machine with a lasting cluster,", () => {
       ["incorrect passphrase", everything],
     ] as const)
       it(`leaves ${remains.length} parts of a temporary cluster on hosts if the destroy fails with "${reason}"`, async () => {
-        machine.record("c", { target: "ssh" });
+        machine.record(name, { target: "ssh" });
         machine.pulumi(failing("destroy", reason));
-        await removeCluster("c", { isTemporary: true });
+        await removeCluster(name, { isTemporary: true });
         assert.deepEqual([verbs()[0], machine.remains()], ["pulumi destroy", remains]);
       });
 
     it("keeps the stack and the record while a container is left", async () => {
       machine.write("stuck", "");
-      assert.match((await removeCluster("c")).join(), /^container c-master-1/);
+      assert.match((await removeCluster(name)).join(), /^container c-master-1/);
       assert.deepEqual(machine.remains(), everything);
     });
 
     it("claims the stack, and frees the network and the volumes, before the destroy", async () => {
       machine.networkWith("mine");
       machine.container("c-new");
-      await removeCluster("c");
+      await removeCluster(name);
       const before = verbs().slice(0, verbs().indexOf("pulumi destroy"));
       assert.deepEqual(
         [before[0], before[1], before.at(-1)],
@@ -93,31 +94,31 @@ describe("on a machine with a lasting cluster,", () => {
 
     it("removes an attached container on request", async () => {
       machine.networkWith("mine");
-      await removeCluster("c", { removeAttached: true });
+      await removeCluster(name, { removeAttached: true });
       assert.equal(verbs()[1], "docker container rm mine");
     });
 
     it("stops the user's containers first", async () => {
       const nodes = [{ key: "db", container: "c-db", role: "user", user: { dependsOn: [], ports: [] } }];
-      machine.record("c", {
-        plan: { cluster: "c", containers: [], hosts: [], apps: [], readiness: { nodes } },
+      machine.record(name, {
+        plan: { cluster: name, containers: [], hosts: [], apps: [], readiness: { nodes } },
       });
       machine.container("c-db");
-      await removeCluster("c", { isTemporary: true });
+      await removeCluster(name, { isTemporary: true });
       assert.match(verbs()[0] ?? "", /stop .*c-db/);
     });
 
     it("kills the processes of stopped nodes after a failed update", async () => {
-      machine.record("c", { applied: false });
+      machine.record(name, { applied: false });
       machine.container("c-master-1", { status: "created" });
-      await removeCluster("c", { isTemporary: true });
+      await removeCluster(name, { isTemporary: true });
       assert.match(machine.calls()[0] ?? "", /^docker run .*--pid host/);
     });
 
     it("stops nothing if Pulumi refuses the claim", async () => {
       machine.networkWith("mine");
       machine.pulumi(failing("refresh", "incorrect passphrase"));
-      assert.match((await removeCluster("c")).join(), /^all of c: .*incorrect passphrase/);
+      assert.match((await removeCluster(name)).join(), /^all of doomed: .*incorrect passphrase/);
       assert.deepEqual(verbs(), ["pulumi refresh"]);
     });
 
@@ -127,14 +128,14 @@ describe("on a machine with a lasting cluster,", () => {
     ] as const)
       it(`removes only ${identity === ownId ? "the stack's cluster" : "a namesake"}, given its identity`, async () => {
         addNamesake();
-        assert.deepEqual(await removeCluster("c", { identity }), []);
+        assert.deepEqual(await removeCluster(name, { identity }), []);
         assert.deepEqual(machine.remains(), remains);
       });
 
     it("keeps the stack of machines that it cannot delete in two tries", async () => {
-      machine.record("c", { target: "gcp" });
+      machine.record(name, { target: "gcp" });
       machine.pulumi(`${failing("destroy", "quota")} *export*) echo '{}' ;;`);
-      assert.match((await removeCluster("c")).join(), /quota/);
+      assert.match((await removeCluster(name)).join(), /quota/);
       assert.deepEqual(
         [verbs().filter((verb) => verb === "pulumi destroy").length, machine.remains()],
         [2, everything],
@@ -142,41 +143,41 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("forgets only the clusters that ran on a pool, with the pool", async () => {
-      machine.record("c", { target: "gcp", plan: undefined });
+      machine.record(name, { target: "gcp", plan: undefined });
       machine.pulumi("*export*) echo '{}' ;;");
-      for (const [name, hostsFrom] of Object.entries({ guest: "c", stranger: "d" })) {
-        machine.record(name, { hostsFrom });
-        machine.stack(name, []);
+      for (const [guest, hostsFrom] of Object.entries({ guest: name, stranger: "d" })) {
+        machine.record(guest, { hostsFrom });
+        machine.stack(guest, []);
       }
-      assert.deepEqual(await removeCluster("c"), []);
+      assert.deepEqual(await removeCluster(name), []);
       assert.deepEqual(
-        ["c", "guest", "stranger"].map((name) => machine.remains(name)),
+        [name, "guest", "stranger"].map((one) => machine.remains(one)),
         [[], [], ["stack", "record"]],
       );
     });
   });
 
   describe("down", () => {
-    const downHere = (name: string, options = asked()): ReturnType<typeof down> =>
-      down(name, options, async (job) => ({ left: await removeCluster(name, job) }));
+    const downHere = (cluster: string, options = asked()): ReturnType<typeof down> =>
+      down(cluster, options, async (job) => ({ left: await removeCluster(cluster, job) }));
 
     it("reports that it existed, and names a namesake that stays", async () => {
       addNamesake();
-      const { existed, left, note = "" } = await downHere("c");
+      const { existed, left, note = "" } = await downHere(name);
       assert.deepEqual([existed, left, machine.remains()], [true, [], ["c-other"]]);
       assert.match(note, /belongs to another stack.*, and stays$/s);
     });
 
     it("reports that it did not exist, the second time", async () => {
-      await downHere("c");
-      assert.deepEqual(await downHere("c"), { existed: false, left: [], note: undefined });
+      await downHere(name);
+      assert.deepEqual(await downHere(name), { existed: false, left: [], note: undefined });
     });
 
     it("refuses a protected cluster before it starts a worker", async () => {
-      machine.stack("c", [{ ...master, protect: true }]);
+      machine.stack(name, [{ ...master, protect: true }]);
       await assert.rejects(
-        down("c", asked(), () => assert.fail("a worker started")),
-        /c was not removed: Pulumi protects/,
+        down(name, asked(), () => assert.fail("a worker started")),
+        /doomed was not removed: Pulumi protects/,
       );
     });
 
@@ -187,14 +188,14 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("deletes only the stack and the record of a cluster whose engine is gone", async () => {
-      machine.record("c", { engine: "unix:///elsewhere/docker.sock", ownership: { run: otherId } });
-      const { forgotten } = await downHere("c", asked({ forgetHosts: ["local"] }));
+      machine.record(name, { engine: "unix:///elsewhere/docker.sock", ownership: { run: otherId } });
+      const { forgotten } = await downHere(name, asked({ forgetHosts: ["local"] }));
       assert.deepEqual([forgotten, machine.remains()], [true, ["c-master-1"]]);
     });
   });
 
   describe("down --without-state", () => {
-    const remove = (): ReturnType<typeof down> => downWithoutState("c", undefined, asked());
+    const remove = (): ReturnType<typeof down> => downWithoutState(name, undefined, asked());
 
     it("removes the objects and the record, but not the stack", async () => {
       machine.networkWith("mine");
@@ -209,7 +210,7 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("refuses a protected cluster", async () => {
-      machine.stack("c", [{ ...master, protect: true }]);
+      machine.stack(name, [{ ...master, protect: true }]);
       await assert.rejects(remove(), /Pulumi protects/);
       assert.deepEqual(machine.remains(), everything);
     });
@@ -221,7 +222,7 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("says that cloud machines stay", async () => {
-      machine.record("c", { target: "gcp" });
+      machine.record(name, { target: "gcp" });
       const { forgotten, note = "" } = await remove();
       assert.deepEqual([forgotten, /only its stack can delete the machines/.test(note)], [true, true]);
     });

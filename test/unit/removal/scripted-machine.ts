@@ -5,14 +5,15 @@ import { withEnv } from "../../helpers/with-env";
 import { FakeDocker, useFakeDocker } from "../fake-docker";
 
 const client = `here=\${0%/*}
-note() { echo "docker $*" | head -n 1 >>"$here/calls"; }
+note() { echo "docker $*" | paste -sd" " - >>"$here/calls"; }
 case "$*" in
   *name=*) ;;
   version* | info*) echo '{"Version":"28.5.0"}' ;;
   *" ls "*) ls "$here/$1" 2>/dev/null || true ;;
-  *" inspect "*) cd "$here/$1" || exit; shift 2; echo "[$(cat "$@" 2>/dev/null | paste -sd, -)]" ;;
+  *" inspect "*) mkdir -p "$here/$1"; cd "$here/$1" || exit; shift 2; echo "[$(cat "$@" 2>/dev/null | paste -sd, -)]" ;;
   *" rm "*) note "$@"; [ ! -e "$here/stuck" ] || exit 1; for name; do rm -f -- "$here/$1/$name"; done ;;
   logs*) cat "$here/log" 2>/dev/null || true ;;
+  exec*" list") cat "$here/members" ;;
   *) note "$@" ;;
 esac`;
 
@@ -23,7 +24,10 @@ interface ContainerOptions {
   readonly ports?: Readonly<Record<number, number>>;
 }
 
-/** Gives this process an empty state folder, and a Docker and a Pulumi that note what they are told to change. */
+/**
+ * Gives this process an empty state folder, and a Docker and a Pulumi that note what they are told to change.
+ * Its ssh reaches no host.
+ */
 export class ScriptedMachine {
   readonly #docker = new FakeDocker(client);
   readonly #restoreDocker = useFakeDocker(this.#docker.folder);
@@ -34,8 +38,10 @@ export class ScriptedMachine {
     SSH_AUTH_SOCK: undefined,
   });
 
-  constructor() {
+  /** @param name the cluster's. `down` sees the workers of other test files, so its tests need a name of their own. */
+  constructor(private readonly name = "c") {
     this.pulumi("");
+    this.write("ssh", "#!/bin/sh\necho 'ssh: connect to host lab port 22: No route to host' >&2; exit 255");
   }
 
   /** @param branches of a `case "$*"` statement; any other command succeeds */
@@ -44,7 +50,7 @@ export class ScriptedMachine {
     this.write("bin/pulumi", `#!/bin/sh\n${note}\ncase "$*" in ${branches} esac\n`);
   }
 
-  /** Adds a container of the cluster `c`, whose id is its name. */
+  /** Adds a container of the cluster, whose id is its name. */
   container(name: string, { labels = {}, status = "running", ports = {} }: ContainerOptions = {}): void {
     const published = Object.entries(ports).map(
       ([own, at]) => [`${own}/tcp`, [{ HostIp: "127.0.0.1", HostPort: `${at}` }]] as const,
@@ -54,7 +60,7 @@ export class ScriptedMachine {
       Image: "image",
       Args: [],
       State: { Status: status, ExitCode: status === "exited" ? 1 : 0 },
-      Config: { Labels: { ...ownLabels, [LABEL.node]: name.replace("c-", ""), ...labels } },
+      Config: { Labels: { ...this.#labels(), [LABEL.node]: name.replace("c-", ""), ...labels } },
       HostConfig: {},
       NetworkSettings: { Ports: Object.fromEntries(published) },
       Mounts: [],
@@ -65,9 +71,13 @@ export class ScriptedMachine {
   networkWith(other: string): void {
     this.#object("network", "c-net", {
       Name: "c-net",
-      Labels: ownLabels,
+      Labels: this.#labels(),
       Containers: { [other]: { Name: other } },
     });
+  }
+
+  volume(name: string): void {
+    this.#object("volume", name, { Name: name, Labels: this.#labels() });
   }
 
   /** Writes the record of a cluster, which is a lasting and local one by default. */
@@ -89,7 +99,7 @@ export class ScriptedMachine {
   }
 
   /** Lists what exists of the cluster: its containers, its `stack` and its `record`. */
-  remains(name = "c"): string[] {
+  remains(name = this.name): string[] {
     const has = (file: string): boolean => existsSync(this.#path(file));
     return [
       ...(has("container") ? readdirSync(this.#path("container")) : []),
@@ -105,10 +115,14 @@ export class ScriptedMachine {
       : [];
   }
 
-  /** The file `stuck` makes Docker fail to remove anything, and `log` is every container's log. */
+  /** The file `stuck` makes Docker fail to remove anything, `log` is every container's log, and `members` ZooKeeper's list. */
   write(file: string, text: string): void {
     mkdirSync(path.dirname(this.#path(file)), { recursive: true });
     writeFileSync(this.#path(file), text, { mode: 0o755 });
+  }
+
+  #labels(): Record<string, string> {
+    return { [LABEL.cluster]: this.name, [LABEL.run]: "0a1b2c3d" };
   }
 
   #object(kind: string, id: string, fields: object): void {
@@ -128,8 +142,6 @@ export class ScriptedMachine {
     this.#docker[Symbol.dispose]();
   }
 }
-
-const ownLabels = { [LABEL.cluster]: "c", [LABEL.run]: "0a1b2c3d" };
 
 function stackFile(name: string): string {
   return `mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/${name}.json`;

@@ -7,13 +7,15 @@ import { text } from "node:stream/consumers";
 import { finishUpdate, settleAgents } from "../../../core/change/after-change";
 import { readyToChange } from "../../../core/change/before-change";
 import { driftWarning } from "../../../core/change/drift";
+import { frameworksOfMarathon } from "../../../core/change/end-marathon";
+import { marathonFlag } from "../../../core/plan/node-settings";
 import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
 import { reconcile } from "../../../core/inventory/reconcile";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { LABEL } from "../../../core/plan/labels";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import type { ClusterPlan } from "../../../core/plan/types";
-import { clusterSpec, image, planInputs } from "../fixtures";
+import { clusterSpec, image, marathon, planInputs } from "../fixtures";
 import { ScriptedMachine } from "../removal/scripted-machine";
 
 const images = { ...planInputs().images, "agents[0]": { ...image("agent"), keeper: true } } as const;
@@ -30,6 +32,16 @@ function changeWith(
   const before = { ...reconcile(undefined, undefined), plan: applied, applied };
   return { before, after: { ...prepared, ...after }, diff: { operations } } as unknown as ClusterChange;
 }
+
+describe("the end of Marathon", () => {
+  it("removes only the framework that has its name and its host name", () => {
+    const { containers } = preparedCluster(clusterSpec({ marathon: marathon() }), planInputs()).plan;
+    const marathons = containers.filter(({ role }) => role === "marathon");
+    const own = { id: "own", name: "marathon", hostname: marathonFlag(marathons[0]!, "hostname") ?? "" };
+    const listed = [{ ...own, name: "spark" }, own, { ...own, hostname: "laptop" }];
+    assert.deepEqual(frameworksOfMarathon(marathons, listed), [own]);
+  });
+});
 
 describe("on a cluster with a leading master,", () => {
   let machine: ScriptedMachine;
@@ -92,6 +104,24 @@ describe("on a cluster with a leading master,", () => {
       assert.deepEqual(starts(), []);
       await begin(changeWith(), true);
       assert.deepEqual([gone, starts()], [[], ["docker start c-agent-1"]]);
+    });
+
+    it("gives a new id only to a stopped agent whose log shows that its own is useless", async () => {
+      machine.container("c-agent-1", { status: "exited" });
+      machine.write(
+        "log",
+        "2026-01-31T12:00:00.000000000Z Failed to perform recovery: Detected duplicate pid 7\n",
+      );
+      await begin(changeWith(), true);
+      assert.deepEqual(starts(), [
+        "docker start c-agent-1",
+        "docker stop -t 1 c-agent-1",
+        "docker start c-agent-1",
+      ]);
+      assert.match(
+        machine.calls().at(-2) ?? "",
+        /--volumes-from c-agent-1 --entrypoint rm image -f \/\S+\/latest$/,
+      );
     });
 
     it("kills what still runs in a stopped node", async () => {

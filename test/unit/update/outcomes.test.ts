@@ -9,6 +9,7 @@ import {
 } from "../../../automation/clusters/update/prove-again";
 import { lostSubnet } from "../../../automation/clusters/update/subnet-race";
 import { failure } from "../../../automation/clusters/update/up-failure";
+import { removesAfter, runnerDiedReason } from "../../../automation/worker/protocol";
 import { PreconditionError } from "../../../core/base/errors";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
@@ -89,6 +90,17 @@ describe("the outcome of a failed update", () => {
       message: "c is not ready after 9 s",
     });
   });
+
+  for (const [what, kind, keepFailed, abortReason, removes] of [
+    ["that is not ready", "not-ready", false, undefined, true],
+    ["whose creation was interrupted", "error", false, "Ctrl-C", true],
+    ["whose stack is locked", "locked", false, undefined, false],
+    ["that the user wants to keep", "not-ready", true, undefined, false],
+    ["whose runner has died", "error", false, runnerDiedReason, false],
+  ] as const)
+    it(`${removes ? "removes" : "leaves"} a cluster ${what}`, () => {
+      assert.equal(removesAfter({ kind, message: "" }, keepFailed, abortReason), removes);
+    });
 
   it("is a lost subnet only if the engine says so", () => {
     const errors = [

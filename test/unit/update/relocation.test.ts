@@ -109,6 +109,13 @@ describe("a running container is a stray", () => {
       [stray("agent-3", { agent: addressOf("agent-3") })],
     ],
     ["if it is surplus on a host that leaves", surplus, third, swapped, [stray("master-5")]],
+    [
+      "if the plan has it on another host that stays",
+      labelsOf("master-3"),
+      first.hosts[0]!,
+      first,
+      [stray("master-3", { host: first.hosts[0]! })],
+    ],
     ["unless it is surplus on a host that stays", surplus, third, first, []],
     ["unless the plan has it there", labelsOf("master-3"), third, first, []],
     ["unless it is another stack's", { ...labelsOf("master-3"), [LABEL.id]: "ffffffff" }, third, swapped, []],
@@ -146,6 +153,12 @@ describe("before an update,", () => {
   ];
   for (const [what, change, strays, gone] of goneTable)
     it(what, () => assert.deepEqual([...new Set(vacating(change, strays).goneAgents)], gone));
+
+  it("an agent is marked gone if one host has a new address and another node has lost its disk", () => {
+    assert.ok(
+      vacating({ readdressed: [third.key], lost: ["agent-2"] }).goneAgents.includes(addressOf("agent-2")),
+    );
+  });
 
   it("agents stop first, then the voters that move, and no surplus voter", () => {
     const { stopsFirst, stopsLast } = vacating(

@@ -75,7 +75,11 @@ describe("an update of a stack", () => {
       requireGuardsKept(stack, stored, { refresh: false, signal: progress.signal });
 
     for (const [what, event, refusal] of [
-      ["replace a protected container", step("replace", master), /Pulumi protects container master-1\n/],
+      [
+        "replace a protected container",
+        step("replace", master),
+        /Pulumi protects container master-1\n.*\n.*state unprotect --all/,
+      ],
       ["delete a retained container", step("delete", agent), /retainOnDelete is set for container agent-1\n/],
       [
         "fail on a protected container",

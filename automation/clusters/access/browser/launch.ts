@@ -56,7 +56,10 @@ export async function runBrowser(
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder.path, name), text);
   let lastLine = "it printed no reason";
   const failure = await runChild({
-    ...{ argv: [program, ...args], env: {}, timeout: undefined, signal },
+    argv: [program, ...args],
+    env: {},
+    timeout: undefined,
+    signal,
     log: path.join(folder.path, "output.log"),
     // Chromium starts its lines with a process id and a source file.
     onLine: (line) => (lastLine = line.replace(/^\[\S*\] /, "")),

@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Server } from "node:net";
+import { mendEnsemble } from "../../../core/change/ensemble";
+import { withHosts } from "../../../core/engine/hosts";
+import { planCluster } from "../../../core/plan/cluster";
+import { membersOf } from "../../../core/readiness/zookeeper-members";
+import { clusterSpec, planInputs } from "../fixtures";
+import { ScriptedMachine } from "../removal/scripted-machine";
+
+describe("a ZooKeeper ensemble before an update", () => {
+  const zookeeper = { count: 3, version: "3.5", image: undefined };
+  const planned = planCluster(clusterSpec({ name: "c", zookeeper }), planInputs());
+  const servers = membersOf(planned.readiness);
+  let machine: ScriptedMachine;
+  let server: Server;
+
+  beforeEach(async () => {
+    server = createServer((socket) => socket.resume().end("Mode: follower\n")).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    machine = new ScriptedMachine();
+    for (const { container } of servers) machine.container(container);
+    for (const { name } of planned.volumes) machine.volume(name);
+  });
+  afterEach(() => {
+    machine[Symbol.dispose]();
+    server.close();
+  });
+
+  /** Returns what is done to an ensemble that has these members, without the text of scripts. */
+  async function mend(members: readonly string[]): Promise<string[]> {
+    machine.write("members", members.join("\n"));
+    const { port } = server.address() as AddressInfo;
+    const nodes = servers.map((node) => ({ ...node, address: "127.0.0.1", port }));
+    const plan = { ...planned, readiness: { ...planned.readiness, nodes } };
+    await withHosts(plan.hosts, (links) =>
+      mendEnsemble({ plan, links, readdressed: [], onProgress: () => undefined }),
+    );
+    return machine
+      .calls()
+      .map((call) =>
+        call
+          .replace(/^docker run .*--volume (\S+):.* sh (reset) .*/, "$2 $1")
+          .replace(/^docker exec .* add (server\.\d).*/, "add $1"),
+      );
+  }
+
+  it("is left alone if it has every server", async () => {
+    assert.deepEqual(await mend(servers.map(({ member }) => member)), []);
+  });
+
+  it("takes in a server that has left it, after resetting only that one's volume", async () => {
+    const volume = planned.volumes.find(({ name }) => name.includes("zookeeper-3"))?.name ?? "";
+    assert.deepEqual(await mend(servers.slice(0, 2).map(({ member }) => member)), [
+      "docker stop -t 1 c-zookeeper-3",
+      `reset ${volume}`,
+      "docker start c-zookeeper-3",
+      "add server.3",
+    ]);
+  });
+
+  it("resets no volume if no server knows the members", async () => {
+    assert.deepEqual(await mend([]), []);
+  });
+});
