@@ -4,7 +4,7 @@
 import "../core/system/patches";
 import {
   removesAfter,
-  stackOf,
+  stackNameOf,
   type Answers,
   type CellOutcome,
   type HostsJob,
@@ -26,7 +26,7 @@ const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" 
 /** Holds the cluster and runs a job. If another process is in the way, reports which one and changes nothing. */
 async function work(job: Job, context: JobContext): Promise<Answers[keyof Answers]> {
   workFor(context.parent);
-  const name = stackOf(job);
+  const name = stackNameOf(job);
   try {
     const about = job.kind === "cell" ? { work: "a cell of a run" } : {};
     using _hold = holdCluster(name, purposes[job.kind], { ...about, nested: true });
@@ -82,10 +82,10 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   });
   if (outcome.kind === "ready") return change === job.change ? outcome : { ...outcome, moved: change.after };
   if (!removesAfter(outcome, job.keepFailed, signal.reason)) return outcome;
-  progress("destroy", `removing ${stackOf(job)}`);
+  progress("destroy", `removing ${stackNameOf(job)}`);
   const identity = identityOf(change.after.ownership);
   const { left } = await remove(
-    stackOf(job),
+    stackNameOf(job),
     { identity, isTemporary: job.change.before === undefined },
     context,
   );

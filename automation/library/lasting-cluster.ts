@@ -13,7 +13,7 @@ import { type Endpoints, urlOf } from "../clusters/access/endpoints";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { applyUp, planUp, readyEndpoints } from "../operations/up";
 import { down } from "../clusters/removal/remove-cluster";
-import { removeInWorker } from "../worker/remove-in-worker";
+import { delegateRemoval } from "../worker/delegate-removal";
 import {
   argumentProblem,
   checkArgument,
@@ -214,7 +214,7 @@ export async function destroyCluster(cluster: ClusterSource, options: DestroyOpt
   const { existed, left, note } = await down(
     name,
     { forgetHosts, removeAttached, signal, onProgress: working },
-    (job) => removeInWorker(name, job, { signal, giveUp, working }),
+    (job) => delegateRemoval(name, job, { signal, giveUp, working }),
   );
   if (note !== undefined) warn(note);
   if (left.length === 0) return existed;

@@ -56,8 +56,10 @@ async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   await requireRemovableHere(name);
   caller.say(`${name} was left by a command that died; replacing it`);
   // An unchanged `up` spends most of its time loading modules, and does not need this one.
-  const { removeInWorker } = await import("../worker/remove-in-worker.js");
-  const { left } = await removeInWorker(name, { identity: identityOf(cluster) }, caller).finally(caller.rest);
+  const { delegateRemoval } = await import("../worker/delegate-removal.js");
+  const { left } = await delegateRemoval(name, { identity: identityOf(cluster) }, caller).finally(
+    caller.rest,
+  );
   if (left.length === 0) return;
   caller.warn(`could not be removed: ${left.join(", ")}`);
   throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);

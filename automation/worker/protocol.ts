@@ -101,7 +101,7 @@ export interface DownJob extends RemoveOptions {
 export type Job = CellJob | UpJob | HostsJob | DownJob;
 
 /** The name of a job's stack. */
-export function stackOf(job: Job): string {
+export function stackNameOf(job: Job): string {
   return job.kind === "cell" || job.kind === "up" ? job.change.after.spec.name : job.name;
 }
 

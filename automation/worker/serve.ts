@@ -17,7 +17,7 @@ import {
   type Preload,
   type Progress,
   runnerDiedReason,
-  stackOf,
+  stackNameOf,
   type ToWorker,
 } from "./protocol";
 
@@ -79,7 +79,7 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
     const before = footprint();
     if (log !== undefined) {
       redirectOutput(log);
-      markWorker(stackOf(job));
+      markWorker(stackNameOf(job));
     }
     // Wait until the message has left, so that the parent never gives a job that has begun to a second worker.
     await new Promise((resolve) => process.send?.({ kind: "accepted" } satisfies FromWorker, resolve));

@@ -10,7 +10,7 @@ import {
 } from "../../core/system/leftover-processes";
 import { ownProcess } from "../../core/system/process-name";
 import {
-  stackOf,
+  stackNameOf,
   type Answers,
   type FromWorker,
   type Job,
@@ -54,7 +54,7 @@ export interface CellLink {
 
 /** Starts a worker for one job. Its output, and Pulumi's, goes to standard error. */
 export function startWorker<J extends Job>(job: J, onProgress: (progress: Progress) => void): Worker<J> {
-  return new WorkerProcess({ cluster: stackOf(job), output: 2 }).run(job, undefined, onProgress);
+  return new WorkerProcess({ cluster: stackNameOf(job), output: 2 }).run(job, undefined, onProgress);
 }
 
 /** The settings of a worker that tests may override. */
@@ -168,7 +168,7 @@ export class WorkerProcess {
     const onTurn = link && addAbortListener(link.turn, () => this.#send({ kind: "turn" }));
     const ended = Promise.race([idle, this.exited]).then((died) => {
       over = true;
-      if (killed) endLeftoverPlugins(stackOf(job));
+      if (killed) endLeftoverPlugins(stackNameOf(job));
       onFramework?.[Symbol.dispose]();
       onTurn?.[Symbol.dispose]();
       clearTimeout(timer);

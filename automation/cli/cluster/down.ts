@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "commander";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { down, type RemoveOptions } from "../../clusters/removal/remove-cluster";
-import { removeInWorker } from "../../worker/remove-in-worker";
+import { delegateRemoval } from "../../worker/delegate-removal";
 import type { Interruption } from "../../terminal/interruption";
 import { print, rest, say, warn, working } from "../messages";
 import { avoidFullTmpdir } from "../../../core/system/temp-folders";
@@ -33,7 +33,7 @@ export async function downCommand(
   const { existed, forgotten, left, note } =
     options.withoutState === true
       ? await (await import("../../clusters/removal/without-state.js")).downWithoutState(name, spec, asked)
-      : await down(name, asked, (job) => removeInWorker(name, job, { signal, giveUp, working }));
+      : await down(name, asked, (job) => delegateRemoval(name, job, { signal, giveUp, working }));
   if (!isGone(left)) return signal.aborted ? 130 : 1;
   const removed = existed && forgotten === undefined;
   if (options.json === true) print(`${JSON.stringify({ cluster: name, removed, forgotten }, null, 2)}\n`);
@@ -72,7 +72,7 @@ export async function remove(
 ): Promise<boolean> {
   const { signal, giveUp } = interruption;
   interruption.cleaning ??= () => stillRemoving(name);
-  const { left } = await removeInWorker(name, options, { signal, giveUp, working });
+  const { left } = await delegateRemoval(name, options, { signal, giveUp, working });
   return isGone(left);
 }
 

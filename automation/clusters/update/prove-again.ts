@@ -10,7 +10,7 @@ import type { ClusterPlan } from "../../../core/plan/types";
 /** Reports the progress of `up`: image uploads, container counts, and then the unmet readiness conditions. */
 export type OnCreation = (phase: "images" | "create" | "ready", text: string) => void;
 
-export interface Progress {
+export interface UpProgress {
   readonly signal: AbortSignal;
   readonly onProgress: OnCreation;
   /** Set if the caller starts the user's containers itself, with `startUserContainers`. */
@@ -25,7 +25,7 @@ export interface Progress {
 export async function readyWithApps(
   prepared: PreparedCluster,
   leader: string | undefined,
-  { signal, onProgress }: Progress,
+  { signal, onProgress }: UpProgress,
 ): Promise<UpOutcome> {
   if (prepared.plan.apps.length === 0) return { kind: "ready", leader };
   const say = (line: string): void => onProgress("ready", line);
@@ -34,7 +34,7 @@ export async function readyWithApps(
 }
 
 /** Checks that an existing cluster is ready, and that its apps match its config file. */
-export async function proveAgain(prepared: PreparedCluster, options: Progress): Promise<UpOutcome> {
+export async function proveAgain(prepared: PreparedCluster, options: UpProgress): Promise<UpOutcome> {
   const { signal, onProgress } = options;
   const plan = located(prepared.plan);
   const starts = options.startsContainers === true ? "before-apps" : "all";
@@ -53,7 +53,7 @@ export async function proveAgain(prepared: PreparedCluster, options: Progress): 
 export async function startApps(
   prepared: PreparedCluster,
   leader: string,
-  options: Progress,
+  options: UpProgress,
 ): Promise<UpOutcome> {
   const { plan } = prepared;
   if (plan.apps.length === 0) return { kind: "ready", leader };

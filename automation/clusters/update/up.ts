@@ -20,7 +20,7 @@ import { readContents } from "../../../core/system/secrets";
 import { concurrentChangeText, type UpOutcome } from "../../../core/pulumi/up-outcome";
 import { removeAbandonedApps } from "../../../core/change/apps";
 import { readyToChange } from "../../../core/change/before-change";
-import { notReady, proveAgain, readyWithApps, type Progress } from "./prove-again";
+import { notReady, proveAgain, readyWithApps, type UpProgress } from "./prove-again";
 import { restoreImages } from "../../../core/change/restore-images";
 import { inOtherSubnet, lostSubnet } from "./subnet-race";
 import { failure, unreachableHostsOutcome } from "./up-failure";
@@ -34,7 +34,7 @@ import { hostsInState } from "../../../core/engine/ssh/stored-login";
 import type { StackState } from "../../../core/pulumi/state";
 import { settleAgents } from "../../../core/change/after-change";
 
-export interface BringUpOptions extends Progress {
+export interface BringUpOptions extends UpProgress {
   /** Called with the change that is applied instead, if another network has taken a new cluster's subnet. */
   readonly onReplanned?: (change: ClusterChange) => void;
   /** The stack, if the caller has just read it while holding the cluster. */
@@ -152,7 +152,7 @@ async function reachHosts(change: ClusterChange, state: StackState | undefined):
 async function finish(
   change: ClusterChange,
   created: { readonly leader: string | undefined } | undefined,
-  options: Progress,
+  options: UpProgress,
 ): Promise<UpOutcome> {
   const { before, after } = change;
   const onProgress = (line: string): void => options.onProgress("ready", line);
@@ -190,7 +190,7 @@ async function outcomeOfError(
   return away ?? failure(error, spec.name, errors, reportFile(spec.name));
 }
 
-async function replanned(change: ClusterChange, { signal, onProgress }: Progress): Promise<AttemptEnd> {
+async function replanned(change: ClusterChange, { signal, onProgress }: UpProgress): Promise<AttemptEnd> {
   try {
     const instead = await inOtherSubnet(change, { signal, say: (text) => onProgress("create", text) });
     return { instead };

@@ -21,7 +21,7 @@ import { removeOrphanedContainers } from "../../../core/change/forgotten-process
 import { requireSafeMoves } from "../../../core/change/leaving-hosts";
 import { machinesFor } from "../../../components/cluster-args";
 import { clusterProgram } from "./program";
-import { type Progress } from "./prove-again";
+import { type UpProgress } from "./prove-again";
 import { unreachableHostLines } from "./up-failure";
 import { progressOf } from "./up-progress";
 import { type StackOfCluster } from "../../../core/inventory/find-stack";
@@ -49,7 +49,7 @@ export function reportFile(name: string): string {
 export async function open(
   prepared: PreparedCluster,
   state: StackState | undefined,
-  { startsContainers }: Progress,
+  { startsContainers }: UpProgress,
 ): Promise<ClusterStack> {
   const { spec, plan } = prepared;
   rmSync(reportFile(spec.name), { force: true });
@@ -93,7 +93,7 @@ export async function update(
   { stack, state, leader }: ClusterStack,
   { before, after, needsRefresh }: ClusterChange,
   errors: string[],
-  { signal, onProgress }: Progress,
+  { signal, onProgress }: UpProgress,
 ): Promise<string | undefined> {
   const { spec, plan } = after;
   // Check the signal here, because Pulumi ignores a signal that is already aborted.
@@ -150,7 +150,7 @@ export async function updateExisting(
     begin,
     errors,
     ...progress
-  }: Progress & { readonly begin: () => Promise<void>; readonly errors: string[] },
+  }: UpProgress & { readonly begin: () => Promise<void>; readonly errors: string[] },
 ): Promise<void> {
   const { stack, state = {} } = opened;
   const { before, after, needsRefresh } = change;

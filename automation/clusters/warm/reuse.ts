@@ -2,7 +2,7 @@ import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { same } from "../../../core/base/same";
 import type { Ownership } from "../../../core/plan/inputs";
 import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
-import type { Progress } from "../update/prove-again";
+import type { UpProgress } from "../update/prove-again";
 import { readRecord } from "../../../core/inventory/cluster-record";
 import { localPlan } from "../../../core/inventory/deployed";
 import { isBusy, readWarm } from "../../../core/inventory/warm-record";
@@ -43,7 +43,7 @@ export async function matchingChange(
  * @returns the key of the leading master
  * @throws Error with the reason why the cluster cannot be used
  */
-export async function readyForTest(cluster: PreparedCluster, progress: Progress): Promise<string> {
+export async function readyForTest(cluster: PreparedCluster, progress: UpProgress): Promise<string> {
   const { plan } = cluster;
   const say = (line: string): void => progress.onProgress("ready", line);
   const record = readWarm(plan.cluster);
@@ -64,7 +64,7 @@ export async function readyForTest(cluster: PreparedCluster, progress: Progress)
 export async function resetIfCurrent(
   cluster: PreparedCluster,
   seconds: number,
-  progress: Progress,
+  progress: UpProgress,
   last?: LastTest,
 ): Promise<string | undefined> {
   const { plan, ownership } = cluster;

@@ -5,7 +5,7 @@ import { failureMessage } from "../../../core/engine/failure";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import { cellName } from "../../../core/system/names";
-import type { Progress } from "../update/prove-again";
+import type { UpProgress } from "../update/prove-again";
 import { readRecord } from "../../../core/inventory/cluster-record";
 import { holdCluster, type Hold } from "../../../core/inventory/holds/hold";
 import { newOwnership } from "../../../core/inventory/ownership";
@@ -88,7 +88,7 @@ export class SharedClusters {
   async checkOut(
     { name: cell, family }: { readonly name: string; readonly family: Family | undefined },
     planAs: ClusterPlanner,
-    progress: Progress,
+    progress: UpProgress,
   ): Promise<Checkout | undefined> {
     const idle = this.#idleOf(family);
     if (idle !== undefined) {
@@ -129,7 +129,7 @@ export class SharedClusters {
   }
 
   /** Returns the key of the leading master, or undefined if the cluster cannot be used again. */
-  async #tryReset({ name, family, change, last }: Shared, progress: Progress): Promise<string | undefined> {
+  async #tryReset({ name, family, change, last }: Shared, progress: UpProgress): Promise<string | undefined> {
     const { testSeconds, onNote } = this.options;
     try {
       return await this.reset(change.after, family.cluster.readyTimeout + testSeconds, progress, last);

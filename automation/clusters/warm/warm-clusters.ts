@@ -3,7 +3,7 @@ import type { CellSpec, TestSpec } from "../../../core/config/spec";
 import { clientAddress } from "../../../core/engine/docker-address";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { overlaps } from "../../../core/plan/subnet-choice";
-import type { Progress } from "../update/prove-again";
+import type { UpProgress } from "../update/prove-again";
 import { NoSubnetError } from "../../../core/checks/subnet";
 import { localPlan } from "../../../core/inventory/deployed";
 import { after } from "../../../core/inventory/expiry";
@@ -105,7 +105,7 @@ export class WarmClusters {
   }
 
   /** Checks out the cell's warm cluster if a matching one exists, and otherwise plans a new cluster. */
-  async checkOut(cell: WarmCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
+  async checkOut(cell: WarmCell, planAs: ClusterPlanner, progress: UpProgress): Promise<Checkout> {
     const candidates = this.#all()
       .filter((one) => one.folder === this.#folder && one.cell === (cell.family ?? cell.displayName))
       .sort((a, b) => Number(b.state === "ready") - Number(a.state === "ready"));
@@ -140,7 +140,7 @@ export class WarmClusters {
     warm: WarmRecord,
     cell: WarmCell,
     planAs: ClusterPlanner,
-    progress: Progress,
+    progress: UpProgress,
   ): Promise<Checkout | undefined> {
     const { name } = warm;
     const { signal, onProgress } = progress;
@@ -174,7 +174,7 @@ export class WarmClusters {
     }
   }
 
-  async #create(cell: WarmCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
+  async #create(cell: WarmCell, planAs: ClusterPlanner, progress: UpProgress): Promise<Checkout> {
     const { matrix, test, idleTimeout } = this.options;
     const { cluster, family: displayName = cell.displayName } = cell;
     const needed = (): number => sum([cellMemory(cluster), ...this.#running.values()]);
@@ -210,7 +210,7 @@ export class WarmClusters {
   }
 
   /** Removes one idle cluster. @returns false if there was none to remove */
-  async #evict(among: (warm: WarmRecord) => boolean, what: string, progress: Progress): Promise<boolean> {
+  async #evict(among: (warm: WarmRecord) => boolean, what: string, progress: UpProgress): Promise<boolean> {
     for (const { name } of evictionOrder(this.#idle().filter(among), (one) => this.#isOwn(one))) {
       const waiting = { signal: progress.signal, onWait: () => undefined };
       using hold = await holdWhenIdle(name, "removal", waiting).catch(ignoreHeld);

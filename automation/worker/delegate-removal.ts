@@ -9,7 +9,11 @@ interface Caller {
 }
 
 /** Runs `removeCluster` in a worker, so that the first Ctrl-C cannot disturb it, and the second ends it at once. */
-export async function removeInWorker(name: string, options: RemoveOptions, caller: Caller): Promise<Removal> {
+export async function delegateRemoval(
+  name: string,
+  options: RemoveOptions,
+  caller: Caller,
+): Promise<Removal> {
   const worker = startWorker({ kind: "down", name, ...options }, ({ text }) => {
     if (text !== "") caller.working(text);
   });
