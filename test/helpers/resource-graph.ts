@@ -1,5 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
+import * as runtimeState from "@pulumi/pulumi/runtime/state";
 import { typeAndName } from "../../core/plan/logical-names";
+
+/** Gives a function its own Pulumi settings, as the Automation API does for a program. The SDK's types omit it. */
+const { withLocalStorage } = runtimeState as unknown as { withLocalStorage: <T>(work: () => T) => T };
 
 /** A resource that a Pulumi program registered with the mocks. */
 export interface Registered {
@@ -16,10 +20,21 @@ export interface Registered {
  * @param outputs overrides for the default mock outputs, keyed by resource name without the cluster prefix
  * @param onCreate called when the inputs of a resource are complete
  */
-export async function graphOf(
+export function graphOf(
   program: () => Promise<void> | void,
   outputs: Readonly<Record<string, object>> = {},
   onCreate?: (type: string) => void,
+): Promise<Registered[]> {
+  // Test files share a process, and mocks that stayed set would make the library skip its real work in later files.
+  return withLocalStorage(() =>
+    runOnMocks(program, outputs, onCreate).finally(pulumi.runtime.disconnectSync),
+  );
+}
+
+async function runOnMocks(
+  program: () => Promise<void> | void,
+  outputs: Readonly<Record<string, object>>,
+  onCreate: ((type: string) => void) | undefined,
 ): Promise<Registered[]> {
   const seen: { type: string; name: string; inputs: Record<string, unknown> }[] = [];
   await pulumi.runtime.setMocks(
