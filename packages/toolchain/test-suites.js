@@ -120,14 +120,14 @@ const checks = {
 const quick = {
   ...checks,
   components: unitSuite("the components, on Pulumi's mocks", "test/unit/resources"),
-  pulumi: dockerSuite("parts that need Pulumi, but no cluster", "test/integration/pulumi", product),
-  mesos: dockerSuite("the main uses, once each, on real Mesos", "test/e2e/quick", product),
+  mesos: dockerSuite("a stack, a matrix and a preview, on real Mesos", "test/e2e/quick", product),
 };
 
 /** @type {Record<string, Suite>} */
 const full = {
   e2e: dockerSuite("the commands, on real Docker, Pulumi and Mesos", "test/e2e"),
   integration: dockerSuite("single parts, on real Docker, ssh and Pulumi", "test/integration"),
+  pulumi: dockerSuite("parts that need Pulumi, but no cluster", "test/integration/pulumi", product),
   "task-programs": {
     about: "tests and linters of our images' Python and C++",
     setUp: forTests,

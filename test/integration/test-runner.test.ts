@@ -17,14 +17,14 @@ describe("the test runner", () => {
     assert.match(stdout, /\b0 passing/);
   });
 
-  for (const [signal, title, tag] of [
-    ["SIGINT", "runs the quickstart matrix", " @soak"],
-    ["SIGTERM", "starts a cluster without a config file", ""],
+  for (const [signal, file, title, tag] of [
+    ["SIGINT", "test/e2e/quick/run.test.ts", "runs the quickstart matrix", " @soak"],
+    ["SIGTERM", "test/e2e/local-cluster.test.ts", "starts a cluster without a config file", ""],
   ] as const) {
     it(`stops its tests and removes only their clusters on ${signal}${tag}`, async () => {
       using scratch = new Scratch();
       const other = uniqueName("bystander");
-      const argv = ["node_modules/.bin/node", "packages/toolchain/test.js", "test", "mesos", "--grep", title];
+      const argv = ["node_modules/.bin/node", "packages/toolchain/test.js", "test", file, "--grep", title];
       // Without the variable, this runner does not join the run that it is part of.
       const runner = start(argv, { env: { MM_TEST_RUN: "", TMPDIR: scratch.path } });
       await docker(["volume", "create", "--label", `mesos-matrix.cluster=${other}`, other]);

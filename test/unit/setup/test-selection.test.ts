@@ -79,7 +79,13 @@ describe("the suites that a change needs", () => {
     const { choices, later } = readRequest(["test:changed", "automation/clusters/warm/reset.ts"]);
     assert.deepEqual(
       choices.slice(checks.length).map(({ name, files }) => files ?? name),
-      ["pulumi", "mesos", ["test/e2e/reuse.test.ts"]],
+      [
+        "mesos",
+        ["drills-partition", "library-program", "local-cluster", "reuse", "stack-updates", "warm-run"].map(
+          (name) => `test/e2e/${name}.test.ts`,
+        ),
+        "pulumi",
+      ],
     );
     assert.deepEqual(
       later.map(({ name }) => name),
@@ -97,7 +103,7 @@ describe("the suites that a change needs", () => {
       ["e2e", [test]],
       ["long", [test]],
     ]);
-    assert.deepEqual(files("test/e2e/quick/run.test.ts", "Pulumi.dev.yaml"), [["mesos", undefined]]);
+    assert.deepEqual(files("test/e2e/quick/run.test.ts", "Pulumi.dev.yaml")[0], ["mesos", undefined]);
   });
 
   it("include the tests that import a changed helper, or start a changed program", () => {

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import * as path from "node:path";
-import { stateDir } from "../../../core/system/paths";
-import { docker } from "../../../core/engine/docker";
-import { cli, labelled, Scratch, uniqueName } from "../../helpers/harness";
-import { withImages } from "../../helpers/with-images";
-import { addressOf, leadingState } from "../../helpers/mesos";
-import { inOrder } from "../../helpers/in-order";
+import { stateDir } from "../../core/system/paths";
+import { docker } from "../../core/engine/docker";
+import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { withImages } from "../helpers/with-images";
+import { addressOf, leadingState } from "../helpers/mesos";
+import { inOrder } from "../helpers/in-order";
 
 const up = ["--mesos", "1.8.1", "--image", "apache"];
 

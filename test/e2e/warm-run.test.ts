@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { labelled, patient, root } from "../../helpers/harness";
-import { Project } from "../../helpers/warm-project";
-import { withImages } from "../../helpers/with-images";
+import { labelled, patient, root } from "../helpers/harness";
+import { Project } from "../helpers/warm-project";
+import { withImages } from "../helpers/with-images";
 
 describe("mesos-matrix run --reuse", () => {
   withImages();

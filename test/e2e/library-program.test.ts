@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import type { Stack } from "@pulumi/pulumi/automation";
-import { Cluster } from "../../../components/index";
-import { openStack } from "../../../core/pulumi/stack";
-import { uniqueName } from "../../helpers/harness";
-import { remove, resourcesOf, settings } from "../../helpers/library-stack";
-import { withImages } from "../../helpers/with-images";
+import { Cluster } from "../../components/index";
+import { openStack } from "../../core/pulumi/stack";
+import { uniqueName } from "../helpers/harness";
+import { remove, resourcesOf, settings } from "../helpers/library-stack";
+import { withImages } from "../helpers/with-images";
 
 describe("Cluster in a user's Pulumi program", () => {
   const name = uniqueName("lib-own");

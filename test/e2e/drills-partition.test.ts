@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { CellResult, RunReport } from "../../../automation/report/run-report";
-import { cli, patient, Scratch } from "../../helpers/harness";
-import { matrixFile } from "../../helpers/matrix-file";
-import { withImages } from "../../helpers/with-images";
+import type { CellResult, RunReport } from "../../automation/report/run-report";
+import { cli, patient, Scratch } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { withImages } from "../helpers/with-images";
 
 /** Runs the sample framework, and cuts off the agent of its task. */
 async function partition(
