@@ -23,6 +23,7 @@ const { arm64RigPresent, provideArm64Rig } = require("./arm64-rig");
 const gcpRig = require("./gcp-rig");
 const { foreignClientsPresent, provideForeignClients } = require("./foreign-clients");
 const { testToolsPresent, installTestTools, browserPresent, installBrowser } = require("./test-tools");
+const { provideTestImages } = require("./test-images");
 const buildTools = require("./build-tools");
 const { binaries } = require("./binaries");
 const { buildGoBinary, goBinaryPath } = require("./go-build");
@@ -81,6 +82,14 @@ const steps = [
     why: "Debian, the base of the images we build",
     present: baseImagePresent,
     provide: provideBaseImage,
+  },
+  {
+    name: "images",
+    why: "Mesos and ZooKeeper for the tests, unless they exist",
+    // An image's name is a hash of its inputs, which only the compiled product can compute.
+    present: () => false,
+    provide: provideTestImages,
+    byNameOnly: true,
   },
   {
     // Scripts that were written for 0.5.0 may still name this step.

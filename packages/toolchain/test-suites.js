@@ -23,6 +23,8 @@ const { tool, check, script, inParallel, fileByFile, goTests, contains } = requi
 const product = [/** @type {string[]} */ ([])];
 const forTests = [["--tests"]];
 const only = (/** @type {string} */ steps) => [["--only", steps]];
+/** One call, so that the images are built while Pulumi is. */
+const productWithImages = only("packages,engine,pulumi,state,base-image,images");
 const forExamples = [...forTests, ...only("toil")];
 
 /** Leak warnings are suppressed because some libraries and objects are deliberately never freed. */
@@ -120,7 +122,7 @@ const checks = {
 const quick = {
   ...checks,
   components: unitSuite("the components, on Pulumi's mocks", "test/unit/resources"),
-  mesos: dockerSuite("a stack, a matrix and a preview, on real Mesos", "test/e2e/quick", product),
+  mesos: dockerSuite("a stack, a matrix and a preview, on real Mesos", "test/e2e/quick", productWithImages),
 };
 
 /** @type {Record<string, Suite>} */

@@ -64,7 +64,7 @@ async function main(args) {
 }
 
 /**
- * Compiles, runs the suites that need only the npm packages, and then sets up and runs the others.
+ * Compiles, runs the suites that need only the npm packages during the set-up, and then runs the others.
  * @param {Request} request @param {AbortSignal} signal
  */
 async function runSuites({ choices, grep, args, repeat }, signal) {
@@ -97,9 +97,12 @@ async function runSuites({ choices, grep, args, repeat }, signal) {
   try {
     const compile = check(sandbox, "compile", [nodeBinary(), path.join(__dirname, "compile.js")]);
     if (hasFailed("types", await compile.work())) return { results };
-    await runAll(jobs.filter((job) => !needsSetUp(job)));
     const calls = setUpCalls(jobs.map(({ suite }) => suite));
-    if (calls.length === 0 || hasFailed("set-up", await setUp(calls, signal))) return { results };
+    const [setUpCounts] = await Promise.all([
+      setUp(calls, signal),
+      runAll(jobs.filter((job) => !needsSetUp(job))),
+    ]);
+    if (calls.length === 0 || hasFailed("set-up", setUpCounts)) return { results };
     counting = countClusters(sandbox.run, finished.signal);
     for (const batch of batchesOf(jobs.filter(needsSetUp))) await runAll(batch);
   } finally {
@@ -118,11 +121,20 @@ async function runSuites({ choices, grep, args, repeat }, signal) {
 async function setUp(calls, signal) {
   for (const args of calls) {
     const argv = [process.execPath, path.join(__dirname, "setup.js"), ...args];
-    const { code } = await run(argv, { tee: true, timeout: 3600, signal });
-    if (code !== 0)
-      return { passed: 0, failed: 1, reasons: [`it exited with code ${code}; see its output above`] };
+    const { code, stderr } = await run(argv, { tee: true, timeout: 3600, signal });
+    if (code !== 0) return { passed: 0, failed: 1, reasons: [setUpFailure(code, stderr)] };
   }
   return { passed: 0, failed: 0 };
+}
+
+/**
+ * Repeats the set-up's last words, because they are scattered among the lines of the unit tests.
+ * @param {number} code @param {string} stderr
+ */
+function setUpFailure(code, stderr) {
+  const lines = stderr.trim().split("\n");
+  const last = lines.filter((line) => !/: (still working|done in|already there)/.test(line)).slice(-19);
+  return [`it exited with code ${code}`, ...last].join("\n");
 }
 
 main(process.argv.slice(2)).then((code) => (process.exitCode = code));

@@ -6,7 +6,11 @@ import { quietOptions } from "./harness";
 export function withImages(): void {
   before("build the images", async function () {
     this.timeout(1_800_000);
-    for (const release of ["1.11.0", "1.8.1", "1.4.3"]) await apacheImage(release, quietOptions);
-    await zookeeperImage({ version: undefined }, quietOptions);
+    await buildImages();
   });
+}
+
+export async function buildImages(): Promise<void> {
+  for (const release of ["1.11.0", "1.8.1", "1.4.3"]) await apacheImage(release, quietOptions);
+  await zookeeperImage({ version: undefined }, quietOptions);
 }
