@@ -54,7 +54,8 @@ async function main(args) {
  * @param {InstanceType<typeof Tester>} tester @param {string} file @param {Mutant[]} mutants @param {Map<Mutant, Status>} statuses
  */
 async function tryMutants(tester, file, mutants, statuses) {
-  const baseline = await tester.run({ file, reload: [...new Set(mutants.map(({ module }) => module))] }, 600);
+  const reload = [...new Set(mutants.map(({ module }) => module))];
+  const baseline = await tester.run({ file, reload, isBaseline: true }, 600);
   if (baseline.end !== "passed")
     throw new Error(`${file} ${baseline.end} without a mutant\n${baseline.failure ?? ""}`);
   const covered = mutants.filter(({ id }) => id in baseline.coverage);

@@ -14,6 +14,7 @@ const { root } = require("../../../core/launch/layout");
  * @property {string} file the test file
  * @property {string[] | undefined} [titles] of the tests and suites to run; the default is all
  * @property {string[]} reload the modules whose top level must run again
+ * @property {true} [isBaseline] asks for the coverage
  * @property {{id: string, hitLimit: number}} [mutant] it throws when it has run too often, which ends an endless loop
  */
 /** @typedef {{hits: number, titles?: string[]}} Coverage without titles, the mutant also runs while the file loads */
@@ -21,7 +22,7 @@ const { root } = require("../../../core/launch/layout");
  * @typedef {object} Outcome
  * @property {"passed" | "failed" | "timed out" | "crashed"} end
  * @property {number} seconds
- * @property {Record<string, Coverage>} coverage by the mutant's id; only after a whole file has passed without a mutant
+ * @property {Record<string, Coverage>} coverage by the mutant's id
  * @property {string} [failure]
  * @property {string} [failedTitle]
  */
@@ -51,8 +52,19 @@ process.once("message", (/** @type {{compiled: Record<string, string>}} */ { com
 });
 process.on("disconnect", () => process.exit());
 
+// If Node has nothing left to wait for during a test, that test can never end, however fast the machine is. The delay
+// lets a short unreferenced timer fire first. Mocha's own timer would hide that, and tester.js has a time limit anyway.
+Mocha.Runnable.prototype.resetTimeout = () => undefined;
+/** @type {NodeJS.Timeout | undefined} */
+let deadlock;
+process.on("beforeExit", () => {
+  deadlock = setTimeout(() => {
+    throw new Error("the test waits for something that cannot happen");
+  }, 500);
+});
+
 /** @param {Request} request @returns {Promise<Outcome>} */
-async function runFile({ file, titles, reload, mutant }) {
+async function runFile({ file, titles, reload, isBaseline, mutant }) {
   const started = performance.now();
   Object.assign(stryker.mutantCoverage, { static: {}, perTest: {} });
   stryker.currentTestId = undefined;
@@ -61,12 +73,14 @@ async function runFile({ file, titles, reload, mutant }) {
   stryker.hitCount = mutant && 0;
 
   unload([file, ...reload]);
+  if (!isBaseline) process.channel?.unref();
   const result = await runMocha(file, titles).catch(failed);
+  process.channel?.ref();
+  clearTimeout(deadlock);
   stryker.activeMutant = undefined;
   if (mutant !== undefined) unload(reload);
 
-  const wanted = mutant === undefined && titles === undefined;
-  return { ...result, seconds: (performance.now() - started) / 1000, coverage: wanted ? coverage() : {} };
+  return { ...result, seconds: (performance.now() - started) / 1000, coverage: isBaseline ? coverage() : {} };
 }
 
 /** @typedef {Omit<Outcome, "seconds" | "coverage">} Result */
@@ -74,7 +88,7 @@ async function runFile({ file, titles, reload, mutant }) {
 /** Stops at the first failure. @param {string} file @param {string[] | undefined} titles @returns {Promise<Result>} */
 function runMocha(file, titles) {
   return new Promise((resolve) => {
-    const mocha = new Mocha({ bail: true, timeout: 300_000, reporter: "base" });
+    const mocha = new Mocha({ bail: true, timeout: 0, reporter: "base" });
     if (titles !== undefined) mocha.grep(startsWithOneOf(titles));
     mocha.addFile(inDist(file));
     /** @type {Result} */
@@ -88,6 +102,7 @@ function runMocha(file, titles) {
       (stryker.currentTestId = part?.fullTitle() || undefined);
     runner.on("suite", enter).on("test", enter);
     runner.on("suite end", (suite) => enter(suite.parent)).on("test end", (test) => enter(test.parent));
+    runner.on("test end", () => clearTimeout(deadlock));
     runner.once("fail", (test, error) => {
       result = test.type === "test" ? { ...failed(error), failedTitle: test.fullTitle() } : failed(error);
     });
