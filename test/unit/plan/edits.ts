@@ -38,3 +38,15 @@ export function edit(from: object, to: object) {
     dangers: changes.flatMap(({ dangers }) => dangers),
   };
 }
+
+/** Changes all containers of a role in a plan, for what no setting can express. */
+export function withAll(plan: ClusterPlan, role: string, change: object): ClusterPlan {
+  const containers = plan.containers.map((one) => (one.role === role ? { ...one, ...change } : one));
+  return { ...plan, containers };
+}
+
+/** Changes one of a plan's hosts in the same way. */
+export function withHost(plan: ClusterPlan, index: number, change: object): ClusterPlan {
+  const hosts = plan.hosts.map((host, i) => (i === index ? { ...host, ...change } : host));
+  return { ...plan, hosts, readiness: { ...plan.readiness, hosts } };
+}

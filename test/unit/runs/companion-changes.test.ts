@@ -40,6 +40,7 @@ describe("an upgrade during a test", () => {
   useCells();
   const to = "1.9.0";
   const recreated = prepared("masters: { count: 3 }\nagents: [{ count: 2, attributes: { rack: a } }]");
+  const ready = { kind: "ready" };
   const done = { to, over: true, failure: undefined };
 
   interface World {
@@ -63,17 +64,17 @@ describe("an upgrade during a test", () => {
     } = world;
     const calls: string[] = [];
     const apply =
-      (name: string, ready?: object) =>
+      (name: string, otherwise?: object) =>
       async (...args: unknown[]) => {
         calls.push(name);
-        return (await change((args.at(-1) as { signal: AbortSignal }).signal)) ?? ready;
+        return (await change((args.at(-1) as { signal: AbortSignal }).signal)) ?? otherwise;
       };
     mock.method(deployed, "readDeployed", async () => undefined);
     mock.method(planner, "planChange", async () => ({ after, before: applied && { applied: applied.plan } }));
     mock.method(rollout, "rollOut", apply("in place"));
     mock.method(stages, "findStages", async () => Array.from({ length: stageCount }));
-    mock.method(stages, "applyInStages", apply("in stages", { kind: "ready" }));
-    mock.method(updates, "bringUp", apply("at once", { kind: "ready" }));
+    mock.method(stages, "applyInStages", apply("in stages", ready));
+    mock.method(updates, "bringUp", apply("at once", ready));
     mock.method(records, "recordCluster", () => calls.push("record"));
     mock.method(hosts, "withHosts", (_: unknown, work: () => unknown) => work());
     const agents = bare.plan.readiness.nodes.filter(({ role }) => role === "agent");
@@ -129,6 +130,10 @@ describe("an upgrade during a test", () => {
   ] as const)
     it(what, async () => {
       const found = await upgrade(world);
+      assert.equal(
+        found.events.some(({ text }) => text.startsWith("all nodes become")),
+        calls === "at once",
+      );
       assert.deepEqual([found.outcome, found.calls], [outcome, calls]);
       assert.deepEqual(found.files, outcome.over ? [`upgraded: ${to}`] : []);
       if (outcome.over)
@@ -224,7 +229,7 @@ describe("a drill during a test", () => {
     await settle();
     const { steps: _, when: __, ...outcome } = (await companion.end(factsOf())).drill!;
     await companion[Symbol.asyncDispose]?.();
-    return { outcome, calls: calls.join(", "), files: filesIn(cell.job.out), performed };
+    return { outcome, calls: calls.join(", "), files: filesIn(cell.job.out), performed, companion };
   }
 
   const expected = { expected: { outcome: {}, seconds: 10, isSwept: true } };
@@ -311,6 +316,18 @@ describe("a drill during a test", () => {
   ] as const)
     it(`waits for its moment ${what}`, async () => {
       assert.partialDeepStrictEqual(callsOf((await accompany({ job })).performed)[0]![3], options);
+    });
+
+  for (const [what, undone, expected] of [
+    ["no fault has begun", undefined, false],
+    ["the fault has been undone", async () => undefined, true],
+    ["undoing it failed", () => Promise.reject(new Error("no iptables")), false],
+  ] as const)
+    it(`${expected ? "lets" : "does not let"} the user's containers blame its fault if ${what}`, async () => {
+      const { companion, performed } = await accompany({});
+      const { cell } = callsOf(performed)[0]![3] as { cell: { onFault: (undone: Promise<unknown>) => void } };
+      if (undone !== undefined) cell.onFault(undone());
+      assert.equal(await companion.afterFault(), expected);
     });
 
   const partial = { expected: { isPartial: true } };
