@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { networkName } from "../core/plan/network-name";
+import { networkName } from "../core/plan/logical-names";
 import type { ClusterPlan } from "../core/plan/types";
 import { copyUploads, untilReady } from "./docker-baseline";
 import type { Samples } from "./samples";

@@ -8,7 +8,7 @@ import type { ClusterInputs } from "../core/plan/cluster-inputs";
 import { contentsOf } from "../core/plan/contents";
 import { portablePlan } from "../core/plan/hosts/logins";
 import { earlierCredentials } from "../core/plan/kept/credentials";
-import type { PreparedCluster } from "../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../core/plan/cluster-change";
 import { usesTls } from "../core/plan/scheme";
 import { generatedInProgram } from "../core/security/generated";
 import { linkInstallation } from "../core/system/installation";
@@ -18,7 +18,7 @@ import { connections, ownStack } from "./hosts/connections";
 import type { MachineOptions } from "./hosts/declare-machines";
 import { gcpConnections } from "./hosts/gcp-connections";
 import type { GcpHosts } from "./hosts/gcp-hosts";
-import { withKeyRemoval } from "./hosts/key-removal";
+import { withKeyRemoval } from "./removal-commands";
 import type { ClusterInfrastructureArgs } from "./infrastructure";
 import type { ProgramUpdate } from "./update-start";
 

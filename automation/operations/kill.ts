@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { type HostLinks, withHosts } from "../../core/engine/hosts";
 import { PreconditionError } from "../../core/base/errors";
-import { marathonSessionSeconds } from "../../core/plan/marathon-session";
+import { marathonSessionSeconds } from "../../core/plan/drills/facts";
 import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
 import { hasFinished } from "../../core/readiness/judge-user";
 import { findLeader } from "../../core/readiness/ask";

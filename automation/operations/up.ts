@@ -1,8 +1,7 @@
 // Creates or updates a named cluster, in two steps. Between them, the caller decides about the change's dangers.
 import type { ClusterSpec } from "../../core/config/spec";
 import type { TestLibmesos } from "../../core/plan/test-libmesos";
-import type { ClusterChange } from "../../core/plan/cluster-change";
-import type { PreparedCluster } from "../../core/plan/prepared-cluster";
+import type { ClusterChange, PreparedCluster } from "../../core/plan/cluster-change";
 import { engineFacts } from "../../core/checks/engine-review";
 import { pullOnHosts, restartOutdatedApps } from "../../core/change/app-images";
 import { planChange } from "../../core/change/change";

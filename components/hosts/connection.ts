@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import type { StoredHost } from "../../core/engine/ssh/stored-login";
-import type { EngineTraits } from "../../core/plan/prepared-cluster";
+import type { EngineTraits } from "../../core/plan/cluster-change";
 import type { HostLogin, StoredIn } from "../../core/plan/types";
 
 /**

@@ -5,7 +5,7 @@ import { readLoginFiles, type LoginFiles } from "../../core/engine/ssh/stored-lo
 import { needsNoPassphrase } from "../../core/engine/ssh/tools";
 import { localHost } from "../../core/plan/host-choice";
 import { portableLogin } from "../../core/plan/hosts/logins";
-import type { PreparedCluster } from "../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../core/plan/cluster-change";
 import type { HostLogin, SshHostPlan } from "../../core/plan/types";
 import { earlierFiles } from "../../core/inventory/resource-history";
 import { engineUrl, openBridges, providerOptions } from "../../core/hosts/provider-connections";

@@ -1,10 +1,10 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterPlan, ContainerPlan, Role } from "../../core/plan/types";
-import { declareContainer, serviceUrl } from "../container";
+import { declareContainer, imageDelivery, serviceUrl } from "../container";
 import { type ClusterInfrastructure, infrastructureOf, type OnInfrastructure } from "../infrastructure";
-import { startOrder } from "./start-order";
 import type { ZookeeperEnsemble } from "./zookeeper-ensemble";
+import { knownValue } from "../known-value";
 
 /** The Pulumi type token for each role. Do not change these, because they are part of the URNs in existing stacks. */
 const types = {
@@ -116,4 +116,26 @@ export function urlsOf(nodes: readonly KeyedNode[]): Record<string, pulumi.Outpu
 
 export function withRole(plan: ClusterPlan, role: Role): ContainerPlan[] {
   return plan.containers.filter((container) => container.role === role);
+}
+
+/** These exit if they wait too long for ZooKeeper, a quorum or a leader: Mesos-DNS after 30 seconds. */
+const impatientRoles: readonly Role[] = ["master", "marathon", "mesos-dns"];
+
+/**
+ * Returns options that hold a node back until the hosts have every image that an election needs, which can take
+ * minutes. No dependency is stored, because the loss of one host must not affect the resources on another.
+ */
+function startOrder(
+  role: Role,
+  { containers }: ClusterPlan,
+  infrastructure: ClusterInfrastructure,
+): { readonly dependsOn?: Promise<pulumi.Resource[]> } {
+  if (!impatientRoles.includes(role)) return {};
+  const uploads = containers
+    .filter((one) => one.role === "zookeeper" || one.role === "master")
+    .flatMap((one) => imageDelivery(one, infrastructure) ?? []);
+  if (uploads.length === 0) return {};
+  return {
+    dependsOn: Promise.allSettled(uploads.map(({ id }) => knownValue(id))).then(() => []),
+  };
 }

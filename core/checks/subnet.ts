@@ -1,5 +1,5 @@
 import type { ClusterSpec } from "../config/spec";
-import { networkName } from "../plan/network-name";
+import { networkName } from "../plan/logical-names";
 import { subnetBits } from "../plan/subnet";
 import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../plan/subnet-choice";
 import { listNetworks } from "../engine/docker-queries";

@@ -4,7 +4,7 @@ import type { ClusterSpec, RegistrySpec } from "../config/spec";
 import { nameRule } from "../config/fields/name";
 import { identityOf } from "../plan/identity";
 import type { Ownership } from "../plan/inputs";
-import type { PreparedCluster } from "../plan/prepared-cluster";
+import type { PreparedCluster } from "../plan/cluster-change";
 import type { ClusterPlan } from "../plan/types";
 import { stackFolder } from "../pulumi/stack-folder";
 import { replaceFile } from "../system/replace-file";

@@ -9,9 +9,8 @@ import { livenessOf, ownProcess } from "../system/process-name";
 import { type HostEngine, onHosts } from "./all-engines";
 import { type ClusterObject, listClusterVolumes, listObjects } from "./engine-labels";
 import { type Namesake, namesakesAmong, namesakeText, withoutStateCommand } from "./sighting";
-import type { PreparedCluster } from "../plan/prepared-cluster";
+import type { ClusterChange, PreparedCluster } from "../plan/cluster-change";
 import { after } from "./expiry";
-import type { ClusterChange } from "../plan/cluster-change";
 import { hostId } from "../plan/logical-names";
 import { sshHostsOf } from "../plan/hosts/moves";
 

@@ -8,7 +8,7 @@ import { ownState, type OwnResource } from "../pulumi/program-state";
 
 /**
  * Pulumi refuses a deletion by the `protect` in the state, not that in the program, and only after the nodes have stopped.
- * The stored retirement commands tell whether the cluster was protected (components/retirement.ts).
+ * The stored retirement commands tell whether the cluster was protected (components/removal-commands.ts).
  * @throws PreconditionError if the plan drops a container of such a cluster
  */
 export async function refuseProtectedRemoval(plan: ClusterPlan): Promise<void> {

@@ -7,18 +7,16 @@ import { majorityOf } from "../mesos/majority";
 import { changesBetween, emptyPlan } from "./changes/changes";
 import { dangersOf } from "./changes/dangers";
 import { stagesOf } from "./changes/stages";
-import type { Change, PlanChanges } from "./changes/types";
-import type { ClusterChange, Deployed } from "./cluster-change";
+import type { Change, PlanChanges, ResourceOperation } from "./changes/types";
+import type { ClusterChange, Deployed, PreparedCluster } from "./cluster-change";
 import { contentsOf } from "./contents";
 import { portablePlan } from "./hosts/logins";
 import { onlyOn } from "./hosts/moves";
-import { hostId } from "./logical-names";
-import type { PreparedCluster } from "./prepared-cluster";
+import { hostId, logicalName } from "./logical-names";
 import type { ChangeRequest } from "./request";
-import type { ClusterPlan } from "./types";
-import { contentChanges } from "./changes/contents";
-import { reconciled } from "./changes/losses/impacts";
-import { type Remains } from "./recovered-plan";
+import type { ClusterPlan, UploadPlan } from "./types";
+import { impactOfOperations, reconciled, withImpact } from "./changes/losses/impacts";
+import type { Remains } from "./recovered-plan";
 
 /** Compares a plan with what the stack has. If no plan was ever applied, everything counts as created. */
 export function diffWithStack(deployed: Deployed | undefined, { plan, lost }: PreparedCluster): PlanChanges {
@@ -104,4 +102,38 @@ function keepsQuorum({ spec, running, inStages }: ChangeRequest, plan: ClusterPl
  */
 function isApplied(deployed: Deployed | undefined, { spec, plan }: PreparedCluster): boolean {
   return deployed?.doubts.length === 0 && same(deployed.applied, plan) && contentsOf(spec).length === 0;
+}
+
+/**
+ * Describes the containers that are replaced only because the content of a secret or a file has changed, which no plan
+ * shows. The description names the file, but not its content.
+ * @param operations what the plans' difference already explains
+ * @param contents the current secrets and files, by the names that the plan uses for them
+ */
+export function contentChanges(
+  plan: ClusterPlan,
+  operations: readonly ResourceOperation[],
+  { containers }: Remains,
+  contents: Readonly<Record<string, string>>,
+): Change[] {
+  return plan.containers.flatMap((container): Change[] => {
+    const key = logicalName(plan, container);
+    if (operations.some((one) => one.kind === "container" && one.key === key)) return [];
+    const changed = container.uploads.filter((upload) => {
+      const [was, is] = [containers.get(key)?.uploads.get(upload.path), contents[sourceOf(upload)]];
+      return was !== undefined && is !== undefined && was !== is;
+    });
+    if (changed.length === 0) return [];
+    const reasons = changed
+      .map(sourceOf)
+      .map((source) => ({ what: `new content of ${source}`, key: source }));
+    const touched = [{ kind: "container", key, operation: "replace" } as const];
+    const change = { subject: container.key, reasons, touched, consequences: [], dangers: [] };
+    return [withImpact(change, impactOfOperations(plan, touched))];
+  });
+}
+
+function sourceOf(upload: UploadPlan): string {
+  if ("content" in upload) return "";
+  return "file" in upload ? upload.file : upload.secret;
 }

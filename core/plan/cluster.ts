@@ -3,7 +3,7 @@ import { zookeeperPathOf } from "../config/fields/zookeeper-path";
 import { zookeeperPathIn } from "./node-settings";
 import { LABEL } from "./labels";
 import type { AgentGroupSpec, ClusterSpec } from "../config/spec";
-import { networkName } from "./network-name";
+import { logicalName, networkName, workDirKey } from "./logical-names";
 import { Addresses } from "./subnet";
 import { agentAccess } from "./containers/agent-rights";
 import { appPlans, appTokens } from "./containers/apps";
@@ -42,7 +42,6 @@ import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from ".
 import { membersProgram } from "./containers/zookeeper-members";
 import { avoidingVarRun } from "./var-run";
 import { planUserContainers } from "./containers/user-containers";
-import { logicalName, workDirKey } from "./logical-names";
 import { mesosDnsMasterNames } from "../mesos/services/mesos-dns";
 import { shortDigest } from "../base/short-digest";
 import { crowdedRoles } from "./hosts/crowding";

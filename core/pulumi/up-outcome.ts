@@ -1,4 +1,4 @@
-import type { PreparedCluster } from "../plan/prepared-cluster";
+import type { PreparedCluster } from "../plan/cluster-change";
 
 /** How the creation or update of a stack ended. */
 export type UpOutcome =

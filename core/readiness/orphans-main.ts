@@ -10,7 +10,7 @@ interface Order {
   readonly hosts: readonly [HostPlan];
 }
 
-/** Entry point of the resource in components/orphan-removal.ts, which runs it only when it is deleted. */
+/** Entry point of the resource in components/removal-commands.ts, which runs it only when it is deleted. */
 async function main(): Promise<void> {
   const { cluster, hosts } = JSON.parse(await text(process.stdin)) as Order;
   const removed = await withHosts(hosts, (links) =>

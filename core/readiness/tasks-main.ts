@@ -16,7 +16,7 @@ interface Order extends Omit<TaskRemovalPlan, "host"> {
 }
 
 /**
- * Entry point of the resource in components/task-removal.ts. Reads its input from stdin. The verb is `remove` when the
+ * Entry point of the resource in components/removal-commands.ts. Reads its input from stdin. The verb is `remove` when the
  * agent is deleted permanently, and `none` otherwise.
  */
 async function main(verb: string): Promise<void> {

@@ -1,5 +1,5 @@
 import { recipesOf, withPasswords } from "../plan/generated";
-import type { PreparedCluster } from "../plan/prepared-cluster";
+import type { PreparedCluster } from "../plan/cluster-change";
 import type { Recipe } from "../plan/types";
 import { readGenerated } from "../inventory/deployed";
 import { authorityCertificate, newPrivateKey, nodeCertificate, type Authority } from "./authority";

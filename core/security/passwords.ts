@@ -4,7 +4,7 @@ import { linkOf, withHosts } from "../engine/hosts";
 import { parseCredentials } from "../mesos/flags/credentials";
 import { flagFilePath } from "../plan/containers/user-flags";
 import { principals } from "../plan/generated";
-import type { PreparedCluster } from "../plan/prepared-cluster";
+import type { PreparedCluster } from "../plan/cluster-change";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { located } from "../inventory/host-addresses";
 

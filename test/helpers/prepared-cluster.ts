@@ -2,7 +2,7 @@ import type { ClusterSpec } from "../../core/config/spec";
 import { planCluster } from "../../core/plan/cluster";
 import type { PlanInputs } from "../../core/plan/inputs";
 import { planUpdate } from "../../core/plan/kept/update";
-import type { PreparedCluster } from "../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../core/plan/cluster-change";
 import type { ClusterPlan } from "../../core/plan/types";
 
 /** Plans a new cluster, or the update of a deployed one, without asking any engine. */

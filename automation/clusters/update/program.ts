@@ -1,6 +1,6 @@
 import type { Output } from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import { resourceArgs } from "../../../components/cluster-args";
 
 /**

@@ -1,4 +1,4 @@
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import { type NotReady, proveReady, proveUserContainers } from "../../../core/readiness/prove";
 import { located } from "../../../core/inventory/host-addresses";
 import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";

@@ -1,9 +1,8 @@
 import { isPrecondition } from "../../../core/engine/precondition";
 import { PreconditionError } from "../../../core/base/errors";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
+import type { ClusterChange, PreparedCluster } from "../../../core/plan/cluster-change";
 import { contentsOf } from "../../../core/plan/contents";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
 import { rollOut } from "../../../core/readiness/rollout";
 import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
 import { openBridgesForRefresh } from "../../../core/hosts/provider-connections";

@@ -1,7 +1,6 @@
-import type { ClusterChange } from "../../../core/plan/cluster-change";
+import type { ClusterChange, PreparedCluster } from "../../../core/plan/cluster-change";
 import { same } from "../../../core/base/same";
 import type { Ownership } from "../../../core/plan/inputs";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
 import type { UpProgress } from "../update/prove-again";
 import { readRecord } from "../../../core/inventory/cluster-record";
 import { localPlan } from "../../../core/inventory/deployed";

@@ -3,7 +3,7 @@
 import { fileText } from "../../../core/engine/container-log";
 import { privateEnvFile, privateVariables } from "../../../core/plan/containers/user-containers";
 import { contentsOf } from "../../../core/plan/contents";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/plan/types";
 import { readContents } from "../../../core/system/secrets";
 

@@ -1,6 +1,6 @@
 import { checkedApiVariable } from "../../../core/engine/docker";
 import { keyLogAddress } from "../../../core/plan/containers/key-log";
-import { ownAddresses } from "../../../core/plan/own-addresses";
+import { ownAddresses } from "../../../core/plan/own-requests";
 import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import { PipedContainer } from "../../observation/exchange/capture/piped-container";
 

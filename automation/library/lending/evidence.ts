@@ -6,7 +6,7 @@ import { keyedFilter, newRedactionKey } from "../../../core/engine/redact";
 import { contentsOf } from "../../../core/plan/contents";
 import type { SecretFilter } from "../../../core/plan/hidden/filter";
 import { learnPlan, learnVariablesOf } from "../../../core/plan/hidden/in-cluster";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import { keepEvidence } from "../../observation/evidence/keep";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
 import { located } from "../../../core/inventory/host-addresses";

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { clientAddress } from "../../../core/engine/docker-address";
 import { LABEL } from "../../../core/plan/labels";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import type { TestLibmesos } from "../../../core/plan/test-libmesos";
 import type { ClusterPlan } from "../../../core/plan/types";
 import type { Registry } from "../../../core/images/registry/login";

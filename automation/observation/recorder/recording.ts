@@ -3,7 +3,7 @@ import { type HostLinks, linkOf, withHosts } from "../../../core/engine/hosts";
 import { within } from "../../../core/base/wait";
 import { tlsMode } from "../../../core/mesos/flags/ssl";
 import { keyLogAddress } from "../../../core/plan/containers/key-log";
-import { ownAddresses } from "../../../core/plan/own-addresses";
+import { ownAddresses } from "../../../core/plan/own-requests";
 import type { ClusterPlan, HostPlan } from "../../../core/plan/types";
 import { agentTraffic } from "../exchange/capture/agent-traffic";
 import type { CaptureSite } from "../exchange/capture/capture";

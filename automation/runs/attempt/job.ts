@@ -1,6 +1,6 @@
 import type { TestSpec } from "../../../core/config/spec";
 import { upgradedCluster } from "../../../core/config/test-upgrade";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import { targetPlatform } from "../../../core/hosts/platform";
 import { resolveImages } from "../../../core/images/resolve";
 import type { CellJob, ClusterUpgrade, Keep, VerdictPolicy } from "../../worker/protocol";

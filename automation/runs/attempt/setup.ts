@@ -7,7 +7,7 @@ import type { ClusterSpec, TestSpec } from "../../../core/config/spec";
 import { count } from "../../../core/base/text";
 import { hasCgroupView } from "../../../core/plan/containers/cgroup-view";
 import { shellWord } from "../../../core/base/shell";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import { usesTls } from "../../../core/plan/scheme";
 import { ownParts, type Setup } from "../../report/run-report";
 import { packageVersion } from "../../../core/system/paths";

@@ -3,7 +3,7 @@ import { credentialsIn } from "../../mesos/flags/flag-files";
 import { same } from "../../base/same";
 import { flagFiles } from "../containers/user-flags";
 import { logicalName } from "../logical-names";
-import type { PreparedCluster } from "../prepared-cluster";
+import type { PreparedCluster } from "../cluster-change";
 import type { Remains } from "../recovered-plan";
 
 type Texts = Readonly<Record<string, string>>;

@@ -4,7 +4,7 @@ import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
 import { resourceArgs } from "../../../components/cluster-args";
 import { connections, ownStack } from "../../../components/hosts/connections";
-import { withKeyRemoval } from "../../../components/hosts/key-removal";
+import { withKeyRemoval } from "../../../components/removal-commands";
 import { readDeclarations } from "../../../core/inventory/declarations";
 import { readRemains } from "../../../core/inventory/deployed";
 import { recordHosts, relyOnRecordedHosts } from "../../../core/inventory/host-record";

@@ -9,7 +9,7 @@ import { stackFolder } from "../../../core/pulumi/stack-folder";
 import type { SecretValue } from "../../../core/config/spec";
 import { expectedFailure } from "../../../core/engine/failure";
 import { withHosts } from "../../../core/engine/hosts";
-import type { PreparedCluster } from "../../../core/plan/prepared-cluster";
+import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import type { ReadinessNode } from "../../../core/plan/types";
 import { FakeDocker, inspected } from "../fake-docker";
 import { useStateFolder } from "./state-folder";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { appliedPlan, withReplacements } from "../../../core/plan/applied-plan";
 import { changesBetween } from "../../../core/plan/changes/changes";
-import { contentChanges } from "../../../core/plan/changes/contents";
+import { contentChanges } from "../../../core/plan/assessment";
 import { planCluster } from "../../../core/plan/cluster";
 import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
 import { recoveredPlan, type Remains, type StoredContainer } from "../../../core/plan/recovered-plan";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { marathonSessionSeconds } from "../../../core/plan/marathon-session";
+import { marathonSessionSeconds } from "../../../core/plan/drills/facts";
 import {
   balancerGroups,
   dnsSettings,

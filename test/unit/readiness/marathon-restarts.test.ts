@@ -6,7 +6,7 @@ import type { ClusterSpec } from "../../../core/config/spec";
 import { withoutLogNoise } from "../../../core/mesos/log-noise";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { marathonSessionSeconds } from "../../../core/plan/marathon-session";
+import { marathonSessionSeconds } from "../../../core/plan/drills/facts";
 import { judge, type ReadinessJudgement } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import { at, evidence, logLines } from "../evidence/fixtures";
