@@ -16,6 +16,7 @@ const { tool, check, script, inParallel, fileByFile, goTests, contains } = requi
  * @property {Record<string, Suite>} [parts] scripts that it includes, and that can also be run by name
  * @property {boolean} [mocha] whether --file and --grep apply to it
  * @property {string[][]} [setUp] the arguments of each call of setup.js that it needs; without any, it runs isolated
+ * @property {boolean} [early] whether it starts right after the set-up, while the unit tests may still run
  * @property {number} [minutes] for a suite that test/times.json lacks: how long it took on two shared cores
  */
 
@@ -122,7 +123,11 @@ const checks = {
 const quick = {
   ...checks,
   components: unitSuite("the components, on Pulumi's mocks", "test/unit/resources"),
-  mesos: dockerSuite("a stack, a matrix and a preview, on real Mesos", "test/e2e/quick", productWithImages),
+  mesos: {
+    ...dockerSuite("a stack, a matrix and a preview, on real Mesos", "test/e2e/quick", productWithImages),
+    // Its two files often wait for Mesos, and would leave a core idle.
+    early: true,
+  },
 };
 
 /** @type {Record<string, Suite>} */

@@ -64,12 +64,14 @@ async function main(args) {
 }
 
 /**
- * Compiles, runs the suites that need only the npm packages during the set-up, and then runs the others.
+ * Compiles, and runs the suites that need only the npm packages. Meanwhile it sets up the others, and runs the early
+ * ones among them. The rest come last.
  * @param {Request} request @param {AbortSignal} signal
  */
 async function runSuites({ choices, grep, args, repeat }, signal) {
   const sandbox = openSandbox(signal);
   const needsSetUp = (/** @type {{suite: string}} */ { suite }) => suiteNamed(suite).setUp !== undefined;
+  const isEarly = (/** @type {{suite: string}} */ { suite }) => suiteNamed(suite).early === true;
   const stream = choices.flatMap((choice) => jobsOf(choice, { grep, args })).length * repeat === 1;
   // The slowest jobs start first, so that none of them holds up the end of the run.
   const jobs = choices
@@ -94,17 +96,20 @@ async function runSuites({ choices, grep, args, repeat }, signal) {
   const finished = new AbortController();
   /** @type {ReturnType<typeof countClusters> | undefined} */
   let counting;
+  const setUpAndRunEarly = async () => {
+    const calls = setUpCalls(jobs.map(({ suite }) => suite));
+    if (calls.length === 0 || hasFailed("set-up", await setUp(calls, signal))) return false;
+    counting = countClusters(sandbox.run, finished.signal);
+    await runAll(jobs.filter(isEarly));
+    return true;
+  };
   try {
     const compile = check(sandbox, "compile", [nodeBinary(), path.join(__dirname, "compile.js")]);
     if (hasFailed("types", await compile.work())) return { results };
-    const calls = setUpCalls(jobs.map(({ suite }) => suite));
-    const [setUpCounts] = await Promise.all([
-      setUp(calls, signal),
-      runAll(jobs.filter((job) => !needsSetUp(job))),
-    ]);
-    if (calls.length === 0 || hasFailed("set-up", setUpCounts)) return { results };
-    counting = countClusters(sandbox.run, finished.signal);
-    for (const batch of batchesOf(jobs.filter(needsSetUp))) await runAll(batch);
+    const [isSetUp] = await Promise.all([setUpAndRunEarly(), runAll(jobs.filter((job) => !needsSetUp(job)))]);
+    if (!isSetUp) return { results };
+    for (const batch of batchesOf(jobs.filter((job) => needsSetUp(job) && !isEarly(job))))
+      await runAll(batch);
   } finally {
     finished.abort();
     await counting;
@@ -128,7 +133,7 @@ async function setUp(calls, signal) {
 }
 
 /**
- * Repeats the set-up's last words, because they are scattered among the lines of the unit tests.
+ * Repeats the set-up's last lines, because they are scattered in the output of the unit tests.
  * @param {number} code @param {string} stderr
  */
 function setUpFailure(code, stderr) {

@@ -2,6 +2,6 @@
 import { buildImages } from "./with-images";
 
 buildImages().catch((error: unknown) => {
-  console.error(error instanceof Error ? error.message : error);
+  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
   process.exitCode = 1;
 });

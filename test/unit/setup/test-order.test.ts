@@ -13,12 +13,13 @@ const fs = require("node:fs");
 const { once } = require("node:events");
 const { setImmediate: tick } = require("node:timers/promises");
 const { LOG, FAILS, INTERRUPTS } = process.env;
-const parts = { "setup.js": "set-up", "compile.js": "compile", "/test/unit/": "unit", "/test/e2e/": "mesos" };
+const parts = { "setup.js": "set-up", "compile.js": "compile", "/test/unit/": "unit", "/e2e/quick/": "mesos", "/test/e2e/": "e2e" };
 require(${JSON.stringify(path.join(root, "core/launch/run"))}).run = async (argv, { env, signal }) => {
   const part = Object.entries(parts).find(([text]) => argv.join(" ").includes(text))?.[1];
   if (part === undefined) return { code: 0, stdout: "", stderr: "" };
   fs.appendFileSync(LOG, " +" + part);
-  await tick();
+  // The unit tests outlast several other commands.
+  for (let turns = part === "unit" ? 20 : 1; turns > 0; turns--) await tick();
   if (part === INTERRUPTS) {
     const alive = setTimeout(() => {}, 60_000);
     process.kill(process.pid, "SIGINT");
@@ -39,11 +40,11 @@ interface Outcome {
   readonly stderr: string;
 }
 
-function npmTest(env: Readonly<Record<string, string>>): Outcome {
+function npmTest(env: Readonly<Record<string, string>>, ...paths: readonly string[]): Outcome {
   using scratch = new Scratch();
   const log = scratch.file("log", "");
   const runner = ["--require", scratch.file("fake.js", fakeCommands), "packages/toolchain/test.js"];
-  const args = [...runner, "test", "test/unit/base", "test/e2e/quick/run.test.ts"];
+  const args = [...runner, "test", "test/unit/base", "test/e2e/quick/run.test.ts", ...paths];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     cwd: root,
     encoding: "utf8",
@@ -53,26 +54,30 @@ function npmTest(env: Readonly<Record<string, string>>): Outcome {
 }
 
 describe("npm test", () => {
-  const beforeMesos = "+compile -compile +set-up +unit -set-up -unit";
+  const setUp = "+compile -compile +set-up +unit -set-up";
 
-  it("sets up while the unit tests run, and starts clusters after both", () => {
-    const { status, counts, events } = npmTest({});
-    assert.deepEqual([status, counts, events], [0, "4 passed, 0 failed", `${beforeMesos} +mesos -mesos`]);
+  it("sets up and runs the main uses during the unit tests, and other clusters after them", () => {
+    const { status, counts, events } = npmTest({}, "test/e2e/run.test.ts");
+    assert.deepEqual([status, counts], [0, "6 passed, 0 failed"]);
+    assert.equal(events, `${setUp} +set-up -set-up +mesos -mesos -unit +e2e -e2e`);
   });
 
   it("finishes the unit tests if the set-up fails, and repeats its error in the summary", () => {
     const { status, counts, events, stderr } = npmTest({ FAILS: "set-up" });
-    assert.deepEqual([status, counts, events], [1, "2 passed, 1 failed", beforeMesos]);
+    assert.deepEqual([status, counts, events], [1, "2 passed, 1 failed", `${setUp} -unit`]);
     assert.match(stderr, /== failed\n {2}set-up: it exited with code 1\n {4}install Go\n$/);
   });
 
-  it("fails if a unit test fails, and still runs the other tests", () => {
-    const { status, counts } = npmTest({ FAILS: "unit" });
-    assert.deepEqual([status, counts], [1, "4 passed, 1 failed"]);
-  });
+  for (const part of ["unit", "mesos"])
+    it(`fails if a test of the suite ${part} fails, and still runs the other suite`, () => {
+      const { status, counts } = npmTest({ FAILS: part });
+      assert.deepEqual([status, counts], [1, "4 passed, 1 failed"]);
+    });
 
   it("stops the set-up on Ctrl-C, and starts no cluster", () => {
     const { status, counts, events } = npmTest({ INTERRUPTS: "set-up" });
-    assert.deepEqual([status, counts, events], [130, "", "+compile -compile +set-up +unit -unit -set-up"]);
+    assert.deepEqual([status, counts], [130, ""]);
+    assert.match(events, / -set-up/);
+    assert.doesNotMatch(events, /mesos/);
   });
 });
