@@ -224,7 +224,7 @@ describe("on a machine with a lasting cluster,", () => {
     it("says that cloud machines stay", async () => {
       machine.record(name, { target: "gcp" });
       const { forgotten, note = "" } = await remove();
-      assert.deepEqual([forgotten, /only its stack can delete the machines/.test(note)], [true, true]);
+      assert.deepEqual([forgotten, note.includes("only its stack can delete the machines")], [true, true]);
     });
   });
 });

@@ -125,7 +125,7 @@ describe("an update of a stack", () => {
     async function order(
       more: object,
       state: StackState = {},
-      begin = (): Promise<void> => Promise.resolve(note("begin")),
+      begin = (): Promise<void> => Promise.resolve("begin").then(note),
     ): Promise<string[]> {
       const up = async ({ refresh }: UpOptions): Promise<unknown> => {
         note(refresh === true ? "up --refresh" : "up");
