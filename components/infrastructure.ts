@@ -2,7 +2,7 @@ import { LABEL } from "../core/plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { clientScheme } from "../core/plan/scheme";
-import { retirementPlan, taskRemoval as taskRemovalPlan } from "../core/plan/removals";
+import { retirementPlan, taskRemovalPlan } from "../core/plan/removals";
 import type { ClusterPlan, ContainerPlan, HostPlan } from "../core/plan/types";
 import { ChildNames } from "./child-names";
 import { labelList, DockerHost, type Delivery } from "./hosts/docker-host";

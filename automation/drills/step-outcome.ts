@@ -1,7 +1,7 @@
 // Follows the claim `outcome` through a drill at a message, and on to the end of its test.
 import type { DrillSpec } from "../../core/config/drills/drill-spec";
-import { type Finding, notChecked } from "../observation/claims/facts";
-import type { Fault } from "../observation/claims/outcome/fault";
+import { type ClaimResult, notChecked } from "../observation/claims/facts";
+import type { StepFault } from "../observation/claims/outcome/fault";
 import {
   durationOf,
   type ExpectedOutcome,
@@ -16,7 +16,7 @@ export class StepOutcome {
   readonly #drill: DrillSpec;
   readonly #expected: ExpectedOutcome;
   /** Set once the fault has been undone. */
-  fault: Fault | undefined;
+  fault: StepFault | undefined;
 
   constructor(observer: Observer, drill: DrillSpec, expected: ExpectedOutcome) {
     [this.#observer, this.#drill, this.#expected] = [observer, drill, expected];
@@ -35,7 +35,7 @@ export class StepOutcome {
   }
 
   /** @param finish tells the test that the drill is over, and waits for its end */
-  async judge(finish: () => Promise<void>): Promise<Finding> {
+  async judge(finish: () => Promise<void>): Promise<ClaimResult> {
     const drilled = await this.#observer.footprint(undefined, this.fault);
     await finish();
     if (drilled === undefined) return notChecked("no leading master answered GET_STATE");

@@ -4,7 +4,7 @@ import { PreconditionError } from "../../core/base/errors";
 import { hasFinished } from "../../core/readiness/judge-user";
 import { proveReady } from "../../core/readiness/prove";
 import { observeContainers } from "../../core/readiness/observe";
-import { downLines, findDownNodes, recreateAdvice } from "../../core/checks/stopped-nodes";
+import { downLines, findDownNodes, recreateRemedy } from "../../core/checks/stopped-nodes";
 import { awaitApps } from "../../core/change/app-readiness";
 import type { VisibleDeployment } from "../../core/inventory/deployed";
 import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
@@ -73,7 +73,7 @@ export async function startNodes(
         (error: unknown) => {
           if (!(error instanceof DockerError)) throw error;
           throw new PreconditionError(
-            `${node.key} failed to start: ${error.message}\nto recreate it, ${recreateAdvice(name)}`,
+            `${node.key} failed to start: ${error.message}\nto recreate it, ${recreateRemedy(name)}`,
           );
         },
       );

@@ -29,7 +29,7 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
       const message = "the result of readClusterFile is already validated, so it takes no Pulumi input";
       throw problem(path, message, `pass a plain value, or ${usage}`);
     }
-    if (isPool(value) && formatPath(path) === "target.hosts") return true;
+    if (isGcpHosts(value) && formatPath(path) === "target.hosts") return true;
     if (pulumi.Resource.isInstance(value))
       throw problem(path, "a resource is not a value", "pass one of its outputs");
     if (above.includes(value)) throw problem(path, "this object contains itself", "pass plain data");
@@ -51,7 +51,7 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
 const dataTypes = ["String", "Number", "Boolean", "Array", "Object", "Null", "Undefined"];
 
 /** Recognises a `GcpHosts` without importing it, because that would load Google's SDK for every cluster. */
-export function isPool(value: unknown): boolean {
+export function isGcpHosts(value: unknown): boolean {
   return pulumi.ComponentResource.isInstance(value) && "pool" in value && "hosts" in value;
 }
 

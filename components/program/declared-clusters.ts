@@ -32,7 +32,7 @@ export function noteCluster(name: string): void {
 }
 
 /** @throws PreconditionError if another cluster of the stack has that name */
-export function reserveName(name: string): void {
+export function declareName(name: string): void {
   const { clusters } = declared();
   if (clusters.has(name))
     throw new PreconditionError(

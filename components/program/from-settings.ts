@@ -10,8 +10,8 @@ import type { ClusterInputs } from "../../core/plan/cluster-inputs";
 import { rememberState } from "../../core/inventory/deployed";
 import { refusal } from "../../core/pulumi/program-refusal";
 import type { StackSettings } from "./stack-config";
-import { checkShape, configRefusal, isPool } from "./constructor-checks";
-import { noteComponent, reserveName } from "./declared-clusters";
+import { checkShape, configRefusal, isGcpHosts } from "./constructor-checks";
+import { noteComponent, declareName } from "./declared-clusters";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf } from "./resolve-inputs";
 import { isMocked, mockedArgs } from "./mocked-cluster";
@@ -32,7 +32,7 @@ export function fromSettings(
   else checkShape(component, given);
   noteComponent(component.name);
   const hosts = valueAt(given, ["target", "hosts"]);
-  const pool = isPool(hosts) ? (hosts as GcpHosts) : undefined;
+  const pool = isGcpHosts(hosts) ? (hosts as GcpHosts) : undefined;
   const settings = pool === undefined ? given : withPoolHosts(given, pool);
   const options = pulumi.mergeOptions(
     opts,
@@ -79,7 +79,7 @@ async function argsFromSettings(
   pool: GcpHosts | undefined,
 ): Promise<ResourceArgs> {
   const spec = await specOf(component, settings);
-  reserveName(spec.name);
+  declareName(spec.name);
   const { ownership = {} } = settings as Partial<StackSettings>;
   const planned = isMocked()
     ? mockedArgs(spec)

@@ -7,7 +7,7 @@ import type { Deployed } from "../plan/cluster-change";
 import { hostName, isMade, sshHostsOf } from "../plan/hosts/moves";
 import type { Proof } from "../plan/identity";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
-import { cleanHostCommand, forgetHostAdvice, silentHostAdvice } from "../hosts/host-advice";
+import { cleanHostCommand, forgetHostRemedy, silentHostRemedies } from "../hosts/host-remedies";
 import { type AllEnginesResult, onHosts } from "../inventory/all-engines";
 import { located } from "../inventory/host-addresses";
 import { recordedHosts } from "../inventory/host-record";
@@ -59,7 +59,7 @@ export async function reachLeavingHosts(before: Deployed, after: ClusterPlan): P
       throw new PreconditionError(
         [
           `nothing changed: ${where(old)} now leads to another machine, and ${after.cluster} may still run on the old one`,
-          ...silentHostAdvice(after.cluster, old),
+          ...silentHostRemedies(after.cluster, old),
         ].join("\n"),
       );
   }
@@ -71,8 +71,8 @@ export async function reachLeavingHosts(before: Deployed, after: ClusterPlan): P
     `nothing changed, because ${after.cluster} may still run on ${hostName(host)}`,
     // A host without nodes cannot be recognised at a new address.
     ...(before.plan?.containers.some((node) => node.host === host.key) === true
-      ? silentHostAdvice(after.cluster, host)
-      : [forgetHostAdvice(after.cluster, host)]),
+      ? silentHostRemedies(after.cluster, host)
+      : [forgetHostRemedy(after.cluster, host)]),
   ]);
   throw new PreconditionError(lines.join("\n"));
 }
@@ -84,7 +84,7 @@ export async function withWayPastDeadHosts(error: unknown, before: Deployed | un
   const silent = await silentAmong(hostsInStack(before));
   if (silent.length === 0) return error;
   return new HostError(
-    [error.message, ...new Set(silent.flatMap(({ host }) => silentHostAdvice(cluster, host)))].join("\n"),
+    [error.message, ...new Set(silent.flatMap(({ host }) => silentHostRemedies(cluster, host)))].join("\n"),
   );
 }
 

@@ -2,7 +2,7 @@ import { LABEL } from "../plan/labels";
 import type { ClusterSpec } from "../config/spec";
 import { engineSocket, proxyFolder, wantsDockerProxy } from "../plan/containers/docker-tasks";
 import { inspectContainers, listContainers } from "../engine/docker-queries";
-import { renewalAdvice } from "../plan/kept/withheld-features";
+import { renewalRemedy } from "../plan/kept/withheld-features";
 
 /**
  * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were
@@ -20,7 +20,7 @@ export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) =
   if (keeps) {
     say(
       `${spec.name} was created by an earlier release, so its Docker tasks listen on this machine's address rather than their agents'\n` +
-        renewalAdvice("it recreates the agents, which ends their tasks"),
+        renewalRemedy("it recreates the agents, which ends their tasks"),
     );
   }
   return keeps;

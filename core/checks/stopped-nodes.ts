@@ -9,7 +9,7 @@ import { readRecord } from "../inventory/cluster-record";
 import type { VisibleDeployment } from "../inventory/deployed";
 import { programPlace } from "../inventory/program-record";
 import { hostId } from "../plan/logical-names";
-import { silentHostAdvice } from "../hosts/host-advice";
+import { silentHostRemedies } from "../hosts/host-remedies";
 import { plural } from "../base/text";
 
 /** A node that is down and will not restart automatically. */
@@ -53,12 +53,12 @@ export function downLines(cluster: string, down: readonly DownNode[]): string[] 
   return [
     ...lines,
     `${containers} ${plural(missing.length, "was", "were")} removed`,
-    recreateAdvice(cluster),
+    recreateRemedy(cluster),
   ];
 }
 
 /** Names the command that recreates a cluster's containers. `mesos-matrix up` does not change a program's stack. */
-export function recreateAdvice(cluster: string): string {
+export function recreateRemedy(cluster: string): string {
   return programPlace(cluster) === undefined || readRecord(cluster) !== undefined
     ? `run mesos-matrix up again with the file or options of ${cluster}`
     : "run pulumi up --refresh in its project";
@@ -87,7 +87,7 @@ export function deadHostLines({ plan, unreachable = [] }: VisibleDeployment): st
     return [
       why,
       ...(keys.length === 0 ? [] : [`  it has ${keys.join(", ")}`]),
-      ...silentHostAdvice(plan.cluster, host).map((line) => `  ${line}`),
+      ...silentHostRemedies(plan.cluster, host).map((line) => `  ${line}`),
     ];
   });
 }

@@ -1,5 +1,5 @@
 // Finds the cluster's hosts among the listed machines, whatever their addresses have become.
-import { cleanHostCommand } from "./host-advice";
+import { cleanHostCommand } from "./host-remedies";
 import { listContainers } from "../engine/docker-queries";
 import { expectedFailure } from "../engine/failure";
 import { PreconditionError } from "../base/errors";

@@ -8,7 +8,7 @@ import type { ContainerPlan, Role } from "./types";
 import { wantedOnHost } from "./user-container-addresses";
 
 /** A container's host, address and ports. */
-export type Place = Pick<ContainerPlan, "host" | "network" | "address"> & {
+export type NodePlace = Pick<ContainerPlan, "host" | "network" | "address"> & {
   /**
    * The ports that the container listens on. The first is the client port; ZooKeeper also has peer and election ports.
    */
@@ -39,13 +39,13 @@ export const defaultPorts: Readonly<Record<Listening, readonly [number, ...numbe
 
 /** Assigns a host, an address and ports to every container of a cluster. Node and group numbers start at 1. */
 export interface Places {
-  zookeeper(n: number): Place;
-  master(n: number): Place;
-  agent(group: number, n: number): Place;
-  leaderProxy(): Place;
-  marathon(n: number): Place;
-  mesosDns(): Place;
-  loadBalancer(): Place;
+  zookeeper(n: number): NodePlace;
+  master(n: number): NodePlace;
+  agent(group: number, n: number): NodePlace;
+  leaderProxy(): NodePlace;
+  marathon(n: number): NodePlace;
+  mesosDns(): NodePlace;
+  loadBalancer(): NodePlace;
 }
 
 /** Functions that build a container's key, which is its name within the cluster, such as `master-1`. */
@@ -80,7 +80,7 @@ export type WantedPorts = Pick<ContainerPlan, "key" | "host" | "role" | "listen"
  * Returns the load balancer's ports if they are hard-coded in its image. Returns undefined for our own HAProxy image,
  * which can use any ports.
  */
-export function fixedPorts({ image, command }: LoadBalancerSpec): Place["ports"] | undefined {
+export function fixedPorts({ image, command }: LoadBalancerSpec): NodePlace["ports"] | undefined {
   if (image.kind === "haproxy") return undefined;
   // marathon-lb is health-checked on HAProxy's statistics port (9090). For a custom image, only the HTTP port is known.
   return command === undefined ? [9090, 80] : [80];
@@ -92,7 +92,7 @@ export function fixedPorts({ image, command }: LoadBalancerSpec): Place["ports"]
 export function wantedPorts(spec: ClusterSpec, remote: Omit<RemoteInputs, "ports">): WantedPorts[] {
   const { zookeeper, masters, agents, marathon, mesosDns, loadBalancer, containers = [] } = spec;
   const places = remotePlaces({ ...remote, ports: {} });
-  const wanted = (role: Role, key: string, { host, ports }: Place): WantedPorts => {
+  const wanted = (role: Role, key: string, { host, ports }: NodePlace): WantedPorts => {
     const fixed =
       role === "load-balancer" && loadBalancer !== undefined ? fixedPorts(loadBalancer) : undefined;
     return { key, host, role, listen: fixed ?? ports };
@@ -118,7 +118,7 @@ export function wantedPorts(spec: ClusterSpec, remote: Omit<RemoteInputs, "ports
 }
 
 function localPlaces(addresses: Addresses): Places {
-  const at = (role: Listening, address: string): Place => ({
+  const at = (role: Listening, address: string): NodePlace => ({
     host: localHost,
     network: "cluster",
     address,
@@ -136,7 +136,7 @@ function localPlaces(addresses: Addresses): Places {
 }
 
 function remotePlaces({ ports, ...machines }: RemoteInputs): Places {
-  const at = (role: Listening, nth: number, key: string): Place => {
+  const at = (role: Listening, nth: number, key: string): NodePlace => {
     const { name, ip } = hostOfNode(machines, { key, role, nth });
     const { listen, tasks } = ports[key] ?? { listen: defaultPorts[role], tasks: undefined };
     return { host: name, network: "host", address: ip, ports: listen, tasks };

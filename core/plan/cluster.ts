@@ -27,7 +27,7 @@ import { secured } from "./containers/security";
 import { machineDescription } from "./hosts/gcp";
 import { localHost, sshHostPlan } from "./host-choice";
 import { hostSetups } from "./host-setups";
-import { nodeKey, placesOf, type Place, type Places } from "./addresses-and-ports";
+import { nodeKey, placesOf, type NodePlace, type Places } from "./addresses-and-ports";
 import {
   common,
   type Labels,
@@ -268,7 +268,7 @@ function services(
   images: PlanInputs["images"],
   labels: Labels,
 ): Planned[] {
-  const hostPort = ({ address, ports }: Place): string => `${address}:${ports[0]}`;
+  const hostPort = ({ address, ports }: NodePlace): string => `${address}:${ports[0]}`;
   const around = {
     places,
     images,
@@ -289,7 +289,7 @@ function services(
  * Computes the end of the name of a new agent's work_dir. An agent that exists keeps its volume, whatever its settings
  * become (work-dirs.ts).
  */
-function identity(group: AgentGroupSpec, flags: UserFlags["values"], place: Place): string {
+function identity(group: AgentGroupSpec, flags: UserFlags["values"], place: NodePlace): string {
   const { address, ports, tasks } = place;
   const text = JSON.stringify([
     address,

@@ -24,7 +24,7 @@ export function retirementPlan(
  * Plans the cleanup that runs when an agent's container is removed. Returns undefined if the agent leaves nothing on
  * its host.
  */
-export function taskRemoval(
+export function taskRemovalPlan(
   { cluster, hosts, volumes }: Pick<ClusterPlan, "cluster" | "hosts" | "volumes">,
   container: ContainerPlan,
 ): TaskRemovalPlan | undefined {

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
 import { apacheImage } from "../../core/images/sources/apache/apache";
-import { readReport } from "../../automation/runs/results/run-folder";
+import { readRunReport } from "../../automation/runs/results/run-folder";
 import { docker } from "../../core/engine/docker";
 import { inOrder } from "../helpers/in-order";
 import { addressOf } from "../helpers/mesos";
@@ -129,7 +129,7 @@ needsClusters(2).describe(
         {},
         { command: ["true"], framework: false },
       );
-      const { cells } = readReport(folder);
+      const { cells } = readRunReport(folder);
       const built = cells.flatMap(({ images }) => images.filter(({ role }) => role === "masters"));
       for (const image of built.filter((one) => one.reference !== reference))
         await docker(["rmi", image.reference]);

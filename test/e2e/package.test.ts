@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { readReport } from "../../automation/runs/results/run-folder";
+import { readRunReport } from "../../automation/runs/results/run-folder";
 import { codeBlocks, read, withoutCodeBlocks } from "../helpers/docs/pages";
 import { load } from "../unit/setup/machine";
 import { githubLines } from "../helpers/ci-examples";
@@ -113,7 +113,7 @@ describe("the npm package installed in an empty project", function () {
       assert.equal(code, 0, `${line}\n${stderr}\n${stdout}`);
     }
     const merged = path.join(project, ".mesos-matrix", "merged");
-    const whole = readReport(merged);
+    const whole = readRunReport(merged);
     assert.deepEqual(
       whole.cells.map(({ displayName, verdict }) => [displayName, verdict]),
       [

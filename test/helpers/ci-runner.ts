@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { pathToFileURL } from "node:url";
-import { readReport } from "../../automation/runs/results/run-folder";
+import { readRunReport } from "../../automation/runs/results/run-folder";
 import { copyPulumi } from "../lab/pulumi-copy";
 import { read } from "./ci-examples";
 import { root, Scratch } from "./harness";
@@ -64,7 +64,7 @@ export class CiRunner implements Disposable {
 
   /** Returns each cell's name and verdict from the merged report. */
   verdicts(): string[] {
-    const { cells } = readReport(path.join(this.project, ".mesos-matrix", "merged"));
+    const { cells } = readRunReport(path.join(this.project, ".mesos-matrix", "merged"));
     return cells.map(({ displayName, verdict }) => `${displayName} ${verdict}`);
   }
 

@@ -6,7 +6,7 @@ import { localBase } from "../../core/images/debian-base";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { deployedPlan } from "../../core/inventory/deployed";
 import type { CellResult } from "../../automation/report/run-report";
-import { readReport } from "../../automation/runs/results/run-folder";
+import { readRunReport } from "../../automation/runs/results/run-folder";
 import { docker } from "../../core/engine/docker";
 import { serviceAddress } from "../../core/plan/cluster";
 import { inOrder } from "../helpers/in-order";
@@ -53,7 +53,7 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
     const file = scratch.file(`${name}.yaml`, JSON.stringify(matrix));
     const ended = await cli(["run", file, "--out", out], { seconds: 900 });
     const folder = path.dirname(globSync(`${out}/*/report.json`)[0] ?? assert.fail(ended.stderr));
-    const { cells } = readReport(folder);
+    const { cells } = readRunReport(folder);
     for (const image of cells.flatMap(({ images }) => images))
       if (/^mesos-matrix\/(?:deb|install-tree):/.test(image.reference)) built.add(image.reference);
     return { ...ended, folder, cells };

@@ -1,5 +1,5 @@
 import { printableLines } from "../../../core/base/text";
-import { cleanHostCommand } from "../../../core/hosts/host-advice";
+import { cleanHostCommand } from "../../../core/hosts/host-remedies";
 import { lossLines } from "../../../core/plan/changes/losses/text";
 import { isMade } from "../../../core/plan/hosts/moves";
 import { forgetHost } from "../../clusters/removal/forget-host";

@@ -8,7 +8,7 @@ import type { RecordComparison } from "../../observation/exchange/difference/res
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { confirmingAttempts, lastAttempt, recordOf } from "../../runs/results/differences";
 import { runFolders } from "../../runs/results/previous-runs";
-import { dataFile, readReport } from "../../runs/results/run-folder";
+import { dataFile, readRunReport } from "../../runs/results/run-folder";
 import { isPass } from "../../runs/results/verdicts";
 import { confoundersOf } from "../../report/confounders";
 import {
@@ -118,7 +118,7 @@ function byPath(given: string): Located {
     throw fileError(given, "is not a record", `give a cell's folder, or its ${exchangeFile}`);
   const folder = path.dirname(path.resolve(record));
   if (!existsSync(path.join(folder, "..", dataFile))) return { record };
-  const { run, cells } = readReport(path.dirname(folder));
+  const { run, cells } = readRunReport(path.dirname(folder));
   return { record, run, cell: cells.find(({ name }) => name === path.basename(folder)) };
 }
 
@@ -130,7 +130,7 @@ function byName(given: string, out: string): Located {
       ? runFolders(out)
       : [run, path.join(out, run)].filter((one) => existsSync(path.join(one, dataFile)));
   for (const folder of folders) {
-    const report = readReport(folder);
+    const report = readRunReport(folder);
     const cell = report.cells.find(({ displayName, started }) => displayName === name && started !== null);
     if (cell !== undefined) return { record: recordOf({ cell, out: folder }), cell, run: report.run };
   }
@@ -144,6 +144,6 @@ function byName(given: string, out: string): Located {
 }
 
 function cellsOf(folder: string): string {
-  const { cells } = readReport(folder);
+  const { cells } = readRunReport(folder);
   return oneOf(cells.slice(0, 6).map(({ displayName }) => printable(path.join(folder, displayName))));
 }

@@ -4,7 +4,7 @@ import {
   baselineFolder,
   beginReports,
   copyCell,
-  readReport,
+  readRunReport,
   writeReports,
 } from "../../runs/results/run-folder";
 import { withDifferences } from "../../runs/results/differences";
@@ -23,7 +23,7 @@ export interface MergeCommandOptions {
  */
 export function mergeCommand(folders: readonly string[], options: MergeCommandOptions): number {
   const out = path.resolve(options.out);
-  const shards = folders.map((folder) => ({ folder, report: readReport(folder) }));
+  const shards = folders.map((folder) => ({ folder, report: readRunReport(folder) }));
   requireEmptyFolder(out);
   const merged = mergeReports(shards, out);
   beginReports(merged, out);

@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import type { RunReport } from "../../report/run-report";
 import { type ReportFormat, renderers } from "../../runs/results/renderers";
-import { readReport } from "../../runs/results/run-folder";
+import { readRunReport } from "../../runs/results/run-folder";
 import { summaryFor } from "../../terminal/summary";
 import { print } from "../messages";
 
@@ -14,7 +14,7 @@ export interface ReportCommandOptions {
 
 /** `mesos-matrix report DIR`: prints a run's report again from its `report.json`. */
 export function reportCommand(folder: string, options: ReportCommandOptions): number {
-  const report = readReport(folder);
+  const report = readRunReport(folder);
   // The folder may have been moved since the run, for example by downloading it from a CI job.
   const readsFolder = ["table", "html"].includes(options.format) && options.json !== true;
   printReport(readsFolder ? { ...report, out: path.resolve(folder) } : report, options);

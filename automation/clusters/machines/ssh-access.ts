@@ -25,7 +25,7 @@ export async function updateSshRule(
 }
 
 /** Builds a hint with the likely cause and the fix for unreachable Google Cloud machines. */
-export function unreachableMachinesHint(cluster: string, { sshFrom }: GcpTargetSpec): string {
+export function unreachableMachinesRemedy(cluster: string, { sshFrom }: GcpTargetSpec): string {
   const from = sshFrom === undefined ? "this machine's address" : `${sshFrom.join(", ")} (sshFrom)`;
   return `the machines of ${cluster} accept ssh only from ${from}\nset sshFrom to your public address, or remove them with mesos-matrix down ${cluster}`;
 }

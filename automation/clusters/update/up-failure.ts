@@ -5,7 +5,7 @@ import { engineVersion } from "../../../core/engine/docker-queries";
 import { isPrecondition } from "../../../core/engine/precondition";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import type { NotReady } from "../../../core/readiness/prove";
-import { unreachableMachinesHint } from "../machines/ssh-access";
+import { unreachableMachinesRemedy } from "../machines/ssh-access";
 import { onHosts } from "../../../core/inventory/all-engines";
 import { UncaughtError } from "../../../core/pulumi/lost-program";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";
@@ -24,7 +24,7 @@ export async function unreachableHostsOutcome(
   if (isPrecondition(error)) return undefined;
   const reasons = await unreachableHostLines(plan);
   if (reasons.length === 0) return undefined;
-  const remedy = target.kind === "gcp" ? [unreachableMachinesHint(name, target)] : [];
+  const remedy = target.kind === "gcp" ? [unreachableMachinesRemedy(name, target)] : [];
   const rest = "the other hosts are unchanged; run up again when the host is back";
   return { kind: "precondition", message: [...reasons, ...remedy, rest].join("\n") };
 }

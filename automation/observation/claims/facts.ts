@@ -44,16 +44,20 @@ export interface Facts {
 }
 
 /** The result of one recovery check (a claim), either overall or for a single framework or task. */
-export type Finding = Pick<Claim, "outcome" | "message" | "blame" | "unverified" | "remedy">;
+export type ClaimResult = Pick<Claim, "outcome" | "message" | "blame" | "unverified" | "remedy">;
 
-export const passed = (message: string): Finding => ({ outcome: "passed", message });
-export const failed = (message: string): Finding => ({ outcome: "failed", message });
+export const passed = (message: string): ClaimResult => ({ outcome: "passed", message });
+export const failed = (message: string): ClaimResult => ({ outcome: "failed", message });
 /** A failure that the framework did not cause, as far as Mesos shows. */
-export const clusterFailed = (message: string): Finding => ({ outcome: "failed", message, blame: "cluster" });
+export const clusterFailed = (message: string): ClaimResult => ({
+  outcome: "failed",
+  message,
+  blame: "cluster",
+});
 /** The claim does not apply, so nothing can be wrong. */
-export const skipped = (message: string): Finding => ({ outcome: "skipped", message });
+export const skipped = (message: string): ClaimResult => ({ outcome: "skipped", message });
 /** The claim applies, but the evidence for it is missing. */
-export const notChecked = (why: string, remedy?: string): Finding => ({
+export const notChecked = (why: string, remedy?: string): ClaimResult => ({
   ...skipped(`could not be checked: ${why}${remedy === undefined ? "" : `\n${remedy}`}`),
   unverified: true,
   ...(remedy !== undefined && { remedy }),
@@ -63,8 +67,8 @@ export const notChecked = (why: string, remedy?: string): Finding => ({
  * Combines findings into the most serious one, and counts the others of its kind. A failure of the cluster comes
  * first, because it may have caused the framework's. Returns `otherwise` if there are no findings.
  */
-export function worstOf(findings: readonly Finding[], otherwise: Finding): Finding {
-  const rank = (finding: Finding): number =>
+export function worstOf(findings: readonly ClaimResult[], otherwise: ClaimResult): ClaimResult {
+  const rank = (finding: ClaimResult): number =>
     finding.blame === "cluster"
       ? 0
       : ["failed", "unverified", "skipped", "passed"].indexOf(outcomeWord(finding)) + 1;

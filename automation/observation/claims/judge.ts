@@ -7,7 +7,7 @@ import {
   clusterFailed,
   everyMaster,
   type Facts,
-  type Finding,
+  type ClaimResult,
   notChecked,
   passed,
   sinceFault,
@@ -20,7 +20,7 @@ import { updatesClaim } from "./updates";
 /** Checks the claims of a drill. A claim is an assertion about recovery, such as "no task was lost". */
 export function judgeClaims(facts: Facts): Claim[] {
   const { nodes, waive } = facts;
-  const fromState = (judge: (facts: Facts) => Finding): Finding =>
+  const fromState = (judge: (facts: Facts) => ClaimResult): ClaimResult =>
     reportsRecovery(nodes) ? judge(facts) : tooOld;
   const claims: Claim[] = [
     { id: "leader", title: "a master leads", ...leaderClaim(facts) },
@@ -40,7 +40,7 @@ export function judgeClaims(facts: Facts): Claim[] {
 const tooOld = notChecked("masters before Mesos 1.2 report too little");
 
 /** Completes the one claim that is judged only after the test. */
-export function judgeOutcome(finding: Finding, { nodes, waive }: Pick<Facts, "nodes" | "waive">): Claim {
+export function judgeOutcome(finding: ClaimResult, { nodes, waive }: Pick<Facts, "nodes" | "waive">): Claim {
   const claim: Claim = {
     id: "outcome",
     title: "the framework has the same tasks as without the fault",
@@ -76,7 +76,7 @@ export function reportsRecovery(nodes: readonly ReadinessNode[]): boolean {
   return everyMaster(nodes, (version) => recoveryChanges.has("reportsRecovery", version));
 }
 
-function leaderClaim(facts: Facts): Finding {
+function leaderClaim(facts: Facts): ClaimResult {
   const { leader, at } = facts.after;
   if (leader === undefined)
     return clusterFailed(
@@ -94,7 +94,7 @@ function leaderClaim(facts: Facts): Finding {
     : passed(`${leader} took over ${sinceFault(elected.at, facts)} after the fault began`);
 }
 
-function wholeClaim({ after }: Facts): Finding {
+function wholeClaim({ after }: Facts): ClaimResult {
   const [condition] = after.missing;
   if (condition !== undefined)
     return clusterFailed(`timed out waiting until ${clip(condition, 120)}; see the logs of the nodes`);

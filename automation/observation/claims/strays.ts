@@ -7,7 +7,7 @@ import {
   everyMaster,
   type Facts,
   failed,
-  type Finding,
+  type ClaimResult,
   isSubscribed,
   notChecked,
   passed,
@@ -17,7 +17,7 @@ import {
 import { type TaskHistory, taskKey } from "./history";
 
 /** Checks the claim that every task running on an agent is still owned by a framework. */
-export function straysClaim(facts: Facts): Finding {
+export function straysClaim(facts: Facts): ClaimResult {
   const { before, earlier, after, nodes } = facts;
   // Ignore frameworks that an earlier test abandoned, because this drill is not to blame for their tasks.
   const counts = (id: string): boolean =>
@@ -40,7 +40,7 @@ export function straysClaim(facts: Facts): Finding {
 }
 
 /** Returns a finding if the task has no owner, or may have none. */
-function doubtAbout(running: OperatorTask, agent: string, facts: Facts): Finding | undefined {
+function doubtAbout(running: OperatorTask, agent: string, facts: Facts): ClaimResult | undefined {
   const { before, history, nodes } = facts;
   const runs = `task ${shown(running.task_id.value)} still runs on ${agent}`;
   const framework = history.frameworks.get(running.framework_id.value);

@@ -3,7 +3,7 @@ import {
   drilledFrameworks,
   failed,
   type Facts,
-  type Finding,
+  type ClaimResult,
   notChecked,
   passed,
   shown,
@@ -17,7 +17,7 @@ import type { FrameworkChange, FrameworkHistory, History } from "./history";
 const graceSeconds = 5;
 
 /** Checks the claim that every framework is subscribed under the same id as before the fault. */
-export function subscriptionClaim(facts: Facts): Finding {
+export function subscriptionClaim(facts: Facts): ClaimResult {
   const frameworks = drilledFrameworks(facts);
   const [first] = frameworks;
   const isUnharmed = frameworks.every((one) => changesSince(one, facts.before).length === 0);
@@ -50,7 +50,7 @@ export function timedOut({ changes }: FrameworkHistory): boolean {
   return changes.at(-1)?.state === "removed" && changes.at(-2)?.state === "disconnected";
 }
 
-function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
+function subscriptionOf(framework: FrameworkHistory, facts: Facts): ClaimResult {
   const { before, history, drill, drivers, testimony } = facts;
   const name = shown(framework.name);
   const state = framework.changes.at(-1)?.state;

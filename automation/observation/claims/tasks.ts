@@ -6,7 +6,7 @@ import {
   clusterFailed,
   type Facts,
   failed,
-  type Finding,
+  type ClaimResult,
   isSubscribed,
   notChecked,
   passed,
@@ -21,7 +21,7 @@ import { timedOut } from "./subscription";
 export const executorRemedy = "an executor must keep running while its agent is down, and subscribe again";
 
 /** Checks that no task was lost, except for losses that are expected from the injected fault. */
-export function tasksClaim(facts: Facts): Finding {
+export function tasksClaim(facts: Facts): ClaimResult {
   const { before, history, earlier } = facts;
   const tasks = [...history.tasks].flatMap(([key, task]) => {
     const framework = history.frameworks.get(task.framework);
@@ -71,7 +71,7 @@ function lossOf(
   task: TaskHistory,
   framework: FrameworkHistory,
   facts: Facts,
-): Finding | undefined {
+): ClaimResult | undefined {
   const subject = `task ${shown(task.id)}`;
   const last = task.changes.at(-1);
   if (timedOut(framework) && last?.reason === "REASON_FRAMEWORK_REMOVED") {
@@ -81,9 +81,9 @@ function lossOf(
       : clusterFailed(`${killed}; see the log of the leading master`);
   }
   const agent = agentOf(task, facts) ?? "its agent";
-  const unexpected = (what: string): Finding =>
+  const unexpected = (what: string): ClaimResult =>
     clusterFailed(`${subject} ${what}; see the log of ${agent} and the task's sandbox`);
-  const became = (state: string, reason: string | undefined): Finding => {
+  const became = (state: string, reason: string | undefined): ClaimResult => {
     const what = `became ${state}${reason === undefined ? "" : ` (${reason})`}`;
     if (
       task.customExecutor === undefined ||

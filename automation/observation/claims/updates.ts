@@ -3,7 +3,7 @@ import { oneLine } from "../../report/text";
 import {
   failed,
   type Facts,
-  type Finding,
+  type ClaimResult,
   isSubscribed,
   notChecked,
   ownFrameworks,
@@ -21,7 +21,7 @@ import { type OpenUpdate, wrongAgent } from "./ledger";
 export const acknowledgeMilliseconds = 2000;
 
 /** Checks the claim that every status update was acknowledged. */
-export function updatesClaim(facts: Facts): Finding {
+export function updatesClaim(facts: Facts): ClaimResult {
   const { testimony, drivers } = facts;
   const subscribed = ownFrameworks(facts).filter(isSubscribed);
   if (subscribed.length === 0)
@@ -54,7 +54,7 @@ export function updatesClaim(facts: Facts): Finding {
  * Without a complete record, the leader's counters can still show that the claim holds. They cannot show
  * that it fails, because the missing acknowledgement may be of another framework, or of an update lost in the fault.
  */
-function byCounters({ after: { leader, unacknowledged } }: Facts, missing: string): Finding {
+function byCounters({ after: { leader, unacknowledged } }: Facts, missing: string): ClaimResult {
   if (leader === undefined || unacknowledged === undefined) return notChecked(missing);
   return unacknowledged > 0
     ? notChecked(

@@ -23,7 +23,7 @@ import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
 import { clusterFields, type Ended, resultOf } from "./attempt-result";
 import { planOrCheckOut, type PlannedCluster } from "./cluster";
-import { type Attempt, report } from "./context";
+import { type Attempt, reportProgress } from "./context";
 import { cellImages } from "./images";
 import { jobOf, policyOf } from "./job";
 import { cellSetup } from "./setup";
@@ -120,7 +120,7 @@ async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
   const { turn, about, folder } = attempt;
   const { judged, left } = first.outcome;
   const decided = AbortSignal.any([turn.given, turn.skipped]);
-  if (!decided.aborted) report(attempt, "turn", "");
+  if (!decided.aborted) reportProgress(attempt, "turn", "");
   await aborted(decided);
   if (turn.skipped.aborted) {
     const skipped = { judged: turn.skipped.reason as Judged, evidence: undefined, interrupted: false };
@@ -128,7 +128,7 @@ async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
   }
   if (attempt.signal.aborted) return first;
   const why = `the cluster that started ahead of its turn was replaced: ${judged.reason.split("\n")[0] ?? ""}`;
-  report(attempt, "create", why);
+  reportProgress(attempt, "create", why);
   // Retry a failed removal. Whatever still remains is reported with the new cluster, which has the same name.
   if (left.length > 0 && first.checkout === undefined) await removeCluster(about.name).catch(() => undefined);
   // The first cluster's logs and events would pass for evidence about the second.

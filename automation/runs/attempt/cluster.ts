@@ -8,7 +8,7 @@ import { newOwnership } from "../../../core/inventory/ownership";
 import type { ClusterPlanner } from "../../clusters/warm/reuse";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
 import type { Phase } from "../../worker/protocol";
-import { type Attempt, report } from "./context";
+import { type Attempt, reportProgress } from "./context";
 
 export interface PlannedCluster {
   readonly change: ClusterChange;
@@ -40,7 +40,10 @@ export async function planOrCheckOut(
 /** Returns undefined if the cell gets a cluster of its own. */
 function checkOut(attempt: Attempt, planAs: ClusterPlanner): Promise<Checkout | undefined> {
   const { run, cell, about, source, signal } = attempt;
-  const progress = { signal, onProgress: (phase: Phase, text: string) => report(attempt, phase, text) };
+  const progress = {
+    signal,
+    onProgress: (phase: Phase, text: string) => reportProgress(attempt, phase, text),
+  };
   if (run.warm !== undefined) return run.warm.checkOut(cell, planAs, progress);
   return run.shared.checkOut({ name: about.name, family: run.families.get(source) }, planAs, progress);
 }

@@ -18,7 +18,7 @@ export interface Attempt extends QueuedMatrixCell {
   readonly onProgress: (progress: Progress) => void;
 }
 
-export function report({ timeline, onProgress }: Attempt, phase: Phase, text: string): void {
+export function reportProgress({ timeline, onProgress }: Attempt, phase: Phase, text: string): void {
   timeline.progress(phase, text);
   onProgress({ kind: "progress", phase, text });
 }

@@ -2,7 +2,7 @@ import { printable } from "../../../core/base/text";
 import { errorMessage } from "../../../core/base/errors";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
-import { readReport } from "../results/run-folder";
+import { readRunReport } from "../results/run-folder";
 import { runFolders } from "../results/previous-runs";
 import { hadFramework, isMoot, judgeContact } from "../results/verdicts";
 import type { VersionStatus } from "./search";
@@ -28,7 +28,7 @@ export interface Tested {
 export function earlierReports(out: string, say: (text: string) => void): RunReport[] {
   return runFolders(out).flatMap((folder) => {
     try {
-      return [readReport(folder)];
+      return [readRunReport(folder)];
     } catch (error) {
       const [reason = ""] = errorMessage(error).split("\n");
       say(`the results in ${folder} are not used: ${printable(reason)}`);

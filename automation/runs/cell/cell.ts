@@ -34,6 +34,6 @@ export function asFailure(error: unknown): UpFailure {
 }
 
 /** Lists the faults that the drill, or the test itself, has caused. */
-export function faultsOf({ plan, since }: Cell): readonly IntendedFault[] {
+export function faultsSoFar({ plan, since }: Cell): readonly IntendedFault[] {
   return intendedFaults(plan.cluster, since);
 }

@@ -11,7 +11,7 @@ import { hideInFolder, judgeAndWord } from "../hide-secrets";
 import { isPass } from "../results/verdicts";
 import { runTest } from "../test/test";
 import { hasUserContainers, stopContainersOf } from "../test/user-containers";
-import { asFailure, type Cell, faultsOf, type TestFacts } from "./cell";
+import { asFailure, type Cell, faultsSoFar, type TestFacts } from "./cell";
 import { CellFilter } from "./cell-filter";
 import { cleanUp, fateOf } from "./cleanup";
 import { getCluster } from "./cluster";
@@ -109,6 +109,6 @@ async function saveEvidence(
 
   const { keepEvidence } = await import("../../observation/evidence/keep.js");
   const source = { plan, out: job.out, engineStop, stopContainers };
-  const withFaults = test && { ...test, drill: drill?.result, faults: faultsOf(cell) };
+  const withFaults = test && { ...test, drill: drill?.result, faults: faultsSoFar(cell) };
   return keepEvidence(source, up, withFaults, secrets, (drill ?? upgrade)?.steps, drill?.result?.claims);
 }

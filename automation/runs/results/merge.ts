@@ -5,7 +5,7 @@ import type { CellResult, RunReport } from "../../report/run-report";
 import { isLaterStep } from "../later-step";
 
 /** A report and the folder that it was read from. */
-export interface Shard {
+export interface ShardReport {
   readonly folder: string;
   readonly report: RunReport;
 }
@@ -17,7 +17,7 @@ export interface Shard {
  * @param out the folder that the result will be written to
  * @throws ConfigError if the reports are for different matrices, or two contain the same cell
  */
-export function mergeReports(shards: readonly Shard[], out: string): RunReport {
+export function mergeReports(shards: readonly ShardReport[], out: string): RunReport {
   const [first, ...others] = shards;
   if (first === undefined) throw new Error("there is nothing to merge");
   // A sweep whose baseline failed is one cell, and may have many in another shard, so the numbering differs.
@@ -85,7 +85,7 @@ function commonTotal({ total, cells }: RunReport): number {
   return total - cells.filter(isLaterStep).length;
 }
 
-function foreign(first: Shard, other: Shard, isRenumbered: boolean): ConfigError["problems"] {
+function foreign(first: ShardReport, other: ShardReport, isRenumbered: boolean): ConfigError["problems"] {
   const { folder } = other;
   const { matrix, total } = other.report;
   const { report } = first;
@@ -98,7 +98,7 @@ function foreign(first: Shard, other: Shard, isRenumbered: boolean): ConfigError
   return differs === undefined ? [] : [problem(folder, differs, "merge the shards of one run")];
 }
 
-function twice(shards: readonly Shard[], isRenumbered: boolean): ConfigError["problems"] {
+function twice(shards: readonly ShardReport[], isRenumbered: boolean): ConfigError["problems"] {
   // Shards that found different steps for a sweep may give the same cell different indexes.
   const owners = new Map<number | string, string>();
   const ownerOf = ({ index, displayName }: CellResult): string | undefined =>

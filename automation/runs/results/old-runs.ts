@@ -5,7 +5,7 @@ import { filesBelow } from "../../../core/images/content-hash";
 import type { RunReport } from "../../report/run-report";
 import { isRunFolder } from "../../../core/system/run-output";
 import { runFolders } from "./previous-runs";
-import { dataFile, readReport } from "./run-folder";
+import { dataFile, readRunReport } from "./run-folder";
 
 /**
  * Lists the runs in `out` whose cells all have newer results, so that `--rerun` no longer reads them.
@@ -43,7 +43,7 @@ export function removeRun(folder: string): void {
 
 function readable(folder: string): RunReport | undefined {
   try {
-    return readReport(folder);
+    return readRunReport(folder);
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;

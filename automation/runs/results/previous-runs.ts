@@ -2,7 +2,7 @@ import { readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { withoutStep } from "../../../core/config/axes/axis-names";
 import { ConfigError } from "../../../core/config/problems/problem";
-import { dataFile, readReport } from "./run-folder";
+import { dataFile, readRunReport } from "./run-folder";
 import type { RunReport } from "../../report/run-report";
 
 /** How many older runs to search for cells that the latest run did not include. */
@@ -24,7 +24,7 @@ export function previousReport(where: {
   let runs = 0;
   for (const folder of runFolders(where.out)) {
     try {
-      const report = readReport(folder);
+      const report = readRunReport(folder);
       if (report.matrix !== where.matrix) continue;
       newest ??= report;
       // A sweep appears either as its steps, or as one cell if a run did not get that far. The newer form counts.
@@ -48,7 +48,7 @@ export function previousReport(where: {
 
 /** Reads results from a run's folder or its `report.json`. @throws ConfigError listing every problem */
 export function readResults(place: string): RunReport {
-  return readReport(runFolderOf(place));
+  return readRunReport(runFolderOf(place));
 }
 
 /** @param place a run's folder or its `report.json` */

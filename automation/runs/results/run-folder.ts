@@ -93,7 +93,7 @@ export function recordsIn(folder: string): Records {
 }
 
 /** Reads a run's `report.json`. @throws ConfigError listing every problem */
-export function readReport(folder: string): RunReport {
+export function readRunReport(folder: string): RunReport {
   const file = path.join(folder, dataFile);
   const value = parsed(readText(file, folder), file);
   const { schema } = (value ?? {}) as { schema?: unknown };

@@ -1,6 +1,6 @@
 import { LABEL } from "../labels";
 import { COMMAND, hostSuffix, logicalName } from "../logical-names";
-import { retirementPlan, taskRemoval } from "../removals";
+import { retirementPlan, taskRemovalPlan } from "../removals";
 import type { ClusterPlan, ContainerPlan, HostPlan, RetirementPlan, TaskRemovalPlan } from "../types";
 import { asCreated } from "../living-containers";
 import { appOperation } from "./apps";
@@ -139,7 +139,7 @@ function taskRemovals(
 ): ResourceOperation[] {
   const plans = (plan: ClusterPlan): (TaskRemovalPlan & Keyed)[] =>
     plan.containers.flatMap((container) => {
-      const removal = taskRemoval(plan, container);
+      const removal = taskRemovalPlan(plan, container);
       const key = `${COMMAND.tasks(container.key)}${removal === undefined ? "" : hostSuffix(removal.host)}`;
       return removal === undefined ? [] : [{ ...removal, key }];
     });

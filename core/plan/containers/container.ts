@@ -2,7 +2,7 @@ import { LABEL } from "../labels";
 import type { ClusterSpec } from "../../config/spec";
 import { atLeast, isVersion, releaseOf } from "../../mesos/versions";
 import type { PlanInputs, ResolvedImage } from "../inputs";
-import type { Place, Places } from "../addresses-and-ports";
+import type { NodePlace, Places } from "../addresses-and-ports";
 import { portsText } from "../ports";
 import { keeperProgram } from "./keeper";
 import type { ContainerPlan, NodeTls, PortPlan, ReadinessNode, Role, VolumePlan } from "../types";
@@ -50,7 +50,7 @@ export function common(
   key: string,
   role: Role,
   image: ResolvedImage,
-  { host, network, address, ports, tasks }: Omit<Place, "ports"> & { readonly ports: readonly number[] },
+  { host, network, address, ports, tasks }: Omit<NodePlace, "ports"> & { readonly ports: readonly number[] },
   labels: Labels,
 ): Omit<ContainerPlan, "entrypoint" | "argv" | "env" | "publish" | "mounts" | "uploads"> {
   return {
@@ -82,7 +82,7 @@ export function common(
   };
 }
 
-export function volumePlan(key: string, name: string, role: Role, { host }: Place): VolumePlan {
+export function volumePlan(key: string, name: string, role: Role, { host }: NodePlace): VolumePlan {
   return { key, host, name, role };
 }
 
@@ -90,7 +90,7 @@ export function volumePlan(key: string, name: string, role: Role, { host }: Plac
  * Lists the ports to publish. A container that uses host networking publishes none, because it already listens on the
  * host and its port must stay closed to outside traffic.
  */
-export function published({ network, ports }: Place): PortPlan[] {
+export function published({ network, ports }: NodePlace): PortPlan[] {
   return network === "cluster" ? [{ port: ports[0], protocol: "tcp" }] : [];
 }
 

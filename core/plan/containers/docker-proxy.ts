@@ -1,5 +1,5 @@
 import type { ClusterSpec } from "../../config/spec";
-import { nodeKey, type Place } from "../addresses-and-ports";
+import { nodeKey, type NodePlace } from "../addresses-and-ports";
 import { imageOf, type PlanInputs } from "../inputs";
 import { Addresses } from "../subnet";
 import { common, published, volumePlan, type Labels, type Planned } from "./container";
@@ -15,7 +15,7 @@ const settingsFile = "/etc/mesos-matrix/docker-proxy.json";
 export function planDockerProxy(
   spec: ClusterSpec,
   agent: string,
-  place: Place,
+  place: NodePlace,
   inputs: PlanInputs & { readonly subnet: string },
   labels: Labels,
 ): Planned {

@@ -6,7 +6,7 @@ import { majorityOf } from "../../mesos/majority";
 import { canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { flagOfVariable } from "../../mesos/flags/variables";
 import { atLeast } from "../../mesos/versions";
-import { defaultPorts, type Place } from "../addresses-and-ports";
+import { defaultPorts, type NodePlace } from "../addresses-and-ports";
 import type { DockerTasks } from "./docker-tasks";
 import type { ResolvedImage } from "../inputs";
 import { releaseLink } from "./keeper";
@@ -47,7 +47,7 @@ export const fastFlags: readonly Flag[] = [...fastMaster, ...fastAgent];
 export function masterArgv(
   spec: ClusterSpec,
   user: UserFlags["values"],
-  { address, ports }: Place,
+  { address, ports }: NodePlace,
   zk: string,
   image: ResolvedImage,
 ): string[] {
@@ -101,7 +101,7 @@ export function agentArgv(
   spec: ClusterSpec,
   group: AgentGroupSpec,
   user: UserFlags["values"],
-  { address, ports, tasks }: Place,
+  { address, ports, tasks }: NodePlace,
   zk: string,
   { image, docker, ownNames, kept, earlierDefaults }: AgentOptions,
 ): string[] {
@@ -176,7 +176,7 @@ function portFlag(role: MesosRole, port: number): readonly Flag[] {
  * Adds the agent's own port range to its resources, since agents that share a host must not offer the same ports.
  * Resources that already list ports, or are written as JSON, stay unchanged.
  */
-function withTaskPorts(resources: string | undefined, tasks: Place["tasks"]): string | undefined {
+function withTaskPorts(resources: string | undefined, tasks: NodePlace["tasks"]): string | undefined {
   const own = resources ?? "";
   if (tasks === undefined || /\bports\b/.test(own) || own.trimStart().startsWith("[")) return resources;
   return [...(own === "" ? [] : [own.replace(/;\s*$/, "")]), `ports:[${tasks.join("-")}]`].join(";");

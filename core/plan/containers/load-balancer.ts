@@ -1,6 +1,6 @@
 import type { ClusterSpec, LoadBalancerSpec } from "../../config/spec";
 import { imageOf } from "../inputs";
-import { fixedPorts, nodeKey, type Place } from "../addresses-and-ports";
+import { fixedPorts, nodeKey, type NodePlace } from "../addresses-and-ports";
 import { common, type Planned, type ServiceContext } from "./container";
 import type { ContainerPlan } from "../types";
 
@@ -21,7 +21,7 @@ export function planLoadBalancer(
 ): Planned {
   const usual = around.places.loadBalancer();
   const { command } = balancer;
-  const place: Place = { ...usual, ports: fixedPorts(balancer) ?? usual.ports };
+  const place: NodePlace = { ...usual, ports: fixedPorts(balancer) ?? usual.ports };
   const image = imageOf(around.images, "loadBalancer");
   const program =
     balancer.image.kind === "haproxy"
@@ -48,7 +48,7 @@ export function planLoadBalancer(
 function bridge(
   { timings }: ClusterSpec,
   { groups, mode }: LoadBalancerSpec,
-  { ports: [pagePort, httpPort = 80, statsPort = 9090] }: Place,
+  { ports: [pagePort, httpPort = 80, statsPort = 9090] }: NodePlace,
   { marathons }: ServiceContext,
 ): Program {
   const settings = {
@@ -69,7 +69,7 @@ function bridge(
  */
 function marathonLb(
   { groups, mode }: LoadBalancerSpec,
-  { ports }: Place,
+  { ports }: NodePlace,
   { marathons }: ServiceContext,
 ): Program {
   return {

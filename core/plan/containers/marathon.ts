@@ -6,7 +6,7 @@ import {
 } from "../../mesos/services/marathon-flags";
 import { containerEnvironment } from "./environment";
 import { imageOf } from "../inputs";
-import { nodeKey, type Place } from "../addresses-and-ports";
+import { nodeKey, type NodePlace } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { withTls } from "./security";
 import { generatedUpload, passwordIn } from "../generated";
@@ -81,7 +81,7 @@ export function planMarathons(
 function marathonArgv(
   spec: ClusterSpec,
   marathon: MarathonSpec,
-  { address, network, ports }: Place,
+  { address, network, ports }: NodePlace,
   zk: { readonly mesos: string; readonly marathon: string },
 ): string[] {
   const { version } = marathon;
@@ -110,7 +110,7 @@ function marathonArgv(
  * Sets the IP address that Marathon's libmesos binds to and advertises. Also sets the port if the container uses host
  * networking.
  */
-function marathonEnvironment({ address, network, ports }: Place): Record<string, string> {
+function marathonEnvironment({ address, network, ports }: NodePlace): Record<string, string> {
   return {
     LIBPROCESS_IP: address,
     ...(network === "host" ? { LIBPROCESS_PORT: String(ports[1] ?? 0) } : {}),

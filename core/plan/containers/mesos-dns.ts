@@ -8,7 +8,7 @@ import {
 } from "../../mesos/services/mesos-dns";
 import { imageOf, type ResolvedImage } from "../inputs";
 import type { ContainerPlan } from "../types";
-import { nodeKey, type Place } from "../addresses-and-ports";
+import { nodeKey, type NodePlace } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { authorityUpload, withCertificate } from "./security";
 import { authorityFile, certificateFile, keyFile } from "./tls-settings";
@@ -84,7 +84,7 @@ function needsCertificate({ tls, masters }: ClusterSpec): boolean {
 function mesosDnsConfig(
   spec: ClusterSpec,
   dns: MesosDnsSpec,
-  { address, ports }: Place,
+  { address, ports }: NodePlace,
   { zookeeper, masters }: ServiceContext,
 ): JsonObject {
   const { timings, tls, authentication } = spec;

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from "../../config/spec";
 import { defaultZookeeper, zookeeperTraits } from "../../mesos/services/zookeeper";
-import type { Place } from "../addresses-and-ports";
+import type { NodePlace } from "../addresses-and-ports";
 import type { UploadPlan } from "../types";
 import { firstMembers, membersProgram, membersScript } from "./zookeeper-members";
 
@@ -26,7 +26,7 @@ export function canChangeMembers({ zookeeper: { version = defaultZookeeper, imag
 }
 
 /** A server's entry in the member list. */
-export function memberOf(place: Place, number: number): string {
+export function memberOf(place: NodePlace, number: number): string {
   return `${serverOf(place, number)}:participant;${clientAddress(place)}`;
 }
 
@@ -36,8 +36,8 @@ export function memberOf(place: Place, number: number): string {
  */
 export function zookeeperFiles(
   spec: ClusterSpec,
-  all: readonly Place[],
-  self: Place,
+  all: readonly NodePlace[],
+  self: NodePlace,
   dynamicMembers: boolean,
 ): UploadPlan[] {
   const version = spec.zookeeper.version ?? defaultZookeeper;
@@ -76,11 +76,11 @@ export function zookeeperFiles(
   ];
 }
 
-function serverOf({ address, ports: [, peers, elections] }: Place, number: number): string {
+function serverOf({ address, ports: [, peers, elections] }: NodePlace, number: number): string {
   return `server.${number}=${address}:${peers ?? 0}:${elections ?? 0}`;
 }
 
-function clientAddress({ network, address, ports }: Place): string {
+function clientAddress({ network, address, ports }: NodePlace): string {
   return `${network === "host" ? address : "0.0.0.0"}:${ports[0]}`;
 }
 

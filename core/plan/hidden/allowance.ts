@@ -1,4 +1,4 @@
-import { type Found, secretName } from "./in-text";
+import { type Found, secretNameEnd } from "./in-text";
 
 /** Counted in values of ordinary length. */
 const most = { perName: 500, perPool: 5000 };
@@ -30,7 +30,9 @@ export class Allowance {
   }
 
   #poolOf(found: Found): Pool {
-    return found.isPassword === true || secretName.test(nameOf(found)) ? this.#likelySecrets : this.#others;
+    return found.isPassword === true || secretNameEnd.test(nameOf(found))
+      ? this.#likelySecrets
+      : this.#others;
   }
 }
 

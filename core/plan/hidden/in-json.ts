@@ -1,7 +1,7 @@
 // Finds the values to hide in Mesos' messages and state, Marathon's apps and our own specs.
 import { stringsOf } from "../../base/json";
 import { isMark, type SecretFilter } from "./filter";
-import { hints, secretFlag, secretName } from "./in-text";
+import { hints, secretFlag, secretNameEnd } from "./in-text";
 import { jsonIn } from "./values";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -12,7 +12,7 @@ const kinds = [
   ["named", /^(?:env|environment|variables|labels|parameters?|volume_context|\w+_variables)$/],
   // A registry's login. The fields that hold a Credential or a Secret are named after it.
   ["secret", /^(?:auths|docker_config)$/],
-  ["secret", secretName],
+  ["secret", secretNameEnd],
   ["id", /(?:^id|_ids?|Id)$/],
   ["name", /^(?:name|hostname|roles?|user|principal|image|type|state|reason|source|\w+_path)$/],
 ] as const;

@@ -59,7 +59,7 @@ export function cutLogins(text: string): Found[] {
 /** A command line has no positions, so this list of words adds protection there. No promise depends on it. */
 const secretWord =
   "(?:secrets?|passw(?:or)?d|passphrase|[-_.](?:pass|pwd)|token|credentials?|authorization|cookie|signature|(?:api|access|private|secret)[-_]?key)";
-export const secretName = new RegExp(`${secretWord}$`, "i");
+export const secretNameEnd = new RegExp(`${secretWord}$`, "i");
 export const secretFlag = new RegExp(String.raw`^-[\w.-]{0,64}${secretWord}$`, "i");
 
 /** Alternatives of at least four characters, and shorter ones. Base64's padding in JSON does not count. */

@@ -4,7 +4,7 @@ import { mesosDnsMasterNames } from "../../mesos/services/mesos-dns";
 import { same } from "../../base/same";
 import { certificateFile } from "../containers/tls-settings";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../types";
-import { renewalAdvice } from "./withheld-features";
+import { renewalRemedy } from "./withheld-features";
 
 /** Gives a master its deployed certificate, if the new one differs only in the names of Mesos-DNS. */
 export function withPreviousCertificate(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
@@ -30,7 +30,7 @@ export function certificateNotes({ containers, readiness }: ClusterPlan): string
   const keys = lacking.map(({ key }) => key).join(", ");
   return [
     `warning: TLS clients cannot verify ${keys} by the names of Mesos-DNS, such as ${first.missing}\n` +
-      renewalAdvice("it recreates the masters with new certificates, and keeps their data"),
+      renewalRemedy("it recreates the masters with new certificates, and keeps their data"),
   ];
 }
 

@@ -8,7 +8,7 @@ import { asCreated, withLivingContainers } from "../living-containers";
 import { passesVarRun } from "../var-run";
 import { withPreviousCertificate } from "./certificate-names";
 import { withoutUnmountedDisks, withPreviousDisks } from "./disks";
-import { lacksResolver, renewalAdvice } from "./withheld-features";
+import { lacksResolver, renewalRemedy } from "./withheld-features";
 
 type Renewals = Pick<PlanInputs, "renewAgents" | "renewCertificates">;
 
@@ -86,7 +86,7 @@ export function renewalNotes(keys: readonly string[], problem: (agents: string) 
   if (keys.length === 0) return [];
   return [
     `warning: ${problem(keys.length === 1 ? keys.join("") : `${keys.length} agents`)}\n` +
-      renewalAdvice("it recreates the agents, which ends their tasks"),
+      renewalRemedy("it recreates the agents, which ends their tasks"),
   ];
 }
 

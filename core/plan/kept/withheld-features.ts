@@ -7,7 +7,7 @@ import { tlsMode } from "../../mesos/flags/ssl";
 import type { PlanInputs } from "../inputs";
 
 /** Says how to ask for such a feature, both with the CLI and with a program's stack. */
-export function renewalAdvice(effect: string): string {
+export function renewalRemedy(effect: string): string {
   return `up --refresh-images fixes that, as does MESOS_MATRIX_REFRESH_IMAGES=true pulumi up; ${effect}`;
 }
 

@@ -18,11 +18,11 @@ const compiled = (name) => require(path.join(root, "dist", "automation", name));
 /** @param {string} folder a run's folder @param {string} [file] the matrix file, to attach the annotations to */
 function describeRun(folder, file) {
   /** @type {typeof import("../../../automation/runs/results/run-folder")} */
-  const { readReport } = compiled("runs/results/run-folder");
+  const { readRunReport } = compiled("runs/results/run-folder");
   /** @type {typeof import("../../../automation/report/formats/markdown")} */
   const { markdownReport } = compiled("report/formats/markdown");
   // A run that was killed has no report.md.
-  const report = readReport(folder);
+  const report = readRunReport(folder);
   return { summary: markdownReport(report, summaryLimit), annotations: annotationsOf(report, file) };
 }
 

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Aftermath, Facts } from "../../../automation/observation/claims/facts";
 import type { MasterObservation } from "../../../automation/observation/claims/history";
-import type { Fault } from "../../../automation/observation/claims/outcome/fault";
+import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
 import type { AttemptFacts, DrillOutcome } from "../../../automation/observation/evidence/facts";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type { PerformedDrill } from "../../../core/plan/drills/performed";
@@ -25,7 +25,7 @@ export interface RecordedRun {
 }
 
 export interface RecordedStep extends ChosenStep, RecordedRun, Pick<Facts, "nodes" | "earlier"> {
-  readonly fault: Fault;
+  readonly fault: StepFault;
   readonly performed: PerformedDrill;
   readonly course: Pick<DrillOutcome, "cutShort" | "ineffective">;
   /** The frameworks whose scheduler may not have saved its id before the fault. */

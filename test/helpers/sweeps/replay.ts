@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { finishBaseline } from "../../../automation/drills/baseline";
 import { StepOutcome } from "../../../automation/drills/step-outcome";
-import type { Facts, Finding } from "../../../automation/observation/claims/facts";
+import type { Facts, ClaimResult } from "../../../automation/observation/claims/facts";
 import {
   type History,
   noHistory,
@@ -109,7 +109,7 @@ async function outcomeOf(
   { lines, checkpoints, fault }: RecordedStep,
   drill: DrillSpec,
   expected: ExpectedOutcome,
-): Promise<Finding> {
+): Promise<ClaimResult> {
   // The judge recognises the chosen message among the lost ones by its identity, which JSON does not preserve.
   const message = fault.lost.find((one) => isDeepStrictEqual(one, fault.message)) ?? fault.message;
   const at = (...chosen: Checkpoint[]): StepOutcome => {

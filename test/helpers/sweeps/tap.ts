@@ -10,7 +10,7 @@ import type * as Footprint from "../../../automation/observation/claims/outcome/
 import type * as Observer from "../../../automation/observation/claims/outcome/observer";
 import type * as Result from "../../../automation/observation/claims/result";
 import type { Facts } from "../../../automation/observation/claims/facts";
-import type { Fault } from "../../../automation/observation/claims/outcome/fault";
+import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type * as Cells from "../../../automation/runs/baselines/cells";
 import type { PlannedCells } from "../../../automation/runs/planned-cells";
@@ -26,7 +26,7 @@ export interface TappedCell extends Pick<CellJob, "isBaseline"> {
   readonly polls: Poll[];
   /** The number of polls in each `History`, and of lines in each `Testimony`. */
   readonly counts: Map<object, number>;
-  fault?: Fault | undefined;
+  fault?: StepFault | undefined;
   monitored?: Pick<Parameters<typeof Monitor.monitorCluster>[2], "earlier" | "unsaved">;
   facts?: Facts;
   outcome?: CellOutcome;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, realpathSync } from "node:fs";
 import * as path from "node:path";
 import { bisect } from "../../../automation/runs/bisect/bisect";
-import { readReport } from "../../../automation/runs/results/run-folder";
+import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { loadMatrixFile, readConfigText } from "../../../core/config/load";
 import type { MatrixSpec } from "../../../core/config/spec";
 import { cli, Scratch } from "../../helpers/harness";
@@ -95,7 +95,7 @@ describe("files that test.build creates", function () {
     const { code, stderr } = await cli(["run", write(), "--out", out]);
     assert.equal(code, 2, stderr);
     assert.match(stderr, /building the test[^]*out\/app\.json.*there is no such file/);
-    assert.equal(readReport(path.join(out, readdirSync(out)[0] ?? "")).exitCode, 2);
+    assert.equal(readRunReport(path.join(out, readdirSync(out)[0] ?? "")).exitCode, 2);
   });
 
   it("get a note from check while they are missing, and are checked once they exist", async () => {

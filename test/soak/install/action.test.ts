@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse, stringify } from "yaml";
-import { readReport } from "../../../automation/runs/results/run-folder";
+import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { toolPrograms } from "../../helpers/build-tools/sample-project";
 import { read } from "../../helpers/ci-examples";
 import { UserRepository } from "../../helpers/ci-steps";
@@ -50,7 +50,7 @@ describe("the GitHub Action under act", function () {
       );
       assert.match(annotations[0]?.message ?? "", /from the test/);
       const [artifact = ""] = artifacts;
-      const { strict, cells } = readReport(path.join(artifact, ...readdirSync(artifact)));
+      const { strict, cells } = readRunReport(path.join(artifact, ...readdirSync(artifact)));
       assert.deepEqual([strict, cells[0]?.attempts.length], [true, 1]);
       assert.match(log, /saving the cache/);
     });
@@ -139,7 +139,7 @@ describe("the GitHub Action under act", function () {
       shards.map((folder) => path.basename(folder)),
       ["runs-1", "runs-2"],
     );
-    const { run, cells } = readReport(merged);
+    const { run, cells } = readRunReport(merged);
     assert.deepEqual([run.split("+").length, cells.map(({ verdict }) => verdict)], [2, ["passed"]]);
     assert.ok(existsSync(path.join(merged, cells[0]?.name ?? "", "test.log")));
   });

@@ -1,6 +1,6 @@
 import { type BaselineFacts, stepsIn } from "../../../automation/observation/claims/baseline-facts";
 import { statusIn } from "../../../automation/observation/claims/fields";
-import type { Fault } from "../../../automation/observation/claims/outcome/fault";
+import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
 import { footprintOf } from "../../../automation/observation/claims/outcome/footprint";
 import type { Message } from "../../../automation/observation/exchange/message";
 import type { OperatorResource, OperatorState } from "../../../core/readiness/operator-state";
@@ -46,7 +46,7 @@ export interface Run extends Untold {
 
 export function observed(
   { wire, drilled = 20, ended = drilled + 5, atEnd, ...untold }: Run,
-  faultIn?: (messages: readonly Message[]) => Fault,
+  faultIn?: (messages: readonly Message[]) => StepFault,
 ) {
   const { messages } = exchangeOf(
     0,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
 import { outcomeClaim } from "../../../automation/observation/claims/outcome/claim";
-import type { Fault } from "../../../automation/observation/claims/outcome/fault";
+import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
 import type { Message } from "../../../automation/observation/exchange/message";
 import { type Guarantee, guarantees } from "../../../core/config/drills/drill-spec";
 import { observed, type Run } from "./footprints";
@@ -33,7 +33,7 @@ const anyHistory = fc.record({
 });
 type History = typeof anyHistory extends fc.Arbitrary<infer Value> ? Value : never;
 
-function crashAt(time: number, messages: readonly Message[]): Fault {
+function crashAt(time: number, messages: readonly Message[]): StepFault {
   return {
     name: "scheduler-dies",
     when: { kind: "call", type: "ACCEPT", occurrence: 1, delivery: "after" },
@@ -46,7 +46,8 @@ function crashAt(time: number, messages: readonly Message[]): Fault {
 
 function claimOn({ pieces: originals, guarantee, baselines, pauses, downtime, stretch, copies }: History) {
   const pieces = Array.from({ length: copies }, () => originals).flat();
-  const crashIn = (messages: readonly Message[]): Fault => crashAt(crashSecond * stretch * 1000, messages);
+  const crashIn = (messages: readonly Message[]): StepFault =>
+    crashAt(crashSecond * stretch * 1000, messages);
   const slowly = ({ wire, drilled = 20 }: Run, faultIn?: typeof crashIn) =>
     observed(
       { wire: wire.map((one) => ({ ...one, second: one.second * stretch })), drilled: drilled * stretch },

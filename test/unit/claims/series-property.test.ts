@@ -6,7 +6,7 @@ import {
   outcomeClaim,
   type StepFacts,
 } from "../../../automation/observation/claims/outcome/claim";
-import type { Fault } from "../../../automation/observation/claims/outcome/fault";
+import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
 import type { Message } from "../../../automation/observation/exchange/message";
 import { outcomeWord } from "../../../automation/report/claims";
 import { observed } from "./footprints";
@@ -72,7 +72,7 @@ function drilledAt(wire: readonly Sent[], period: number, isSecond: boolean): nu
 function verdictOn(series: Series, test: Test): string {
   const { jobs, each, pause, struck, downtime, mistake } = series;
   const usual = Array.from({ length: jobs }, (_, i) => i + 1);
-  const run = (wire: Sent[], drilled: number, faultIn?: (messages: readonly Message[]) => Fault) => {
+  const run = (wire: Sent[], drilled: number, faultIn?: (messages: readonly Message[]) => StepFault) => {
     const ended = test(drilled, wire.at(-1)!.second);
     return observed(
       { wire: [...subscribe(0), ...wire].filter(({ second }) => second <= ended), drilled, ended },
@@ -84,7 +84,7 @@ function verdictOn(series: Series, test: Test): string {
     return run(wire, drilledAt(wire, each + pause + 1, isSecond));
   });
   const crash = 1.1 + struck * (each + pause + 1);
-  const faultIn = (messages: readonly Message[]): Fault => ({
+  const faultIn = (messages: readonly Message[]): StepFault => ({
     ...{ name: "scheduler-dies", lost: [], started: crash * 1000, ended: crash * 1000 },
     when: { kind: "call", type: "ACCEPT", occurrence: struck + 1, delivery: "after" },
     message: messages.findLast(({ at }) => Date.parse(at) < crash * 1000),

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../../automation/report/run-report";
-import { readReport, writeData } from "../../../automation/runs/results/run-folder";
+import { readRunReport, writeData } from "../../../automation/runs/results/run-folder";
 import { takeLock } from "../../../core/system/lock-file";
 import { packageRoot } from "../../../core/system/paths";
 import { FakeDocker } from "../fake-docker";
 
-const stored = readReport(path.join(packageRoot, "test/fixtures/stored/12696d20/run"));
+const stored = readRunReport(path.join(packageRoot, "test/fixtures/stored/12696d20/run"));
 
 /** Writes runs of 2 MB, oldest first, and returns their `--out` folder. */
 function writeRuns(docker: FakeDocker, runs: Readonly<Record<string, Partial<RunReport>>>): string {

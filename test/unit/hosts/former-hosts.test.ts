@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hostCalled } from "../../../automation/clusters/removal/plan-forgetting";
-import { cleanHostCommand } from "../../../core/hosts/host-advice";
+import { cleanHostCommand } from "../../../core/hosts/host-remedies";
 import type { SshLogin } from "../../../core/config/spec";
 import type { SshHostPlan } from "../../../core/plan/types";
 

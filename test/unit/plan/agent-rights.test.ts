@@ -6,7 +6,7 @@ import { earlierAgentNotes } from "../../../core/plan/kept/agent-rights";
 import type { PlanInputs } from "../../../core/plan/inputs";
 import { withLivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import { taskRemoval } from "../../../core/plan/removals";
+import { taskRemovalPlan } from "../../../core/plan/removals";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 
@@ -110,7 +110,7 @@ describe("agent cgroup root planning", () => {
   it("removes an agent's cgroups along with the agent, even if it runs no Docker tasks", () => {
     const cleanup = (flags: Record<string, string>): unknown => {
       const plan = planCluster(spec({ flags }), inputs());
-      return taskRemoval(plan, agents(plan)[0]!)?.cleanup;
+      return taskRemovalPlan(plan, agents(plan)[0]!)?.cleanup;
     };
     assert.deepEqual(cleanup(linux), { cluster: "test", image: "sha256:agent0" });
     assert.equal(cleanup({}), undefined);

@@ -8,7 +8,7 @@ import { isDiskVolume } from "../../../core/plan/containers/disks";
 import { faultsOf } from "../../../core/plan/drills/faults";
 import { withLivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import { taskRemoval } from "../../../core/plan/removals";
+import { taskRemovalPlan } from "../../../core/plan/removals";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { withEmptyWorkDirs, workDirsOf } from "../../../core/plan/work-dirs";
@@ -75,7 +75,7 @@ describe("a disk in an agent's resources", () => {
     const plan = planOf(agents([a], { containerizers: "docker,mesos" }));
     const [workDir] = Object.values(workDirsOf(plan));
     assert.equal(
-      taskRemoval({ ...plan, volumes: plan.volumes.toReversed() }, agentIn(plan))?.volume,
+      taskRemovalPlan({ ...plan, volumes: plan.volumes.toReversed() }, agentIn(plan))?.volume,
       workDir,
     );
     assert.deepEqual(

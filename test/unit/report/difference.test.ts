@@ -5,7 +5,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { exchangeFile, type Exchange } from "../../../automation/observation/exchange/message";
 import { nearestPassing, withDifferences } from "../../../automation/runs/results/differences";
-import { readReport } from "../../../automation/runs/results/run-folder";
+import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { suggestedCommand } from "../../../automation/cli/matrix/next-steps";
 import { verdictTable } from "../../../automation/report/formats/table";
@@ -111,7 +111,9 @@ describe("the explanation of a failure in a run's reports", function () {
     assert.ok(text("a", "report.md").includes(lines));
     assert.ok(text("a", "junit.xml").replaceAll("&quot;", '"').includes(lines));
     assert.deepEqual(
-      readReport(path.join(out, "a")).cells.map(({ difference }) => difference?.findings[0]?.change?.since),
+      readRunReport(path.join(out, "a")).cells.map(
+        ({ difference }) => difference?.findings[0]?.change?.since,
+      ),
       [undefined, "1.5.0"],
     );
   });

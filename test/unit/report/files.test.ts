@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSyn
 import * as os from "node:os";
 import * as path from "node:path";
 import fc from "fast-check";
-import { beginReports, readReport, writeReports } from "../../../automation/runs/results/run-folder";
+import { beginReports, readRunReport, writeReports } from "../../../automation/runs/results/run-folder";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { reportJsonSchema, runReportSchema, type RunReport } from "../../../automation/report/run-report";
 import { ConfigError } from "../../../core/config/problems/problem";
@@ -35,7 +35,7 @@ describe("report file reading and writing", () => {
   };
   const refusal = (at = folder): string => {
     try {
-      readReport(at);
+      readRunReport(at);
     } catch (error) {
       assert.ok(error instanceof ConfigError, String(error));
       return error.message;
@@ -49,7 +49,7 @@ describe("report file reading and writing", () => {
     assert.deepEqual(readdirSync(folder).sort(), names);
     const read = (): string[] => names.map((name) => readFileSync(path.join(folder, name), "utf8"));
     const first = read();
-    writeReports(readReport(folder), folder);
+    writeReports(readRunReport(folder), folder);
     assert.deepEqual(read(), first);
   });
 
@@ -59,7 +59,7 @@ describe("report file reading and writing", () => {
         writeReports(hostile, folder);
         const text = readFileSync(path.join(folder, "report.json"), "utf8");
         assert.doesNotMatch(text.replaceAll("\n", ""), /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u);
-        assert.deepEqual(readReport(folder), hostile);
+        assert.deepEqual(readRunReport(folder), hostile);
       }),
       { numRuns: 30 },
     );

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { runExitCode } from "../../../automation/runs/results/verdicts";
 import { jsonReport } from "../../../automation/report/formats/json";
-import { mergeReports, type Shard } from "../../../automation/runs/results/merge";
+import { mergeReports, type ShardReport } from "../../../automation/runs/results/merge";
 import type { RunReport } from "../../../automation/report/run-report";
 import { ConfigError } from "../../../core/config/problems/problem";
 import { cellResult, sampleReport } from "./fixtures";
@@ -10,12 +10,16 @@ import { cellResult, sampleReport } from "./fixtures";
 const whole = sampleReport();
 
 /** Builds the report of one shard. It contains the sample report's cells for which `picks` returns true. */
-function shard(folder: string, picks: (index: number) => boolean, change: Partial<RunReport> = {}): Shard {
+function shard(
+  folder: string,
+  picks: (index: number) => boolean,
+  change: Partial<RunReport> = {},
+): ShardReport {
   const cells = whole.cells.filter(({ index }) => picks(index));
   return { folder, report: { ...whole, out: folder, cells, exitCode: runExitCode(cells), ...change } };
 }
 
-function refusal(shards: readonly Shard[]): string {
+function refusal(shards: readonly ShardReport[]): string {
   try {
     mergeReports(shards, whole.out);
   } catch (error) {
@@ -55,7 +59,7 @@ describe("mergeReports", () => {
       cellResult({ name: `cell-${index}`, displayName, index });
     const sweep = { ...cell("drill=a", 0), sweep: true, verdict: "failed", exitCode: 5 } as const;
     const failing = (folder: string) => shard(folder, () => false, { cells: [sweep], total: 2 });
-    const merged = (...shards: Shard[]) => {
+    const merged = (...shards: ShardReport[]) => {
       const { cells, exitCode } = mergeReports(shards, "/merged");
       return [exitCode, ...cells.map(({ index, displayName }) => `${index} ${displayName}`)];
     };
@@ -112,7 +116,7 @@ describe("mergeReports", () => {
 
   it("gives exit code 1 if a shard failed to remove its machines, even if all cells passed", () => {
     const passed = whole.cells.filter(({ verdict }) => verdict === "passed").map(({ index }) => index);
-    const half = (n: number, change: Partial<RunReport>): Shard =>
+    const half = (n: number, change: Partial<RunReport>): ShardReport =>
       shard(`s${n}`, (index) => passed.indexOf(index) % 2 === n, { total: passed.length, ...change });
     const left = { warnings: ["could not be removed: the machines of m"], exitCode: 1 };
     assert.equal(mergeReports([half(0, {}), half(1, {})], whole.out).exitCode, 0);

@@ -8,7 +8,7 @@ import type { CellResult } from "../../../automation/report/run-report";
 import { filterOf } from "../../../core/engine/redact";
 import { CellTimeline } from "../../../automation/runs/results/timeline";
 import { PreconditionError } from "../../../core/base/errors";
-import { readReport } from "../../../automation/runs/results/run-folder";
+import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { cellResult } from "./fixtures";
 
@@ -94,9 +94,9 @@ describe("RunRecord", () => {
 
   it("keeps a valid report on disk throughout the run, marking unfinished cells as skipped", () => {
     const record = begin();
-    const verdicts = (): string[] => readReport(folder).cells.map(({ verdict }) => verdict);
+    const verdicts = (): string[] => readRunReport(folder).cells.map(({ verdict }) => verdict);
     assert.deepEqual(verdicts(), ["skipped", "skipped"]);
-    assert.equal(readReport(folder).exitCode, 130);
+    assert.equal(readRunReport(folder).exitCode, 130);
     record.add(cellResult({ index: 1, name: "cell-1" }));
     assert.deepEqual(verdicts(), ["skipped", "passed"]);
     record.add(cellResult({ index: 0, name: "cell-0" }));
@@ -106,7 +106,7 @@ describe("RunRecord", () => {
 
   it("still writes the reports, including the reason, if no cell could start", () => {
     begin().abandon("not started: image mesosphere/mesos:1.7.1 is not on the Docker engine", 3);
-    const report = readReport(folder);
+    const report = readRunReport(folder);
     assert.equal(report.exitCode, 3);
     assert.deepEqual(
       report.cells.map(({ verdict, reason }) => [verdict, reason.slice(0, 18)]),
@@ -122,7 +122,7 @@ describe("RunRecord", () => {
       () => (now += 7),
     );
     for (const cell of cells) record.add(cell);
-    assert.deepEqual(record.end(), readReport(folder));
+    assert.deepEqual(record.end(), readRunReport(folder));
   });
 
   it("fails early and suggests a fix if its folder is not writable", () => {

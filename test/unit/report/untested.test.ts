@@ -9,7 +9,7 @@ import { finishedLine } from "../../../automation/terminal/lines";
 import { earlierVerdict, isConclusive, testedCell } from "../../../automation/runs/bisect/earlier-results";
 import { nearestPassing } from "../../../automation/runs/results/differences";
 import { mergeReports } from "../../../automation/runs/results/merge";
-import { readReport } from "../../../automation/runs/results/run-folder";
+import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { combineAttempts } from "../../../automation/runs/results/verdicts";
 import { htmlReport } from "../../../automation/report/formats/html";
@@ -53,7 +53,7 @@ describe("a cell that passes without a framework", () => {
     const record = begin(cells);
     const news = cells.map((one) => record.add(one).untested.map(({ index }) => index));
     assert.deepEqual(news, [[], [0], [], [3]]);
-    assert.deepEqual(marked(readReport(out)), [true, false, false, true]);
+    assert.deepEqual(marked(readRunReport(out)), [true, false, false, true]);
   });
 
   it("is not marked if no cell had a framework, if Mesos could not be queried, or if it failed", () => {
@@ -110,7 +110,7 @@ describe("a cell that passes without a framework", () => {
     assert.doesNotMatch(htmlReport(report) + markdownReport(report), /did not pass/);
     assert.match(junitReport(report), /skipped="1"[^]*<skipped type="untested" message="may not have been/);
     await assertValidJunit(junitReport(report));
-    assert.equal(jsonReport(readReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
+    assert.equal(jsonReport(readRunReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
   });
 
   it("fails under --strict, without a suggestion to bisect", () => {
@@ -122,7 +122,7 @@ describe("a cell that passes without a framework", () => {
     );
     assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
     assert.deepEqual(bisectStep("m.yaml", report.cells), []);
-    assert.equal(jsonReport(readReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
+    assert.equal(jsonReport(readRunReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
   });
 
   it("fails with test.untested: fail, also if only a merge reveals it", () => {
@@ -155,7 +155,7 @@ describe("a cell that passes without a framework", () => {
             cells.filter((_, i) => plans[i]?.shard === shard),
             { strict, total: cells.length },
           );
-          return { folder: String(shard), report: readReport(out) };
+          return { folder: String(shard), report: readRunReport(out) };
         });
         assert.deepEqual(mergeReports(shards, out), run(cells, { strict }));
       }),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import { readReport } from "../../../automation/runs/results/run-folder";
+import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { runMatrixSpec } from "../../../automation/runs/run";
 import { RoundFolders } from "../../../automation/runs/watch/round-folders";
 import { matrix, matrixFile } from "../config/problems";
@@ -49,7 +49,7 @@ describe("a run with a sweep", () => {
     const onFolder = (folder: string): void => void folders.push(folder);
     await assert.rejects(runMatrixSpec(matrix(sweep), { out: out.path, onFolder }), /the build of the test/);
     assert.deepEqual(
-      folders.map((folder) => [path.dirname(folder), readReport(folder).cells[0]?.exitCode]),
+      folders.map((folder) => [path.dirname(folder), readRunReport(folder).cells[0]?.exitCode]),
       [[out.path, 3]],
     );
   });

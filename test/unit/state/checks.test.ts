@@ -8,7 +8,7 @@ import {
   downLines,
   type DownNode,
   findDownNodes,
-  recreateAdvice,
+  recreateRemedy,
 } from "../../../core/checks/stopped-nodes";
 import { DockerError } from "../../../core/engine/docker";
 import { HostError } from "../../../core/engine/ssh/link";
@@ -79,7 +79,7 @@ describe("the nodes that are down", () => {
     ]);
     recordProgramPlace("c", { folder: "/infra", stack: "dev", backend: "local" });
     machines.record(c.recordOf(plan));
-    assert.equal(recreateAdvice("c"), up);
+    assert.equal(recreateRemedy("c"), up);
   });
 
   it("are named for each host that does not answer", () => {

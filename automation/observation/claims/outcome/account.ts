@@ -4,15 +4,19 @@ import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, offersIn, operationsIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
-import type { Difference } from "./difference";
-import type { Fault } from "./fault";
+import type { StepDifference } from "./difference";
+import type { StepFault } from "./fault";
 import { hasRun, usedOffer } from "./launches";
 import { quoted } from "./work";
 
 const mostMessages = 6;
 
 /** Returns a line for the fault, one for what followed, and advice if the record shows a known mistake. */
-export function accountOf(difference: Difference, fault: Fault, messages: readonly Message[]): string[] {
+export function accountOf(
+  difference: StepDifference,
+  fault: StepFault,
+  messages: readonly Message[],
+): string[] {
   const tasks = new Set(difference.launches?.map(({ id }) => id));
   const before = messages.filter(({ at }) => Date.parse(at) <= fault.started);
   const after = messages.filter(({ at }) => Date.parse(at) > fault.started);
@@ -24,7 +28,7 @@ export function accountOf(difference: Difference, fault: Fault, messages: readon
   return [
     `the fault: ${faultText(fault, alsoLost)}`,
     `then: ${told.length === 0 ? "the framework sent nothing about it" : shortList(told)}`,
-    ...adviceOn(difference, before, after).slice(0, 1),
+    ...remediesFor(difference, before, after).slice(0, 1),
   ];
 }
 
@@ -33,7 +37,7 @@ function shortList(lines: readonly string[]): string {
   return [...distinct.slice(0, mostMessages), ...(distinct.length > mostMessages ? ["..."] : [])].join(", ");
 }
 
-function faultText({ name, when, message }: Fault, alsoLost: readonly string[]): string {
+function faultText({ name, when, message }: StepFault, alsoLost: readonly string[]): string {
   const step = `${stepText(when)}${message === undefined ? "" : objectOf(message)}`;
   if (name === "message-lost") {
     const lost = when.delivery === "before" ? step : `the answer to ${step}`;
@@ -45,7 +49,11 @@ function faultText({ name, when, message }: Fault, alsoLost: readonly string[]):
   return `${name === "scheduler-dies" ? "a crash" : name} ${arrival}`;
 }
 
-function bearsOn({ launches, offers }: Difference, tasks: ReadonlySet<string>, message: Message): boolean {
+function bearsOn(
+  { launches, offers }: StepDifference,
+  tasks: ReadonlySet<string>,
+  message: Message,
+): boolean {
   const { kind, type } = message;
   if (kind === "response") return false;
   if (type === "SUBSCRIBE" || type === "ERROR" || type === "TEARDOWN") return true;
@@ -76,8 +84,8 @@ function otherOperations(message: Message): string[] {
   return [...types].filter((type) => /^(?!LAUNCH)[A-Z_]+$/.test(type));
 }
 
-function adviceOn(
-  { kind, launches = [], offers = [] }: Difference,
+function remediesFor(
+  { kind, launches = [], offers = [] }: StepDifference,
   before: readonly Message[],
   after: readonly Message[],
 ): string[] {

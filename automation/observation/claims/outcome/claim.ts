@@ -3,14 +3,14 @@ import type { DrillSpec } from "../../../../core/config/drills/drill-spec";
 import { count } from "../../../../core/base/text";
 import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
-import { failed, type Finding, notChecked, passed } from "../facts";
+import { failed, type ClaimResult, notChecked, passed } from "../facts";
 import { detailsOf, tasksIn } from "../fields";
 import { accountOf } from "./account";
 import { combined, compare, type Comparison } from "./compare";
 import { tallyOf } from "./compare-work";
 import type { Checkpoints } from "./course";
-import { type Difference, timerMargin } from "./difference";
-import { afterUptime, downtimeOf, type Fault } from "./fault";
+import { type StepDifference, timerMargin } from "./difference";
+import { afterUptime, downtimeOf, type StepFault } from "./fault";
 import type { Footprint } from "./footprint";
 import { activityOf, quiet } from "./rest";
 import type { Pair } from "./work";
@@ -23,7 +23,7 @@ export interface StepFacts extends Pick<
   "recovery" | "work" | "waivedDifferences" | "waivesCoverage" | "guarantee"
 > {
   readonly expected: Checkpoints<Pair<Footprint>>;
-  readonly fault: Fault;
+  readonly fault: StepFault;
   /** The calls and events of the test's frameworks. */
   readonly messages: readonly Message[];
 }
@@ -68,12 +68,16 @@ export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
 }
 
 /** @param ended undefined if Mesos could not be asked after the test */
-export function outcomeClaim(facts: StepFacts, drilled: Footprint, ended: Footprint | undefined): Finding {
+export function outcomeClaim(
+  facts: StepFacts,
+  drilled: Footprint,
+  ended: Footprint | undefined,
+): ClaimResult {
   const overall = (span: Span): Comparison => {
     const first = compared(facts, "drilled", drilled, span);
     return ended === undefined ? first : combined(first, compared(facts, "ended", ended, span));
   };
-  const wrongIn = (span: Span): Difference[] =>
+  const wrongIn = (span: Span): StepDifference[] =>
     overall(span).differences.filter((one) => !isAllowed(one, facts) && one.isDoubtful !== true);
   const longer = `work: ${Math.ceil(((ended ?? drilled).taken + timerMargin - drilled.began) / 10_000) * 10}s`;
   const wrong = wrongIn("uptime");
@@ -119,7 +123,7 @@ function doubtIn(
   { differences, unexplained = [], leftOut: [leftOut], isVoid }: Comparison,
   facts: StepFacts,
   longer: string,
-): Finding | undefined {
+): ClaimResult | undefined {
   if (isVoid) return notChecked(`the baselines leave nothing to compare: ${leftOut?.text ?? ""}`);
   const open = differences.find((one) => !isAllowed(one, facts));
   if (open?.isDoubtful === true)
@@ -196,7 +200,7 @@ function deadlineOf(facts: StepFacts): number {
 }
 
 function isAllowed(
-  difference: Difference,
+  difference: StepDifference,
   { waivedDifferences = [], guarantee = "exactly-once" }: StepFacts,
 ): boolean {
   return difference.guarantee === guarantee || waivedDifferences.includes(difference.kind);
@@ -217,7 +221,10 @@ function warmUpOf({ expected, fault, messages, recovery }: StepFacts): number {
 }
 
 /** After a lost acknowledgement, Mesos repeats the update, and the scheduler may then act on it a second time. */
-function awaitsRepetition({ name, when, message, started }: Fault, messages: readonly Message[]): boolean {
+function awaitsRepetition(
+  { name, when, message, started }: StepFault,
+  messages: readonly Message[],
+): boolean {
   if (name !== "message-lost" || message?.type !== "ACKNOWLEDGE" || when.delivery !== "before") return false;
   const uuid = textAt(detailsOf(message), "uuid");
   return !messages.some((one) => Date.parse(one.at) > started && textAt(detailsOf(one), "uuid") === uuid);
@@ -229,7 +236,7 @@ function listed(texts: readonly string[], most = mostDifferences): string[] {
 }
 
 /** Suggests a weaker guarantee if the fault explains every difference. Otherwise it would only hide a bug. */
-function guaranteeFor(wrong: readonly Difference[], { guarantee = "exactly-once" }: StepFacts): string[] {
+function guaranteeFor(wrong: readonly StepDifference[], { guarantee = "exactly-once" }: StepFacts): string[] {
   const weaker = wrong[0]?.guarantee;
   const isEnough = wrong.every((one) => one.isExplained === true && one.guarantee === weaker);
   return guarantee === "exactly-once" && weaker !== undefined && isEnough

@@ -1,11 +1,11 @@
 // Compares work that was still going on when the baselines ended, so that its total says nothing. Pure.
 import { groupBy } from "../../../../core/base/collections";
-import type { Circumstances, Difference } from "./difference";
+import type { Circumstances, StepDifference } from "./difference";
 import { hasRun, type Launch } from "./launches";
 import { quoted, wordsOf, type Work, workName } from "./work";
 
 /** Such work must at least go on. */
-export function stalled(work: Work, { fault }: Circumstances): Difference[] {
+export function stalled(work: Work, { fault }: Circumstances): StepDifference[] {
   const ran = work.step.filter(hasRun);
   const usual = Math.min(...work.baselines.map(({ length }) => length));
   if (ran.length >= usual || ran.some(({ at }) => at > fault)) return [];
@@ -17,7 +17,7 @@ export function stalled(work: Work, { fault }: Circumstances): Difference[] {
  * Finds the numbered jobs that the step repeated or passed over, as far as both baselines got. The number may also be a
  * mere counter of periodic work, so these differences are only doubts.
  */
-export function outOfSeries({ baselines, step }: Work): Difference[] {
+export function outOfSeries({ baselines, step }: Work): StepDifference[] {
   const length = Math.min(baselines[0].length, baselines[1].length);
   const wordsIn = (launches: readonly Launch[]): Map<string, string>[] =>
     launches.slice(0, length).map(wordsOf);
@@ -34,7 +34,7 @@ export function outOfSeries({ baselines, step }: Work): Difference[] {
     launches: ran.get(one[i]?.get(place) ?? "") ?? [],
   }));
   const reached = jobs.findLastIndex(({ launches }) => launches.length > 0);
-  return jobs.slice(0, reached + 1).flatMap(({ name, launches }): Difference[] => {
+  return jobs.slice(0, reached + 1).flatMap(({ name, launches }): StepDifference[] => {
     const doubt = { nature: "final", isDoubtful: true, launches } as const;
     if (launches.length === 1) return [];
     return launches.length === 0

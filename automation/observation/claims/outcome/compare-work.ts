@@ -1,7 +1,7 @@
 // Compares the tasks of one piece of work with those of the baselines. Pure.
 import { count } from "../../../../core/base/text";
 import { outOfSeries, stalled } from "./compare-series";
-import { type Circumstances, type Difference, type Part, timerMargin } from "./difference";
+import { type Circumstances, type StepDifference, type Part, timerMargin } from "./difference";
 import { afterUptime } from "./fault";
 import type { Footprint } from "./footprint";
 import { hasRun, type Launch } from "./launches";
@@ -127,7 +127,7 @@ function withoutIdleKills(work: Work): Work {
 }
 
 /** A string describes a difference that is excused. */
-type Found = Difference | string;
+type Found = StepDifference | string;
 
 /** Counts the tasks of a baseline that were not seen to end. */
 function lasting(launches: readonly Launch[]): number {

@@ -3,17 +3,17 @@ import type { DifferenceKind } from "../../../../core/config/drills/drill-spec";
 import { count } from "../../../../core/base/text";
 import { compareWork } from "./compare-work";
 import { type Checkpoints, coursesOf } from "./course";
-import type { Circumstances, Difference, Part } from "./difference";
+import type { Circumstances, StepDifference, Part } from "./difference";
 import type { Footprint } from "./footprint";
 import { type Course, launchKey, matchWork, type Pair, type Work } from "./work";
 
 export interface Comparison {
-  readonly differences: readonly Difference[];
+  readonly differences: readonly StepDifference[];
   readonly excused: readonly string[];
   /** Describes each piece of work or resource that the baselines give no reliable count for. */
   readonly leftOut: readonly { readonly text: string; readonly subjects: readonly string[] }[];
   /** The work that the step lacks only after the drill. The test may have ended too soon to launch it. */
-  readonly unexplained?: readonly Difference[];
+  readonly unexplained?: readonly StepDifference[];
   /** Describes the work that went on until the test ended. */
   readonly recurring: readonly string[];
   /** The subjects of all that was compared. */
@@ -80,23 +80,23 @@ export function disagreements(expected: Checkpoints<Pair<Footprint>>): readonly 
  * there after the test. What the baselines agree on only after the test is compared then. Offers do not outlive a test.
  */
 export function combined(first: Comparison, last: Comparison): Comparison {
-  type About = Pick<Difference, "subjects">;
+  type About = Pick<StepDifference, "subjects">;
   const among = (others: readonly About[]): ((one: About) => boolean) => {
     const all = new Set(others.flatMap(({ subjects = [] }) => subjects));
     return ({ subjects = [] }) => subjects.some((subject) => all.has(subject));
   };
-  const isShortfall = ({ nature }: Difference): boolean => nature === "shortfall";
+  const isShortfall = ({ nature }: StepDifference): boolean => nature === "shortfall";
   const isStillShort = among([...last.leftOut, ...last.differences.filter(isShortfall)]);
   const kept = first.differences.filter((one) => !isShortfall(one) || isStillShort(one));
   const [isKept, wasLeftOut] = [among(kept), among(first.leftOut)];
   const isCountedLater = among([{ subjects: last.counted }]);
   const added = last.differences.filter((one) => one.kind !== "offers" && !isKept(one));
-  const isUnawaited = (one: Difference): boolean => isShortfall(one) && !wasLeftOut(one);
+  const isUnawaited = (one: StepDifference): boolean => isShortfall(one) && !wasLeftOut(one);
   const unawaited = added
     .filter(isUnawaited)
     .map((one) => ({ ...one, text: `${one.text}, in the part of the test after the drill` }));
   // A test need not wait for a task that it starts after the drill. But nothing shows why one was never started.
-  const isUnderWay = ({ launches = [] }: Difference): boolean =>
+  const isUnderWay = ({ launches = [] }: StepDifference): boolean =>
     launches.some(({ fate }) => fate === "running");
   const isLeftOutEarlier = among(first.leftOut.filter((one) => !isCountedLater(one)));
   return {
@@ -157,7 +157,11 @@ function ofResources(
   ];
 }
 
-function ofOffers(baselines: Pair<Footprint>, step: Footprint, { offerGrace }: Circumstances): Difference[] {
+function ofOffers(
+  baselines: Pair<Footprint>,
+  step: Footprint,
+  { offerGrace }: Circumstances,
+): StepDifference[] {
   const usual = Math.max(...baselines.map(({ slowestAnswer }) => slowestAnswer));
   // Some schedulers keep offers for later. Only those that they meant to give back count then.
   const hoards = baselines.some(({ heldOffers }) => heldOffers.some(({ age }) => age > usual + 2000));

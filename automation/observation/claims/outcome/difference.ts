@@ -2,7 +2,7 @@ import type { DifferenceKind, Guarantee } from "../../../../core/config/drills/d
 import type { Period } from "./fault";
 import type { Launch } from "./launches";
 
-export interface Difference {
+export interface StepDifference {
   readonly kind: DifferenceKind;
   readonly text: string;
   /** The guarantee that allows it, if any does. */
@@ -27,7 +27,7 @@ export interface Difference {
 /** The result for one piece of work, one resource, or the volumes. */
 export interface Part {
   readonly subjects?: readonly string[];
-  readonly differences?: readonly Difference[];
+  readonly differences?: readonly StepDifference[];
   /** Describes each difference that the framework could not prevent, with the reason. */
   readonly excused?: readonly string[];
   /** Why it could not be compared. */

@@ -4,7 +4,7 @@ import type { Message } from "../../exchange/message";
 import { tasksIn } from "../fields";
 
 /** A fault at a message. Times are in epoch milliseconds. */
-export interface Fault {
+export interface StepFault {
   readonly name: DrillName;
   readonly when: MessageMoment;
   readonly message: Message | undefined;
@@ -20,7 +20,7 @@ export interface Period {
 }
 
 /** Returns the periods in which the fault lasted or the scheduler had no subscription. They do not overlap. */
-export function downtimeOf({ message, started, ended }: Fault, messages: readonly Message[]): Period[] {
+export function downtimeOf({ message, started, ended }: StepFault, messages: readonly Message[]): Period[] {
   const periods = [{ from: message === undefined ? started : Date.parse(message.at), to: ended }];
   let lastEvent = ended;
   for (const { kind, type, at } of messages) {
@@ -41,7 +41,7 @@ export function afterUptime(start: number, uptime: number, downtime: readonly Pe
 }
 
 /** Returns the KILL calls that Mesos accepted. The record is made on the scheduler's side, so it has lost ones too. */
-export function deliveredKills(messages: readonly Message[], fault: Fault | undefined): Set<Message> {
+export function deliveredKills(messages: readonly Message[], fault: StepFault | undefined): Set<Message> {
   const { lost = [], started = Infinity } = fault ?? {};
   const isKill = ({ kind, type }: Message): boolean => kind === "call" && type === "KILL";
   const statuses = new Map(

@@ -3,7 +3,7 @@ import type { OperatorResource, OperatorState } from "../../../../core/readiness
 import { listAt, textAt } from "../../exchange/json";
 import type { Json, Message } from "../../exchange/message";
 import { launchedIn, offersIn, operationsIn, statusIn } from "../fields";
-import type { Fault } from "./fault";
+import type { StepFault } from "./fault";
 import { type Launch, launchesOf } from "./launches";
 
 /** Times are in epoch milliseconds, and durations in milliseconds. */
@@ -42,7 +42,7 @@ export function footprintOf(
   state: OperatorState,
   taken: number,
   drilled = Infinity,
-  fault?: Fault,
+  fault?: StepFault,
 ): Footprint {
   // The state would contradict what came after it.
   const known = messages.filter(({ at }) => Date.parse(at) <= taken);

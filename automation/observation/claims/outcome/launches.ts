@@ -5,7 +5,7 @@ import { listAt, textAt, jsonAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { detailsOf, launchedIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
-import { deliveredKills, type Fault } from "./fault";
+import { deliveredKills, type StepFault } from "./fault";
 import { launchesAfterWait } from "./rest";
 import { type Traits, traitsOf } from "./traits";
 
@@ -54,7 +54,7 @@ export function launchesOf(
   messages: readonly Message[],
   state: OperatorState,
   drilled: number,
-  fault: Fault | undefined,
+  fault: StepFault | undefined,
 ): Launch[] {
   const delivered = deliveredKills(messages, fault);
   // A scheduler that shuts down need not wait for the answer.

@@ -4,7 +4,7 @@ import { leaderState } from "../../../../core/readiness/ask";
 import type { Message } from "../../exchange/message";
 import type { Recording } from "../../exchange/recording";
 import { isOfTest } from "../steps";
-import type { Fault } from "./fault";
+import type { StepFault } from "./fault";
 import { type Footprint, footprintOf } from "./footprint";
 
 /** Gathers the facts of the claim `outcome`, in the same way for a baseline and a step. */
@@ -19,7 +19,7 @@ export interface Observer extends Disposable {
    * Returns undefined if no leading master answers.
    * @param drilled when the test was told that the drill is over, if it has been
    */
-  readonly footprint: (drilled?: number, fault?: Fault) => Promise<Footprint | undefined>;
+  readonly footprint: (drilled?: number, fault?: StepFault) => Promise<Footprint | undefined>;
 }
 
 export function observerOf(recording: Recording, plan: ReadinessPlan, signal: AbortSignal): Observer {

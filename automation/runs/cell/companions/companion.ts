@@ -15,13 +15,13 @@ export interface Companion {
    * Ends the work, and returns the facts to add or replace. It is called even if `start` was not, and must not reject.
    * @param facts those of the test, and of the companions that have ended
    */
-  end(facts: TestFacts): Promise<Partial<Findings>> | Partial<Findings>;
+  end(facts: TestFacts): Promise<Partial<CellFindings>> | Partial<CellFindings>;
   /** Releases whatever had to stay until the evidence was saved. */
   [Symbol.asyncDispose]?(): Promise<void>;
 }
 
 /** The facts for the judge, and what goes only into the report. */
-export interface Findings extends TestFacts {
+export interface CellFindings extends TestFacts {
   readonly builds: readonly Build[];
   readonly warnings: readonly Warning[];
 }

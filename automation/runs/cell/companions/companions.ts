@@ -3,7 +3,7 @@ import { hasUserContainers } from "../../test/user-containers";
 import type { Cell, TestFacts } from "../cell";
 import { agentsTakingPart } from "./agents";
 import { reportedBuilds } from "./builds";
-import type { Companion, Findings } from "./companion";
+import type { Companion, CellFindings } from "./companion";
 import { userContainers } from "./containers";
 import { crashLoopWatch } from "./crash-loops";
 import { hiddenValues } from "./hidden-values";
@@ -58,8 +58,8 @@ export class Companions implements AsyncDisposable {
     await Promise.all(this.#all.map(async (companion) => companion.afterCommand?.()));
   }
 
-  async end(ofTest: TestFacts): Promise<Findings> {
-    let found: Findings = { ...ofTest, builds: [], warnings: [] };
+  async end(ofTest: TestFacts): Promise<CellFindings> {
+    let found: CellFindings = { ...ofTest, builds: [], warnings: [] };
     for (const companion of this.#all.toReversed()) {
       const { warnings = [], ...facts } = await companion.end(found);
       found = { ...found, ...facts, warnings: [...warnings, ...found.warnings] };

@@ -5,7 +5,7 @@ import { warningsWith } from "../../../report/warnings";
 import { type MasterWatch, watchOtherMasters } from "../../test/other-masters";
 import { type StartedTest, startTest } from "../../test/test-start";
 import { observeAfterTest } from "../../test/user-containers";
-import { type Cell, faultsOf } from "../cell";
+import { type Cell, faultsSoFar } from "../cell";
 import type { Companion } from "./companion";
 import type { CellDrill } from "./drill";
 import type { TestStatus } from "./status";
@@ -47,7 +47,7 @@ export function userContainers(cell: Cell, status: TestStatus, drill: CellDrill 
       const events = readEngineEvents(path.join(job.out, engineEventsFile)).filter(
         ({ at }) => at >= cell.since,
       );
-      const { containers, restarts } = await observeAfterTest(plan, faultsOf(cell), events);
+      const { containers, restarts } = await observeAfterTest(plan, faultsSoFar(cell), events);
       const warnings = warningsWith("restarted-container", restarts);
       // The evidence of a test that failed covers the containers.
       return test?.code === 0 ? { test, containers, warnings } : { test, warnings };

@@ -7,7 +7,7 @@ import type { Recording } from "../../../observation/exchange/recording";
 import { cellSecrets } from "../../../../core/system/secrets";
 import type { Warning } from "../../../report/warnings";
 import type { CellJob } from "../../../worker/protocol";
-import type { Companion, Findings } from "./companion";
+import type { Companion, CellFindings } from "./companion";
 
 /** Records a cell's exchange into its folder, unless `test.record` is false. */
 export class CellRecorder implements Companion, AsyncDisposable {
@@ -41,7 +41,7 @@ export class CellRecorder implements Companion, AsyncDisposable {
   }
 
   /** Completes the record. Returns a warning if something is missing from it. */
-  async end(): Promise<Partial<Findings>> {
+  async end(): Promise<Partial<CellFindings>> {
     await this.#recording?.stop();
     if (this.#signal.aborted || this.#recording === undefined) return {};
     return { warnings: gapWarning(this.#recording.gaps) };

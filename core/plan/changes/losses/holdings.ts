@@ -6,13 +6,13 @@ import type { Holding } from "./types";
 /** Where a holding is stored. A restart ends the process, a recreation also the container, and a deletion the volume. */
 export const places = ["process", "container", "volume"] as const;
 
-export type Place = (typeof places)[number];
+export type StoragePlace = (typeof places)[number];
 
 /**
  * The registry and ZooKeeper's data are missing here, because a node holds only a replica (replicas.ts). Marathon keeps
  * its state in ZooKeeper.
  */
-const table: Readonly<Record<Role, Readonly<Partial<Record<Place, readonly Holding[]>>>>> = {
+const table: Readonly<Record<Role, Readonly<Partial<Record<StoragePlace, readonly Holding[]>>>>> = {
   agent: {
     // Source: apache/mesos docs/agent-recovery.md.
     process: ["tasks-without-checkpoints"],
@@ -32,7 +32,7 @@ const table: Readonly<Record<Role, Readonly<Partial<Record<Place, readonly Holdi
   "load-balancer": {},
 };
 
-export function heldIn(role: Role, place: Place): readonly Holding[] {
+export function heldIn(role: Role, place: StoragePlace): readonly Holding[] {
   return table[role][place] ?? [];
 }
 

@@ -15,7 +15,7 @@ import { renewedHosts } from "../operations";
 import { changesMesos, ownerName } from "../owners";
 import type { Operation, ResourceKind, ResourceOperation } from "../types";
 import { list } from "../../../base/text";
-import { heldIn, heldInVolume, type Place } from "./holdings";
+import { heldIn, heldInVolume, type StoragePlace } from "./holdings";
 import type { Held, Holding, Impact, Loss } from "./types";
 
 /** Two plans, and the operations that lead from one to the other. */
@@ -92,7 +92,8 @@ function impactOf(
 ): Impact {
   const { old, now, step } = fate;
   const { before } = transition;
-  const at = (place: Place): Held[] => heldIn(old.role, place).map((what) => heldBy(what, old, before));
+  const at = (place: StoragePlace): Held[] =>
+    heldIn(old.role, place).map((what) => heldBy(what, old, before));
   const inVolumes = before.volumes
     .filter((volume) => !deleted.includes(volume) && old.mounts.some((one) => one.volume === volume.key))
     // The work_dir stands for the persistent volumes on the disks too.

@@ -8,7 +8,7 @@ import { shrinkingAgents } from "../../work-dirs";
 import { differences } from "../differences";
 import { ownerName } from "../owners";
 import type { Change } from "../types";
-import { heldIn, type Place } from "./holdings";
+import { heldIn, type StoragePlace } from "./holdings";
 import { holdingKey, reconciled } from "./impacts";
 import { heldBy, tasksOn } from "./nodes";
 import type { Loss } from "./types";
@@ -30,7 +30,7 @@ export function withUnseenLosses(
   after: ClusterPlan,
   restoresApps: boolean,
 ): Change[] {
-  const possible = (node: ContainerPlan, place: Place, why: string): [string, Loss][] =>
+  const possible = (node: ContainerPlan, place: StoragePlace, why: string): [string, Loss][] =>
     heldIn(node.role, place).map((what) => [
       ownerName(node),
       { ...heldBy(what, node, before), certainty: "possible", why },

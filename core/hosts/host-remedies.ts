@@ -3,12 +3,12 @@ import { shellWord } from "../base/shell";
 import type { SshHostPlan } from "../plan/types";
 
 /** Lists the ways past a host that does not answer. The one that keeps its data comes first. */
-export function silentHostAdvice(cluster: string, host: SshHostPlan): string[] {
+export function silentHostRemedies(cluster: string, host: SshHostPlan): string[] {
   const moved = "if that machine has a new address, write it in target.hosts, and update the cluster";
-  return [...(isMade(host) ? [] : [moved]), forgetHostAdvice(cluster, host)];
+  return [...(isMade(host) ? [] : [moved]), forgetHostRemedy(cluster, host)];
 }
 
-export function forgetHostAdvice(cluster: string, host: SshHostPlan): string {
+export function forgetHostRemedy(cluster: string, host: SshHostPlan): string {
   return `if that machine is gone for good: mesos-matrix forget-host ${cluster} ${shellWord(hostName(host))}`;
 }
 
