@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
-import { Records } from "../../automation/observation/exchange/capture/body";
+import { RecordIoReader } from "../../automation/observation/exchange/capture/body";
 
 interface Id {
   readonly value: string;
@@ -64,7 +64,7 @@ async function main(tasks: number, lastState: string): Promise<void> {
   };
 
   const stream = await call("SUBSCRIBE", { framework_info: { user: "root", name: "many tasks" } });
-  const records = new Records();
+  const records = new RecordIoReader();
   for await (const chunk of stream) {
     for (const { bytes } of records.add(chunk as Buffer) ?? []) {
       const { subscribed, offers, update } = JSON.parse(String(bytes)) as Event;

@@ -19,7 +19,7 @@ export class Body {
 }
 
 /** Splits a RecordIO stream, in which each record follows a line with its length. */
-export class Records {
+export class RecordIoReader {
   #length = "";
   #missing = 0;
   #record = new Body();

@@ -1,6 +1,6 @@
 import { ownUserAgent } from "../../../../core/plan/own-requests";
 import { type Message, tlsHandshake } from "../message";
-import { Body, Records } from "./body";
+import { Body, RecordIoReader } from "./body";
 import { type Head, HttpReader } from "./http";
 import type { SocketAddress, Reader } from "./tcp";
 import type { FailedHandshake } from "./tls/session";
@@ -56,7 +56,7 @@ export class Connection {
     | { readonly request: Request; readonly head: Head; readonly body: Body; readonly early: WireMessage[] }
     | undefined;
   #answer:
-    | { readonly request: Request; readonly head: Head; readonly body: Body; records?: Records }
+    | { readonly request: Request; readonly head: Head; readonly body: Body; records?: RecordIoReader }
     | undefined;
   #streamed: Request | undefined;
 
@@ -144,7 +144,7 @@ export class Connection {
   #beginResponse(head: Head, resumedStream: boolean): boolean {
     if (resumedStream) {
       this.#streamed ??= this.#unanswered.shift() ?? { head: undefined, api: "scheduler", wire: undefined };
-      this.#answer = { request: this.#streamed, head, body: new Body(), records: new Records() };
+      this.#answer = { request: this.#streamed, head, body: new Body(), records: new RecordIoReader() };
       return false;
     }
     const request = head.status < 200 ? undefined : this.#unanswered.shift();
@@ -157,7 +157,7 @@ export class Connection {
     if (answer === undefined) return;
     const { request, head, body } = answer;
     if (answer.records === undefined && body.size === 0 && isStream(request, head, bytes)) {
-      [answer.records, this.#streamed] = [new Records(), request];
+      [answer.records, this.#streamed] = [new RecordIoReader(), request];
       this.#emit({ role: "response", at, connection: this, request, head, body });
     }
     if (answer.records === undefined) {

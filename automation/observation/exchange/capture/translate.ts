@@ -1,7 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import { isMapping } from "../../../../core/base/json";
 import type { Json, JsonFields, Message } from "../message";
-import { maxBody, Records } from "./body";
+import { maxBody, RecordIoReader } from "./body";
 import { type WireMessage, libprocessPid } from "./connection";
 import type { Head } from "./http";
 import { asV1, withoutPackage } from "./libmesos";
@@ -181,7 +181,7 @@ export class Translator {
 
   /** A container's input is a stream of calls in one request. */
   #decodeStream(bytes: Buffer, definition: string | undefined): Content {
-    const records = new Records().add(bytes) ?? [];
+    const records = new RecordIoReader().add(bytes) ?? [];
     const calls = records.map((record) => this.#decodeOne(record.bytes ?? Buffer.alloc(0), definition));
     if (calls.length > 0 && calls.every(({ value }) => isMapping(value)))
       return { value: calls.map(({ value }) => value ?? null) };

@@ -7,7 +7,7 @@ import { failuresOf, mostCases, type RecordedRun, type TestFailure } from "./cas
 import { contentDifferences, fieldDifferences } from "./contents";
 import { matchActions, repliesByLabel, type Matched } from "./match";
 import { unsharedFailure, replyDifferences } from "./outcomes";
-import { Releases } from "./releases";
+import { ComparedReleases } from "./releases";
 import type { RecordComparison, RecordDifference, ReportedDifference } from "./result";
 import { actionText, mentionsIn } from "./wording";
 
@@ -78,7 +78,7 @@ function matched({ exchange: here }: RecordedRun, { exchange: there }: RecordedR
 
 /** The third stage. Returns one occurrence of each difference, in the record's order. */
 function differencesOf(records: Matched, failure = ""): RecordDifference[] {
-  const [releases, mentions] = [new Releases(records), mentionsIn(failure)];
+  const [releases, mentions] = [new ComparedReleases(records), mentionsIn(failure)];
   const all = records.matches.flatMap((match) => {
     const replies = { here: repliesByLabel(match.here), there: repliesByLabel(match.there) };
     const context = { records, releases, mentions, match, replies };

@@ -2,7 +2,7 @@ import type { TracedChange } from "../../../../core/mesos/changes/traces";
 import { excerpt, withoutIds } from "../mask";
 import { final, isCleanup, type Action, type Reply } from "./action";
 import type { Context } from "./outcomes";
-import { remark, type Releases } from "./releases";
+import { remark, type ComparedReleases } from "./releases";
 import type { RecordDifference } from "./result";
 import { mismatches, type Mismatch } from "./shape";
 import { actionText, replyName } from "./wording";
@@ -143,7 +143,7 @@ function isLastWord({ label, index }: Reply, actions: readonly Action[]): boolea
 
 function changeOf(
   { kind, names, siblings: all, isEmptyList }: Mismatch,
-  releases: Releases,
+  releases: ComparedReleases,
 ): TracedChange | undefined {
   // An object with very many keys is a map, such as the metrics, and not a message.
   const [name = "", siblings, side] = [
@@ -160,7 +160,7 @@ function changeOf(
 }
 
 /** Compares how Mesos explained the same failure. */
-function wording(reply: Reply, usual: readonly Reply[], releases: Releases): Content | undefined {
+function wording(reply: Reply, usual: readonly Reply[], releases: ComparedReleases): Content | undefined {
   if (reply.failed !== true || reply.byChance === true) return undefined;
   if (usual.some(({ text = "" }) => withoutIds(text) === withoutIds(reply.text ?? ""))) return undefined;
   const [now, before] = [excerpt(reply.text ?? "", 160), excerpt(usual.at(-1)?.text ?? "", 160)];

@@ -2,14 +2,14 @@ import type { TracedChange } from "../../../../core/mesos/changes/traces";
 import { final, isRead, type Action, type Reply } from "./action";
 import { excerpt } from "../mask";
 import { opposite, type Match, type Matched, type Side, type Sides } from "./match";
-import { remark, type Releases } from "./releases";
+import { remark, type ComparedReleases } from "./releases";
 import type { RecordDifference } from "./result";
 import { quotation, replyText, type Mentions } from "./wording";
 
 /** A match, with what is needed to judge its replies. */
 export interface Context {
   readonly records: Matched;
-  readonly releases: Releases;
+  readonly releases: ComparedReleases;
   readonly mentions: Mentions;
   readonly match: Match;
   readonly replies: Sides<ReadonlyMap<string, readonly Reply[]>>;

@@ -20,7 +20,7 @@ export interface UnknownField {
 }
 
 /** Looks up the known changes between the two releases in the tables of `core/mesos/`. */
-export class Releases {
+export class ComparedReleases {
   readonly #versions: Sides<Exchange["versions"]>;
   readonly #changes = new Map<string, TracedChange | undefined>();
   /** The fields and enum values that only one of them defines. */
