@@ -20,8 +20,9 @@ function selectModules(args) {
     modules.map((module) => {
       requireFile(module);
       const importers = unitTests.filter(({ imports }) => imports.includes(module)).map(({ file }) => file);
-      const named = [...(listed.get(module) ?? []), ...addedTests].flatMap(testsAt);
-      return [module, [...new Set([...importers, ...named])]];
+      const named = listed.get(module) ?? [];
+      const first = named.filter((place) => place.endsWith(".ts"));
+      return [module, [...new Set([...first, ...importers, ...named, ...addedTests].flatMap(testsAt))]];
     }),
   );
 }

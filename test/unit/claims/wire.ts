@@ -13,7 +13,11 @@ const usual = { master: "master-1", connection: 1, protocol: "json", framework: 
 
 function sent(kind: Message["kind"]) {
   return (second: number, type: string, details: JsonFields = {}, more: Partial<Sent> = {}): Sent => ({
-    ...{ ...usual, kind, second, type, body: { type, [type.toLowerCase()]: details } },
+    ...usual,
+    kind,
+    second,
+    type,
+    body: { type, [type.toLowerCase()]: details },
     ...more,
   });
 }
@@ -22,7 +26,11 @@ export const call = sent("call");
 export const event = sent("event");
 
 export const response = (second: number, type: string, status: number, body?: Json): Sent => ({
-  ...{ ...usual, kind: "response", second, type, status },
+  ...usual,
+  kind: "response",
+  second,
+  type,
+  status,
   ...(body === undefined ? {} : { body }),
 });
 
