@@ -6,6 +6,7 @@ const programs = new Map([
   ["difference", "bench/difference.js"],
   ["failover", "bench/failover.js"],
   ["growth", "bench/growth.js"],
+  ["hash", "bench/hash.js"],
   ["plan", "bench/plan.js"],
   ["record", "bench/record.js"],
   ["simulator", "packages/simulator/bench/main.js"],

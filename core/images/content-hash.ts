@@ -1,7 +1,16 @@
 import { createHash, type Hash } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { lstat, readdir, readlink } from "node:fs/promises";
+import {
+  closeSync,
+  createReadStream,
+  lstatSync,
+  openSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+} from "node:fs";
+import { readdir } from "node:fs/promises";
 import * as path from "node:path";
+import { setImmediate } from "node:timers/promises";
 
 /** Decides whether to include a path, given relative to the folder. Excluded subfolders are not searched. */
 export type PathFilter = (relative: string, isFolder: boolean) => boolean;
@@ -16,7 +25,8 @@ export async function filesBelow(
   const open = [""];
   for (let at = open.pop(); at !== undefined; at = open.pop()) {
     for (const entry of await readdir(path.join(folder, at), { withFileTypes: true })) {
-      const relative = path.join(at, entry.name);
+      // `path.join` normalises, which is a noticeable part of the time for thousands of files.
+      const relative = at === "" ? entry.name : `${at}/${entry.name}`;
       if (!counts(relative, entry.isDirectory())) continue;
       if (entry.isDirectory()) open.push(relative);
       if (entry.isDirectory() ? withFolders : entry.isFile() || entry.isSymbolicLink()) found.push(relative);
@@ -25,26 +35,51 @@ export async function filesBelow(
   return found.sort();
 }
 
+export interface HashedFile {
+  readonly name: string;
+  readonly file: string;
+  /** The file's `lstat`, if the caller has it already. */
+  readonly stat?: Stats;
+}
+
+/** Pairs the names that `filesBelow` returned with their paths. */
+export function filesIn(folder: string, names: readonly string[]): HashedFile[] {
+  const top = path.join(folder, "./");
+  return names.map((name) => ({ name, file: top + name }));
+}
+
 /**
  * Computes a 12-digit hash of an image's files and other inputs. It covers file names, executable bits,
  * contents and link targets.
  */
-export async function contentHash(
-  files: readonly { readonly name: string; readonly file: string }[],
-  ...rest: readonly string[]
-): Promise<string> {
+export async function contentHash(files: readonly HashedFile[], ...rest: readonly string[]): Promise<string> {
   const hash = createHash("sha256").update(JSON.stringify(rest));
-  for (const { name, file } of files) {
-    const stat = await lstat(file);
+  const buffer = Buffer.allocUnsafe(256 * 1024);
+  let paused = performance.now();
+  // An asynchronous call costs several times as much as reading a small file, so the calls here are synchronous.
+  for (const { name, file, stat = lstatSync(file) } of files) {
     const link = stat.isSymbolicLink();
     hash.update(
-      JSON.stringify([name, link, (stat.mode & 0o111) !== 0, link ? await readlink(file) : stat.size]),
+      JSON.stringify([name, link, (stat.mode & 0o111) !== 0, link ? readlinkSync(file) : stat.size]),
     );
-    if (!link) await addFile(hash, file);
+    if (link) continue;
+    if (stat.isFile() && stat.size < buffer.length) addSmallFile(hash, file, buffer);
+    else for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);
+    if (performance.now() - paused < longestTurn) continue;
+    await setImmediate();
+    paused = performance.now();
   }
   return hash.digest("hex").slice(0, 12);
 }
 
-async function addFile(hash: Hash, file: string): Promise<void> {
-  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);
+/** How many milliseconds hashing may keep timers and signals waiting. */
+const longestTurn = 20;
+
+function addSmallFile(hash: Hash, file: string, buffer: Buffer): void {
+  const descriptor = openSync(file, "r");
+  try {
+    for (let length; (length = readSync(descriptor, buffer)) > 0;) hash.update(buffer.subarray(0, length));
+  } finally {
+    closeSync(descriptor);
+  }
 }

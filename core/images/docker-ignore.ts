@@ -24,6 +24,7 @@ export function ignoreRules(text: string): DockerIgnore {
     .split("\n")
     .flatMap(patternIn);
   const ignores = (file: string): boolean => {
+    if (patterns.length === 0) return false;
     const names = file.split("/");
     let [isIgnored, excepted] = [false, 0];
     for (const { isException, parts } of patterns) {

@@ -7,7 +7,8 @@ import { ignoreRules } from "../docker-ignore";
 
 /** Leaves out what changes with every commit or run, and so does not count as a change to a folder. */
 export function ownFilesOf(folder: string): PathFilter {
-  return (relative, isFolder) => relative !== ".git" && !isRunOutput(path.join(folder, relative), isFolder);
+  const top = path.join(folder, "./");
+  return (relative, isFolder) => relative !== ".git" && !isRunOutput(top + relative, isFolder);
 }
 
 /** Lists the files of a build context, whatever its .dockerignore says. */

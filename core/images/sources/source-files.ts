@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
 import type { MountSpec } from "../../config/spec";
-import { contentHash, filesBelow } from "../content-hash";
+import { contentHash, filesBelow, filesIn } from "../content-hash";
 import { allFiles, unignoredFiles } from "./build-context";
 import type { AnyImageSource } from "./user-image";
 import { isError } from "../../base/errors";
@@ -35,14 +35,12 @@ async function sourceFiles(
   { file = "", folder, context, dockerfile = "Dockerfile", inline }: AnyImageSource,
   isContainer: boolean,
 ): Promise<{ name: string; file: string }[]> {
-  const below = (top: string, names: readonly string[]): { name: string; file: string }[] =>
-    names.map((name) => ({ name, file: path.join(top, name) }));
-  if (folder !== undefined) return below(folder, await filesBelow(folder));
+  if (folder !== undefined) return filesIn(folder, await filesBelow(folder));
   if (context === undefined) return [{ name: "archive", file: await realpath(file) }];
   const recipe = path.join(context, dockerfile);
   const names = await (isContainer ? unignoredFiles(context, recipe) : allFiles(context));
-  if (inline !== undefined) return below(context, names);
-  return [...below(context, names), { name: dockerfile, file: await realpath(recipe) }];
+  if (inline !== undefined) return filesIn(context, names);
+  return [...filesIn(context, names), { name: dockerfile, file: await realpath(recipe) }];
 }
 
 /**

@@ -1,9 +1,10 @@
+import { lstatSync } from "node:fs";
 import { lstat, readFile, realpath, stat, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { OwnImage } from "../../config/spec";
 import { PreconditionError } from "../../base/errors";
 import { withContextFolder } from "../build/context";
-import { contentHash } from "../content-hash";
+import { contentHash, filesIn, type HashedFile } from "../content-hash";
 import { build } from "../engine-images";
 import { enginePlatform, samePlatform } from "../platform";
 import { found, type FoundImage, type ImageOptions } from "../registry/look-up";
@@ -52,11 +53,10 @@ async function buildFrom(
       `build: there is no ${path.resolve(file)}\nset dockerfile: to its path relative to the context`,
     );
   const entries = await listFiles(context, file, true).catch(explainUnreadable);
-  const stats = await Promise.all(entries.map((name) => lstat(path.join(context, name)))).catch(
-    explainUnreadable,
-  );
-  const names = entries.filter((_, i) => stats[i]?.isDirectory() === false);
-  const files = names.map((name) => ({ name, file: path.join(context, name) }));
+  const listed = filesIn(context, entries).map(withStat);
+  const stats = listed.map((one) => one.stat);
+  const files: HashedFile[] = listed.filter((one) => !one.stat.isDirectory());
+  const names = files.map(({ name }) => name);
   // Docker also reads a Dockerfile that is outside the context, or that a link in it points to.
   if (!names.includes(path.relative(context, file)) || (await lstat(file)).isSymbolicLink())
     files.push({ name: dockerfile, file: await realpath(file) });
@@ -101,6 +101,15 @@ async function buildFrom(
   );
   await markCurrent(built.id, inputs);
   return found(reference, built, "build");
+}
+
+/** A promise for each file of a large context would cost more than hashing it. */
+function withStat({ name, file }: HashedFile): Required<HashedFile> {
+  try {
+    return { name, file, stat: lstatSync(file) };
+  } catch (error) {
+    return explainUnreadable(error);
+  }
 }
 
 function explainUnreadable(error: unknown): never {

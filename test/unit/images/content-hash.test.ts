@@ -8,6 +8,17 @@ describe("image content hash", () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
   after(() => rmSync(folder, { recursive: true }));
 
+  it("is the one that 0.8.0 stored, for empty, small and large files and for links", async () => {
+    const files = [0, 1000, 256 * 1024 - 1, 256 * 1024, 700_000].map((size) => {
+      const file = path.join(folder, `${size}.bin`);
+      writeFileSync(file, Buffer.alloc(size, "abcdefg"), { mode: 0o644 });
+      return { name: `${size}.bin`, file };
+    });
+    const link = { name: "link", file: path.join(folder, "link") };
+    symlinkSync("elsewhere", link.file);
+    assert.equal(await contentHash([...files, link], "Dockerfile"), "5eda4b469b7c");
+  });
+
   it("changes only when a file's name, content, executable bit or type changes", async () => {
     const file = path.join(folder, "file");
     const hash = (name = "run.sh"): Promise<string> => contentHash([{ name, file }]);
