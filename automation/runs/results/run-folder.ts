@@ -128,9 +128,15 @@ export function readRunReport(folder: string): RunReport {
 function readText(file: string, folder: string): string {
   let bytes: Buffer;
   try {
-    if (statSync(file).size > largest) throw new Error(`more than ${largest} bytes`);
+    if (statSync(file).size > largest)
+      throw broken(
+        file,
+        `is larger than ${largest / 2 ** 20} MiB, the limit for a report`,
+        "use the file that the run wrote, or split the matrix into smaller ones",
+      );
     bytes = readFileSync(file);
   } catch (error) {
+    if (error instanceof ConfigError) throw error;
     const code = (error as NodeJS.ErrnoException).code;
     if (code !== "ENOENT" && code !== "ENOTDIR")
       throw broken(file, `cannot be read (${errorMessage(error)})`, "make it readable");

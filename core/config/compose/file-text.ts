@@ -4,6 +4,7 @@ import { dirname, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { isMapping, stringsOf, valueAt } from "../../base/json";
 import { isFormat1 } from "./format-1";
+import { exceededLimit } from "./limits";
 
 /** A file that Compose reads. */
 export interface NamedFile {
@@ -91,8 +92,9 @@ export function documentOf(text: string): unknown {
   return isFormat1(document) ? { services: document } : document;
 }
 
-/** Returns null for an empty file, and undefined for a broken one. */
+/** Returns null for an empty file, and undefined for a broken or oversized one. */
 export function parsed(text: string): unknown {
+  if (exceededLimit(text) !== undefined) return undefined;
   try {
     const document: unknown = parseDocument(text, {
       merge: true,

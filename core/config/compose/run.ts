@@ -18,6 +18,8 @@ import {
   type NamedFile,
 } from "./file-text";
 import { fromFormat1, isFormat1 } from "./format-1";
+import { exceededLimit } from "./limits";
+import { orUndefined } from "../../base/errors";
 import { valueAt } from "../../base/json";
 import type { ComposeProject, ComposeRequest, RunCompose } from "./request";
 
@@ -52,9 +54,9 @@ export function composeOnDisk(config: string): RunCompose {
  */
 export function runCompose(request: ComposeRequest, locate: Locate, root = ""): ComposeProject {
   const paths = request.files.map((file) => resolve(locate(file)));
-  const missing = request.files.filter((_, i) => textOf(root + (paths[i] ?? "")) === undefined);
-  if (missing.length > 0) throw new ConfigError(missing.map(missingFile));
   const { texts, files } = readAll(paths, root);
+  const missing = request.files.filter((_, i) => !texts.has(paths[i] ?? ""));
+  if (missing.length > 0) throw new ConfigError(missing.map(missingFile));
   const yaml = [...texts.values()];
   const ours = placeholders(files.map((file) => textOf(root + file) ?? "").join("\n"), request.empty);
   const names = yaml.flatMap(variablesNamedIn).filter((name) => name !== "PWD" && !(name in ours));
@@ -183,13 +185,23 @@ function readAll(paths: readonly string[], root: string): Pick<ComposeProject, "
   const named = new Map<string, NamedFile["kind"]>(paths.map((path) => [path, "compose"]));
   const texts = new Map<string, string>();
   for (const [path, kind] of named) {
-    const text = kind === "compose" ? textOf(root + path) : undefined;
+    const text = kind === "compose" ? composeText(path, root) : undefined;
     if (text === undefined) continue;
     texts.set(path, text);
     for (const one of filesNamedIn(path, text, dirname(paths[0] ?? "")))
       if (!named.has(one.path)) named.set(one.path, one.kind);
   }
   return { texts, files: [...named.keys()] };
+}
+
+/** Returns undefined if the file cannot be read. @throws ConfigError if it exceeds a limit */
+function composeText(path: string, root: string): string | undefined {
+  const text = textOf(root + path);
+  const excess = text === undefined ? undefined : exceededLimit(text);
+  if (excess !== undefined) throw new ConfigError([problem(path, excess.message, excess.cure)]);
+  if ((orUndefined(() => statSync(root + path).size) ?? 0) <= largestFile) return text;
+  const message = `the file is larger than ${largestFile / 2 ** 20} MiB, the limit for a Compose file`;
+  throw new ConfigError([problem(path, message, "check whether it is the right file")]);
 }
 
 /** Returns undefined unless the path is a readable file of a sensible size. A named pipe would block. */
@@ -258,7 +270,7 @@ function problemsOf(
 function missingFile(file: string): Problem {
   return problem(
     file,
-    "there is no such Compose file, or it cannot be read, or has over 1 MiB",
+    "there is no such Compose file, or it cannot be read",
     "correct its path under containers",
   );
 }

@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import fc from "fast-check";
@@ -42,6 +50,13 @@ describe("report file reading and writing", () => {
     }
     return "";
   };
+
+  it("refuses an oversized report with its limit", () => {
+    write((report) => report);
+    // The file is sparse, so it takes no space.
+    truncateSync(path.join(folder, "report.json"), 256 * 2 ** 20 + 1);
+    assert.match(refusal(), /is larger than 256 MiB[^]*split the matrix/);
+  });
 
   it("regenerates all five report files identically from report.json", () => {
     writeReports(sampleReport(), folder);
