@@ -20,7 +20,7 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
   const found = await (await import("../pulumi/stack.js")).findStack(stack, place);
   if (found === undefined) {
     throw new PreconditionError(
-      `there is no stack ${stack} to take hosts from\nset hostsFrom: to a stack of this project that has a hosts output`,
+      `the Pulumi project mesos-matrix has no stack ${stack} to take hosts from\ncorrect hostsFrom:, or for a stack of another project, pass its hosts output to target.hosts with a StackReference`,
     );
   }
   const outputs = await found.workspace.stackOutputs(found.name);

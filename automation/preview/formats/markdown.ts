@@ -126,9 +126,10 @@ function prose(text: string, longest = longestLine): string {
   const tokens = oneLine(joinRemedy(text), longest).match(/\(?`[^`]+`\)?[,.:;]?(?!\S)|\S+/g) ?? [];
   const parts: { before: string; core: string; after: string; isCode: boolean }[] = [];
   for (const token of tokens) {
-    // The sentence's punctuation stays outside, but the brackets of `cpus(role)` belong to the name.
+    // The sentence's punctuation stays outside, but the brackets of `cpus(role)` belong to the name, as do the
+    // dots of `main...`.
     const [, before = "", core = token, after = ""] =
-      /^(\(?)(.+\([^()]*\)|.+?)(\)?[,.:;]?)$/.exec(token) ?? [];
+      /^(\(?)(.+\([^()]*\)|.+\.\.\.|.+?)(\)?[,.:;]?)$/.exec(token) ?? [];
     const last = parts.at(-1);
     const startsList = last === undefined && /^\d+[.)]$/.test(token);
     const isCode = startsList || !plainWord.test(core);

@@ -34,6 +34,14 @@ describe("a preview of a branch that is behind", () => {
     }
   });
 
+  it("keeps the dots of main... together in Markdown", async () => {
+    using repository = behind();
+    assert.match(
+      markdownPreview(await repository.preview("cluster.yaml", "main...")),
+      /against `main\.\.\.`/,
+    );
+  });
+
   it("refuses main... if the histories are unrelated", async () => {
     using repository = behind();
     repository.git("checkout", "--quiet", "--orphan", "new");
