@@ -6,7 +6,11 @@ import {
   drillNames,
   guarantees,
 } from "../../core/config/drills/drill-spec";
+import { clusterSchema, upgradeBuildSchema } from "../../core/config/cluster-schema";
+import { containerSettingsSchema } from "../../core/config/containers/container-settings";
+import { matrixFileSchema } from "../../core/config/file-schema";
 import { clusterTypes } from "./cluster-names";
+import { inferredTypes } from "./inferred";
 import { matrixTypes } from "./matrix-names";
 import { reportTypes } from "./report-names";
 import { declarations } from "./typescript";
@@ -38,4 +42,13 @@ export const matrix = file(
 export const report = file(
   'import type { ClaimId } from "../../core/config/drills/drill-spec";',
   ...declarations(reportTypes, { types: reportTypes, unions: { ClaimId: claimIds }, isResult: true }),
+);
+
+export const inferred = file(
+  ...inferredTypes({
+    PlainCluster: clusterSchema,
+    PlainMatrix: matrixFileSchema.omit({ apiVersion: true, kind: true, cluster: true }),
+    ContainerSettings: containerSettingsSchema,
+    UpgradeBuildInput: upgradeBuildSchema,
+  }),
 );

@@ -7,7 +7,7 @@ import { readSource } from "../../core/config/yaml/source";
 import type { ClusterPlan } from "../../core/plan/types";
 import { drillDoubt, drillProblem } from "../drills/problem";
 import { drillCluster, type SiteOptions } from "../drills/running-cluster";
-import type { DrillResult } from "../report/run-report";
+import type { DrillResult } from "../report/report-types.generated";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import { requirePlain, withoutLines } from "../../core/system/argument-checks";
 import type { DrillSettings } from "./matrix-settings.generated";

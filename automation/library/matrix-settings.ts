@@ -7,7 +7,7 @@ import type { MatrixSettings, TestSettings, VersionRange } from "./matrix-settin
 /** The settings of {@link runMatrix}, which may take the cluster from a file. */
 export interface RunMatrixSettings extends Omit<MatrixSettings, "cluster"> {
   /**
-   * The settings that all cells share, or the path of a cluster file or of a `Pulumi.<stack>.yaml` without encrypted values.
+   * The settings that all cells share, or the path of a cluster file or of a `Pulumi.<stack>.yaml`, whose secrets need its passphrase.
    * All relative paths are then looked up beside that file first.
    * @default one master and one agent on this machine
    */

@@ -2,7 +2,7 @@ import { addAbortListener } from "node:events";
 import { loadMatrixFile } from "../../core/config/load";
 import { ConfigError, type Problem } from "../../core/config/problems/problem";
 import type { MatrixSpec } from "../../core/config/spec";
-import type { RunReport } from "../report/run-report";
+import type { RunReport } from "../report/report-types.generated";
 import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import { runMatrixSpec } from "../runs/run";
 import type { RunnerOptions } from "../runs/run-options";

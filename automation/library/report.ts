@@ -1,4 +1,4 @@
-import type { RunReport } from "../report/run-report";
+import type { RunReport } from "../report/report-types.generated";
 import { readResults } from "../runs/results/previous-runs";
 import { type ReportFormat, renderers } from "../runs/results/renderers";
 import { checkArgument, choice, text } from "../../core/system/argument-checks";

@@ -1,7 +1,8 @@
 // Turns what a script passes for a cluster or a matrix into a spec.
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { composeOnDisk } from "../../core/config/compose/run";
-import { loadMatrixFile, loadSettings, withDiskFiles } from "../../core/config/load";
+import { loadMatrixFile, loadSettings, readNamedCluster, withDiskFiles } from "../../core/config/load";
 import { parseMatrix } from "../../core/config/matrix";
 import { ConfigError } from "../../core/config/problems/problem";
 import { isClusterSpec } from "../../core/config/settings";
@@ -16,7 +17,7 @@ import {
   withoutLines,
 } from "../../core/system/argument-checks";
 import { isMapping } from "../../core/base/json";
-import { loadClusterOrStack, settingsIn } from "../../components/program/cluster-in-file";
+import { loadClusterOrStack } from "../../components/program/cluster-in-file";
 import type { RunMatrixSettings } from "./matrix-settings";
 import type { ClusterSettings } from "../../components/settings/cluster.generated";
 
@@ -59,17 +60,16 @@ export function matrixFrom(call: string, matrix: MatrixSource, options?: Argumen
   requirePlain(call, matrix);
   const { name = "matrix", cluster: given = {} } = matrix;
   refuseVersion(call, "cluster", given, (version) => `{ mesos: ${version} }`);
-  // Relative paths start beside the file. Its name is dropped, because each cell gets its own.
-  const [file, cluster] =
-    typeof given === "string" ? [given, { ...settingsIn(given), name: undefined }] : [call, given];
+  // Relative paths start beside the cluster's file.
+  const file = typeof given === "string" ? given : call;
+  const cluster = typeof given === "string" ? resolve(given) : given;
   const text = JSON.stringify(
     { apiVersion: "mesos-matrix/v1", kind: "Matrix", ...matrix, name, cluster },
     null,
     2,
   );
-  return withoutLines(call, () =>
-    withDiskFiles(parseMatrix(text, call, { compose: composeOnDisk(file) }), file),
-  );
+  const parsing = { compose: composeOnDisk(file), readCluster: () => readNamedCluster(file) };
+  return withoutLines(call, () => withDiskFiles(parseMatrix(text, call, parsing), file));
 }
 
 function refuseVersion(

@@ -3,7 +3,7 @@ import { ConfigError } from "../../core/config/problems/problem";
 import { PreconditionError } from "../../core/base/errors";
 import type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
 import type { Caller } from "../operations/caller";
-import type { DrillResult } from "../report/run-report";
+import type { DrillResult } from "../report/report-types.generated";
 import {
   argumentProblem,
   checkArgument,

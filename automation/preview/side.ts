@@ -13,6 +13,7 @@ import { withoutUnbuiltFiles } from "../../core/config/build-outputs";
 import { isResourceFile } from "../../core/config/fields/resources";
 import {
   type AnyFile,
+  type ClusterAccess,
   diskFiles,
   type Files,
   parseWithoutFiles,
@@ -22,7 +23,7 @@ import {
   withNamedFiles,
 } from "../../core/config/load";
 import { isMapping, valueAt } from "../../core/base/json";
-import { ConfigError } from "../../core/config/problems/problem";
+import { ConfigError, fileError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { readSource } from "../../core/config/yaml/source";
 import { withComposeCopies } from "./compose-copy";
@@ -99,7 +100,7 @@ export async function loadSide(
 }
 
 /**
- * Parses a config with the Compose file that its own side has.
+ * Parses a config with the cluster and the Compose file that its own side has.
  * @param mayLack whether a missing env file counts as empty
  */
 export async function parsedAmong(
@@ -108,12 +109,57 @@ export async function parsedAmong(
   shown: string,
   mayLack: (file: string) => Promise<boolean>,
 ): Promise<AnyFile> {
+  const found = new Map<string, FoundPath | undefined>();
+  const texts = new Map<string, string>();
+  // Parsing cannot wait for git, so it is repeated until it asks for nothing new.
+  for (;;) {
+    const wanted = new Map<string, "path" | "text">();
+    const exists = (name: string): boolean => {
+      if (!found.has(name)) wanted.set(name, "path");
+      return found.get(name) !== undefined;
+    };
+    const read = (name: string): string => {
+      const known = texts.get(name);
+      if (known !== undefined) return known;
+      if (!found.has(name) || exists(name)) wanted.set(name, "text");
+      throw fileError(
+        shownPath(side, path.resolve(side.cwd, name)),
+        "there is no such file",
+        "correct cluster",
+      );
+    };
+    try {
+      // A secret cannot change without its ciphertext, so a preview needs no passphrase.
+      const config = await parsedWith(side, text, shown, mayLack, {
+        exists,
+        read,
+        reveal: (ciphertext) => ciphertext,
+      });
+      if (wanted.size === 0) return config;
+    } catch (error) {
+      if (wanted.size === 0) throw error;
+    }
+    for (const [name, need] of wanted) {
+      const place = await side.tree.find(path.resolve(side.cwd, name));
+      found.set(name, place);
+      if (place !== undefined && need === "text") texts.set(name, await side.tree.read(place));
+    }
+  }
+}
+
+async function parsedWith(
+  side: ConfigSide,
+  text: string,
+  shown: string,
+  mayLack: (file: string) => Promise<boolean>,
+  access: ClusterAccess,
+): Promise<AnyFile> {
   const project = await projectAmong(text, side.file, async (file) => {
     const found = await side.tree.find(file);
     return found && side.tree.read(found);
   });
   const parse = (compose: RunCompose): AnyFile =>
-    parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose, () => project);
+    parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose, () => project, access);
   // Parsing cannot wait for git, so a first attempt only finds out which files Compose needs.
   const needed: string[] = [];
   try {

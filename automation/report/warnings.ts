@@ -1,5 +1,5 @@
 import { releasedId } from "../../legacy/data/warning-ids";
-import type { CellResult, WarningId } from "./run-report";
+import type { CellResult, WarningId } from "./report-types.generated";
 
 /** Something that went wrong in a cell without changing its verdict. Code reads the id, and people read the text. */
 export interface Warning {

@@ -1,5 +1,5 @@
 import type { Judged, LineBatch, Phase } from "../worker/protocol";
-import type { CellResult } from "../report/run-report";
+import type { CellResult } from "../report/report-types.generated";
 
 /**
  * What `onEvent` receives. Its `kind` is one of:

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import type { CellResult } from "../report/run-report";
+import type { CellResult } from "../report/report-types.generated";
 import { defaultOut } from "../../core/system/paths";
 import type { RunEvent } from "./events";
 import type { Timings } from "./scheduling/order";

@@ -4,7 +4,7 @@ import { ConfigError, optionError } from "../../core/config/problems/problem";
 import type { CellSpec, MatrixSpec } from "../../core/config/spec";
 import { show } from "../../core/config/problems/wording";
 import { oneOf } from "../../core/base/text";
-import type { RunReport } from "../report/run-report";
+import type { RunReport } from "../report/report-types.generated";
 import { mayRunAgain } from "./results/verdicts";
 import type { RunCell } from "./planned-cells";
 import { isInShard, type Shard } from "./shard";

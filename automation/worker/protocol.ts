@@ -12,7 +12,7 @@ import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evid
 import type { Recorder } from "../observation/exchange/recording";
 import type { HostsOrder } from "../../core/hosts/gcp/hosts-order";
 import type { UpFailure, UpOutcome } from "../../core/pulumi/up-outcome";
-import type { Build, CellResult } from "../report/run-report";
+import type { Build, CellResult } from "../report/report-types.generated";
 import type { Warning } from "../report/warnings";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */

@@ -1,5 +1,6 @@
 /* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
-import { type ClusterOverrides, parseCluster } from "../../core/config/cluster-file";
+import { parseCluster } from "../../core/config/cluster-file";
+import type { ClusterOverrides } from "../../core/config/cluster-overrides";
 import { isMapping, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { show } from "../../core/config/problems/wording";

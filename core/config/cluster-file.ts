@@ -1,13 +1,14 @@
 import { posix, win32 } from "node:path";
 import { withBuild } from "./axes/axis-builds";
 import { buildCluster, checkCluster } from "./cluster";
-import type { UpgradeBuildInput } from "./cluster-schema";
+import type { ClusterOverrides } from "./cluster-overrides";
 import { withComposeFile } from "./compose/expand";
 import type { WithCompose } from "./compose/request";
 import { composeOnDisk } from "./compose/run";
 import type { Fault } from "./problems/fault";
 import { clusterFileSchema, clusterFrame } from "./file-schema";
 import { noEffectReason } from "./axes/axes-without-effect";
+import { type NamedCluster, secretsIn } from "./named-cluster";
 import { withCoercedValues } from "./one-meaning";
 import { checkSchema } from "./problems/schema-check";
 import { nearestName } from "./fields/name";
@@ -29,24 +30,15 @@ export interface ClusterFileOptions extends WithCompose {
   readonly defaultName: string;
   /** Values from the command line, which override those in the file. */
   readonly overrides?: ClusterOverrides | undefined;
-}
-
-/** The cluster fields that can be overridden on the command line. */
-export interface ClusterOverrides {
-  readonly version?: string | undefined;
-  /** Whether `version` also replaces the masters' and agents' own versions, as in an upgrade. Default: false. */
-  readonly isUpgrade?: boolean | undefined;
-  /** The target of an upgrade, if it has its own source. It replaces `version` and `image`. */
-  readonly build?: UpgradeBuildInput | undefined;
-  readonly image?: string | undefined;
-  readonly name?: string | undefined;
+  /** The stack's config that the text was made from, which has its secrets. */
+  readonly named?: NamedCluster;
 }
 
 /** Parses a `kind: Cluster` file. Throws a ConfigError that lists every problem. */
 export function parseCluster(
   text: string,
   file: string,
-  { defaultName, overrides = {}, compose = composeOnDisk(file) }: ClusterFileOptions,
+  { defaultName, overrides = {}, named, compose = composeOnDisk(file) }: ClusterFileOptions,
 ): ClusterSpec {
   const typed = readSource(text, file, (other) =>
     parseCluster(other, file, { defaultName, overrides, compose }),
@@ -73,7 +65,7 @@ export function parseCluster(
   if (all.length > 0 || input === undefined)
     throw new ConfigError(source.problems([...all, ...refusalsDespiteFaults(view)]));
   const name = overrides.name ?? frame.output?.name ?? input.name ?? nearestName(defaultName);
-  const spec = written.complete(buildCluster(input, name));
+  const spec = written.complete(buildCluster(input, name, secretsIn(view.value, named)));
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];
   if (refused.length > 0) throw new ConfigError(source.problems(refused));
   return spec;

@@ -90,8 +90,6 @@ export const upgradeBuildSchema = checkedBuildSchema.superRefine(({ version, com
   }
 });
 
-export type UpgradeBuildInput = z.output<typeof upgradeBuildSchema>;
-
 export const nameSchema = field(withRule(z.string(), nameRule), {
   wanted: "a name of a-z, 0-9 and hyphens",
   example: "my-cluster",

@@ -4,6 +4,7 @@ import { allVersions } from "../mesos/versions";
 import { composeKeysForEditors } from "./compose/request";
 import { containerSchema, containersSchema } from "./containers/container-schema";
 import { clusterFileSchema, matrixFileSchema } from "./file-schema";
+import { clusterPath } from "./named-cluster";
 import { enumValuesOf } from "./one-meaning";
 import { docOf, hintOf } from "./problems/hints";
 
@@ -27,7 +28,16 @@ export function fileJsonSchema(kind: "cluster" | "matrix"): object {
       allowOtherSpellings(zodSchema, jsonSchema);
     },
   });
+  if (kind === "matrix") allowClusterFile(json.properties?.cluster as Record<string, unknown>);
   return { title: `mesos-matrix ${kind} file`, ...json, if: bringsBuild, else: listedOnly() };
+}
+
+/** The loader replaces the path before it applies the schema, which therefore knows only the mapping. */
+function allowClusterFile(cluster: Record<string, unknown>): void {
+  cluster.anyOf = [{ $ref: cluster.$ref }, { type: "string", pattern: clusterPath.source }];
+  cluster.description =
+    "The settings of every cluster.\nvalue: a mapping, or the path of a cluster file or of a Pulumi.<stack>.yaml";
+  delete cluster.$ref;
 }
 
 /** Gives a key its description and default. `explain` shows each labelled line as a fact. */

@@ -5,16 +5,18 @@ import {
   fstatSync,
   openSync,
   readdirSync,
+  readFileSync,
   readSync,
   realpathSync,
   statSync,
 } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { withFilesAfterBuild, withoutUnbuiltFiles } from "./build-outputs";
 import { composeOnDisk } from "./compose/run";
 import { withResourceFiles } from "./fields/resource-files";
 import { withAppFiles } from "./services/app-files";
-import { type ClusterOverrides, parseCluster, stemOf } from "./cluster-file";
+import { parseCluster, stemOf } from "./cluster-file";
+import type { ClusterOverrides } from "./cluster-overrides";
 import {
   type Locate,
   locatorFor,
@@ -26,6 +28,10 @@ import {
 } from "./files-beside";
 import { testMounts, withMountedPaths, type MountedPath, type PathInspector } from "./mounted-paths";
 import { parseMatrix } from "./matrix";
+import { fileSettings, type NamedCluster, stackSettings } from "./named-cluster";
+import type { Finding } from "./problems/fault";
+import { STILL_ENCRYPTED } from "./stack/encrypted-values";
+import { decrypt } from "./stack/passphrase";
 import { nearest } from "./problems/nearest";
 import { ConfigError, fileError } from "./problems/problem";
 import { parseSettings, type Settings } from "./settings";
@@ -66,7 +72,7 @@ export interface StackFile extends Omit<StackOptions, "key" | "project"> {
 
 /** Reads and validates a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function loadMatrixFile(path: string): MatrixSpec {
-  return withDiskFiles(parseMatrix(readText(path), path), path);
+  return withDiskFiles(parseMatrix(readText(path), path, { readCluster: clusterReader(path) }), path);
 }
 
 /** Resolves the files that the matrix in the file `path` names, for a run. */
@@ -133,9 +139,10 @@ export function parseAny(text: string, path: string, shown = path): AnyFile {
 }
 
 /**
- * Parses a config without opening the files that it names, except for a Compose file.
+ * Parses a config without opening the files that it names, except for a Compose file and a matrix's cluster.
  * @param decrypted the values of a stack's secrets, as in `StackOptions`
  * @param project reads a stack's Pulumi.yaml
+ * @param access reads the cluster that a matrix names
  */
 export function parseWithoutFiles(
   text: string,
@@ -144,6 +151,7 @@ export function parseWithoutFiles(
   decrypted?: unknown,
   compose = composeOnDisk(path),
   project = (): ProjectFile | undefined => projectOnDisk(path),
+  access = withoutSecrets,
 ): AnyFile {
   const stack = stackOfFile(path);
   if (stack !== undefined) {
@@ -161,7 +169,10 @@ export function parseWithoutFiles(
   );
   return isCluster(value)
     ? { kind: "Cluster", cluster: parseCluster(text, shown, { defaultName: stemOf(path), compose }) }
-    : { kind: "Matrix", matrix: parseMatrix(text, shown, { compose }) };
+    : {
+        kind: "Matrix",
+        matrix: parseMatrix(text, shown, { compose, readCluster: clusterReader(path, access) }),
+      };
 }
 
 /** Access to the files that a config names, which may be on disk or in a git revision. */
@@ -208,6 +219,69 @@ export function clusterOfStackFile(file: string): WrittenValue {
   const source = readSource(readText(file), file);
   const inherited = inheritedCluster(source, file, { key: stackKey, project: () => projectOnDisk(file) });
   return inherited ?? { file, source, path: ["config", stackKey] };
+}
+
+/** How to get at the cluster of another file, which may be on disk or in a git revision. */
+export interface ClusterAccess {
+  readonly exists: (path: string) => boolean;
+  readonly read: (path: string) => string;
+  /** Returns the text that stands for a `secure:` value of `stack`, or why there is none. */
+  readonly reveal: (ciphertext: string, stack: unknown) => string | Finding;
+}
+
+/** Needs no passphrase, but the result can only be validated and planned. */
+export const withoutSecrets: ClusterAccess = {
+  exists: existsSync,
+  read: readText,
+  reveal: () => STILL_ENCRYPTED,
+};
+
+const withSecrets: ClusterAccess = {
+  ...withoutSecrets,
+  reveal: (ciphertext, stack) => decrypt(ciphertext, stack, passphrase()),
+};
+
+/** Looks where Pulumi does, and then in the file that `bin/pulumi` gives it. */
+function passphrase(): string | undefined {
+  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file = "" } = process.env;
+  const { XDG_CONFIG_HOME: configs = "", HOME: home = "/" } = process.env;
+  // This is `passphraseFile` of core/launch/layout.js, which this layer may not import.
+  const ours = join(isAbsolute(configs) ? configs : join(home, ".config"), "mesos-matrix", "passphrase");
+  return given ?? orUndefined(() => readFileSync(file === "" ? ours : file, "utf8").trim());
+}
+
+/** Returns the function that reads the cluster which the file `matrix` names. */
+export function clusterReader(matrix: string, access = withSecrets): (name: string) => NamedCluster {
+  return (name) => {
+    const file = locatorFor(dirname(matrix), access.exists, process.env.HOME ?? "~")(name);
+    const named = readNamedCluster(file, access);
+    // Paths next to the matrix are resolved later, when its build may have written them.
+    return resolve(dirname(file)) === resolve(dirname(matrix)) ? { ...named, locate: (path) => path } : named;
+  };
+}
+
+/** Reads the cluster of a cluster file or a stack's config. Its user validates the settings. @throws ConfigError */
+export function readNamedCluster(file: string, access = withSecrets): NamedCluster {
+  const own = readSource(access.read(file), file);
+  const isStack = stackOfFile(file) !== undefined && documentKind(own.value) === undefined;
+  if (!isStack && !isCluster(own.value))
+    throw fileError(
+      file,
+      "this file does not describe one cluster",
+      "name a cluster file, or a Pulumi.<stack>.yaml",
+    );
+  const project = (): ProjectFile | undefined => {
+    const found = projectCandidates(file).find((one) => access.exists(one));
+    return found === undefined ? undefined : { file: found, text: access.read(found) };
+  };
+  const locate: Locate = (path) => {
+    const near = resolve(dirname(file), path);
+    return path !== "" && !isAbsolute(path) && access.exists(near) ? near : path;
+  };
+  const settings = isStack
+    ? stackSettings(own, file, { key: stackKey, project }, access.reveal)
+    : fileSettings(own, file);
+  return { ...settings, locate };
 }
 
 /**

@@ -2,7 +2,9 @@ import { isMap, parseDocument } from "yaml";
 import { cellView, readAxes, type AxisValue } from "./axes/axes";
 import { readCells } from "./axes/cells";
 import { unlistedNodes } from "./fields/unlisted-versions";
+import { clusterReader } from "./load";
 import { parseMatrix } from "./matrix";
+import { clusterFileOf, withNamedCluster } from "./named-cluster";
 import { viewAt } from "./problems/document-part";
 import type { CellSpec, MatrixSpec } from "./spec";
 import { readSource } from "./yaml/source";
@@ -27,7 +29,7 @@ export function matrixAt(
   axes.set(axis, [values.find((one) => one.text === value)?.value ?? value]);
   document.delete("include");
   document.delete("exclude");
-  return parseMatrix(document.toString(), file, { besideUnlisted });
+  return parseMatrix(document.toString(), file, { besideUnlisted, readCluster: clusterReader(file) });
 }
 
 /** The parts of an axis that are still needed once it is pinned to one value. */
@@ -40,7 +42,9 @@ export interface WrittenAxis {
 
 /** Reads one axis of a valid matrix file. */
 export function writtenAxis(text: string, file: string, name: string): WrittenAxis {
-  const source = readSource(text, file);
+  const own = readSource(text, file);
+  const clusterFile = clusterFileOf(own);
+  const source = clusterFile === undefined ? own : withNamedCluster(own, clusterReader(file)(clusterFile));
   const cluster = viewAt(source, ["cluster"]);
   const { axes } = readAxes(viewAt(source, ["axes"]), cluster.value);
   const { cells } = readCells(axes, true, source);

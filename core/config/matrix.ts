@@ -11,6 +11,8 @@ import { parseDuration } from "./fields/duration";
 import type { Fault } from "./problems/fault";
 import { matrixFileSchema, matrixFrame, type TestInput } from "./file-schema";
 import { equivalentValues, ineffectiveAxes, replacedFaults } from "./axes/axes-without-effect";
+import { withLocatedFiles } from "./files-beside";
+import { clusterFileOf, type NamedCluster, secretsIn, withNamedCluster } from "./named-cluster";
 import { withCoercedValues } from "./one-meaning";
 import { checkSchema } from "./problems/schema-check";
 import { nearestName } from "./fields/name";
@@ -46,19 +48,24 @@ import { refusalsOfEveryCell } from "./partial-review";
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
 
-/** Parses a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
-export function parseMatrix(
-  text: string,
-  file: string,
-  options: FlagCheckOptions & WithCompose = {},
-): MatrixSpec {
-  const typed = readSource(text, file, (other) => parseMatrix(other, file, options));
-  const own = withCoercedValues(typed, matrixFileSchema);
-  const other = wrongKind(own, "Matrix");
-  if (other !== undefined) throw new ConfigError(own.problems([other]));
+export interface MatrixOptions extends FlagCheckOptions, WithCompose {
+  /** Reads the file that `cluster` names. Without it, the settings must be written out. */
+  readonly readCluster?: (name: string) => NamedCluster;
+}
 
-  const { compose = composeOnDisk(file) } = options;
-  const { source, cluster: expand } = withComposeFile(own, viewAt(own, ["cluster"]), compose);
+/** Parses a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
+export function parseMatrix(text: string, file: string, options: MatrixOptions = {}): MatrixSpec {
+  const typed = readSource(text, file, (other) => parseMatrix(other, file, options));
+  const other = wrongKind(withCoercedValues(typed, matrixFileSchema), "Matrix");
+  if (other !== undefined) throw new ConfigError(typed.problems([other]));
+
+  const { compose = composeOnDisk(file), readCluster } = options;
+  const clusterFile = clusterFileOf(typed);
+  const named = clusterFile === undefined ? undefined : readCluster?.(clusterFile);
+  const own = withCoercedValues(named ? withNamedCluster(typed, named) : typed, matrixFileSchema);
+  const { source, cluster: expand } = withComposeFile(own, viewAt(own, ["cluster"]), (request) =>
+    compose(named ? { ...request, files: request.files.map(named.locate) } : request),
+  );
   const frame = checkSchema(matrixFrame, source, matrixFileSchema);
   const cluster = expand();
   const written = viewAt(source, ["axes"]);
@@ -86,8 +93,9 @@ export function parseMatrix(
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));
     if (input === undefined) continue;
     inCells.push(...testAddressFaults(frame.output?.test, view));
-    const built = complete(buildCluster(input, input.name ?? name));
-    const spec = cellSpec(axes, cell, withLeaderAddressFor(frame.output?.test, built), target);
+    const built = complete(buildCluster(input, input.name ?? name, secretsIn(view.value, named)));
+    const located = named ? withLocatedFiles(built, named.locate) : built;
+    const spec = cellSpec(axes, cell, withLeaderAddressFor(frame.output?.test, located), target);
     if (upgradeTo !== undefined && (typeof upgradeTo !== "string" || upgradesInPlace(spec.cluster))) {
       const upgraded = viewAt(view, [], upgradeTarget(view.value, upgradeTo));
       const { faults: later } = checkCluster(upgraded, matrixFileSchema, { besideUnlisted });

@@ -1,6 +1,6 @@
 import type { ImageVendor } from "../mesos/images/images";
 import type { DrillSpec } from "./drills/drill-spec";
-import type { ContainerSettings } from "./containers/container-settings";
+import type { ContainerSettings } from "./inferred.generated";
 import type { LogLimits } from "./containers/logging";
 import type { Condition, HealthcheckSpec } from "./containers/container-spec";
 

@@ -1,6 +1,6 @@
 import { apacheLibrary, apacheVersions } from "../mesos/images/apache";
 import { isVersion } from "../mesos/versions";
-import type { UpgradeBuildInput } from "./cluster-schema";
+import type { UpgradeBuildInput } from "./inferred.generated";
 import { buildImage } from "./images/image-source";
 import type { Review } from "./compatibility/review";
 import type { Fault, Finding } from "./problems/fault";

@@ -1,5 +1,5 @@
 import { commitName, withBuild } from "./axes/axis-builds";
-import type { UpgradeBuildInput } from "./cluster-schema";
+import type { UpgradeBuildInput } from "./inferred.generated";
 import { nodesOf } from "./compatibility/settings";
 import { isMapping } from "../base/json";
 import { formatPath } from "./problems/fault";

@@ -43,6 +43,7 @@ const generatedTypes = {
   cluster: "components/settings/cluster.generated.ts",
   matrix: "automation/library/matrix-settings.generated.ts",
   report: "automation/report/report-types.generated.ts",
+  inferred: "core/config/inferred.generated.ts",
 };
 
 const sourceRoots = [

@@ -2,7 +2,7 @@ import type { JsonObject, SshLogin } from "../config/spec";
 import type { ResolvedImage } from "./inputs";
 import type { FirewallPlan } from "./hosts/firewall";
 import type { HostNeeds } from "./hosts/needs";
-import type { ContainerSettings } from "../config/containers/container-settings";
+import type { ContainerSettings } from "../config/inferred.generated";
 import type { LogLimits } from "../config/containers/logging";
 import type { Condition, HealthcheckSpec } from "../config/containers/container-spec";
 

@@ -1,22 +1,26 @@
-// The released types of plain settings, which zod infers from the schemas.
+// The released types of plain settings, as zod inferred them from the schemas.
 /* eslint-disable @typescript-eslint/no-deprecated -- the deprecated forms refer to each other */
-import type { z } from "zod";
-import type { clusterSchema } from "../../core/config/cluster-schema";
-import type { ComposeKeys } from "../../core/config/compose/request";
-import type { containersSchema } from "../../core/config/containers/container-schema";
-import type { matrixFileSchema } from "../../core/config/file-schema";
+import type { PlainCluster, PlainMatrix } from "../../core/config/inferred.generated";
 
 /** @deprecated Use `ClusterSettings`. */
-export type ClusterConfig = Omit<z.input<typeof clusterSchema>, "containers"> & {
+export type ClusterConfig = Omit<PlainCluster, "containers" | Service> & {
   containers?: Containers | string | ComposeContainers | undefined;
-};
+} & { [Key in Service]?: WithAnyImage<PlainCluster[Key]> };
 
-type Containers = z.input<typeof containersSchema>;
+type Service = "zookeeper" | "marathon" | "mesosDns" | "loadBalancer";
+/** The released type accepted any value as a service's image. */
+type WithAnyImage<T> = T extends object ? Omit<T, "image"> & { image?: unknown } : T;
+
+type Containers = NonNullable<PlainCluster["containers"]>;
 /** A Compose file, with containers that are added to its services or change them. */
-type ComposeContainers = ComposeKeys & Record<string, Containers[string] | string | string[] | undefined>;
+type ComposeContainers = {
+  file: string | string[];
+  services?: string[] | undefined;
+  profiles?: string[] | undefined;
+} & Record<string, Containers[string] | string | string[] | undefined>;
 
 /** @deprecated Use `MatrixSettings`. */
-export type MatrixConfig = Omit<z.input<typeof matrixFileSchema>, "apiVersion" | "kind" | "cluster"> & {
+export type MatrixConfig = PlainMatrix & {
   cluster: ClusterConfig;
 };
 

@@ -277,8 +277,8 @@ describe("the npm package installed in an empty project", function () {
 
   it("has types for both modules under the tsconfig of pulumi new typescript @long", async () => {
     await compileLikeTemplate();
-    // The template had these modules until 2026. With them, zod's own declarations do not pass a check.
-    await compileLikeTemplate("--module", "commonjs", "--moduleResolution", "node", "--skipLibCheck");
+    // The template had these modules until 2026. With them, zod's declarations fail, so ours must not reach those.
+    await compileLikeTemplate("--module", "commonjs", "--moduleResolution", "node");
   });
 
   it("runs a script with the options of every release, and prints nothing of its own @soak", async () => {

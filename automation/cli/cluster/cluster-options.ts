@@ -1,6 +1,6 @@
 // What `up` and `lend` have in common.
 import { InvalidArgumentError } from "commander";
-import type { UpgradeBuildInput } from "../../../core/config/cluster-schema";
+import type { UpgradeBuildInput } from "../../../core/config/inferred.generated";
 import { defaultCluster, loadClusterFile } from "../../../core/config/load";
 import type { ClusterSpec } from "../../../core/config/spec";
 

@@ -5,7 +5,7 @@ import type { PerformedDrill } from "../../../core/plan/drills/performed";
 import type { ReadinessNode } from "../../../core/plan/types";
 import type { OperatorTask } from "../../../core/readiness/operator-state";
 import { outcomeWord } from "../../report/claims";
-import type { Claim } from "../../report/run-report";
+import type { Claim } from "../../report/report-types.generated";
 import { oneLine } from "../../report/text";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
 import type { Testimony } from "./witness";

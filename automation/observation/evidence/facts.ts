@@ -11,7 +11,7 @@ import type {
   Contact,
   DrillResult,
   UnreadFile,
-} from "../../report/run-report";
+} from "../../report/report-types.generated";
 import type { Warning } from "../../report/warnings";
 
 /** The facts of one attempt at a cell, up to the end of its test. `judgeAttempt` turns them into a verdict. */

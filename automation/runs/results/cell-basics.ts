@@ -1,6 +1,7 @@
 import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { createHash } from "node:crypto";
+import { isMapping } from "../../../core/base/json";
 import { stepAxis } from "../../../core/config/axes/axis-names";
 import type { CellSpec, MatrixSpec, TestSpec } from "../../../core/config/spec";
 import { cellName } from "../../../core/system/names";
@@ -76,6 +77,11 @@ export function unstarted(about: CellBasics, judged: Judged): CellResult {
  */
 export function fingerprint({ cluster, drill }: Pick<CellSpec, "cluster" | "drill">, test: TestSpec): string {
   const settings = drill === undefined ? [] : [drill];
-  const text = JSON.stringify([{ ...cluster, name: "" }, test, ...settings]);
+  const text = JSON.stringify([{ ...cluster, name: "" }, test, ...settings], withoutSecretText);
   return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}
+
+/** Reports show the fingerprint, against which a reader could otherwise test guesses of a decrypted secret. */
+function withoutSecretText(key: string, value: unknown): unknown {
+  return key === "secret" && isMapping(value) && "value" in value ? "hidden" : value;
 }

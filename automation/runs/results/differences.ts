@@ -17,7 +17,7 @@ import {
   testStart,
   tiedFindings,
 } from "../../report/explanation";
-import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
+import type { CellDifference, CellResult, RunReport } from "../../report/report-types.generated";
 import { unknownCause } from "../../report/summary";
 import { isMoot, isPass } from "./verdicts";
 

@@ -5,7 +5,7 @@ import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { commentLimit, markdownReport } from "../../report/formats/markdown";
 import { replyReport } from "../../report/formats/reply";
-import type { RunReport } from "../../report/run-report";
+import type { RunReport } from "../../report/report-types.generated";
 import { verdictTable } from "../../report/formats/table";
 
 /** `table` is the summary of `mesos-matrix run`, `markdown` fits a pull request's comment, and `reply` answers a release vote. */

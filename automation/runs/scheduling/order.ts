@@ -1,4 +1,4 @@
-import type { RunReport } from "../../report/run-report";
+import type { RunReport } from "../../report/report-types.generated";
 
 /** How many seconds each cell took in an earlier run, keyed by display name. */
 export type Timings = ReadonlyMap<string, number>;

@@ -9,7 +9,7 @@ import {
   locatorFor,
   withLocatedFiles,
 } from "../../../core/config/files-beside";
-import { inspectPath, readConfigText } from "../../../core/config/load";
+import { clusterReader, inspectPath, readConfigText, withoutSecrets } from "../../../core/config/load";
 import { parseMatrix } from "../../../core/config/matrix";
 import { ConfigError } from "../../../core/config/problems/problem";
 import type { ClusterSpec, MatrixSpec, MountSpec } from "../../../core/config/spec";
@@ -33,11 +33,15 @@ export interface NamedPaths {
  * @param folder the working directory
  */
 export function namedPaths(matrixFile: string, folder: string): NamedPaths | undefined {
-  const matrix = parsed(matrixFile);
-  if (matrix === undefined) return undefined;
+  const named = new Set<string>();
+  const matrix = parsed(matrixFile, (file) => named.add(path.resolve(folder, file)));
+  // The mistake may be in the cluster's file, so that has to be watched for the correction.
+  if (matrix === undefined)
+    return named.size === 0
+      ? undefined
+      : { inputs: [...named], early: [], clusterWrites: [], testWrites: [] };
   const absolute = (name: string): string => path.resolve(folder, name);
   const beside = locatorFor(path.dirname(matrixFile), existsSync, homedir());
-  const named = new Set<string>();
   const locate = (name: string): string => {
     const file = absolute(beside(name));
     if (name !== "") named.add(file);
@@ -60,9 +64,15 @@ export function namedPaths(matrixFile: string, folder: string): NamedPaths | und
   return { inputs, early, clusterWrites, testWrites };
 }
 
-function parsed(matrixFile: string): MatrixSpec | undefined {
+/** @param onRead gets each file that is read for the cluster which the matrix names */
+function parsed(matrixFile: string, onRead: (file: string) => void): MatrixSpec | undefined {
+  const read = (file: string): string => {
+    onRead(file);
+    return readConfigText(file);
+  };
   try {
-    return parseMatrix(readConfigText(matrixFile), matrixFile);
+    const readCluster = clusterReader(matrixFile, { ...withoutSecrets, read });
+    return parseMatrix(readConfigText(matrixFile), matrixFile, { readCluster });
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;

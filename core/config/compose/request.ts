@@ -86,9 +86,6 @@ export const composeKeys = z.strictObject({
   }),
 });
 
-/** The keys under `containers` that name a Compose file. */
-export type ComposeKeys = Pick<z.input<typeof composeKeys>, "file" | "services" | "profiles">;
-
 /** A mapping under one of those keys is a container of that name. */
 export const composeKeysForEditors = {
   type: ["object", "string"],

@@ -1,6 +1,7 @@
 // The keys of a Compose service that we only pass on to Docker, and those that we ignore or refuse.
 // Source: compose-spec/compose-spec, 05-services.md and deploy.md.
 import { z } from "zod";
+import type { ContainerSettings } from "../inferred.generated";
 import type { Finding } from "../problems/fault";
 import { field, optional, withRule } from "../problems/hints";
 import { show } from "../problems/wording";
@@ -20,7 +21,8 @@ const size = field(z.union([withRule(z.string(), sizeRule), z.int()]), {
 const cpus = field(z.number().min(0), { wanted: "a number of processors", example: "0.5" });
 const device = z.strictObject({ source: word, target: word.optional(), permissions: word.optional() });
 
-const settings = z.strictObject({
+/** The settings that Docker's container is simply given, in Compose's spelling. */
+export const containerSettingsSchema = z.strictObject({
   working_dir: optional(word, { about: "The command's working directory.", otherwise: "the image's own" }),
   hostname: optional(textField(aliasRule, "a host name", "db"), {
     about: "The container's host name.",
@@ -110,9 +112,7 @@ const settings = z.strictObject({
   }),
 });
 
-/** The settings that Docker's container is simply given, in Compose's spelling. */
-export type ContainerSettings = z.output<typeof settings>;
-export const settingsShape = settings.shape;
+export const settingsShape = containerSettingsSchema.shape;
 
 export function settingsOf(container: ContainerSettings): ContainerSettings {
   return Object.fromEntries(Object.entries(container).filter(([key]) => Object.hasOwn(settingsShape, key)));

@@ -9,6 +9,9 @@ import { isVariablePath } from "../services/app-env";
  */
 export const STILL_ENCRYPTED = "[secret]";
 
+/** Takes the place of an encrypted value during validation. */
+export const secretPlaceholder = { secret: { file: STILL_ENCRYPTED } } as const;
+
 /** Finds the paths of all `secure: <ciphertext>` mappings nested in a value. */
 export function encryptedPaths(value: unknown, path: Path = []): Path[] {
   if (Array.isArray(value)) return value.flatMap((item, i) => encryptedPaths(item, [...path, i]));
@@ -95,7 +98,7 @@ export function withoutEncrypted(value: unknown, sealed: readonly Path[]): unkno
     const allowed = isSealed.get(formatPath(path));
     // Mark the value as a secret even before decryption, so that validation can reject it where secrets are not
     // allowed.
-    if (allowed === true) return { secret: { file: STILL_ENCRYPTED } };
+    if (allowed === true) return secretPlaceholder;
     // Use a placeholder for an encrypted environment variable even if encryption is not allowed there. Removing the
     // value would cause a second error that says it is missing.
     if (allowed === false) return path.at(-2) === "env" ? STILL_ENCRYPTED : undefined;

@@ -118,7 +118,7 @@ function parseClusterAt(
  * Reads a cluster that is given as JSON text, as `pulumi config set` and the `config-map` of pulumi/actions write it.
  * Any other value is returned as it is.
  */
-function withJsonParsed(cluster: View, file: string): View & { readonly faults: readonly Fault[] } {
+export function withJsonParsed(cluster: View, file: string): View & { readonly faults: readonly Fault[] } {
   const { value: text } = cluster;
   if (typeof text !== "string" || !isMapping(parseJson(text))) return { ...cluster, faults: [] };
   // Our reader also finds duplicate keys, and knows that the number 1.1 was typed as 1.10.

@@ -7,7 +7,7 @@ import {
   variablePrefix,
 } from "../../config/containers/variables";
 import { volumeNameAt } from "../../config/containers/container-mounts";
-import type { ContainerSettings } from "../../config/containers/container-settings";
+import type { ContainerSettings } from "../../config/inferred.generated";
 import { nonEmpty } from "../../config/containers/without-empty";
 import { mapScalars } from "../../config/problems/scalars";
 import { stringsOf } from "../../base/json";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { settingsIn } from "../../../components/program/cluster-in-file";
+import { loadClusterOrStack } from "../../../components/program/cluster-in-file";
 import { loadAnyFile, loadStackConfig } from "../../../core/config/load";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { assertRefused, KEY, refusals, stackFile } from "./problems";
@@ -38,7 +38,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
     }
     const file = join(folder, "Pulumi.dev.yaml");
     assert.equal(loadStackConfig({ file, projectKey: KEY, name: "dev" }).masters.count, 3);
-    assert.deepEqual(settingsIn(file).masters, { count: 3 });
+    assert.equal(loadClusterOrStack(file).masters.count, 3);
   });
 
   it("is read in every form that Pulumi accepts", () => {

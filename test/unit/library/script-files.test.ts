@@ -31,7 +31,7 @@ describe("a stack's config in a script", () => {
       );
     });
 
-  it("is refused with the line of a mistake, and if it has an encrypted value", () => {
+  it("is refused with the line of a mistake, and if a value is not encrypted with a passphrase", () => {
     using project = new Scratch();
     const wrong = project.file("Pulumi.a.yaml", stackConfig("{ mesos: 1.11.0, master: {} }"));
     assert.throws(() => matrixOf(wrong), /Pulumi\.a\.yaml:2:/);
@@ -40,7 +40,10 @@ describe("a stack's config in a script", () => {
       stackConfig("{ mesos: 1.11.0, flags: { acls: { secure: v1:x } } }"),
     );
     for (const read of [matrixOf, readClusterFile])
-      assert.throws(() => read(secret), /flags\.acls: this value is encrypted[^]*secret: \{ env/);
+      assert.throws(
+        () => read(secret),
+        /flags\.acls: this value is not encrypted with a passphrase[^]*secret: \{ env/,
+      );
   });
 
   it("is not deployed by upCluster", async () => {
