@@ -1,7 +1,7 @@
 import { docker } from "../../core/engine/docker";
 import { type HostLinks, linkOf } from "../../core/engine/hosts";
 import { connectionsOf, frameworkConnections } from "../../core/plan/drills/connections";
-import type { SchedulerConnection } from "../../core/plan/drills/faults";
+import type { NodeConnection } from "../../core/plan/drills/faults";
 import { LABEL } from "../../core/plan/labels";
 import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
 
@@ -22,7 +22,7 @@ export async function applyRules(node: ReadinessNode, script: string, site: Faul
 /** Blocks or unblocks all incoming packets on the selected sockets of a node. */
 export async function setSocketsBlocked(
   node: ReadinessNode,
-  connections: readonly SchedulerConnection[],
+  connections: readonly NodeConnection[],
   state: "on" | "off",
   site: FaultSite,
 ): Promise<void> {
@@ -40,9 +40,9 @@ export async function findConnections(
   plan: ClusterPlan,
   leader: ReadinessNode,
   site: FaultSite,
-): Promise<SchedulerConnection[]> {
+): Promise<NodeConnection[]> {
   const shared = plan.network === undefined;
-  const list = async (node: ReadinessNode): Promise<SchedulerConnection[]> => {
+  const list = async (node: ReadinessNode): Promise<NodeConnection[]> => {
     const access = ["--network", `container:${node.container}`, ...(shared ? processesOf(node) : [])];
     const ss = ["ss", "--no-header", "--tcp", "--all", "--numeric", "--processes", "--ipv4"];
     return connectionsOf(

@@ -1,5 +1,5 @@
 import type { ClusterPlan, ReadinessNode } from "../types";
-import type { SchedulerConnection } from "./faults";
+import type { NodeConnection } from "./faults";
 
 /** A line of `ss --no-header --tcp --all --numeric --processes --ipv4`. */
 const socketLine = /^(\S+)\s+\d+\s+\d+\s+[\d.]+\S*:(\d+)\s+([\d.]+):(\d+|\*)(?:.*?\bpid=(\d+))?/;
@@ -8,7 +8,7 @@ const socketLine = /^(\S+)\s+\d+\s+\d+\s+[\d.]+\S*:(\d+)\s+([\d.]+):(\d+|\*)(?:.
  * Parses `ss` output to find the established connections of the process that listens on the node's port. If `ss` lacks
  * permission to show pids, all connections in the network namespace are assumed to belong to that process.
  */
-export function connectionsOf({ port }: Pick<ReadinessNode, "port">, listing: string): SchedulerConnection[] {
+export function connectionsOf({ port }: Pick<ReadinessNode, "port">, listing: string): NodeConnection[] {
   const sockets = listing.split("\n").flatMap((line) => {
     const [, state, own, peer = "", peerPort, pid] = socketLine.exec(line) ?? [];
     return state === undefined ? [] : [{ state, pid, port: Number(own), peer, peerPort: Number(peerPort) }];
@@ -26,14 +26,11 @@ export function connectionsOf({ port }: Pick<ReadinessNode, "port">, listing: st
  */
 export function frameworkConnections(
   { network, readiness }: ClusterPlan,
-  ofLeader: readonly SchedulerConnection[],
-  others: ReadonlyMap<string, readonly SchedulerConnection[]>,
-): SchedulerConnection[] {
+  ofLeader: readonly NodeConnection[],
+  others: ReadonlyMap<string, readonly NodeConnection[]>,
+): NodeConnection[] {
   const nodes = readiness.nodes.filter(({ role }) => !["marathon", "user", "leader-proxy"].includes(role));
-  const leadsTo = (
-    { peer, peerPort }: SchedulerConnection,
-    { key, address, port }: ReadinessNode,
-  ): boolean => {
+  const leadsTo = ({ peer, peerPort }: NodeConnection, { key, address, port }: ReadinessNode): boolean => {
     if (peer !== address) return false;
     if (network !== undefined || peerPort === port) return true;
     return others.get(key)?.some((theirs) => theirs.port === peerPort) === true;

@@ -24,14 +24,14 @@ export type NodeFault = { readonly node: ReadinessNode } & (
   /** Drops packets by adding firewall rules to the container's own network namespace. */
   | { readonly kind: "drop-packets"; readonly flows: readonly Flow[] }
   /** Makes the node's sockets drop packets from these peers. This fault is used when the node has host networking. */
-  | { readonly kind: "deafen-sockets"; readonly flows: readonly SchedulerConnection[] }
+  | { readonly kind: "deafen-sockets"; readonly flows: readonly NodeConnection[] }
 );
 
 /** The traffic to block: either everything between a node and a peer address, or a single connection. */
-export type Flow = { readonly peer: string } | SchedulerConnection;
+export type Flow = { readonly peer: string } | NodeConnection;
 
 /** A TCP connection of a node. */
-export interface SchedulerConnection {
+export interface NodeConnection {
   readonly port: number;
   readonly peer: string;
   readonly peerPort: number;
@@ -43,7 +43,7 @@ export interface DrillTargets {
   /** The agent with the most running tasks. */
   readonly agent: ReadinessNode;
   /** The leader's connections to frameworks. Only `connection-cut` needs them. */
-  readonly connections: readonly SchedulerConnection[];
+  readonly connections: readonly NodeConnection[];
   /** The container that `scheduler-dies` kills. Absent if the scheduler is a process of the test. */
   readonly scheduler?: ReadinessNode | undefined;
 }
