@@ -57,6 +57,9 @@ class FakeMachines {
   unreadable: string[] = [];
   /** The arguments of each Pulumi command, without its folder. */
   pulumiCalls: string[] = [];
+  /** Each Docker command that is not a query, after the name of its engine. */
+  dockerCalls: string[] = [];
+  dockerVersion: object = { Version: "28.1.0" };
   /** The hosts that were logged in to. */
   logins: string[] = [];
   /** What `warnOf` was given by other modules. */
@@ -165,6 +168,11 @@ class FakeMachines {
     const project = projectAround(option("--cwd"))?.name;
     const stacks = this.#stacks.filter((one) => one.url === url && one.project === project);
     if (args[1] === "ls") return { stdout: JSON.stringify(stacks.map(({ name }) => ({ name }))) };
+    // A service finds a short name in the default organization.
+    if (args[1] === "--show-name") {
+      const name = `jane/${project}/${option("--stack")}`;
+      if (stacks.some((one) => one.name === name)) return { stdout: `${name}\n` };
+    }
     const stack = stacks.find(({ name }) => name === option("--stack"));
     if (stack !== undefined && args[1] === "import")
       stack.state = (JSON.parse(String(input)) as { deployment: StackState }).deployment;
@@ -183,12 +191,13 @@ class FakeMachines {
     const ofKind = objects.filter((one) => one.kind === kind);
     const named = ofKind.filter(({ id, name }) => rest.includes(id) || rest.includes(name));
     const values = (option: string): string[] => rest.filter((_, i) => rest[i - 1] === option);
-    if (kind === "version") return { stdout: JSON.stringify({ Version: "28.0.0" }) };
+    if (kind === "version") return { stdout: JSON.stringify(this.dockerVersion) };
     if (verb === "inspect") return { stdout: JSON.stringify(named.map(inspected)) };
     if (verb === "ls") {
       const listed = ofKind.filter((one) => values("--filter").every((filter) => matches(one, filter)));
       return { stdout: listed.map(({ id }) => id).join("\n") };
     }
+    this.dockerCalls.push(`${engine}: ${args.join(" ")}`);
     if (verb === "create" && named.length === 0) {
       const labels = Object.fromEntries(values("--label").map((label) => label.split(/=(.*)/, 2)));
       objects.push({ kind: "volume", id: rest.at(-1)!, name: rest.at(-1)!, labels });
@@ -215,7 +224,7 @@ function inspected({ kind, id, name, labels, state = "running", mounts = [] }: F
     State: { Status: state, ExitCode: 0 },
     Config: { Labels: labels },
     HostConfig: {},
-    NetworkSettings: {},
+    NetworkSettings: { Ports: {}, Networks: {} },
     Mounts: mounts.map((Source) => ({ Source })),
   };
 }

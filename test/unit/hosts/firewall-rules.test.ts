@@ -72,7 +72,7 @@ describe("loading firewall rules", () => {
   function withRules(onSecond: string, code = 0): string[] {
     const loaded: string[] = [];
     machines.onHost = (host, command) => {
-      if (!command.includes("sh -s apply"))
+      if (command.includes("iptables -w -t mangle -S'"))
         return { stdout: host === "h1" ? rules(chain, "192.0.2.1", "192.0.2.2") : onSecond };
       loaded.push(host);
       return { code, stderr: "no iptables\n" };
@@ -138,6 +138,18 @@ describe("a forgotten host", () => {
     assert.deepEqual(await forgottenHostWarnings(plan, staying, planOf({}, onHostsSpec([2], false))), [
       warning,
     ]);
+  });
+
+  it("is reported if any host reaches one of its own nodes, but not for the nodes of others", async () => {
+    const agent = plan.readiness.nodes.find(({ role }) => role === "agent")!;
+    const after = planOf({}, onHostsSpec([2, 3], false));
+    machines.onHost = () => ({ stdout: `open ${agent.address}:${agent.port}\n` });
+    assert.deepEqual(await forgottenHostWarnings(plan, staying, after), []);
+    machines.onHost = (host) => (host === "h3" ? masterAnswers() : {});
+    assert.match(
+      (await forgottenHostWarnings(plan, staying, after)).join(),
+      /still takes part in c with master-1:/,
+    );
   });
 
   it("may still take part if one of those hosts cannot be asked", async () => {

@@ -9,8 +9,10 @@ import {
   type DownNode,
   findDownNodes,
   recreateRemedy,
+  withoutLeader,
 } from "../../../core/checks/stopped-nodes";
 import { DockerError } from "../../../core/engine/docker";
+import type { Filters, QueryOptions } from "../../../core/engine/docker-queries";
 import { HostError } from "../../../core/engine/ssh/link";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import { recordProgramPlace } from "../../../core/inventory/program-record";
@@ -80,6 +82,18 @@ describe("the nodes that are down", () => {
     recordProgramPlace("c", { folder: "/infra", stack: "dev", backend: "local" });
     machines.record(c.recordOf(plan));
     assert.equal(recreateRemedy("c"), up);
+  });
+
+  it("explain why there is no leader, and otherwise the logs do", async () => {
+    machines.engines.local = c.objectsOf(plan);
+    assert.equal((await withoutLeader(plan)).message, "c has no leading master now\nsee mesos-matrix logs c");
+    machines.engines.local = c
+      .objectsOf(plan)
+      .map((one) => (one.name === "c-master-1" ? { ...one, state: "exited" } : one));
+    assert.match(
+      (await withoutLeader(plan)).message,
+      /^c has no leading master now\nmaster-1 is down\nstart it/,
+    );
   });
 
   it("are named for each host that does not answer", () => {
@@ -259,6 +273,25 @@ describe("what a running cluster would lose", () => {
     }
   });
 
+  it("includes checkpointed tasks too, if there are any, on agents that share a cgroup root", async () => {
+    stub("core/plan/kept/agent-rights", "shareCgroupRoot", () => true);
+    leader["/frameworks"] = { frameworks: [{ name: "idle" }] };
+    assert.deepEqual((await inspect([], restarting("agent"))).tasksAtRisk, []);
+    leader["/frameworks"] = { frameworks: [{ name: "safe", checkpoint: true, tasks: [{}] }] };
+    assert.match(
+      (await inspect([], restarting("agent"))).tasksAtRisk.join(),
+      /^agents .* share a cgroup root/,
+    );
+  });
+
+  it("counts as a container's files only those outside its mounts", async () => {
+    const master = plan.containers.find(({ key }) => key === "master-1")!;
+    stub("core/engine/container-files", "hasWrittenFiles", (_: string, ignored: string[]) =>
+      Promise.resolve(!ignored.includes(master.mounts[0]!.path)),
+    );
+    assert.equal((await emptyAmong([loss("files", { node: "master-1" })], plan)).length, 1);
+  });
+
   it("stays as planned if there is no plan to inspect by", async () => {
     const changes = [changeWith(loss("persistent-volumes"))];
     assert.deepEqual(await inspectLosses({ plan: undefined, applied: undefined }, plan, changes), {
@@ -329,12 +362,22 @@ describe("the data on a former host", () => {
   ];
 
   async function lost(listing: string | Error, all = objects): Promise<string[]> {
-    stub("core/engine/docker-queries", "listContainers", () =>
-      Promise.resolve(machines.engines.h1?.map((one) => ({ ...one, imageId: "i" })) ?? []),
+    // The cluster's first container holds every volume.
+    stub(
+      "core/engine/docker-queries",
+      "listContainers",
+      ({ label, volume }: Filters, { engine }: QueryOptions) => {
+        assert.deepEqual(
+          [engine, label?.[0], label?.length],
+          ["tcp://h1.invalid", `${LABEL.cluster}=c`, volume ? 2 : 1],
+        );
+        return Promise.resolve(machines.engines.h1?.map((one) => ({ ...one, imageId: "i" })) ?? []);
+      },
     );
-    stub("core/engine/docker", "docker", () =>
-      listing instanceof Error ? Promise.reject(listing) : Promise.resolve(listing),
-    );
+    stub("core/engine/docker", "docker", (args: string[]) => {
+      assert.match(args.join(" "), /--volume c-[\w-]+:\/volume:ro .*sh i -c cd \/volume && ls -A/);
+      return listing instanceof Error ? Promise.reject(listing) : Promise.resolve(listing);
+    });
     return (await dataOnFormerHost("c", undefined, host!, all)).map(({ what }) => what);
   }
 
@@ -346,5 +389,6 @@ describe("the data on a former host", () => {
     assert.deepEqual(await lost("slaves\n"), ["volume"]);
     assert.deepEqual(await lost("volumes\nvolumes/roles/r/db\n"), ["volume", "persistent-volumes"]);
     assert.deepEqual(await lost(new DockerError("failed")), ["volume", "persistent-volumes"]);
+    await assert.rejects(lost(new TypeError("a bug")), /a bug/);
   });
 });

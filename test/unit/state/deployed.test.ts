@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import type { Stack } from "@pulumi/pulumi/automation";
+import { withEnv } from "../../helpers/with-env";
 import { requireRestorable, restoreRefusal } from "../../../core/inventory/damaged-state";
 import * as deployed from "../../../core/inventory/deployed";
 import type { FoundCluster } from "../../../core/inventory/find-cluster";
@@ -6,7 +8,7 @@ import { describeStack, type StackOfCluster } from "../../../core/inventory/find
 import { recordedHosts, recordHosts } from "../../../core/inventory/host-record";
 import { plannedExpiry } from "../../../core/inventory/planned-expiry";
 import { recordProgramPlan } from "../../../core/inventory/program-record";
-import { hostsWithResources } from "../../../core/inventory/reconcile";
+import { hostsWithResources, planDigest, reconcile, untrackedApps } from "../../../core/inventory/reconcile";
 import { checkState } from "../../../core/inventory/state-check";
 import { storedIdentity } from "../../../core/inventory/stored-identity";
 import { noteVariable } from "../../../core/engine/orphans";
@@ -18,6 +20,7 @@ import type { ClusterPlan } from "../../../core/plan/types";
 import type { StackState, StateResource } from "../../../core/pulumi/state";
 import { stub, useFakeMachines } from "../fake-machines";
 import * as c from "./fixtures";
+import { digestEnvironment } from "../../../core/pulumi/short-diff";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });
@@ -160,6 +163,25 @@ describe("comparing a state with its plan", () => {
     );
   });
 
+  it("lists the apps that no command of this cluster has recorded", () => {
+    const plan = {
+      ...ours,
+      apps: ["app-a", "app-b", "app-c"].map((key) => ({ key })),
+    } as unknown as ClusterPlan;
+    const recorded = ["c/app-a-applied", "b/app-b-applied", "app-c-applied"].map((name) => command(name, {}));
+    assert.deepEqual(untrackedApps(plan, recorded), { untrackedApps: [{ key: "app-b" }] });
+    assert.deepEqual([untrackedApps(ours, recorded), untrackedApps(undefined, recorded)], [{}, {}]);
+  });
+
+  it("keeps a failed attempt while the state has no plan, and prefers the state's own doubts", () => {
+    const attempt = { plan: theirs, applied: false, base: "an earlier plan" };
+    const first = reconcile(c.emptyStack, attempt);
+    assert.deepEqual([first.attempted, first.doubts], [theirs, []]);
+    const { doubts } = reconcile({ resources, pending_operations: [{}] }, { ...attempt, base: undefined });
+    assert.match(doubts.join(), /^an update was interrupted/);
+    assert.equal(planDigest(undefined), planDigest(c.emptyStack));
+  });
+
   it("lists the hosts on which this cluster has resources", () => {
     const other = c.stateOf(c.planOf({}, { ...c.onHostsSpec([3]), name: "b" })).resources;
     const { hosts, containerHosts } = hostsWithResources("c", [...c.stateOf(remote).resources, ...other]);
@@ -217,6 +239,44 @@ describe("what the CLI reads of a deployed cluster", () => {
     machines.unreadable = [c.team];
     await assert.rejects(deployed.readDeployed("c"), /access denied/);
     await assert.rejects(deployed.unchangedStack("c", { backend: c.team } as never), /access denied/);
+  });
+
+  it("is nothing in a new backend, and never the cluster of a program's stack", async () => {
+    machines.enterProject("infra");
+    machines.addStack("dev", c.stateOf(remote), undefined, "infra");
+    machines.unreadable = ["ls"];
+    assert.equal(await deployed.readDeployed("c"), undefined);
+    using _ = withEnv({ PULUMI_BACKEND_URL: `file://${machines.folder}/new/state` });
+    assert.equal(await deployed.readDeployed("c"), undefined);
+    assert.ok(await deployed.unchangedStack("c", undefined));
+  });
+
+  it("is what a project's stack has, with doubts if it has no plan", async () => {
+    const stack = (deployment?: StackState): Stack =>
+      ({ exportStack: () => Promise.resolve({ deployment }) }) as unknown as Stack;
+    const newer = c.stateOf({ ...ours, schema: 2 } as unknown as ClusterPlan).resources;
+    assert.deepEqual(
+      [await deployed.readDeployed("c", stack()), await deployed.storedPlans(stack())],
+      [undefined, []],
+    );
+    const plans = await deployed.storedPlans(
+      stack({ resources: [...newer, ...c.stateOf(remote).resources] }),
+    );
+    assert.deepEqual([plans.map(({ hosts }) => hosts.length), recordedHosts("c").length], [[2], 2]);
+    const failed = await deployed.readDeployed("c", stack(c.stateOf(ours, { withPlan: false })));
+    assert.deepEqual([failed?.plan, failed?.doubts.length, failed?.identity?.id], [undefined, 1, c.ourId]);
+    assert.equal(recordedHosts("c").length, 0);
+    const read = await deployed.readDeployed("c", stack(c.stateOf(remote)));
+    assert.deepEqual([read?.ownership, recordedHosts("c").length], [ownershipIn(remote), 2]);
+  });
+
+  it("is the apps that the stack has never deployed", async () => {
+    const apps = [{ key: "app-a" }, { key: "app-b" }] as unknown as ClusterPlan["apps"];
+    machines.addStack("c", {
+      resources: [...c.stateOf({ ...ours, apps }).resources, command("c/app-a-applied", {})],
+    });
+    assert.deepEqual((await deployed.visibleDeployment("c")).undeployed, [{ key: "app-b" }]);
+    assert.equal(deployed.localPlan("c")?.apps.length, 2);
   });
 
   it("is its plan and its stack, unless that stack is missing", async () => {
@@ -341,6 +401,36 @@ describe("what a program reads of its own stack", () => {
       [{ of: "c" }, {}],
     );
     assert.deepEqual([await deployed.isInState(app("c").urn), await deployed.isInState("x")], [true, false]);
+  });
+
+  it("is the ports of the containers that publish any", async () => {
+    const published = (type: string, name: string): StateResource =>
+      c.resource(type, `c/${name}`, { outputs: { name, ports: [{ external: 32768 }] } });
+    inStack(
+      published("docker:index/container:Container", "web"),
+      published("other:index:Service", "foreign"),
+    );
+    assert.deepEqual([...(await deployed.readPublishedPorts())], [["web", [32768]]]);
+  });
+
+  it("is a plan only from the command that stores it, once that has run", async () => {
+    const parent = "mesos:cluster:StoredPlan$";
+    inStack(
+      command("c/users-own", { stdin: JSON.stringify({ plan: ours }) }),
+      command("c/applied-plan", {}, parent),
+      c.resource(`${parent}command:local:Command`, "c/pending"),
+    );
+    assert.equal(await deployed.readDeployed("c", "program"), undefined);
+    const urn = "urn:pulumi:dev::p::mesos:cluster:MesosCluster::c";
+    inStack(
+      c.resource("mesos:cluster:StoredPlan", "c/plan", { outputs: { plan: ours } }),
+      command("c/applied-plan", { environment: digestEnvironment("") }, parent),
+    );
+    assert.deepEqual(await deployed.readStoredFor(urn, "c"), {
+      applied: { plan: ours },
+      inherited: ours,
+      hasDigest: true,
+    });
   });
 
   it("is each component with a readable plan, by its whole name", async () => {

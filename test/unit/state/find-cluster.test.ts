@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { symlinkSync } from "node:fs";
 import type { ClusterRecord, RecordedPlan } from "../../../core/inventory/cluster-record";
 import {
   type ClusterFacts,
@@ -12,14 +13,14 @@ import {
 } from "../../../core/inventory/find-cluster";
 import { describeStack, findStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
 import type { LabelledCluster } from "../../../core/inventory/labelled-clusters";
-import { requireOwnEngine, requireRemovableHere } from "../../../core/inventory/own-engine";
+import { requireOwnEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
 import { recordProgramPlan } from "../../../core/inventory/program-record";
 import { writeWarm, type WarmRecord } from "../../../core/inventory/warm-record";
 import { sshHostsOf } from "../../../core/plan/hosts/moves";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
-import { localEngine, useFakeMachines } from "../fake-machines";
+import { localEngine, stub, useFakeMachines } from "../fake-machines";
 import * as c from "./fixtures";
 
 const ours = c.planOf();
@@ -139,6 +140,24 @@ describe("finding a cluster by its name", () => {
     machines.engines.h2 = c.objectsOf(theirs).filter(({ kind }) => kind === "volume");
     await use();
     assert.deepEqual(machines.warnings, []);
+  });
+
+  it("lists everything of that name on the local engine, whoever owns it", async () => {
+    machines.addStack("c", c.stateOf(ours));
+    machines.engines.local = [...c.objectsOf(ours), c.objectsOf(theirs)[0]!];
+    const { local, objects } = await found();
+    assert.deepEqual(
+      [local.length, objects.length],
+      [machines.engines.local.length, c.objectsOf(ours).length],
+    );
+  });
+
+  it("finds a program's cluster in the project around the working directory", async () => {
+    machines.enterProject("infra");
+    machines.addStack("dev", c.stateOf(ours), undefined, "infra");
+    recordProgramPlan(theirs);
+    const { isOfProgram, program, stored } = await found();
+    assert.deepEqual([isOfProgram, program?.stack, stored.proof.identities], [true, "dev", [c.ourId]]);
   });
 
   it("lists the hosts that refuse a login or whose engine is down", async () => {
@@ -262,6 +281,22 @@ describe("finding a cluster by its name", () => {
       machines.engines.local = c.objectsOf(ours);
       await found();
       await requireRemovableHere("c");
+    });
+
+    it("names that engine even if the stack is unreadable", async () => {
+      machines.record(c.recordOf(ours, { engine, backend: c.team }));
+      machines.unreadable = [c.team];
+      await assert.rejects(use(), refusal);
+    });
+
+    it("follows a symbolic link to the socket, without asking the engine", async () => {
+      const socket = machines.write("docker.sock", "");
+      symlinkSync(socket, `${socket}.link`);
+      using _ = withEnv({ DOCKER_HOST: `unix://${socket}.link` });
+      stub("core/inventory/labelled-clusters", "labelledClusters", () => assert.fail("asked the engine"));
+      assert.equal(await selectedEngine(), `unix://${socket}`);
+      machines.record(c.recordOf(ours, { engine: `unix://${socket}.link` }));
+      await requireOwnEngine("c");
     });
 
     it("takes the engine from a warm cluster's record", async () => {

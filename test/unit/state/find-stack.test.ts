@@ -15,6 +15,7 @@ import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
 import { useFakeMachines } from "../fake-machines";
 import * as c from "./fixtures";
+import { removeStackFolder } from "../../../core/pulumi/stack-folder";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });
@@ -279,6 +280,29 @@ describe("the search for a cluster's stack", () => {
       }
     });
 
+    it("finds a stack that was transferred to another organization by its cluster's id", async () => {
+      machines.record(c.recordOf(ours, { backend: c.cloud, stack: "acme/mesos-matrix/c" }));
+      machines.addStack("jane/mesos-matrix/c", c.stateOf(theirs), c.cloud);
+      assert.equal(await search(), `absent from ${c.cloud}`);
+      machines.addStack("moved/mesos-matrix/c", c.stateOf(ours), c.cloud);
+      assert.equal(await search(), `in ${c.cloud}`);
+      assert.equal(nameInPulumi("c"), "moved/mesos-matrix/c");
+    });
+
+    it("accepts any organization for a record that names none, or the recorded one if it is empty", async () => {
+      using _ = withEnv({ PULUMI_STACK: "acme/c" });
+      for (const stack of [undefined, "acme/mesos-matrix/c"]) {
+        machines.record(c.recordOf(ours, { backend: c.cloud, stack }));
+        assert.equal(await search(), `absent from ${c.cloud}`);
+      }
+    });
+
+    it("does not apply what it says of its own backend to another one", async () => {
+      machines.record(c.recordOf(ours, { backend: c.team }));
+      const backend = `file://${machines.folder}/unmounted/state`;
+      assert.equal(await search({ backend, toCreate: true }), `absent from ${backend}`);
+    });
+
     it("follows PULUMI_STACK to another organization only if that has the recorded cluster", async () => {
       machines.record(c.recordOf(ours, { backend: c.cloud, stack: "acme/mesos-matrix/c" }));
       machines.addStack("jane/mesos-matrix/c", c.stateOf(theirs), c.cloud);
@@ -294,6 +318,22 @@ describe("the search for a cluster's stack", () => {
       assert.equal(await search(), `in ${c.cloud}`);
       assert.deepEqual([nameInPulumi("c"), readRecord("c")?.stack], Array(2).fill("moved/mesos-matrix/c"));
     });
+  });
+
+  it("goes on among a program's stacks only if the CLI has neither a cluster nor a record", async () => {
+    const owner = async (): Promise<string> => {
+      const { program, stored } = (await findStackOf("c", { inPrograms: true })) as StackOfCluster;
+      return `${program?.stack ?? "CLI"} ${stored.identity?.id}`;
+    };
+    machines.enterProject("infra");
+    assert.equal(await owner(), "CLI undefined");
+    machines.addStack("dev", c.stateOf(theirs), localBackend(), "infra");
+    assert.equal(await owner(), `dev ${c.theirId}`);
+    machines.record(c.recordOf(ours));
+    assert.equal(await owner(), `CLI ${c.ourId}`);
+    removeStackFolder("c");
+    machines.addStack("c", c.stateOf(ours));
+    assert.equal(await owner(), `CLI ${c.ourId}`);
   });
 
   it("knows that a cluster has machines from its record, its hosts or its state", () => {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setImmediate } from "node:timers/promises";
 import { isFullyRunning, leftoversOf, removeLeftovers } from "../../../core/inventory/engine-labels";
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
 import {
@@ -15,9 +16,11 @@ import type { ClusterPlan } from "../../../core/plan/types";
 import { ownProcess } from "../../../core/system/process-name";
 import { type FakeObject, stub, useFakeMachines } from "../fake-machines";
 import * as c from "./fixtures";
+import { namesakesAmong, namesakeText } from "../../../core/inventory/sighting";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });
+const simulatorImage = "mesos-matrix/simulator:1";
 const proof = { identities: [c.ourId] };
 const namesOf = (objects: readonly FakeObject[]): string[] => objects.map(({ name }) => name).sort();
 
@@ -73,6 +76,69 @@ describe("removing what is left of a cluster", () => {
     const spared = ["c-zookeeper-1", ours.volumes[0]!.name];
     assert.deepEqual(await removeLeftovers("c", undefined, { keepNetwork: true, spared }), []);
     assert.deepEqual(machines.namesOn("local"), [...spared, ours.network!.name].sort());
+  });
+
+  const recorder: FakeObject = {
+    kind: "container",
+    id: "r",
+    name: "rec",
+    labels: { [LABEL.cluster]: "c", [LABEL.role]: "recorder" },
+  };
+  const nodes = "c-zookeeper-1 c-master-1 c-agent-1";
+  const rm = (names: string): string => `container rm --force --volumes ${names}`;
+  for (const [engine, version, first] of [
+    ["Docker", { Version: "28.1.0" }, [rm(`${nodes} rec`)]],
+    [
+      "a Docker that miscounts endpoints",
+      { Version: "20.10.0" },
+      ["c-zookeeper-1", "rec", "c-master-1", "c-agent-1"].map(rm),
+    ],
+    [
+      "Podman",
+      { Version: "4.3.1", Components: [{ Name: "Podman Engine" }] },
+      [`kill ${nodes} rec`, rm(`${nodes} rec`)],
+    ],
+  ] as const)
+    it(`removes the nodes, then their tasks, and then the network and the volumes on ${engine}`, async () => {
+      machines.dockerVersion = version;
+      machines.engines.h1 = [...c.objectsOf(ours), recorder, task];
+      await removeLeftovers("c", "tcp://h1.invalid");
+      const volumes = ours.volumes.map(({ name }) => name).sort();
+      const rest = [
+        rm(task.name),
+        `network rm ${ours.network!.name}`,
+        `volume rm --force ${volumes.join(" ")}`,
+      ];
+      assert.deepEqual(
+        machines.dockerCalls,
+        [...first, ...rest].map((call) => `h1: ${call}`),
+      );
+    });
+
+  it("waits for a removal that is already in progress", async () => {
+    machines.engines.local = [{ ...recorder, stuck: "removal is already in progress" }];
+    const removal = removeLeftovers("c");
+    while (machines.dockerCalls.length < 2)
+      await Promise.race([setImmediate(), removal.then(() => assert.fail("gave up"))]);
+    machines.engines.local = [];
+    assert.deepEqual(await removal, []);
+  });
+
+  it("removes a late volume even if it keeps the network", async () => {
+    const [network] = c.objectsOf(ours).filter(({ kind }) => kind === "network");
+    machines.engines.local = [network!, volume("c-late", ours.labels)];
+    await removeLeftovers("c", undefined, { keepNetwork: true, listed: [] });
+    assert.deepEqual(machines.dockerCalls, ["local: volume rm --force c-late"]);
+  });
+
+  it("explains a network that an old Docker takes for occupied", async () => {
+    machines.engines.local = [
+      { kind: "network", id: "n", name: "n", labels: ours.labels, stuck: "has active endpoints" },
+    ];
+    assert.match(
+      (await removeLeftovers("c")).join(),
+      /^network n \(it is empty, but Docker reports active endpoints/,
+    );
   });
 
   it("also removes objects that are newer than the caller's listing", async () => {
@@ -139,6 +205,35 @@ describe("a cluster as its labels describe it", () => {
     ]);
   });
 
+  it("is simulated if any master or agent is, whatever its other containers run", async () => {
+    const kindWith = async (simulated: string): Promise<unknown> => {
+      machines.engines.local = c
+        .objectsOf(plan)
+        .map((one) =>
+          one.labels[LABEL.role] === simulated && one.kind === "container"
+            ? { ...one, labels: { ...one.labels, [LABEL.image]: simulatorImage } }
+            : one,
+        );
+      return (await labelledClusters())[0]?.kind;
+    };
+    assert.deepEqual(
+      [await kindWith("master"), await kindWith("agent"), await kindWith("zookeeper")],
+      ["simulated", "simulated", "real"],
+    );
+  });
+
+  it("is attributed to its creator, or else to its run, if it is a namesake", () => {
+    const by = (labels: Record<string, string>): string =>
+      namesakeText(
+        "c",
+        namesakesAmong([{ ...volume("v", labels), created: "", state: "" }], undefined),
+      ).split("\n")[1]!;
+    assert.deepEqual(
+      [ours.labels, { [LABEL.run]: "r" }, {}].map(by),
+      ["jane@laptop", "the run r", "an unknown program"].map((who) => `it was created by ${who}`),
+    );
+  });
+
   it("is apart from a namesake, and from clusters of other names", async () => {
     const bare = volume("a", { [LABEL.cluster]: "a" });
     machines.engines.local = [volume("c-a", theirs.labels), ...c.objectsOf(ours), bare];
@@ -166,18 +261,21 @@ describe("reserving a cluster's name", () => {
       .sort();
 
   it("leaves a volume on each engine until the name is released", async () => {
+    machines.engines.h2 = c.objectsOf(c.planOf({ id: c.theirId }, { name: "other" }));
     assert.deepEqual(await reserve(ours), ["local"]);
     const { labels } = machines.engines.local![0]!;
     assert.deepEqual([labels[LABEL.id], labels[reserverLabel]], [c.ourId, ownProcess()]);
     assert.ok(Date.parse(labels[untilLabel]!) > Date.now());
     assert.deepEqual(await reserve(remote), ["h1", "h2", "h3"]);
     await releaseName("c", remote.hosts);
-    assert.deepEqual([machines.namesOn("h2"), machines.namesOn("local")], [[], ["c-reservation"]]);
+    assert.deepEqual([machines.namesOn("h3"), machines.namesOn("local")], [[], ["c-reservation"]]);
   });
 
   it("skips the hosts that have the cluster, that do not answer, or that the stack creates", async () => {
     const applied = c.planOf({}, c.onHostsSpec([1]));
     assert.deepEqual(await reserve(remote, { applied, ownership: ownershipIn(applied) }), ["h2", "h3"]);
+    assert.deepEqual(await reserve(ours, { applied: ours, ownership: ownershipIn(ours) }), []);
+    assert.deepEqual(await reserve(ours, { applied: undefined, ownership: ownershipIn(ours) }), ["local"]);
     machines.silent = ["h2"];
     assert.deepEqual(await reserve(remote, { applied, ownership: undefined }), ["h1", "h3"]);
     const hosts = remote.hosts.map((host) => ({ ...host, machine: "m" }));
@@ -209,6 +307,19 @@ describe("reserving a cluster's name", () => {
     await requireFreeName("c", proof, ours.hosts);
     assert.deepEqual(await reserve(ours), ["local"]);
     assert.equal(machines.engines.local[0]?.labels[LABEL.id], c.ourId);
+  });
+
+  it("asks this engine and the hosts together if it is given both", async () => {
+    machines.engines = { local: c.objectsOf(theirs), h1: c.objectsOf(theirs) };
+    await assert.rejects(
+      requireFreeName("c", proof, [...ours.hosts, ...remote.hosts]),
+      /\nchoose another name.*\n.*--file FILE$/,
+    );
+    machines.engines.h1 = [];
+    await assert.rejects(
+      requireFreeName("c", proof, [...ours.hosts, ...remote.hosts]),
+      /on this Docker engine/,
+    );
   });
 
   it("is needless only for a cell, whose name is unique", () => {

@@ -4,7 +4,7 @@ import { confirmGarbage } from "../../../core/inventory/confirm-garbage";
 import { type ConfirmedFacts, judgeConfirmed, withoutHolders } from "../../../core/inventory/garbage";
 import { holdCluster } from "../../../core/inventory/holds/hold";
 import { recordMadeHost } from "../../../core/inventory/host-record";
-import { expiryOf, inventory, type KnownCluster } from "../../../core/inventory/known-clusters";
+import { expiryOf, inventory, type KnownCluster, knownOf } from "../../../core/inventory/known-clusters";
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
 import { extendCluster, keepCluster } from "../../../core/inventory/lease";
 import { listClusters } from "../../../core/inventory/list-clusters";
@@ -25,8 +25,10 @@ import { ownershipIn } from "../../../core/plan/identity";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { localBackend } from "../../../core/pulumi/backend-choice";
 import { ownProcess } from "../../../core/system/process-name";
-import { localEngine, useFakeMachines } from "../fake-machines";
+import { type FakeObject, localEngine, useFakeMachines } from "../fake-machines";
 import * as c from "./fixtures";
+import { findCluster, usable } from "../../../core/inventory/find-cluster";
+import { LABEL } from "../../../core/plan/labels";
 
 const soon = "2998-01-01T00:00:00.000Z";
 const expired = c.planOf({ expires: c.past });
@@ -232,6 +234,39 @@ describe("the clusters that this machine knows", () => {
     assert.deepEqual(machines.logins, []);
   });
 
+  it("describe a colleague's cluster by what its hosts show, which is newer than its plan", async () => {
+    const [h1, h2] = sshHostsOf(remote);
+    machines.addStack("c", c.stateOf({ ...remote, hosts: [h1!, { ...h2!, machine: "m" }] } as ClusterPlan));
+    const lease = (kind: string): FakeObject => ({
+      kind: "volume",
+      id: kind,
+      name: kind,
+      labels: { ...remote.labels, [LABEL.lease]: kind, [LABEL.expires]: soon },
+    });
+    machines.engines.h1 = [...c.objectsOf(remote, "h1"), lease("kept"), lease("extended")];
+    const expected = {
+      target: "gcp",
+      expires: soon,
+      kept: true,
+      extended: true,
+      here: false,
+      stack: false,
+      containers: 3,
+    };
+    assert.deepEqual(pick(knownOf(await usable(await findCluster("c"))), expected), expected);
+    machines.silent = ["h1", "h2"];
+    machines.record(c.recordOf(remote, { extended: c.future }));
+    const recorded = { expires: c.future, stack: true };
+    assert.deepEqual(pick(knownOf(await usable(await findCluster("c"))), recorded), recorded);
+  });
+
+  it("are on this engine if it has their objects, even if their record names none", async () => {
+    deploy(expired, { engine: undefined });
+    assert.match(await verdict(), /^true/);
+    machines.engines = {};
+    assert.match(await verdict(), /^false: it may run on another Docker engine/);
+  });
+
   it("are listed with a colleague's, without one that was removed by hand, and with what could not be read", async () => {
     machines.logIn(c.team);
     deploy(c.planOf({}, { name: "by-hand" }));
@@ -286,6 +321,25 @@ describe("the clusters that this machine knows", () => {
     assert.match(await verdict(), /^true/);
   });
 
+  it("are no garbage if their stack is missing and may protect them", async () => {
+    machines.engines.local = c.objectsOf(expired);
+    machines.record(c.recordOf(expired));
+    assert.match(await verdict(), /^false: it expired .*but its stack was not found/);
+    machines.addStack("c", c.stateOf(expired));
+    const decision = await confirmGarbage((await inventory())[0]!);
+    assert.equal(decision.kind === "judged" && decision.found.stored.plan?.cluster, "c");
+  });
+
+  it("are not searched for among a program's stacks if they are a test's, or warm", async () => {
+    machines.enterProject("infra");
+    machines.unreadable = ["c"];
+    machines.engines.local = c.objectsOf(c.planOf({ expires: c.past, owner: "1.1@elsewhere" }));
+    assert.match(await verdict(), /^true/);
+    machines.engines.local = c.objectsOf(c.planOf({ creator: undefined }));
+    writeWarm(warmRecord("in-use"));
+    assert.match(await verdict(), /^true: it was warm/);
+  });
+
   it("are garbage without a record only if they are a run's, or their stack is found", async () => {
     machines.logIn(c.team);
     machines.unreadable = [c.team];
@@ -316,10 +370,43 @@ describe("the clusters that this machine knows", () => {
     assert.deepEqual(pick(readRecord("c"), recorded), recorded);
   });
 
+  it("get a lease of its own for each later time, because a volume's labels cannot change", async () => {
+    deploy(c.planOf({ id: undefined, expires: c.past }));
+    await keepCluster("c", {});
+    await extendCluster("c", soon);
+    await extendCluster("c", c.future);
+    const leases = machines.engines.local!.filter(({ labels }) => LABEL.lease in labels);
+    assert.deepEqual(
+      leases.map(({ kind, name }) => `${kind} ${name}`),
+      ["volume c-kept", "volume c-until-29980101000000000", "volume c-until-29990101000000000"],
+    );
+    assert.ok(leases.every(({ labels }) => !(LABEL.id in labels)));
+    assert.ok(machines.dockerCalls.every((call) => call.startsWith("local: volume create")));
+  });
+
+  it("are not extended during their removal, nor through another cluster", async () => {
+    machines.engines.local = c.objectsOf(c.planOf({ expires: c.past }, { name: "b" }));
+    await assert.rejects(extendCluster("c", soon), /there is no cluster c/);
+    machines.record(c.recordOf(expired));
+    machines.engines.local = c.objectsOf(c.planOf({ id: c.theirId, expires: c.past }));
+    await assert.rejects(extendCluster("c", soon), /belongs to another stack/);
+    using _hold = holdCluster("c", "removal");
+    await assert.rejects(extendCluster("c", soon), /in use .* for its removal/);
+  });
+
+  it("can be extended by a colleague, or beside an update", async () => {
+    machines.addStack("c", c.stateOf(remote));
+    machines.engines.h1 = c.objectsOf(remote, "h1");
+    using _hold = holdCluster("c", "update");
+    assert.equal(await extendCluster("c", soon), soon);
+    machines.record(c.recordOf(remote, { hostsFrom: "of-a-colleague" }));
+    assert.equal(await extendCluster("c", c.future), c.future);
+  });
+
   it("get no expiry from an extension if they have none", async () => {
     deploy(c.planOf());
     assert.equal(await extendCluster("c", soon), undefined);
-    assert.equal((await inventory())[0]?.expires, undefined);
+    assert.deepEqual([(await inventory())[0]?.expires, machines.dockerCalls], [undefined, []]);
   });
 
   it("can be extended without their stack, but not if nothing shows them", async () => {

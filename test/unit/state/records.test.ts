@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import type { ClusterSpec } from "../../../core/config/spec";
 import {
   changeRecord,
@@ -21,6 +21,7 @@ import { removeStackFolder, stackFolder } from "../../../core/pulumi/stack-folde
 import { useFakeMachines } from "../fake-machines";
 import { sshTarget } from "../fixtures";
 import * as c from "./fixtures";
+import { readHostRecord } from "../../../core/engine/ssh/stored-login";
 
 describe("a cluster's record", () => {
   const machines = useFakeMachines();
@@ -100,6 +101,15 @@ describe("a cluster's record", () => {
     useBackend("c", c.team);
     recordStack("c", ownership);
     assert.deepEqual([readRecord("c")?.backend, readRecord("c")?.stack], ["local", undefined]);
+  });
+
+  it("changes only what it is asked to", () => {
+    record();
+    const before = readRecord("c");
+    changeRecord("c", { applied: true });
+    assert.deepEqual(readRecord("c"), { ...before, applied: true });
+    mkdirSync(`${stackFolder("c")}/stack.json`);
+    assert.throws(() => recordStack("c", ownership), /EISDIR/);
   });
 
   it("does not come back once its cluster is removed", () => {
@@ -188,6 +198,15 @@ describe("a cluster's recorded hosts", () => {
     assert.equal(keys(), "h1,h3");
   });
 
+  it("can be forgotten or dropped before an update has written them down", () => {
+    inState(h1, h2, h3);
+    hosts.forgetHosts("c", ["h1"]);
+    assert.equal(keys(), "h2,h3");
+    inState(h1, h2, h3);
+    hosts.keepHosts("c", [h2.ip]);
+    assert.equal(keys(), "h2");
+  });
+
   it("keep this machine's login only while it leads to the same machine, and its key exists", () => {
     const identity = machines.write("key", "");
     const withKey = (file: string): SshHostPlan => ({ ...h1, login: { ...h1.login, identity: file } });
@@ -207,7 +226,10 @@ describe("a cluster's recorded hosts", () => {
       ({ ...host, login: { ...host.login, stored: { cluster: "c", stack: "c" } } }) as SshHostPlan;
     hosts.recordHosts(withHosts(borrowed(h1), borrowed(h2), h3));
     inState(borrowed(h1), h3);
-    assert.equal(keys(), "h1,h3");
+    assert.deepEqual(
+      readHostRecord("c").map(({ key }) => key),
+      ["h1", "h3"],
+    );
   });
 
   it("give an old plan the new address of a host, until it returns to the old one", () => {

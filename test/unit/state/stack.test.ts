@@ -119,6 +119,49 @@ describe("the backends in which a stack is searched", () => {
     assert.equal(await located(), `c in ${c.team} and ours`);
   });
 
+  it("give the only stack of that name in Pulumi Cloud, or the default organization's, and never guess", async () => {
+    const inCloud = (): Promise<string> => located({ url: c.cloud });
+    assert.equal(await inCloud(), "absent");
+    machines.addStack("acme/mesos-matrix/c", state, c.cloud);
+    assert.deepEqual([await inCloud(), machines.warnings], [`acme/mesos-matrix/c in ${c.cloud}`, []]);
+    machines.addStack("other/mesos-matrix/c", state, c.cloud);
+    const several = "several organizations have a stack c: acme/mesos-matrix/c, other/mesos-matrix/c";
+    assert.deepEqual(await locateStack("c", { url: c.cloud }), {
+      kind: "unknown",
+      why: `${several}\nchoose one with PULUMI_STACK=acme/mesos-matrix/c`,
+    });
+    machines.addStack("jane/mesos-matrix/c", state, c.cloud);
+    assert.equal(await inCloud(), `jane/mesos-matrix/c in ${c.cloud}`);
+    assert.match(
+      machines.warnings.join(),
+      /^several organizations .*\nusing jane\/mesos-matrix\/c; to choose/,
+    );
+    machines.unreadable = ["--show-name"];
+    assert.match(
+      JSON.stringify(await locateStack("c", { url: c.cloud })),
+      /cannot read the stack c .*check your login/,
+    );
+    assert.equal(machines.warnings.length, 1);
+    const lookUps = new Set(machines.pulumiCalls.filter((call) => !call.includes("export")));
+    assert.deepEqual(
+      [...lookUps],
+      [
+        "stack ls --json --fully-qualify-stack-names",
+        "stack --show-name --fully-qualify-stack-names --stack c",
+      ],
+    );
+  });
+
+  it("need no Pulumi for our project's stack in ours, nor for an organization's stack in a bucket", async () => {
+    const folder = machines.enterProject("mesos-matrix");
+    machines.addStack("c", state);
+    assert.equal(await located({ folder }), `c in ${localBackend()}`);
+    assert.deepEqual(await locateStack("acme/c", { url: c.team }), { kind: "absent" });
+    assert.deepEqual(machines.pulumiCalls, []);
+    assert.deepEqual(await locateStack("Not_a.Cluster", { folder }), { kind: "absent" });
+    assert.equal(machines.pulumiCalls.length, 1);
+  });
+
   it("do not let a namesake in another organization replace a recorded stack, or an unreadable one", async () => {
     const recorded = "acme/mesos-matrix/c";
     const query: StackQuery = {
@@ -225,6 +268,33 @@ describe("the commands that change a stack", () => {
     assert.deepEqual(await stacks.exportState("c"), { version: 3, deployment: state });
   });
 
+  it("point a command at this installation if its helper program is gone", async () => {
+    const interpreter = ["/gone/node", "/gone/dist/core/readiness/main.js"];
+    const old = { resources: [c.resource("command:local:Command", "c/ready", { inputs: { interpreter } })] };
+    useBackend("c", c.team);
+    machines.addStack("c", old, c.team);
+    await stacks.followMovedHelpers({ name: "c", state: old });
+    assert.deepEqual(machines.pulumiCalls, ["stack export --stack c", "stack import --stack c"]);
+    const [command] = (await stacks.exportState("c")).deployment.resources!;
+    assert.deepEqual(command?.inputs?.interpreter, [
+      process.execPath,
+      require.resolve("../../../core/readiness/main"),
+    ]);
+  });
+
+  it("may cancel a dead process's lock on the CLI's stack, but never on a program's", async () => {
+    inBackend("a bucket");
+    stub("core/pulumi/stack-lock", "withStackLock", (_: string, _run: unknown, cancel: () => unknown) =>
+      cancel(),
+    );
+    await stacks.restoreState(known);
+    await stacks.restoreState({
+      ...known,
+      program: { folder: machines.enterProject("mesos-matrix"), project: "mesos-matrix", stack: "c" },
+    });
+    assert.deepEqual(machines.pulumiCalls, ["cancel --yes --stack c", "stack import --stack c"]);
+  });
+
   it("edit a program's stack in its own project, without creating a folder for it", async () => {
     const program = { folder: machines.enterProject("infra"), project: "infra", stack: "dev" };
     useBackend("c", c.team);
@@ -263,6 +333,31 @@ describe("reading a backend in a folder", () => {
     assert.deepEqual(await stacks.readStack("c", url), { kind: "found", state });
     useBackend("c", url);
     assert.equal(stacks.privateState("c"), undefined);
+  });
+
+  it("offers the newest intact copy of a state that was cut off, or else an empty one", async () => {
+    const base = "mesos-matrix/pulumi/.pulumi";
+    const copy = (name: string, latest: object): string =>
+      machines.write(`${base}/backups/mesos-matrix/c/${name}`, { checkpoint: { latest } });
+    machines.write(`${base}/stacks/mesos-matrix/c.json`, "{");
+    stub("core/engine/program", "runProgram", () =>
+      Promise.resolve({ code: 255, stderr: "error: unexpected end of JSON input" }),
+    );
+    assert.deepEqual(await stacks.readStack("c", localBackend()), {
+      kind: "found",
+      state: {},
+      copy: { file: undefined },
+    });
+    const newest = { manifest: { time: c.future } };
+    const file = copy("1.json", newest);
+    copy("2.json", { manifest: { time: c.past } });
+    copy("3.json", {});
+    assert.deepEqual(await stacks.readStack("c", localBackend()), {
+      kind: "found",
+      state: newest,
+      copy: { file },
+    });
+    assert.equal((await stacks.readStack("c", c.team)).kind, "unknown");
   });
 
   it("offers no copy of a damaged state if Pulumi fails for another reason", async () => {
