@@ -56,6 +56,10 @@ async function main(args) {
 async function tryMutants(tester, file, mutants, statuses) {
   const reload = [...new Set(mutants.map(({ module }) => module))];
   const baseline = await tester.run({ file, reload, isBaseline: true }, 600);
+  if (baseline.end === "timed out") {
+    console.error(`${file} timed out without a mutant, so it kills none`);
+    return;
+  }
   if (baseline.end !== "passed")
     throw new Error(`${file} ${baseline.end} without a mutant\n${baseline.failure ?? ""}`);
   const covered = mutants.filter(({ id }) => id in baseline.coverage);

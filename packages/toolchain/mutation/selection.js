@@ -20,9 +20,11 @@ function selectModules(args) {
     modules.map((module) => {
       requireFile(module);
       const importers = unitTests.filter(({ imports }) => imports.includes(module)).map(({ file }) => file);
-      const named = listed.get(module) ?? [];
+      const line = listed.get(module) ?? [];
+      const named = line.filter((place) => !place.startsWith("-"));
       const first = named.filter((place) => place.endsWith(".ts"));
-      return [module, [...new Set([...first, ...importers, ...named, ...addedTests].flatMap(testsAt))]];
+      const all = new Set([...first, ...importers, ...named, ...addedTests].flatMap(testsAt));
+      return [module, [...all].filter((file) => !line.includes(`-${file}`))];
     }),
   );
 }

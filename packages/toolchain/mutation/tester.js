@@ -6,11 +6,14 @@ const { nodeBinary } = require("../../../core/launch/layout");
 
 /** @typedef {import("./worker").Outcome} Outcome */
 
+const runsPerWorker = 1000;
+
 /** Runs tests in one worker process, and replaces it if a mutant makes it hang or exit. */
 class Tester {
   /** @type {import("node:child_process").ChildProcess | undefined} */
   #worker;
   #compiled;
+  #runs = 0;
 
   /** @param {Record<string, string>} compiled the instrumented modules */
   constructor(compiled) {
@@ -19,6 +22,8 @@ class Tester {
 
   /** @param {import("./worker").Request} request @param {number} timeout in seconds @returns {Promise<Outcome>} */
   async run(request, timeout) {
+    // A module that is loaded again leaves its old copy in memory.
+    if (++this.#runs % runsPerWorker === 0) this.stop();
     if (this.#worker?.connected !== true) {
       this.stop();
       this.#worker = fork(path.join(__dirname, "worker.js"), { execPath: nodeBinary(), stdio: "ignore" });
