@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
+import * as path from "node:path";
 import { CommanderError } from "commander";
 import { parse } from "yaml";
 import { program } from "../../../automation/cli/program";
 import { parseCluster } from "../../../core/config/cluster-file";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import type { ComposeProject } from "../../../core/config/compose/request";
-import { stackKey } from "../../../core/config/load";
+import { clusterReader, stackKey } from "../../../core/config/load";
 import { parseMatrix } from "../../../core/config/matrix";
 import { codeBlocks, inlineCode, pages, read } from "../../helpers/docs/pages";
+import { root } from "../../helpers/harness";
 
 describe("examples/ci/gitlab-docker.yml", () => {
   it("installs mesos-matrix with the lines in docs/ci.md", () => {
@@ -102,7 +104,10 @@ function problemsOf(block: string): string[] {
   try {
     const reviews =
       whole.kind === "Matrix"
-        ? parseMatrix(file, "block", { compose: oneService }).cells
+        ? parseMatrix(file, "block", {
+            compose: oneService,
+            readCluster: clusterReader(path.join(root, "block")),
+          }).cells
         : [reviewCluster(parseCluster(file, "block", { defaultName: "block" }))];
     // An example cannot settle a warning that depends on the host, such as on its version of cgroups.
     return reviews

@@ -56,6 +56,7 @@ describe("report file reading and writing", () => {
     // The file is sparse, so it takes no space.
     truncateSync(path.join(folder, "report.json"), 256 * 2 ** 20 + 1);
     assert.match(refusal(), /is larger than 256 MiB[^]*split the matrix/);
+    assert.doesNotMatch(refusal(), /readable/);
   });
 
   it("regenerates all five report files identically from report.json", () => {
