@@ -112,6 +112,15 @@ describe("the work_dirs of a cluster", () => {
     assert.deepEqual(existingWorkDirs({ plan, applied: undefined, unknown: [] }), { "agent-1-work": "new" });
   });
 
+  for (const [unknown, name] of [
+    [[], "kept"],
+    [["volume agent-1-work"], "new"],
+  ] as const)
+    it(`have the ${name} name after an unfinished update that touched ${unknown.length} volumes`, () => {
+      const found = existingWorkDirs({ plan: renamed(agents(1)), applied: agents(1), unknown });
+      assert.deepEqual(found, { "agent-1-work": name });
+    });
+
   it("get a new ending only for the agents that have outgrown them", () => {
     const found = withEmptyWorkDirs({ "agent-1-work@h": "c-agent-1-work-abc", "agent-2-work": "kept" }, [
       "agent-9",

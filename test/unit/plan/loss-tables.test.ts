@@ -588,6 +588,19 @@ describe("the impact of a whole update", () => {
     assert.doesNotMatch(lost(on(1, 3)), /loses [^(]*marathon-state/);
   });
 
+  it("puts neither other tasks nor Marathon's state at risk for the wrong store", () => {
+    const marathon = { marathon: { version: "1.8.222" } };
+    assert.doesNotMatch(Object.values(impacts(db(), db({ command: ["x"] }))).join(), /tasks/);
+    const lost = Object.values(impacts({ ...marathon, ...volatile({}) }, { ...marathon, ...restart })).join();
+    assert.match(lost, /loses registry/);
+    assert.doesNotMatch(lost, /loses [^(]*marathon-state/);
+  });
+
+  it("names the host of each loss as the user's file does", () => {
+    const hosts = lossesOfRemoval(planOf(on(1, 2)), "down").map(({ host }) => host);
+    assert.deepEqual([...new Set(hosts)], ["192.0.2.1", undefined, "192.0.2.2"]);
+  });
+
   it("follows from the operations if no setting changes", () => {
     const operations = [{ kind: "container", key: "agent-1", operation: "replace" }] as const;
     assert.deepEqual(lines(impactOfOperations(planOf(agent()), operations)), [

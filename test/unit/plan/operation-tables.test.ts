@@ -223,6 +223,15 @@ describe("the operations between two plans", () => {
       assert.deepEqual(found, expected);
     });
 
+  it("replace a container if one of its two volumes is replaced", () => {
+    const plan = planOf({ containers: { db: { image: "x", volumes: ["rows:/a", "logs:/b"] } } });
+    const volumes = plan.volumes.map((one) => (one.key === "volume-logs" ? { ...one, name: "new" } : one));
+    assert.deepEqual(
+      operationsBetween(plan, { ...plan, volumes }).map(({ key }) => key),
+      ["volume-logs", "db", "ready"],
+    );
+  });
+
   it("include those on apps", () => {
     const marathon = (...ids: string[]) =>
       planOf({ marathon: { version: "1.8.222" }, apps: ids.map((id) => ({ id, cmd: "true" })) });

@@ -7,7 +7,7 @@ import * as signatures from "../../../automation/clusters/warm/signature";
 import { getCluster } from "../../../automation/runs/cell/cluster";
 import { waitForTurn } from "../../../automation/runs/cell/wait-for-turn";
 import * as apps from "../../../core/change/apps";
-import { bare, cellWith, interrupted, useCells } from "./cell-scene";
+import { bare, cellWith, interrupted, useCells, withContainer } from "./cell-scene";
 
 const ready = { kind: "ready" } as const;
 const notReady = (message: string) => ({ kind: "not-ready", message }) as const;
@@ -58,6 +58,31 @@ describe("a cell's cluster", () => {
       const state = `${cell.isTestable ? "testable" : ""}${cell.isUnused ? "unused" : ""}`;
       assert.deepEqual([cell.up, state, done.join(", ")], [up, expected, calls]);
     });
+
+  it("is recorded while it gets ready, and has the plan that its creation ended with", async () => {
+    const done: string[] = [];
+    mock.method(
+      updates,
+      "bringUp",
+      async (_: unknown, options: Record<string, (...args: unknown[]) => void>) => {
+        assert.equal(options.startsContainers, true);
+        options.onReplanned!({ after: withContainer });
+        for (const phase of ["images", "ready"]) options.onProgress!(phase, "");
+        return broken;
+      },
+    );
+    const context = cellWith({ progress: (phase: string) => done.push(phase) });
+    const recorder = {
+      attach: (plan: object) => done.push(plan === withContainer.plan ? "record" : "record the old plan"),
+    };
+    const cell = await getCluster(
+      context.job,
+      { filter: context.secrets, context } as never,
+      recorder as never,
+    );
+    assert.equal(cell.plan, withContainer.plan);
+    assert.deepEqual(done, ["create", "images", "record", "ready"]);
+  });
 });
 
 describe("a cluster that waits for its turn", () => {

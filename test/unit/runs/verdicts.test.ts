@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import type { CellResult } from "../../../automation/report/run-report";
+import { mergeReports } from "../../../automation/runs/results/merge";
 import {
+  afterRetries,
   combineAttempts,
   hadFramework,
   isMoot,
@@ -12,7 +14,7 @@ import {
   runExitCode,
 } from "../../../automation/runs/results/verdicts";
 import type { RuleNote } from "../../../core/config/spec";
-import { cellResult } from "../report/fixtures";
+import { cellResult, runReport } from "../report/fixtures";
 
 /** @param text such as `failed 5` */
 function cell(text: string, more: Partial<CellResult> = {}): CellResult {
@@ -132,6 +134,7 @@ describe("a cell with several attempts", () => {
 
   it("is its only attempt, and needs one", () => {
     assert.equal(combineAttempts([first], true), first);
+    assert.equal(afterRetries(cell("passed 0"), [], true).verdict, "passed");
     assert.throws(() => combineAttempts([], true), /without an attempt/);
   });
 });
@@ -160,5 +163,53 @@ describe("a cell next to one that had a framework", () => {
     );
     assert.deepEqual(judgeContact(judged, true, false), judged);
     assert.match(judgeContact(cell("passed 0", { contact: "none" }), true, false).reason, /tests$/);
+  });
+});
+
+describe("the verdicts of merged shards", () => {
+  const shard = (index: number, own: Partial<CellResult>, more: object = {}) => {
+    const cells = [cellResult({ index, displayName: `cell=${index}`, ...own })];
+    return { folder: `shard-${index}`, report: runReport([], { cells, total: 2, ...more }) };
+  };
+
+  for (const [policy, exitCode] of [
+    [{}, 0],
+    [{ strict: true }, 5],
+    [{ untested: "fail" }, 5],
+  ] as const)
+    it(`end with ${exitCode} for an untested cell if the other shard had ${JSON.stringify(policy)}`, () => {
+      const merged = mergeReports(
+        [shard(0, { contact: "none" }), shard(1, { contact: "framework" }, policy)],
+        "out",
+      );
+      assert.deepEqual([merged.cells[0]?.untested, merged.exitCode], [true, exitCode]);
+    });
+
+  it("keep the result of a sweep from the shard that ran it", () => {
+    const sweep = { displayName: "sweep", sweep: true, verdict: "failed", exitCode: 5 } as const;
+    const shards = [shard(0, { ...sweep, reason: "ran" }), shard(1, { ...sweep, started: null })];
+    assert.deepEqual(
+      mergeReports(shards, "out").cells.map(({ reason }) => reason),
+      ["ran"],
+    );
+  });
+
+  it("are refused if two different cells have one index", () => {
+    assert.throws(
+      () => mergeReports([shard(0, {}), shard(0, { displayName: "other" })], "out"),
+      /which is in shard-0 too/,
+    );
+  });
+
+  it("come with the longest time for images, and the earlier of two equal ones", () => {
+    const times = [
+      [1, "a"],
+      [3, "c"],
+      [3, "b"],
+      [2, "a"],
+    ] as const;
+    const shards = times.map(([seconds, started], i) => shard(i, {}, { images: { seconds, started } }));
+    for (const order of [shards, shards.toReversed()])
+      assert.deepEqual(mergeReports(order, "out").images, { seconds: 3, started: "b" });
   });
 });
