@@ -203,6 +203,40 @@ describe("the draft for a cluster on hosts", () => {
   });
 });
 
+describe("the nodes that have lost their data", () => {
+  const first = planOf(onHosts(1, 2, 3));
+  const ip = (n: number): string => `192.0.2.${n}`;
+  const ofThird = ["zookeeper-3", "master-3", "agent-3"];
+
+  function lost(settings: object, { inStack = [1, 2, 3], reinstalled = [] as number[] } = {}): string[] {
+    const remote = unresolvedInputs(specOf(settings), undefined, first).remote!;
+    const hosts = remote.hosts.map((host) => {
+      const volumes = first.volumes.filter((one) => one.host === host.name).map(({ name }) => name);
+      return { ...host, volumes: reinstalled.map(ip).includes(host.ip) ? [] : volumes };
+    });
+    return lostNodes(deployedWith(first, { hosts: inStack.map(ip) }), { ...remote, hosts });
+  }
+
+  it("are those of a reinstalled host", () => {
+    assert.deepEqual(lost(onHosts(1, 2, 3)), []);
+    assert.deepEqual(lost(onHosts(1, 2, 3), { reinstalled: [3] }), ofThird);
+  });
+
+  it("are those of an unlisted host only once it is forgotten", () => {
+    assert.deepEqual(lost(onHosts(1, 2, 4)), []);
+    assert.deepEqual(lost(onHosts(1, 2, 4), { inStack: [1, 2] }), ofThird);
+  });
+
+  it("stop an update if they are a majority", () => {
+    const deployed = deployedWith(first);
+    const keys = lost(onHosts(1, 2, 4), { inStack: [1, 2], reinstalled: [2] });
+    assert.match(
+      draftRefusal(deployed, draft(onHosts(1, 2, 4), { deployed }), keys) ?? "",
+      /nothing changed[^]*only master-1 of 3 masters still has its data/,
+    );
+  });
+});
+
 describe("the finished plan", () => {
   const settings = (resources: string, cmd = "sleep 1"): object => ({
     agents: [{ count: 2, resources }],

@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { againstSpec } from "../../../automation/preview/against-spec";
-import { draftRefusal, lostNodes } from "../../../core/plan/draft";
 import type { ClusterSpec, Placement, SshTarget } from "../../../core/config/spec";
 import { placements } from "../../../core/config/targets/agent-placement";
 import { buildHost } from "../../../core/config/targets/target";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import type { PlanChanges } from "../../../core/plan/changes/types";
 import { planCluster } from "../../../core/plan/cluster";
-import type { Deployed } from "../../../core/plan/cluster-change";
 import { moveRefusal } from "../../../core/plan/hosts/moves";
 import { withLivingContainers } from "../../../core/plan/living-containers";
 import { logicalName } from "../../../core/plan/logical-names";
@@ -167,51 +165,6 @@ describe("a change of hosts", () => {
     const remarks = (after: Settings): string => againstSpec(specOf(three), specOf(after)).remarks.join();
     assert.match(remarks(on(2, 3, 4)), /assumes that the nodes are where/);
     assert.doesNotMatch(remarks(on(3, 2, 1)), /assumes/);
-  });
-});
-
-describe("the nodes that have lost their data", () => {
-  const first = planOf(three);
-  const ip = (n: number): string => `192.0.2.${n}`;
-  const ofThird = ["zookeeper-3", "master-3", "agent-3"];
-
-  function lost(settings: Settings, { inStack = [1, 2, 3], reinstalled = [] as number[] } = {}): string[] {
-    const remote = unresolvedInputs(specOf(settings), undefined, first).remote!;
-    const hosts = remote.hosts.map((host) => {
-      const volumes = first.volumes.filter((one) => one.host === host.name).map(({ name }) => name);
-      return { ...host, volumes: reinstalled.map(ip).includes(host.ip) ? [] : volumes };
-    });
-    const deployed: Deployed = {
-      plan: first,
-      applied: first,
-      attempted: undefined,
-      ownership: undefined,
-      hosts: inStack.map(ip),
-      unknown: [],
-      doubts: [],
-      interrupted: false,
-    };
-    const keys = lostNodes(deployed, { ...remote, hosts });
-    const refusal = draftRefusal(deployed, planOf(settings, first), keys);
-    if (refusal !== undefined) throw new Error(refusal);
-    return keys;
-  }
-
-  it("are those of a reinstalled host", () => {
-    assert.deepEqual(lost(three), []);
-    assert.deepEqual(lost(three, { reinstalled: [3] }), ofThird);
-  });
-
-  it("are those of an unlisted host only once it is forgotten", () => {
-    assert.deepEqual(lost(on(1, 2, 4)), []);
-    assert.deepEqual(lost(on(1, 2, 4), { inStack: [1, 2] }), ofThird);
-  });
-
-  it("stop an update if they are a majority", () => {
-    assert.throws(
-      () => lost(on(1, 2, 4), { inStack: [1, 2], reinstalled: [2] }),
-      /nothing changed[^]*only master-1 of 3 masters still has its data/,
-    );
   });
 });
 
