@@ -10,7 +10,7 @@ import { LocalLink } from "../../core/engine/local-link";
 import { isRouted } from "../../core/engine/routed";
 import { LABEL } from "../../core/plan/labels";
 import { Addresses } from "../../core/plan/subnet";
-import { waitFor } from "../../core/base/wait";
+import { waitUntil } from "../../core/base/wait";
 import { prepareAccess } from "../../core/checks/engine-access";
 import { throwIfRefused, reviewForLocalEngine } from "../../core/checks/engine-review";
 import { chooseSubnet } from "../../core/checks/subnet";
@@ -118,10 +118,11 @@ async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Pr
     if (route === undefined) return `the container is ${state?.status ?? "gone"}`;
     return httpGet(route, "/").then(({ body }) => body.trim(), failureMessage);
   };
-  const { value: answer } = await waitFor(
-    () => query().then((value) => ({ state: value === token ? "ready" : "waiting", value })),
-    { timeoutSeconds: answerSeconds, pauseMilliseconds: 200, signal: work.signal },
-  ).finally(() => link.close());
+  const { value: answer } = await waitUntil(query, (value) => value === token, {
+    timeoutSeconds: answerSeconds,
+    pauseMilliseconds: 200,
+    signal: work.signal,
+  }).finally(() => link.close());
   if (answer !== token)
     throw new Error(
       `${address}:${port} did not answer (${answer})\nallow ${subnet} in your firewall or VPN client`,

@@ -6,6 +6,7 @@ import { newOwnership } from "../../core/inventory/ownership";
 import { cellName } from "../../core/system/names";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 import { count } from "../../core/base/text";
+import { delegateRemoval } from "../worker/delegate-removal";
 
 /** The module that creates the cloud machines. Tests may substitute a different module. */
 export const hostsProgram = path.join(__dirname, "..", "..", "components", "hosts", "declare-machines.js");
@@ -78,13 +79,9 @@ export async function removePools(
       }
       if (giveUp.aborted) return [`the machines of ${name} (remove them with: mesos-matrix down ${name})`];
       say(`removing the machines of ${name}`);
-      const worker = startWorker({ kind: "down", name, forget: [] }, ({ text }) => {
-        if (text !== "") say(text);
-      });
-      const end = await withSignalForwarding(worker, { signal: new AbortController().signal, giveUp });
-      return "answer" in end
-        ? [...end.answer.left]
-        : [`the machines of ${name} (${end.died}; remove them with: mesos-matrix down ${name})`];
+      const ifDied = (how: string): string =>
+        `the machines of ${name} (${how}; remove them with: mesos-matrix down ${name})`;
+      return [...(await delegateRemoval(name, {}, { giveUp, working: say }, ifDied)).left];
     });
   return (await Promise.all(left)).flat();
 }

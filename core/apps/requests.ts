@@ -1,4 +1,4 @@
-import { waitFor } from "../base/wait";
+import { waitUntil } from "../base/wait";
 import type { MarathonAnswer, MarathonClient } from "./client";
 
 /** Thrown if Marathon rejects an app or the app does not become healthy in time. The message is shown to the user. */
@@ -21,11 +21,9 @@ export async function request(
   path: string,
   body?: unknown,
 ): Promise<MarathonAnswer> {
-  const { ended, value } = await waitFor(
-    async () => {
-      const answer = await tryRequest(client, method, path, body);
-      return { state: answer instanceof Error || answer.status >= 500 ? "waiting" : "ready", value: answer };
-    },
+  const { ended, value } = await waitUntil(
+    () => tryRequest(client, method, path, body),
+    (answer) => !(answer instanceof Error) && answer.status < 500,
     { timeoutSeconds: answerSeconds, pauseMilliseconds },
   );
   if (ended === "ready" && !(value instanceof Error)) return value;

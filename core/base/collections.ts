@@ -46,3 +46,8 @@ export class Newest<T> {
     return Math.max(0, this.#count - this.most);
   }
 }
+
+/** Returns 1, 2, ... up to the count. */
+export function numbers(count: number): number[] {
+  return Array.from({ length: count }, (_, i) => i + 1);
+}

@@ -41,6 +41,18 @@ export async function waitFor<T>(
   }
 }
 
+/** Like `waitFor`, for a value that is either good or not yet good. */
+export function waitUntil<T>(
+  read: () => T | Promise<T>,
+  isGood: (value: T) => boolean,
+  options: WaitOptions,
+): Promise<WaitResult<T>> {
+  return waitFor(async () => {
+    const value = await read();
+    return { state: isGood(value) ? "ready" : "waiting", value };
+  }, options);
+}
+
 /**
  * A slow poll means a busy node or machine, and more polls would slow down the very thing that they wait for. So polling
  * takes only a tenth of the time, unless that would need more than four times the usual pause.

@@ -1,5 +1,5 @@
 import { downLinesNow } from "../checks/stopped-nodes";
-import { PreconditionError } from "../base/errors";
+import { PreconditionError, refuseWith } from "../base/errors";
 import { located } from "../inventory/host-addresses";
 import type { ClusterChange } from "../plan/cluster-change";
 import { proveReady } from "../readiness/prove";
@@ -28,8 +28,7 @@ export async function finishUpdate(
       throw new PreconditionError([end.message, ...(await downLinesNow(cluster, readiness))].join("\n"));
     // An update that changes an app must not wait for its old definition to become healthy.
     const changesApps = change.diff.operations.some(({ kind }) => kind === "app");
-    const problem = changesApps ? undefined : await sendLostApps(change.after, onProgress);
-    if (problem !== undefined) throw new PreconditionError(problem);
+    refuseWith(changesApps ? undefined : await sendLostApps(change.after, onProgress));
   }
   await settleAgents(change, { onProgress });
 }

@@ -3,7 +3,7 @@ import { withHosts } from "../engine/hosts";
 import { marathonFrameworkName } from "../plan/containers/marathon";
 import type { ClusterPlan } from "../plan/types";
 import { observe } from "../readiness/observe";
-import { waitFor } from "../base/wait";
+import { waitUntil } from "../base/wait";
 import { dnsSettings } from "../plan/node-settings";
 
 /** The default refresh interval of Mesos-DNS and an extra grace period, both in seconds. */
@@ -50,11 +50,9 @@ export async function waitForNames(
   const refresh = Number(dnsSettings(plan)?.refreshSeconds ?? defaultRefresh);
   say(`waiting for Mesos-DNS, which polls for apps every ${refresh} s (mesosDns.config.refreshSeconds)`);
   const outcome = await withHosts(readiness.hosts, (links) =>
-    waitFor(
-      async () => {
-        const unmet = (await observe({ ...readiness, nodes }, links, signal)).flatMap((one) => one.unmet);
-        return { state: unmet.length === 0 ? "ready" : "waiting", value: unmet };
-      },
+    waitUntil(
+      async () => (await observe({ ...readiness, nodes }, links, signal)).flatMap((one) => one.unmet),
+      (unmet) => unmet.length === 0,
       { timeoutSeconds: Math.min(refresh + grace, timeoutSeconds), pauseMilliseconds: 500, signal },
     ),
   );

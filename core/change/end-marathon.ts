@@ -12,7 +12,7 @@ import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { askNode, findLeader, queryTarget } from "../readiness/ask";
 import type { NodeObservation } from "../readiness/observation";
 import { observeContainers } from "../readiness/observe";
-import { waitFor } from "../base/wait";
+import { waitUntil } from "../base/wait";
 import { electionWait, type StepOptions } from "./step";
 
 interface ListedFramework {
@@ -39,11 +39,9 @@ export async function endMarathon(
   await withHosts(
     readiness.hosts,
     async (links) => {
-      const { value: leader } = await waitFor(
-        async () => {
-          const value = await findLeader(readiness, links, work.signal);
-          return { state: value === undefined ? "waiting" : "ready", value };
-        },
+      const { value: leader } = await waitUntil(
+        () => findLeader(readiness, links, work.signal),
+        (found) => found !== undefined,
         { ...electionWait, signal: work.signal },
       );
       if (leader === undefined)

@@ -2,7 +2,7 @@ import type { ClusterPlan } from "../plan/types";
 import { HostError } from "../engine/ssh/link";
 import { withHosts } from "../engine/hosts";
 import { observe } from "../readiness/observe";
-import { waitFor } from "../base/wait";
+import { waitUntil } from "../base/wait";
 import { located } from "../inventory/host-addresses";
 
 /**
@@ -27,11 +27,9 @@ export async function failingNodes(
   const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
   try {
     const { value } = await withHosts(hosts, (links) =>
-      waitFor(
-        async () => {
-          const failing = (await observe({ ...readiness, nodes }, links)).filter(({ healthy }) => !healthy);
-          return { state: failing.length === 0 ? "ready" : "waiting", value: failing };
-        },
+      waitUntil(
+        async () => (await observe({ ...readiness, nodes }, links)).filter(({ healthy }) => !healthy),
+        (failing) => failing.length === 0,
         { timeoutSeconds, pauseMilliseconds },
       ),
     );

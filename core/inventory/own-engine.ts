@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { clientAddress } from "../engine/docker-address";
-import { orUndefined, PreconditionError } from "../base/errors";
+import { orUndefined, PreconditionError, refuseWith } from "../base/errors";
 import { localHost } from "../plan/host-choice";
 import { shellWord } from "../base/shell";
 import { readRecord } from "./cluster-record";
@@ -34,8 +34,7 @@ export function otherEngineOf(
 
 /** @throws PreconditionError if the cluster is on another Docker engine than the selected one */
 export async function requireOwnEngine(name: string): Promise<void> {
-  const problem = await otherEngineProblem(name);
-  if (problem !== undefined) throw new PreconditionError(problem);
+  refuseWith(await otherEngineProblem(name));
 }
 
 export async function otherEngineProblem(name: string): Promise<string | undefined> {

@@ -45,6 +45,7 @@ import { planUserContainers } from "./containers/user-containers";
 import { mesosDnsMasterNames } from "../mesos/services/mesos-dns";
 import { shortDigest } from "../base/short-digest";
 import { crowdedRoles } from "./hosts/crowding";
+import { numbers } from "../base/collections";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */
 export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
@@ -330,10 +331,6 @@ function zkOf(spec: ClusterSpec, places: Places): string {
 /** Builds a ZooKeeper URL from `host:port` addresses. */
 export function zookeeperUrlAt(servers: readonly string[], path: string): string {
   return `zk://${servers.join(",")}${path}`;
-}
-
-function numbers(count: number): number[] {
-  return Array.from({ length: count }, (_, i) => i + 1);
 }
 
 /** The Mesos version that the user has asked for on the masters. */

@@ -1,5 +1,6 @@
 // For files that another process may remove at any moment, or that another user may own.
 import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync, type Stats } from "node:fs";
+import * as path from "node:path";
 import { orUndefined } from "../base/errors";
 import { parseJson } from "../base/json";
 
@@ -26,4 +27,9 @@ export function tryLstat(file: string): Stats | undefined {
 /** Lists a folder in alphabetical order. Unlike `tryReadFolder`, it throws if the folder exists but cannot be read. */
 export function namesIn(folder: string): string[] {
   return existsSync(folder) ? readdirSync(folder).sort() : [];
+}
+
+/** Like `namesIn`, but returns whole paths. */
+export function pathsIn(folder: string): string[] {
+  return namesIn(folder).map((name) => path.join(folder, name));
 }

@@ -6,11 +6,8 @@ import type { ClusterPlan } from "../../../core/plan/types";
 import { containerVariables } from "./container-endpoints";
 import { passwordVariable } from "./credentials";
 import type { Endpoints, ServiceEndpoint } from "./endpoints";
-import {
-  givenVariables,
-  isAddressVariable,
-  optionalVariables,
-} from "../../../core/config/containers/variables";
+import { isAddressVariable, testVariables } from "../../../core/config/containers/variables";
+import { mastersVersion } from "../../../core/plan/cluster";
 
 /** The values of a test's variables that do not come from its cluster. */
 export interface TestIdentity {
@@ -47,7 +44,7 @@ export function clusterVariables(
     MESOS_MATRIX_ZK_SERVERS: endpoints.zookeeper.split("/")[2] ?? "",
     ...(endpoints.dns === undefined ? {} : { MESOS_MATRIX_DNS: reach(endpoints.dns) }),
     ...(endpoints.loadBalancer === undefined ? {} : { MESOS_MATRIX_LB: reach(endpoints.loadBalancer) }),
-    MESOS_MATRIX_MESOS_VERSION: plan.readiness.nodes.find(({ role }) => role === "master")?.version ?? "",
+    MESOS_MATRIX_MESOS_VERSION: mastersVersion(plan),
     ...(marathon === undefined ? {} : { MESOS_MATRIX_MARATHON: `http://${reach(marathon)}` }),
     ...containerVariables(endpoints.containers, reach),
     MESOS_MATRIX_HOST_IP: hostIp,
@@ -62,12 +59,10 @@ export function clusterVariables(
   };
 }
 
-/** Whether a variable is one that we give a test: those that the user's containers can have, and a few more. */
+/** Whether a variable is one that we give a test: about the cluster, about one of the user's containers, or for libmesos. */
 export function isTestVariable(name: string): boolean {
-  const onlyForTests = /^MESOS_MATRIX_(?:CELL|DRILL|OUT|CLUSTER_FILE|PROXY)$/;
   const forLibmesos = /^(?:MESOS_NATIVE_JAVA_LIBRARY$|LIBPROCESS_IP$|LIBPROCESS_SSL_|SSL_ENABLED$)/;
-  const isForContainers = [...givenVariables, ...optionalVariables].includes(name) || isAddressVariable(name);
-  return isForContainers || onlyForTests.test(name) || forLibmesos.test(name);
+  return testVariables.includes(name) || isAddressVariable(name) || forLibmesos.test(name);
 }
 
 /**

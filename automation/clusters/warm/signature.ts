@@ -7,7 +7,7 @@ import type { ClusterPlan } from "../../../core/plan/types";
 import { judge } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import { observe } from "../../../core/readiness/observe";
-import { waitFor } from "../../../core/base/wait";
+import { waitUntil } from "../../../core/base/wait";
 
 export interface ClusterSignature {
   readonly signature: string;
@@ -56,11 +56,9 @@ export async function awaitSignature(
   signal: AbortSignal | undefined,
   mounted?: string[],
 ): Promise<ClusterSignature> {
-  const { value } = await waitFor(
-    async () => {
-      const signed = await signatureOf(plan, mounted);
-      return { state: signed === undefined ? "waiting" : "ready", value: signed };
-    },
+  const { value } = await waitUntil(
+    () => signatureOf(plan, mounted),
+    (signed) => signed !== undefined,
     { timeoutSeconds: plan.readiness.timeoutSeconds, pauseMilliseconds: 200, signal },
   );
   if (value === undefined) throw new Error(`${plan.cluster} did not stay ready`);

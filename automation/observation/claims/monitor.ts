@@ -7,7 +7,7 @@ import { PreconditionError } from "../../../core/base/errors";
 import type { Earlier } from "../../../core/plan/drills/earlier";
 import type { PerformedDrill } from "../../../core/plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../../core/plan/types";
-import { gentlePause, waitFor } from "../../../core/base/wait";
+import { gentlePause, waitFor, waitUntil } from "../../../core/base/wait";
 import type { DrillResult } from "../../report/run-report";
 import { drilledFrameworks, type Facts } from "./facts";
 import { type History, noHistory, withObservation, withNoResponse } from "./history";
@@ -95,9 +95,9 @@ export async function monitorCluster(
   };
   const masters = reportsRecovery(plan.nodes) ? plan.nodes.filter(({ role }) => role === "master") : [];
   const loops = Promise.all(masters.map(follow));
-  const { ended } = await waitFor(
-    () =>
-      Promise.resolve({ state: masters.length > 0 && history === noHistory ? "waiting" : "ready", value: 0 }),
+  const { ended } = await waitUntil(
+    () => history,
+    (seen) => masters.length === 0 || seen !== noHistory,
     { timeoutSeconds: firstAnswerSeconds, pauseMilliseconds: 20, signal },
   );
   if (ended !== "ready") {

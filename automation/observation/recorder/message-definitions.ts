@@ -11,6 +11,7 @@ import type { Definitions } from "../exchange/capture/protobuf";
 import { cacheDir } from "../../../core/system/paths";
 import { replaceFile } from "../../../core/system/replace-file";
 import { tryReadJson } from "../../../core/system/try-read";
+import { mastersVersion } from "../../../core/plan/cluster";
 
 /** Prints Mesos' library, or the master if it is linked statically. Debug sections come last, and are cut off. */
 const printLibrary = `
@@ -28,7 +29,7 @@ const readSeconds = 60;
  * @throws Error if there is no library
  */
 export async function messageDefinitions(plan: ClusterPlan): Promise<Definitions> {
-  const version = plan.readiness.nodes.find(({ role }) => role === "master")?.version ?? "";
+  const version = mastersVersion(plan);
   const own = plan.images.masters?.id;
   const ofMasters = async (): Promise<Definitions | undefined> =>
     own === undefined ? undefined : (cached(own) ?? extract(own, own, plan.cluster));

@@ -1,5 +1,5 @@
-import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import type { Run } from "../run-context";
+import { delegateRemoval } from "../../worker/delegate-removal";
 
 /**
  * Removes a cluster that has outlived its cells. A worker does this, so that the first Ctrl-C cannot disturb the removal,
@@ -10,9 +10,6 @@ export async function removeInWorker({ options, note }: Run, name: string): Prom
   const { giveUp } = options;
   const remedy = `remove it with: mesos-matrix down ${name}`;
   if (giveUp.aborted) return [`all of ${name} (${remedy})`];
-  const worker = startWorker({ kind: "down", name, forget: [] }, ({ text }) => {
-    if (text !== "") note(text);
-  });
-  const end = await withSignalForwarding(worker, { signal: new AbortController().signal, giveUp });
-  return "answer" in end ? end.answer.left : [`all of ${name} (${end.died}; ${remedy})`];
+  const ifDied = (how: string): string => `all of ${name} (${how}; ${remedy})`;
+  return (await delegateRemoval(name, {}, { giveUp, working: note }, ifDied)).left;
 }

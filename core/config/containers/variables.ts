@@ -2,13 +2,17 @@ import { valueAt } from "../../base/json";
 import { asBoolean } from "../problems/scalars";
 import type { ContainerSpec } from "../spec";
 
+// The only list of the variables that describe a cluster. Each name is in one group.
+const named = <Name extends string>(...names: Name[]) => names.map((name) => `MESOS_MATRIX_${name}` as const);
+const addresses = named("MASTERS", "ZK");
+/** How to reach a secured cluster. */
+const access = named("SCHEME", "CA_FILE", "PRINCIPAL", "SECRET");
+
 /** The variables that every container gets. */
-export const givenVariables = ["MASTER", "MASTERS", "ZK", "SCHEME", "CA_FILE", "PRINCIPAL", "SECRET"].map(
-  (name) => `MESOS_MATRIX_${name}`,
-);
+export const givenVariables = [...named("MASTER"), ...addresses, ...access];
 
 /** The variables that a container gets only if it refers to them, so that a change in one replaces no other container. */
-export const optionalVariables = [
+export const optionalVariables = named(
   "LEADER",
   "ZK_SERVERS",
   "MESOS_VERSION",
@@ -17,7 +21,20 @@ export const optionalVariables = [
   "LB",
   "HOST_IP",
   "CLUSTER",
-].map((name) => `MESOS_MATRIX_${name}`);
+);
+
+/** The variables of a test. Some are set only for a remote cluster or for a particular service. */
+export const testVariables: readonly string[] = [
+  ...givenVariables,
+  ...optionalVariables,
+  ...named("CELL", "CLUSTER_FILE", "OUT", "DRILL", "PROXY"),
+];
+
+/** The placeholders that we replace in an app's strings. Any other `${...}` is passed to Marathon unchanged. */
+export const appTokenNames = [...addresses, ...optionalVariables, ...access];
+
+/** The placeholders whose values follow from the cluster's addresses. */
+export type AppToken = (typeof addresses | typeof optionalVariables)[number];
 
 /** Lists the variables that are empty because a cluster, as the user wrote it, lacks their feature. */
 export function emptyVariables(cluster: unknown): string[] {

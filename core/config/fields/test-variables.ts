@@ -1,13 +1,7 @@
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 import { tokenRemedy, unknownTokens } from "./tokens";
-
-/** The environment variables passed to a test. Some are set only for a remote cluster or for a particular service. */
-const names = [
-  ...["MASTER", "MASTERS", "LEADER", "ZK", "DNS", "LB", "MARATHON", "MESOS_VERSION", "HOST_IP", "PROXY"],
-  ...["CELL", "CLUSTER", "CLUSTER_FILE", "OUT", "DRILL", "ZK_SERVERS"],
-  ...["SCHEME", "CA_FILE", "PRINCIPAL", "SECRET"],
-].map((name) => `MESOS_MATRIX_${name}`);
+import { testVariables } from "../containers/variables";
 
 /**
  * Checks the variable references in a `test.env` value. No shell expands the value, so a reference to an unknown
@@ -15,18 +9,20 @@ const names = [
  */
 export function testValueRule(value: string): Finding | undefined {
   const bare = /\$(MESOS_MATRIX_\w+)/.exec(value)?.[1];
-  if (bare !== undefined && names.includes(bare))
+  if (bare !== undefined && testVariables.includes(bare))
     return {
       message: `${show(`$${bare}`)} reaches the test unchanged, because no shell reads it`,
       cure: `write \${${bare}}`,
     };
   // Also catch other MESOS_ names: a user may easily write MESOS_MASTER instead of MESOS_MATRIX_MASTER.
   const own = /\$\{(MESOS_(?!MATRIX_)\w+)\}/.exec(value)?.[1];
-  const [wrong = own] = unknownTokens(value, names);
+  const [wrong = own] = unknownTokens(value, testVariables);
   if (wrong === undefined) return undefined;
   const prefixed = wrong.replace(/^MESOS_(?!MATRIX_)/, "MESOS_MATRIX_");
   return {
     message: `${show(`\${${wrong}}`)} is not a variable that tests get`,
-    cure: names.includes(prefixed) ? `write \${${prefixed}}` : tokenRemedy(wrong, names, "names"),
+    cure: testVariables.includes(prefixed)
+      ? `write \${${prefixed}}`
+      : tokenRemedy(wrong, testVariables, "names"),
   };
 }

@@ -6,36 +6,10 @@ import { isAppSecret, isVariablePath, appVariables } from "./app-env";
 import { envNameRule } from "../fields/env-names";
 import { filePathRule } from "../fields/field-rules";
 import { writtenApps } from "./exported-apps";
-
-/**
- * The `${...}` placeholders in an app definition that are replaced with details of the cluster. Any other `${...}` is
- * passed to Marathon unchanged.
- */
-export const APP_TOKENS = [
-  "MESOS_MATRIX_ZK",
-  "MESOS_MATRIX_ZK_SERVERS",
-  "MESOS_MATRIX_MASTERS",
-  "MESOS_MATRIX_LEADER",
-  "MESOS_MATRIX_MESOS_VERSION",
-  "MESOS_MATRIX_MARATHON",
-  "MESOS_MATRIX_DNS",
-  "MESOS_MATRIX_LB",
-  "MESOS_MATRIX_HOST_IP",
-  "MESOS_MATRIX_CLUSTER",
-] as const;
-
-/** The placeholders with which an app reaches a secured cluster. They have the values that containers get. */
-export const ACCESS_TOKENS = [
-  "MESOS_MATRIX_SCHEME",
-  "MESOS_MATRIX_CA_FILE",
-  "MESOS_MATRIX_PRINCIPAL",
-  "MESOS_MATRIX_SECRET",
-] as const;
+import { appTokenNames } from "../containers/variables";
 
 /** The placeholder for a Docker image that we build and send to the agents' hosts. Only apps can use it. */
 export const TASK_IMAGE = "MESOS_MATRIX_TASK_IMAGE";
-
-export type AppToken = (typeof APP_TOKENS)[number];
 
 /** A problem in one entry of `apps:`, with its path relative to the entry. */
 export interface AppFinding {
@@ -130,7 +104,7 @@ function tokenFindings(value: unknown, path: Path): AppFinding[] {
       "${MESOS_MATRIX_SECRET} is replaced only in env, because anywhere else it would show in arguments and logs";
     return [valueAt(path, message, "set a variable to it under env, and let the program read that")];
   }
-  const known = [...APP_TOKENS, ...ACCESS_TOKENS, TASK_IMAGE];
+  const known = [...appTokenNames, TASK_IMAGE];
   return unknownTokens(value, known).map((name) => {
     if (name === "MESOS_MATRIX_MASTER") {
       const message = `${show(`\${${name}}`)} is the leading master, which may change before the app runs`;

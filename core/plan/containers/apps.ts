@@ -1,4 +1,5 @@
-import { absoluteId, isGroup, TASK_IMAGE, type AppToken } from "../../config/services/apps";
+import { absoluteId, isGroup, TASK_IMAGE } from "../../config/services/apps";
+import { type AppToken } from "../../config/containers/variables";
 import type { AppSpec, ClusterSpec, JsonObject, JsonValue } from "../../config/spec";
 import { isMapping, valueAt } from "../../base/json";
 import { withPlaceholders } from "./app-secrets";

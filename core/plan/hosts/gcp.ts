@@ -5,6 +5,7 @@ import { ipNumber, ipText } from "../subnet";
 import type { Ownership } from "../inputs";
 import { prepareVariables } from "./preparation";
 import { plural } from "../../base/text";
+import { numbers } from "../../base/collections";
 
 /**
  * The plan for a set of Google Cloud machines, made before any of them is created. Resource names start with the value
@@ -69,10 +70,6 @@ export function gcpHosts({ count }: GcpTargetSpec): SshHostSpec[] {
 /** Returns the private IP address of the nth machine, counting from 1. */
 function machineAddress(n: number): string {
   return ipText(ipNumber(range.split("/")[0] ?? "") + firstAddress + n - 1);
-}
-
-function numbers(count: number): number[] {
-  return Array.from({ length: count }, (_, i) => i + 1);
 }
 
 /** The subnet of the machines' VPC network. Each network is isolated, so they can all use the same range. */

@@ -1,6 +1,7 @@
 import { same } from "../../base/same";
 import { asCreated } from "../living-containers";
 import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../types";
+import { mastersVersion } from "../cluster";
 
 /** The path of the libmesos folder inside a container. */
 export const libmesosMountPoint = "/libmesos";
@@ -37,8 +38,4 @@ export function withEarlierLibmesos(
 function libraryOf({ role, hostMounts }: ContainerPlan): HostMountPlan | undefined {
   const isLibrary = ({ path }: HostMountPlan): boolean => path === libmesosMountPoint;
   return role === "user" ? hostMounts.find(isLibrary) : undefined;
-}
-
-function mastersVersion({ readiness }: ClusterPlan): string | undefined {
-  return readiness.nodes.find(({ role }) => role === "master")?.version;
 }

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { billingNotes, clusterNotes } from "../../../core/plan/notes";
-import { ACCESS_TOKENS, APP_TOKENS } from "../../../core/config/services/apps";
 import { parseCluster } from "../../../core/config/cluster-file";
 import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../core/config/load";
 import { reviewCluster } from "../../../core/config/compatibility/review";
@@ -11,6 +10,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { KEY } from "./problems";
 import { parse } from "yaml";
 import { packageRoot } from "../../../core/system/paths";
+import { appTokenNames } from "../../../core/config/containers/variables";
 
 describe("the example configuration", () => {
   it("in quickstart.yaml defines small clusters for three Mesos versions", () => {
@@ -85,7 +85,7 @@ describe("the example configuration", () => {
     assert.deepEqual(reviewCluster(spec).refused, []);
     const [app] = spec.apps;
     assert.ok(app !== undefined && "definition" in app && app.definition.id === "/web");
-    for (const token of [...APP_TOKENS, ...ACCESS_TOKENS])
+    for (const token of appTokenNames)
       assert.ok(page.includes(`\${${token}}`), `the page documents ${token}`);
     const indented = `${dns}${balancer}`.replaceAll(/^(?=.)/gm, "  ");
     const more = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster:\n  mesos: "1.7.1"\n  marathon: "1.7.216"\n${indented}`;

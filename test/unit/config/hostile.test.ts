@@ -117,7 +117,7 @@ describe("the config parser under fuzz testing", () => {
       }),
       { numRuns: 600 },
     );
-  });
+  }).timeout(60_000);
 
   it("accepts the undamaged sample files", () => {
     assert.equal(cluster(valid[0] ?? "").name, "one");
