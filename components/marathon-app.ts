@@ -8,7 +8,7 @@ import { aliasesFromParent } from "./child-names";
 import type { ClientAccess } from "./client-access";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { disposable } from "./protection";
-import { withLogins } from "./hosts/logins";
+import { withLogins } from "./hosts/connection";
 import type { ReadinessArgs } from "./readiness";
 import { COMMAND } from "../core/plan/logical-names";
 

@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import { bytes, entriesOf, milliseconds, hostEntries } from "../core/config/containers/compose-syntax";
-import { nonEmpty } from "../core/config/containers/without-empty";
+import { nonEmpty } from "../core/base/json";
 import type { ContainerPlan } from "../core/plan/types";
 
 /** Returns the arguments that only the user's containers have. The readiness check starts them. */

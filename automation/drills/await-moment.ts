@@ -7,9 +7,8 @@ import { within } from "../../core/base/wait";
 import type { ReadinessPlan } from "../../core/plan/types";
 import type { OpenGate } from "./gate/open";
 import { type LeaderView, leaderView } from "./leader-view";
-import { clusterNotReady, isMomentReached, momentTexts, type DrillSubject } from "./moment";
+import { clusterNotReady, type DrillSubject, isMomentReached, momentTexts, type Sightings } from "./moment";
 import { poll } from "./poll";
-import type { Sightings } from "./sightings";
 
 export interface Waiting {
   readonly readiness: ReadinessPlan;

@@ -18,11 +18,10 @@ import { readEarlier } from "./earlier";
 import { type FaultEffect, effectiveSeconds, effectOf } from "./effects";
 import type { OpenGate } from "./gate/open";
 import type { LeaderView } from "./leader-view";
-import { busiestAgent, hasOwnFramework, type DrillSubject } from "./moment";
+import { busiestAgent, type DrillSubject, hasOwnFramework, type Sightings } from "./moment";
 import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
 import { killScheduler } from "./scheduler-process";
-import type { Sightings } from "./sightings";
 import type { StepOutcome } from "./step-outcome";
 import { asPrecondition, withFaults } from "./with-faults";
 

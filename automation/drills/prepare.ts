@@ -9,7 +9,7 @@ import { requirePausable } from "../../core/checks/engine-review";
 import { downLines, downNodes } from "../../core/checks/stopped-nodes";
 import { deliver } from "../../core/images/deliver";
 import type { ImageOptions } from "../../core/images/registry/look-up";
-import { drillToolsImage } from "../../core/images/sources/drill-tools";
+import { drillToolsImage } from "../../core/images/sources/helper-images";
 import { clearDrills } from "./clear";
 import type { FaultSite } from "./network-tools";
 import { asPrecondition } from "./with-faults";

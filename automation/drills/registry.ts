@@ -1,4 +1,4 @@
-import { isPrecondition } from "../../core/engine/precondition";
+import { isPrecondition } from "../../core/engine/failure";
 import type { Registry } from "../../core/images/registry/login";
 import { registryOf } from "../../core/images/registry/look-up";
 import { readRecord } from "../../core/inventory/cluster-record";

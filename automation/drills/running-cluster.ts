@@ -1,5 +1,5 @@
 import { drillMoments, type DrillSpec, schedulerContainer } from "../../core/config/drills/drill-spec";
-import { show } from "../../core/config/problems/wording";
+import { show } from "../../core/config/problems/fault";
 import { withHosts } from "../../core/engine/hosts";
 import { PreconditionError } from "../../core/base/errors";
 import { schedulerOf } from "../../core/plan/drills/faults";

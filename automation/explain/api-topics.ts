@@ -22,7 +22,7 @@ const paths: Readonly<Record<CallApi, string>> = {
 export const callSubject: TopicProvider = {
   kind: "call",
   find(word) {
-    const rows = everyCall().filter(({ type }) => type === word.toUpperCase());
+    const rows = everyCall.filter(({ type }) => type === word.toUpperCase());
     const [first] = rows;
     if (first === undefined) return undefined;
     return {
@@ -36,7 +36,7 @@ export const callSubject: TopicProvider = {
       })),
     };
   },
-  names: () => [...new Set(everyCall().map(({ type }) => type))],
+  names: () => [...new Set(everyCall.map(({ type }) => type))],
 };
 
 /**
@@ -47,7 +47,7 @@ export const fieldSubject: TopicProvider = {
   kind: "field",
   find(word) {
     const wanted = word.toLowerCase();
-    const rows = everyField().filter(({ of, name }) =>
+    const rows = everyField.filter(({ of, name }) =>
       [name, `${of}.${name}`].some((one) => one.toLowerCase() === wanted),
     );
     const [first] = rows;
@@ -65,7 +65,7 @@ export const fieldSubject: TopicProvider = {
       ],
     };
   },
-  names: () => [...new Set(everyField().map(({ name }) => name))],
+  names: () => [...new Set(everyField.map(({ name }) => name))],
 };
 
 const holders = {

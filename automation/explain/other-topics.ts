@@ -76,7 +76,7 @@ export const endpointSubject: TopicProvider = {
   find(word) {
     if (!word.startsWith("/")) return undefined;
     const wanted = word.replace(/^\/(?:master|slave\(\d+\))(?=\/)/, "");
-    const rows = everyEndpoint().filter(({ path }) => path === wanted);
+    const rows = everyEndpoint.filter(({ path }) => path === wanted);
     if (rows.length === 0) return undefined;
     return {
       kind: "endpoint",
@@ -92,7 +92,7 @@ export const endpointSubject: TopicProvider = {
       ]),
     };
   },
-  names: () => everyEndpoint().map(({ path }) => path),
+  names: () => everyEndpoint.map(({ path }) => path),
 };
 
 /**
@@ -157,7 +157,7 @@ export const marathonSubject: TopicProvider = {
       ],
     };
   },
-  names: () => marathonLines().map(({ line }) => line),
+  names: () => marathonLines.map(({ line }) => line),
 };
 
 /** `explain` topics for Mesos-DNS releases. */
@@ -195,7 +195,7 @@ export const mesosDnsSubject: TopicProvider = {
       ],
     };
   },
-  names: () => mesosDnsReleases().map(({ version }) => version),
+  names: () => mesosDnsReleases.map(({ version }) => version),
 };
 
 /** `explain` topics for ZooKeeper release lines. */
@@ -252,5 +252,5 @@ export const loadBalancerSubject: TopicProvider = {
       ],
     };
   },
-  names: () => loadBalancers().map(({ name }) => name),
+  names: () => loadBalancers.map(({ name }) => name),
 };

@@ -219,11 +219,7 @@ function changesSince(before: string, tag: string): TopicLine[] {
   const lost = (row: { range: EndpointRow["range"] }): boolean =>
     inRange(before, row.range) && !inRange(tag, row.range);
   const paths = (test: typeof news): string[] => [
-    ...new Set(
-      everyEndpoint()
-        .filter(test)
-        .map(({ path }) => path),
-    ),
+    ...new Set(everyEndpoint.filter(test).map(({ path }) => path)),
   ];
   const isolators = tags
     .filter((one) => one.endsWith(".0-rc1") && atLeast(tag, one) && !atLeast(before, one))
@@ -243,9 +239,7 @@ function changesSince(before: string, tag: string): TopicLine[] {
     ...list("gone paths", paths(lost), "apache/mesos src/master/master.cpp, src/slave/slave.cpp"),
     ...list(
       "new calls",
-      everyCall()
-        .filter(news)
-        .map(({ api, type }) => `${type} (${api})`),
+      everyCall.filter(news).map(({ api, type }) => `${type} (${api})`),
       "apache/mesos include/mesos/v1/scheduler/scheduler.proto, include/mesos/v1/master/master.proto",
     ),
     ...list(
@@ -281,7 +275,7 @@ function environment(rules: readonly EnvRule[]): TopicLine[] {
 
 /** Describes how a Mesos version behaves, including behaviour that has not changed since earlier versions. */
 function behaviour(tag: string): TopicLine[] {
-  const marathon = marathonLines().filter(
+  const marathon = marathonLines.filter(
     ({ recommended, minimum }) => atLeast(tag, minimum ?? recommended) && atLeast(tag, recommended),
   );
   const cli = wantsOldDockerCli(tag) ? hostRequirements.oldDockerCli : undefined;

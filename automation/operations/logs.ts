@@ -1,8 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { byTime, DockerError, stamp, timedLines } from "../../core/engine/docker";
+import { byTime, DockerError, dockerStream, stamp, timedLines } from "../../core/engine/docker";
 import { LogPosition } from "../../core/engine/log-position";
 import { fileText } from "../../core/engine/container-log";
-import { dockerStream } from "../../core/engine/docker-stream";
 import { SecretFilter } from "../../core/plan/hidden/filter";
 import type { ReadinessNode, ReadinessPlan } from "../../core/plan/types";
 import { leaderOf, unknownNode } from "../clusters/access/leader";

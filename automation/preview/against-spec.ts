@@ -3,8 +3,7 @@ import { type Review, reviewCluster } from "../../core/config/compatibility/revi
 import type { ClusterSpec, RuleNote } from "../../core/config/spec";
 import { changesBetween, emptyPlan } from "../../core/plan/changes/changes";
 import { withImpact } from "../../core/plan/changes/losses/impacts";
-import { withUnknownPlaces } from "../../core/plan/changes/losses/unknown-places";
-import { withUnseenLosses } from "../../core/plan/changes/losses/unseen";
+import { withUnknownPlaces, withUnseenLosses } from "../../core/plan/changes/losses/unseen";
 import { renamingInStack } from "../../core/plan/changes/removal";
 import { same } from "../../core/base/same";
 import type { Change } from "../../core/plan/changes/types";

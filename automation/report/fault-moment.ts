@@ -3,8 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { MessageMoment } from "../../core/config/drills/drill-spec";
 import { momentText } from "../../core/config/drills/message-moment";
-import { listAt, textAt, jsonAt } from "../observation/exchange/json";
-import type { Message } from "../observation/exchange/message";
+import { jsonAt, listAt, type Message, textAt } from "../observation/exchange/message";
 import type { DrillResult, FaultMoment, HeldMessage } from "./run-report";
 
 const mostLost = 50;

@@ -4,7 +4,7 @@ import { ignoredKeyNotes } from "../../core/config/containers/ignored-keys";
 import { ConfigError } from "../../core/config/problems/problem";
 import type { MatrixSpec } from "../../core/config/spec";
 import { errorMessage } from "../../core/base/errors";
-import { isPrecondition } from "../../core/engine/precondition";
+import { isPrecondition } from "../../core/engine/failure";
 import { LABEL } from "../../core/plan/labels";
 import { listenToEngine } from "../observation/evidence/engine-events";
 import type { CellResult, RunReport } from "../report/run-report";

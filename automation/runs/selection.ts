@@ -2,7 +2,7 @@ import { stepAxis, withoutStep } from "../../core/config/axes/axis-names";
 import { nearest } from "../../core/config/problems/nearest";
 import { ConfigError, optionError } from "../../core/config/problems/problem";
 import type { CellSpec, MatrixSpec } from "../../core/config/spec";
-import { show } from "../../core/config/problems/wording";
+import { show } from "../../core/config/problems/fault";
 import { oneOf } from "../../core/base/text";
 import type { RunReport } from "../report/report-types.generated";
 import { mayRunAgain } from "./results/verdicts";

@@ -1,8 +1,8 @@
 import type * as docker from "@pulumi/docker";
-import type * as pulumi from "@pulumi/pulumi";
 import type { StoredHost } from "../../core/engine/ssh/stored-login";
 import type { EngineTraits } from "../../core/plan/cluster-change";
-import type { HostLogin, StoredIn } from "../../core/plan/types";
+import type { HostLogin, HostPlan, StoredIn } from "../../core/plan/types";
+import * as pulumi from "@pulumi/pulumi";
 
 /**
  * Pulumi options that tie a resource to its machine. The resource is deleted with the machine, and recreated if the
@@ -52,4 +52,25 @@ export interface RemoteShell {
     readonly host: pulumi.Input<StoredHost["host"]>;
     readonly files: pulumi.Input<string> | undefined;
   };
+}
+
+/**
+ * Serialises a plan for a helper program's stdin. Fills in any SSH logins that are not known until the hosts have been
+ * created.
+ */
+export function withLogins(
+  plan: { readonly hosts: readonly HostPlan[] },
+  hosts: Readonly<Record<string, HostConnection>>,
+): pulumi.Input<string> {
+  const late = Object.entries(hosts).flatMap(([key, { login }]) =>
+    login === undefined ? [] : [{ key, login }],
+  );
+  if (late.length === 0) return JSON.stringify(plan);
+  return pulumi.all(late.map(({ login }) => login)).apply((logins) => {
+    const known = new Map(late.map(({ key }, i) => [key, logins[i]]));
+    const merged = plan.hosts.map((host) =>
+      known.has(host.key) ? { ...host, login: known.get(host.key) } : host,
+    );
+    return JSON.stringify({ ...plan, hosts: merged });
+  });
 }

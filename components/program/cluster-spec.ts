@@ -3,7 +3,7 @@ import { parseCluster } from "../../core/config/cluster-file";
 import type { ClusterOverrides } from "../../core/config/cluster-overrides";
 import { isMapping, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
-import { show } from "../../core/config/problems/wording";
+import { show } from "../../core/config/problems/fault";
 import type { ClusterSpec } from "../../core/config/spec";
 import {
   argumentProblem,

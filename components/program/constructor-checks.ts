@@ -6,7 +6,8 @@ import { ConfigError } from "../../core/config/problems/problem";
 import { isClusterSpec } from "../../core/config/settings";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { noteProblems } from "./preview-notes";
-import { type Component, shownName } from "./component-name";
+import { createHash } from "node:crypto";
+import { nearestName } from "../../core/config/fields/name";
 
 /**
  * Refuses what is neither data nor a Pulumi input. The schema sees the arguments as JSON, which would drop such a value.
@@ -63,4 +64,27 @@ export function configRefusal(
   noteProblems(problems);
   const error = Object.assign(refusal(message, resource), { name, problems });
   return Object.setPrototypeOf(error, ConfigError.prototype) as ConfigError;
+}
+
+/** A component as the user's program has written it. */
+export interface Component {
+  readonly kind: "Cluster" | "MesosCluster" | "GcpHosts";
+  readonly name: string;
+}
+
+/** How an error names a component, instead of a file. */
+export function shownName({ kind, name }: Component): string {
+  return `${kind} ${JSON.stringify(name)}`;
+}
+
+/**
+ * Builds the default name of a cluster or host pool, such as `ci-3f9a2c1`. As with Pulumi's auto-naming, the suffix
+ * lets two stacks of one program share a Docker engine. The suffix is a hash rather than a random value, because no
+ * resource exists yet in which a random value could be stored.
+ */
+export function physicalName(resource: string): string {
+  const hash = createHash("sha256").update(
+    JSON.stringify([pulumi.getProject(), pulumi.getStack(), resource]),
+  );
+  return `${nearestName(nearestName(resource).slice(0, 32))}-${hash.digest("hex").slice(0, 7)}`;
 }

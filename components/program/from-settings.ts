@@ -10,13 +10,12 @@ import type { ClusterInputs } from "../../core/plan/cluster-inputs";
 import { rememberState } from "../../core/inventory/deployed";
 import { refusal } from "../../core/pulumi/program-refusal";
 import type { StackSettings } from "./stack-config";
-import { checkShape, configRefusal, isGcpHosts } from "./constructor-checks";
+import { checkShape, type Component, configRefusal, isGcpHosts } from "./constructor-checks";
 import { noteComponent, declareName } from "./declared-clusters";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf } from "./resolve-inputs";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 import { refuseMove } from "./moved-cluster";
-import type { Component } from "./component-name";
 import { checkClusterArguments, inputsOf, specOf } from "./settings-spec";
 
 /**

@@ -5,17 +5,16 @@ import { isMapping } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { parseSettings } from "../../core/config/settings";
 import type { GcpTargetSpec } from "../../core/config/spec";
-import { isPrecondition } from "../../core/engine/precondition";
+import { isPrecondition } from "../../core/engine/failure";
 import { newestRelease } from "../../core/mesos/versions";
 import { type GcpPlan, planGcp } from "../../core/plan/hosts/gcp";
 import { sshRanges } from "../../core/hosts/gcp/ports";
 import { checkProject } from "../../core/hosts/gcp/project-check";
 import { refusal } from "../../core/pulumi/program-refusal";
-import { checkShape, configRefusal } from "./constructor-checks";
+import { checkShape, configRefusal, physicalName, shownName } from "./constructor-checks";
 import { type Resolved, resolveInputs } from "./resolve-inputs";
 import { isMocked } from "./mocked-cluster";
 import { inJavaScript } from "../../core/config/problems/script-hints";
-import { physicalName, shownName } from "./component-name";
 import type { GcpMachinesArgs } from "../settings/inputs";
 
 function isPlanned(args: unknown): args is GcpHostsArgs {

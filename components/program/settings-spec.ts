@@ -1,5 +1,5 @@
 import { loadSettings } from "../../core/config/load";
-import { startsWith } from "../../core/config/problems/document-part";
+import { startsWith } from "../../core/config/problems/fault";
 import { isMapping, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { isClusterSpec, parseSettings, type Settings } from "../../core/config/settings";
@@ -7,8 +7,7 @@ import type { ClusterSpec } from "../../core/config/spec";
 import { type ClusterInputs, clusterInputs } from "../../core/plan/cluster-inputs";
 import { writeKeyFile } from "../../core/hosts/hosts-of-stack";
 import { withoutLines } from "../../core/system/argument-checks";
-import { type Component, physicalName, shownName } from "./component-name";
-import { checkShape, configRefusal } from "./constructor-checks";
+import { checkShape, type Component, configRefusal, physicalName, shownName } from "./constructor-checks";
 import { type Resolved, resolveInputs } from "./resolve-inputs";
 import { isMocked } from "./mocked-cluster";
 import type { StackSettings } from "./stack-config";

@@ -6,8 +6,11 @@ import { proveReady } from "../readiness/prove";
 import { rollOut } from "../readiness/rollout";
 import { sendLostApps } from "./apps";
 import { dismissFormerAgents } from "./vacate";
-import { endGhostTasks } from "./ghost-tasks";
 import type { RetryOptions, StepOptions } from "./step";
+import { linkOf, withHosts } from "../engine/hosts";
+import { dropStalePids, restartProgram } from "../readiness/keeper";
+import { logExcerpt } from "../readiness/log-excerpt";
+import { recreatedAgents } from "./relocation";
 
 /**
  * Takes the steps that follow Pulumi's own in a program, before its plan is stored.
@@ -44,4 +47,32 @@ export async function settleAgents(change: ClusterChange, options: StepOptions):
     const proof = await proveReady(readiness, options);
     if (!("ready" in proof)) throw new PreconditionError(`${cluster} is ${proof.message}`);
   }
+}
+
+// An agent in a new container looks for its old executors by their pids, which may now be those of its own threads. It
+// then waits for ever for such an executor to end, and its task stays TASK_RUNNING without a process.
+
+/** An agent logs this before it registers again. Source: apache/mesos src/slave/slave.cpp. */
+const foundStalePid = "Killing un-reregistered executor";
+
+/**
+ * Restarts Mesos without the old pids on each recreated agent that was misled by one, so that it reports those tasks as failed.
+ * @returns whether it has restarted any
+ */
+async function endGhostTasks({ after, diff }: ClusterChange, work: StepOptions): Promise<boolean> {
+  const plan = located(after.plan);
+  const agents = recreatedAgents(plan, diff);
+  if (agents.length === 0) return false;
+  return withHosts(plan.hosts, async (links) => {
+    let hasRestarted = false;
+    for (const agent of agents) {
+      const { engine } = linkOf(links, agent.host);
+      if (!(await logExcerpt(agent, 500, engine)).some((line) => line.includes(foundStalePid))) continue;
+      work.onProgress(`restarting ${agent.key}, which takes its ended tasks for running`);
+      await dropStalePids(agent.container, agent.program?.folder ?? "", engine);
+      await restartProgram(agent, engine);
+      hasRestarted = true;
+    }
+    return hasRestarted;
+  });
 }

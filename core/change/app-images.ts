@@ -6,7 +6,7 @@ import { tryRequest, type AppClient } from "../apps/requests";
 import { valueAt } from "../base/json";
 import type { ClusterSpec, JsonObject } from "../config/spec";
 import { inspectContainers, inspectImages, listContainers } from "../engine/docker-queries";
-import type { WorkOptions } from "../engine/docker-stream";
+import type { WorkOptions } from "../engine/docker";
 import { expectedFailure } from "../engine/failure";
 import { linkOf, withHosts } from "../engine/hosts";
 import { same } from "../base/same";

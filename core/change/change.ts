@@ -17,7 +17,7 @@ import { inspectPath } from "../config/load";
 import { withMountedPaths } from "../config/mounted-paths";
 import type { ClusterSpec } from "../config/spec";
 import { listContainers } from "../engine/docker-queries";
-import type { WorkOptions } from "../engine/docker-stream";
+import type { WorkOptions } from "../engine/docker";
 import { withSharedLogins } from "../engine/ssh/link";
 import { forgottenHostWarnings } from "../hosts/forgotten-hosts";
 import { targetPlatform } from "../hosts/platform";

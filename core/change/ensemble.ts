@@ -1,6 +1,6 @@
 // A ZooKeeper server keeps its member list on its volume, where no container's settings reach it. This brings the lists in
 // line with a plan before Pulumi starts, so that each server can start and then join.
-import { docker } from "../engine/docker";
+import { docker, runAsRoot } from "../engine/docker";
 import { listContainers, listVolumes } from "../engine/docker-queries";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import { majorityOf } from "../mesos/majority";
@@ -19,7 +19,6 @@ import {
   membersOf,
 } from "../readiness/zookeeper-members";
 import { electionWait, type StepOptions } from "./step";
-import { runAsRoot } from "../engine/run-as-root";
 
 export interface EnsembleChange extends StepOptions {
   /** The plan after the update. */

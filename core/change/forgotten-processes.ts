@@ -1,10 +1,9 @@
 import { LABEL } from "../plan/labels";
 import type { ClusterPlan } from "../plan/types";
-import { docker, DockerError } from "../engine/docker";
+import { docker, DockerError, runAsRoot } from "../engine/docker";
 import { type ContainerSummary, listContainers } from "../engine/docker-queries";
 import { onEngines, onHosts } from "../inventory/all-engines";
 import { imageWithShell } from "../engine/shell-image";
-import { runAsRoot } from "../engine/run-as-root";
 
 /**
  * Matches the error from an engine that crashed while starting a container. The container's process still

@@ -1,5 +1,5 @@
 // An update stops nodes before Pulumi deletes them. If it is interrupted and its edit undone, Pulumi sees nothing to do.
-import { docker, DockerError } from "../engine/docker";
+import { docker, DockerError, runAsRoot } from "../engine/docker";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import { list } from "../base/text";
 import type { ClusterPlan, ReadinessNode } from "../plan/types";
@@ -14,7 +14,6 @@ import { askNode } from "../readiness/ask";
 import type { ListedAgents } from "../readiness/gone-agents";
 import type { NodeObservation } from "../readiness/observation";
 import { electionWait, type StepOptions } from "./step";
-import { runAsRoot } from "../engine/run-as-root";
 
 /** An agent that shuts its tasks down logs a few lines for each. */
 const lastRunLines = 100;

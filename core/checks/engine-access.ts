@@ -1,18 +1,16 @@
 import { randomUUID } from "node:crypto";
 import { PassThrough } from "node:stream";
 import type { ClusterSpec } from "../config/spec";
-import { bindMountArgs, isMissingBindSource } from "../engine/bind-mount";
-import { docker } from "../engine/docker";
+import { bindMountArgs, docker, dockerStream, isMissingBindSource, type WorkOptions } from "../engine/docker";
 import { engineAddress } from "../engine/docker-address";
 import { inspectNetworks } from "../engine/docker-queries";
-import { dockerStream, type WorkOptions } from "../engine/docker-stream";
 import { PreconditionError } from "../base/errors";
 import { isRouted } from "../engine/routed";
 import { ipNumber, ipText } from "../plan/subnet";
 import { baseImage } from "../images/debian-base";
 import { registryOf } from "../images/registry/look-up";
 import type { PullOptions } from "../images/registry/pull";
-import { provideRelayImage } from "../images/sources/relay";
+import { provideRelayImage } from "../images/sources/helper-images";
 import { engineFacts } from "./engine-review";
 
 /** Caches the mount sources that have already been verified as accessible to the engine. */

@@ -1,7 +1,5 @@
 import type { ClusterSpec } from "../config/spec";
-import { bindMountArgs } from "../engine/bind-mount";
-import { docker, DockerError } from "../engine/docker";
-import type { WorkOptions } from "../engine/docker-stream";
+import { bindMountArgs, docker, DockerError, type WorkOptions } from "../engine/docker";
 import { type Right, rights } from "../mesos/rights";
 import { neededRights } from "../plan/containers/agent-rights";
 import { imageOf, type PlanInputs } from "../plan/inputs";

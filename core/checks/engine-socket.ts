@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { bindMountArgs } from "../engine/bind-mount";
-import { docker, DockerError, NoEngineError } from "../engine/docker";
+import { bindMountArgs, docker, DockerError, NoEngineError } from "../engine/docker";
 import { clientSocket, defaultSocket } from "../engine/docker-address";
 import { PreconditionError } from "../base/errors";
 import { packageRoot } from "../system/paths";

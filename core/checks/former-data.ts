@@ -1,5 +1,5 @@
 // No plan describes a host that has left the stack, so only the host itself can show which data it has.
-import { DockerError } from "../engine/docker";
+import { DockerError, runAsRoot } from "../engine/docker";
 import { listContainers } from "../engine/docker-queries";
 import { linkOf, withHosts } from "../engine/hosts";
 import type { ClusterObject } from "../inventory/engine-labels";
@@ -8,7 +8,6 @@ import type { Loss } from "../plan/changes/losses/types";
 import { LABEL } from "../plan/labels";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { imageWithShell } from "../engine/shell-image";
-import { runAsRoot } from "../engine/run-as-root";
 
 /** Prints a volume's top entries, and the folders of Mesos' persistent volumes in it. */
 const listing = "cd /volume && ls -A | head -n 20 && { ls -d volumes/roles/*/* 2>/dev/null || true; }";

@@ -1,7 +1,7 @@
 import { existsSync, utimesSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterSpec, MountSpec } from "../config/spec";
-import type { WorkOptions } from "../engine/docker-stream";
+import type { WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { loadErrorHere, loadErrorIn, portableMount } from "../images/libmesos/load-check";
 import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from "../config/spec";
 import { inspectImages } from "../engine/docker-queries";
-import type { WorkOptions } from "../engine/docker-stream";
+import type { WorkOptions } from "../engine/docker";
 import { errorMessage, PreconditionError } from "../base/errors";
 import { needsCgroupView } from "../plan/containers/cgroup-view";
 import { sectionsWithTls } from "../plan/containers/key-log";

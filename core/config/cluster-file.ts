@@ -5,7 +5,7 @@ import type { ClusterOverrides } from "./cluster-overrides";
 import { withComposeFile } from "./compose/expand";
 import type { WithCompose } from "./compose/request";
 import { composeOnDisk } from "./compose/run";
-import type { Fault } from "./problems/fault";
+import { type Fault, show, viewAt } from "./problems/fault";
 import { clusterFileSchema, clusterFrame } from "./file-schema";
 import { noEffectReason } from "./axes/axes-without-effect";
 import { type NamedCluster, secretsIn } from "./named-cluster";
@@ -18,9 +18,7 @@ import { ConfigError } from "./problems/problem";
 import { upgradeTarget } from "./upgrade-target";
 import { readSource } from "./yaml/source";
 import type { ClusterSpec } from "./spec";
-import { viewAt } from "./problems/document-part";
 import { isMapping, valueAt } from "../base/json";
-import { show } from "./problems/wording";
 import { wrongKind } from "./problems/wrong-kind";
 import { refusalsDespiteFaults } from "./partial-review";
 

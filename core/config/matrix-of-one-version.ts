@@ -5,7 +5,7 @@ import { unlistedNodes } from "./fields/unlisted-versions";
 import { clusterReader } from "./load";
 import { parseMatrix } from "./matrix";
 import { clusterFileOf, withNamedCluster } from "./named-cluster";
-import { viewAt } from "./problems/document-part";
+import { viewAt } from "./problems/fault";
 import type { CellSpec, MatrixSpec } from "./spec";
 import { readSource } from "./yaml/source";
 

@@ -8,7 +8,7 @@ import { buildMounts } from "./fields/mounts";
 import { unlistedNodes } from "./fields/unlisted-versions";
 import type { FlagCheckOptions } from "./flags/flag-check";
 import { parseDuration } from "./fields/duration";
-import type { Fault } from "./problems/fault";
+import { type Fault, viewAt } from "./problems/fault";
 import { matrixFileSchema, matrixFrame, type TestInput } from "./file-schema";
 import { equivalentValues, ineffectiveAxes, replacedFaults } from "./axes/axes-without-effect";
 import { withLocatedFiles } from "./files-beside";
@@ -22,7 +22,6 @@ import { ConfigError } from "./problems/problem";
 import { readSource } from "./yaml/source";
 import type { CellSpec, MatrixSpec, TestSpec, UpgradeTarget } from "./spec";
 import { buildEnv } from "./flags/spec-values";
-import { viewAt } from "./problems/document-part";
 import { isMapping } from "../base/json";
 import {
   afterUpgrade,

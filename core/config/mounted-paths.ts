@@ -1,8 +1,7 @@
 import { basename, isAbsolute, resolve } from "node:path";
 import { missingMountPoints, withPlacedMounts } from "./containers/container-mounts";
 import { ConfigError, type Problem } from "./problems/problem";
-import { formatPath, type Finding, type Path } from "./problems/fault";
-import { show } from "./problems/wording";
+import { type Finding, formatPath, type Path, show } from "./problems/fault";
 import type { ClusterSpec, MountSpec } from "./spec";
 
 /** A path with its symbolic links resolved. */

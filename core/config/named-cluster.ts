@@ -4,8 +4,7 @@ import { isMapping, valueAt } from "../base/json";
 import type { Locate } from "./files-beside";
 import { clusterFileSchema, clusterFrame } from "./file-schema";
 import { withCoercedValues } from "./one-meaning";
-import { type View, viewAt } from "./problems/document-part";
-import { type Fault, type Finding, formatPath, type Path } from "./problems/fault";
+import { type Fault, type Finding, formatPath, type Path, type View, viewAt } from "./problems/fault";
 import { ConfigError } from "./problems/problem";
 import { checkSchema } from "./problems/schema-check";
 import {

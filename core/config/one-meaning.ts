@@ -1,8 +1,7 @@
 import { z } from "zod";
 import { mesosDnsKeyType } from "../mesos/services/mesos-dns";
-import { type View } from "./problems/document-part";
+import type { Path, View } from "./problems/fault";
 import { valueAt } from "../base/json";
-import type { Path } from "./problems/fault";
 import { asBoolean, asNumber, mapScalars, type Scalar } from "./problems/scalars";
 import { alternativesOf, isExtension, schemasAt, withoutUnknownKeys } from "./problems/schema-walk";
 

@@ -3,12 +3,11 @@ import { mapVariables } from "./services/app-env";
 import { appSpecs } from "./services/exported-apps";
 import type { ClusterInput } from "./cluster-schema";
 import { parseDuration } from "./fields/duration";
-import type { Fault, Path } from "./problems/fault";
+import type { Fault, Path, View } from "./problems/fault";
 import { buildOwnImage } from "./images/image-source";
 import { mesosDnsFaults } from "./services/mesos-dns-config";
 import type { AppSpec, ClusterSpec, JsonObject, MarathonSpec } from "./spec";
 import { buildEnv, buildFlags } from "./flags/spec-values";
-import { type View } from "./problems/document-part";
 import { isMapping, valueAt } from "../base/json";
 
 const APPS_TIMEOUT = 300;

@@ -1,6 +1,5 @@
 import type { ClusterInput } from "./cluster-schema";
-import { type Fault, formatPath, type Path } from "./problems/fault";
-import { type View } from "./problems/document-part";
+import { type Fault, formatPath, type Path, type View } from "./problems/fault";
 import { isMapping, valueAt } from "../base/json";
 
 /** An image used by one part of a cluster, and the version that it must contain. */

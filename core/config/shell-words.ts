@@ -1,5 +1,5 @@
 import { testValueRule } from "./fields/test-variables";
-import { show } from "./problems/wording";
+import { show } from "./problems/fault";
 
 /** Shell operators. Users almost never intend to pass these as literal arguments. */
 const shellOperators = ["&&", "||", ";", "|&", "2>&1"];

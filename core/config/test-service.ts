@@ -2,9 +2,8 @@
 import { posix } from "node:path";
 import { usableName } from "./containers/names";
 import { schedulerContainer } from "./drills/drill-spec";
-import type { Fault } from "./problems/fault";
+import { type Fault, show } from "./problems/fault";
 import { nearest } from "./problems/nearest";
-import { show } from "./problems/wording";
 import { oneOf } from "../base/text";
 import type { CellSpec, ContainerSpec, MatrixSpec, TestSpec } from "./spec";
 

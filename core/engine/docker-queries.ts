@@ -280,7 +280,7 @@ async function listByClient<Kind extends Exclude<keyof Kinds, "image">>(
   options: QueryOptions,
 ): Promise<Kinds[Kind][]> {
   const flags = { container: ["--all", "--no-trunc"], network: ["--no-trunc"], volume: [] }[kind];
-  const filterArgs = (["label", "name"] as const).flatMap((key) =>
+  const filterArgs = (["label", "name", "volume"] as const).flatMap((key) =>
     (filters[key] ?? []).flatMap((value) => ["--filter", `${key}=${value}`]),
   );
   const listed = await docker([kind, "ls", "--quiet", ...flags, ...filterArgs], options);

@@ -1,4 +1,7 @@
-import { runProgram, type ProgramEnd } from "./program";
+import { collectOutput, type ProgramEnd, runProgram, startProgram } from "./program";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import type { MountSpec } from "../config/spec";
 
 /** Thrown if a docker command fails. The message includes the client's error output. */
 export class DockerError extends Error {
@@ -174,4 +177,89 @@ export function dockerFailure(args: readonly string[], end: ProgramEnd, timeout:
       `the engine could not start a container (${text})\nrun mesos-matrix doctor to see why`,
     );
   return new DockerError(`${command}: ${text === "" ? silent : text}`);
+}
+
+/** Options for a long-running docker command whose output is reported line by line. */
+interface StreamOptions extends Pick<DockerOptions, "engine" | "config" | "signal" | "both" | "env"> {
+  /** The timeout in seconds. */
+  readonly timeout: number;
+  readonly stdin?: Readable;
+  readonly onLine?: (line: string, stream: "stdout" | "stderr") => void;
+}
+
+/**
+ * Runs a docker command to completion, and returns the tail of its standard output.
+ * @throws DockerError if the command fails or times out, or the signal's reason if it is aborted
+ */
+export async function dockerStream(args: readonly string[], options: StreamOptions): Promise<string> {
+  const { engine, signal, stdin, timeout } = options;
+  const env = { ...(await checkedApiVariable(engine)), ...options.env };
+  signal?.throwIfAborted();
+  const { child, ended } = startProgram("docker", dockerArgs(args, options), {
+    stdio: [stdin === undefined ? "ignore" : "pipe", "pipe", "pipe"],
+    env,
+    timeout,
+    signal,
+  });
+  const stdout = collectOutput(child.stdout);
+  for (const stream of options.both === true ? (["stdout", "stderr"] as const) : (["stdout"] as const)) {
+    const input = child[stream];
+    if (input !== null) createInterface({ input }).on("line", (line) => options.onLine?.(line, stream));
+  }
+  if (child.stdin !== null) stdin?.pipe(child.stdin);
+  const end = await ended;
+  stdin?.destroy();
+  if (end.code === 0) return stdout();
+  // `--rm` does not apply to a container that never started.
+  if (args[0] === "run" && args.includes("--name") && end.stderr.includes(attachFailed)) {
+    const name = args[args.indexOf("--name") + 1] ?? "";
+    await docker(["rm", "--force", name], { engine, detached: true }).catch(() => undefined);
+  }
+  signal?.throwIfAborted();
+  throw dockerFailure(args, end, timeout);
+}
+
+/** Progress reporting and cancellation for work that may take minutes. */
+export interface WorkOptions {
+  readonly say: (line: string) => void;
+  readonly signal: AbortSignal | undefined;
+}
+
+/**
+ * Builds the docker arguments for a bind mount. If `shared` is set, submounts propagate between the container and the
+ * host.
+ */
+export function bindMountArgs({
+  source,
+  target,
+  readOnly,
+  shared,
+}: MountSpec & { readonly shared?: true }): string[] {
+  const fields = ["type=bind", `source=${source}`, `target=${target}`, ...(readOnly ? ["readonly"] : [])];
+  if (shared === true) fields.push("bind-propagation=rshared");
+  // Quote the fields, because the docker client parses the `--mount` value as a line of CSV.
+  const quoted = fields.map((field) => (/[",\n]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field));
+  return ["--mount", quoted.join(",")];
+}
+
+/**
+ * Whether a container failed because the engine cannot see a path on this machine. The second message comes
+ * from Docker Desktop, for a folder that is not shared with its virtual machine.
+ */
+export function isMissingBindSource(error: unknown): boolean {
+  return error instanceof DockerError && /bind source path does not exist|mounts denied/i.test(error.message);
+}
+
+/**
+ * Runs a command as root in a temporary container without a network, and returns its output.
+ * @param options further options of `docker run`, such as the volumes that the command works on
+ */
+export function runAsRoot(
+  image: string,
+  [program, ...args]: readonly [string, ...string[]],
+  options: readonly string[],
+  engine: string | undefined,
+): Promise<string> {
+  const isolated = ["--rm", "--user", "0", "--network", "none"];
+  return docker(["run", ...isolated, ...options, "--entrypoint", program, image, ...args], { engine });
 }

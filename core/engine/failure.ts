@@ -1,11 +1,11 @@
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { errorMessage, isError } from "../base/errors";
+import { errorMessage, isError, PreconditionError } from "../base/errors";
 import { ConfigError } from "../config/problems/problem";
-import { DockerError } from "./docker";
-import { isPrecondition } from "./precondition";
+import { DockerError, NoEngineError } from "./docker";
 import { stateDir } from "./state-folder";
+import { HostError } from "./ssh/link";
 
 /** A failure that is not a bug in mesos-matrix, and is therefore reported without a stack trace. */
 export interface ExpectedFailure {
@@ -74,4 +74,9 @@ function stateHome(): string {
 /** Formats any error as text for a message or a report. */
 export function failureMessage(error: unknown): string {
   return expectedFailure(error)?.message ?? errorMessage(error);
+}
+
+/** Whether an error is caused by this machine or a host, rather than by a bug or the user's config file. */
+export function isPrecondition(error: unknown): error is Error {
+  return [PreconditionError, NoEngineError, HostError].some((kind) => error instanceof kind);
 }

@@ -7,8 +7,7 @@ import { cgroupRootOf } from "../plan/containers/agent-rights";
 import { isDiskVolume } from "../plan/containers/disks";
 import { LABEL } from "../plan/labels";
 import type { HostCleanupPlan } from "../plan/types";
-import { bindMountArgs } from "./bind-mount";
-import { docker } from "./docker";
+import { bindMountArgs, docker } from "./docker";
 import { inspectContainers, listContainers, liveStates } from "./docker-queries";
 import type { DockerContainer, DockerVolume } from "./docker-types";
 

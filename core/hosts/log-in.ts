@@ -1,6 +1,6 @@
 import * as os from "node:os";
 import type { ClusterSpec, SshHostSpec, SshLogin } from "../config/spec";
-import type { WorkOptions } from "../engine/docker-stream";
+import type { WorkOptions } from "../engine/docker";
 import { isDenial, type LoginError, SshLink } from "../engine/ssh/link";
 import type { Reachable } from "../engine/ssh/login";
 import { type SshSettings, sshSettings } from "../engine/ssh/settings";

@@ -22,7 +22,7 @@ import { HostError, type SshLink } from "../engine/ssh/link";
 import { where } from "../engine/ssh/login";
 import { ownAddress } from "../engine/ssh/own-address";
 import { reserve, reservedByOther } from "../system/reservation";
-import type { WorkOptions } from "../engine/docker-stream";
+import type { WorkOptions } from "../engine/docker";
 import { checkPortsBetweenHosts } from "./between-hosts";
 import { checkHost, type HostCheck } from "./check";
 import { mountProblems } from "./mounts";

@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { DockerError } from "../engine/docker";
+import { DockerError, type WorkOptions } from "../engine/docker";
 import { inspectImages } from "../engine/docker-queries";
 import type { DockerImage } from "../engine/docker-types";
-import type { WorkOptions } from "../engine/docker-stream";
 import { PreconditionError } from "../base/errors";
 import { copyIntoContext, withContextFolder } from "./build/context";
 import { buildPrefix, dockerBuild, type DockerBuild } from "./build/docker-build";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { WorkOptions } from "../engine/docker-stream";
+import type { WorkOptions } from "../engine/docker";
 import { LockedError, lockHolderOf, takeLock, type Lock, type LockFileHolder } from "../system/lock-file";
 import { stateDir } from "../system/paths";
 import { livenessOf } from "../system/process-name";

@@ -5,7 +5,7 @@ import { clusterdVersions } from "../mesos/images/clusterd";
 import { isPatchedMesosDns } from "../mesos/services/mesos-dns";
 import type { PlanInputs, ResolvedImage } from "../plan/inputs";
 import type { SshHostPlan } from "../plan/types";
-import { DockerError, NoEngineError } from "../engine/docker";
+import { DockerError, NoEngineError, type WorkOptions } from "../engine/docker";
 import { isError, PreconditionError } from "../base/errors";
 import { withBuildFlags } from "./build-flags";
 import { contentHash } from "./content-hash";
@@ -15,14 +15,12 @@ import { isOnHosts } from "./on-hosts";
 import { architectureOf, processorOf, samePlatform, x86 } from "./platform";
 import { jsonIn } from "../plan/hidden/values";
 import { requireEmulation } from "./sources/apache/apache";
-import type { WorkOptions } from "../engine/docker-stream";
 import { usesTaskImage } from "../plan/containers/apps";
 import { wantsDockerProxy } from "../plan/containers/docker-tasks";
 import { withSoftware } from "./sources/agent-software";
 import { carrierImage } from "./sources/carrier";
-import { dockerProxyImage } from "./sources/docker-proxy";
+import { dockerProxyImage, leaderProxyImage, resolverImage, taskImage } from "./sources/helper-images";
 import { withJava } from "./sources/java";
-import { leaderProxyImage } from "./sources/leader-proxy";
 import { loadBalancerImage } from "./sources/load-balancer";
 import {
   pullOrConvert,
@@ -34,13 +32,11 @@ import {
 import { mesosDnsImage } from "./sources/mesos-dns";
 import { marathonImage } from "./sources/marathon";
 import { mesosImage } from "./sources/mesos";
-import { resolverImage } from "./sources/resolver";
 import { copiesHash, sourceHash, withoutMachinePaths } from "./sources/source-files";
-import { taskImage } from "./sources/task";
 import { hasFiles, pathOf, prefersTwin, type AnyImageSource } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../plan/containers/user-containers";
-import { nonEmpty } from "../config/containers/without-empty";
+import { nonEmpty } from "../base/json";
 import { imageFor } from "./sources/container-image";
 
 export interface ResolveOptions extends WorkOptions {

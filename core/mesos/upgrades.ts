@@ -20,7 +20,8 @@ export interface UpgradeRule extends Fact {
 const upgrades = "apache/mesos docs/upgrades.md";
 const clusterd = "m3scluster/clusterd";
 
-const rows: readonly UpgradeRule[] = [
+/** All upgrade rules, in version order. */
+export const upgradeRules: readonly UpgradeRule[] = [
   onlyWith(
     ["checkpoint", "cgroups_subsystems"],
     row(
@@ -174,7 +175,7 @@ export interface DowngradeRule extends Fact {
   readonly from: string;
 }
 
-const downgrades: readonly DowngradeRule[] = [
+export const downgradeRules: readonly DowngradeRule[] = [
   {
     from: "1.9.0",
     fact: "a master before 1.9 refuses the registry once a quota was set, or an agent drained or deactivated, by 1.9 or newer (QUOTA_V2, AGENT_DRAINING); masters before 1.7.3 do not look",
@@ -226,14 +227,11 @@ export const fromOneMaster: Fact = {
   source: "apache/mesos docs/operational-guide.md",
 };
 
-/** All upgrade rules, in version order. */
-export function upgradeRules(): readonly UpgradeRule[] {
-  return rows;
-}
-
 /** Lists the rules that apply to an upgrade, in order. Empty for a downgrade. Throws if a version is unknown. */
 export function upgradesBetween(from: string, to: string): readonly UpgradeRule[] {
-  return rows.filter((rule) => !atLeast(from, firstTagOf(rule.to)) && atLeast(to, firstTagOf(rule.to)));
+  return upgradeRules.filter(
+    (rule) => !atLeast(from, firstTagOf(rule.to)) && atLeast(to, firstTagOf(rule.to)),
+  );
 }
 
 /** Returns the intermediate release that an upgrade must go through, and why. Undefined if a direct upgrade works. */
@@ -263,13 +261,9 @@ export function agentsGoFirst(from: string | undefined, to: string | undefined):
 
 /** Lists the problems that a downgrade would cause, newest first. Empty for an upgrade. */
 export function downgradesBetween(from: string, to: string): readonly DowngradeRule[] {
-  return downgrades.filter(
+  return downgradeRules.filter(
     (rule) => atLeast(from, firstTagOf(rule.from)) && !atLeast(to, firstTagOf(rule.from)),
   );
-}
-
-export function downgradeRules(): readonly DowngradeRule[] {
-  return downgrades;
 }
 
 /** Returns a release's first release candidate, or the release itself if it had no candidates. */

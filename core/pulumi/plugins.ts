@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 import type { ClusterSpec } from "../config/spec";
-import type { WorkOptions } from "../engine/docker-stream";
+import type { WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { hasSetUp, setUpCommand } from "../system/set-up-command";
 import { runProgram } from "../engine/program";

@@ -1,5 +1,5 @@
 import { getStack, type Resource, ResourceError, RunError } from "@pulumi/pulumi";
-import { isPrecondition } from "../engine/precondition";
+import { isPrecondition } from "../engine/failure";
 import { shortName } from "./stack-name";
 
 /** The errors that inline programs threw, keyed by stack name. */

@@ -1,7 +1,6 @@
 import type { ReadinessNode } from "../plan/types";
-import { docker } from "../engine/docker";
+import { docker, dockerStream } from "../engine/docker";
 import { dockerSource } from "../engine/docker-source";
-import { dockerStream } from "../engine/docker-stream";
 import { type HostLinks, linkOf } from "../engine/hosts";
 
 /** The folder in work_dir where a master stores agents, quotas and weights. */

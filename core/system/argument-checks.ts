@@ -1,9 +1,8 @@
 // Checks the arguments of a script, which no compiler may have seen.
 import { parseDuration } from "../config/fields/duration";
-import { formatPath, type Path } from "../config/problems/fault";
+import { formatPath, type Path, show } from "../config/problems/fault";
 import { nearest } from "../config/problems/nearest";
 import { ConfigError, type Problem } from "../config/problems/problem";
-import { show } from "../config/problems/wording";
 import { oneOf } from "../base/text";
 import { inJavaScript } from "../config/problems/script-hints";
 import { isMapping } from "../base/json";

@@ -1,10 +1,10 @@
 import { constants } from "node:os";
 import { StringDecoder } from "node:string_decoder";
-import { PreconditionError } from "../base/errors";
+import { errorMessage, PreconditionError } from "../base/errors";
 import { startProgram } from "../engine/program";
-import { OutputFile } from "./output-file";
 import { Redactor, type Secrets } from "../engine/redact";
 import { environment } from "../engine/own-environment";
+import { appendFileSync, closeSync, openSync } from "node:fs";
 
 /**
  * The name of the environment variable that lists the variables that mesos-matrix sets for Pulumi. The list is used
@@ -165,5 +165,43 @@ class LineCutter {
 
   flush(): void {
     if (this.#rest.trim() !== "") this.onLine(this.#rest);
+  }
+}
+
+/**
+ * An append-only log file. After a write error, such as a full disk, further output is discarded. Writes are
+ * synchronous, so that a command cannot print faster than the disk takes it, and the file can be rewritten at any time.
+ */
+export class OutputFile {
+  #descriptor: number | undefined;
+  #failure: string | undefined;
+
+  constructor(file: string) {
+    this.#guarded(() => (this.#descriptor = openSync(file, "a")));
+  }
+
+  write(chunk: Buffer): void {
+    const descriptor = this.#descriptor;
+    if (descriptor !== undefined && this.#failure === undefined)
+      this.#guarded(() => appendFileSync(descriptor, chunk));
+  }
+
+  /**
+   * Closes the file.
+   * @returns the reason why the file is incomplete, or undefined if it is complete
+   */
+  close(): string | undefined {
+    const descriptor = this.#descriptor;
+    this.#descriptor = undefined;
+    if (descriptor !== undefined) this.#guarded(() => closeSync(descriptor));
+    return this.#failure;
+  }
+
+  #guarded(work: () => unknown): void {
+    try {
+      work();
+    } catch (error) {
+      this.#failure ??= errorMessage(error);
+    }
   }
 }

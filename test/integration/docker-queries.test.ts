@@ -49,7 +49,7 @@ describe("Docker engine queries", () => {
     await docker(["network", "create", ...labelArgs, name]);
     await docker(["volume", "create", ...labelArgs, name]);
     const container = ["--network", name, ...labelArgs, localBase, "sleep", "600"];
-    await docker(["create", "--name", `${name}-a`, ...container]);
+    await docker(["create", "--name", `${name}-a`, "--volume", `${name}:/data`, ...container]);
     await docker(["run", "--detach", "--name", `${name}-b`, ...container]);
   });
   beforeEach(() => served.clear());
@@ -65,7 +65,7 @@ describe("Docker engine queries", () => {
       before(() => (refuseOurs = way === "client"));
       afterEach(() => assert.deepEqual([...served], [way]));
 
-      it("lists containers by label, name and state", async () => {
+      it("lists containers by label, name, state and volume", async () => {
         const [b, a] = await inspectContainers([`${name}-b`, `${name}-a`]);
         const expected = [b!, a!].map(({ Id, Name, Image, Created, State }) => ({
           ...{ id: Id, name: Name.slice(1), imageId: Image, state: State.Status },
@@ -74,6 +74,7 @@ describe("Docker engine queries", () => {
         assert.deepEqual(await listContainers({ label }, { engine }), expected);
         assert.deepEqual(await listContainers({ label, status: liveStates }, { engine }), [expected[0]]);
         assert.deepEqual(await listContainers({ name: [`^/?${name}-a`] }, { engine }), [expected[1]]);
+        assert.deepEqual(await listContainers({ volume: [name] }, { engine }), [expected[1]]);
         assert.deepEqual(await listContainers({ label: [...label, "other"] }, { engine }), []);
       });
 

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { chooseSubnet } from "../../core/checks/subnet";
-import { relayImage } from "../../core/images/sources/relay";
+import { relayImage } from "../../core/images/sources/helper-images";
 import { removeLeftovers } from "../../core/inventory/engine-labels";
 import { docker } from "../../core/engine/docker";
 import { Relay, type ClusterNetwork } from "../../core/engine/relay/relay";

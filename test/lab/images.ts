@@ -9,7 +9,7 @@ import { withBuildLock } from "../../core/images/one-builder";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { loadBalancerImage } from "../../core/images/sources/load-balancer";
 import { mesosDnsImage } from "../../core/images/sources/mesos-dns";
-import { resolverImage } from "../../core/images/sources/resolver";
+import { resolverImage } from "../../core/images/sources/helper-images";
 import { simulatorImage } from "../../core/images/sources/simulator";
 import { zookeeperImage } from "../../core/images/sources/zookeeper";
 import { packageRoot } from "../../core/system/paths";

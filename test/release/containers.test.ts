@@ -6,12 +6,20 @@ import { withCluster } from "../../automation/library/cluster";
 import { clusterSpec } from "../../components/program/cluster-spec";
 import { privateState } from "../../core/pulumi/stack-state";
 import { stackFolder } from "../../core/pulumi/stack-folder";
-import { docker } from "../../core/engine/docker";
+import { docker, dockerStream } from "../../core/engine/docker";
 import { waitFor } from "../../core/base/wait";
-import { dockerStream } from "../../core/engine/docker-stream";
 import { inOrder } from "../helpers/in-order";
-import { assertPassed, callsOf, debian, exampleContainers, exampleTest } from "../helpers/containers-example";
-import { greeter, runMatrix, textsBelow, type Ran } from "../helpers/containers-example";
+import {
+  assertPassed,
+  callsOf,
+  debian,
+  exampleContainers,
+  exampleTest,
+  greeter,
+  type Ran,
+  runMatrix,
+  textsBelow,
+} from "../helpers/containers-example";
 import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../core/images/debian-base";
-import { resolverImage } from "../../core/images/sources/resolver";
+import { resolverImage } from "../../core/images/sources/helper-images";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { needsLab } from "../helpers/needs";
 import { nameSteps, probedCluster } from "../helpers/task-names";

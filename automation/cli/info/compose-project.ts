@@ -8,7 +8,7 @@ import type { ComposeProject, ComposeRequest } from "../../../core/config/compos
 import { runCompose } from "../../../core/config/compose/run";
 import { rolesOf, selectServices, type ServiceSelection } from "../../../core/config/compose/selection";
 import { documentOf, mappingAt } from "../../../core/config/compose/file-text";
-import { nonEmpty } from "../../../core/config/containers/without-empty";
+import { isMapping, type Mapping, nonEmpty } from "../../../core/base/json";
 import { parseAny } from "../../../core/config/load";
 import { ConfigError } from "../../../core/config/problems/problem";
 import { printableLines } from "../../../core/base/text";
@@ -16,7 +16,6 @@ import type { ClusterSpec } from "../../../core/config/spec";
 import { yamlLines } from "../../../core/config/yaml/flow-text";
 import { newestRelease } from "../../../core/mesos/versions";
 import { Project } from "./build-tools/project";
-import { isMapping, type Mapping } from "../../../core/base/json";
 
 /** A Compose file that starts a Mesos of its own. */
 export interface FoundCompose {

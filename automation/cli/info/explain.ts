@@ -1,7 +1,7 @@
-import { show } from "../../../core/config/problems/wording";
+import { show } from "../../../core/config/problems/fault";
 import { printable, printableLines } from "../../../core/base/text";
 import { nearTopics, topicsOf } from "../../explain/explain";
-import { topicText } from "../../explain/text";
+import { topicText } from "../../explain/topic";
 import { answer, warn } from "../messages";
 
 /**

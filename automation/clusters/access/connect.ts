@@ -7,9 +7,11 @@ import { ownAddress } from "../../../core/engine/ssh/own-address";
 import { sshTunnels } from "../../../core/engine/ssh/tunnels";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import { located } from "../../../core/inventory/host-addresses";
-import { findEndpoints, type Endpoints } from "./endpoints";
+import { type Endpoints, findEndpoints, republished } from "./endpoints";
 import { withoutLeader } from "../../../core/checks/stopped-nodes";
-import { throughTunnels } from "./tunnels";
+import type { TunnelOpener } from "../../../core/engine/tunnel-opener";
+import { serviceAddress, zookeeperUrlAt } from "../../../core/plan/cluster";
+import { zookeeperPathIn } from "../../../core/plan/node-settings";
 
 /** A cluster's endpoints as seen from this process. */
 export interface Reached {
@@ -89,7 +91,7 @@ async function relayImageFor(
   { leader }: Endpoints,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  const { provideRelayImage } = await import("../../../core/images/sources/relay.js");
+  const { provideRelayImage } = await import("../../../core/images/sources/helper-images.js");
   try {
     return await provideRelayImage({ say: () => undefined, signal, registry: undefined });
   } catch (error) {
@@ -110,4 +112,37 @@ async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLin
     ),
   ]);
   return { ...endpoints, hostIp: address };
+}
+
+/**
+ * Opens a tunnel to every service of a cluster, and a SOCKS proxy into its network.
+ * @param openerOf returns the function that opens tunnels to a host, given the host's key
+ * @returns the endpoints, with the tunnels as their published addresses
+ */
+async function throughTunnels(
+  { containers, hosts }: ClusterPlan,
+  endpoints: Endpoints,
+  openerOf: (host: string) => TunnelOpener,
+): Promise<Endpoints> {
+  const opening = containers.flatMap(({ host, role, address, listen }) => {
+    const opener = openerOf(host);
+    // Tunnel only ZooKeeper's client port. Its other ports are for traffic between the servers.
+    const ports = role === "zookeeper" ? listen.slice(0, 1) : listen;
+    return ports.map(async (port): Promise<[string, string]> => {
+      const own = `${address}:${port}`;
+      const withUdp = own === endpoints.dns?.address ? opener.publishWithUdp?.(address, port) : undefined;
+      return [own, await (withUdp ?? opener.publish(address, port))];
+    });
+  });
+  const [socks, ...opened] = await Promise.all([openerOf(hosts[0]?.key ?? "").proxy(), ...opening]);
+  const published: Readonly<Record<string, string>> = Object.fromEntries(opened);
+  const servers = containers.filter(({ role }) => role === "zookeeper").map(serviceAddress);
+  return {
+    ...republished(endpoints, (address) => published[address]),
+    zookeeper: zookeeperUrlAt(
+      servers.map((server) => published[server] ?? server),
+      zookeeperPathIn({ containers }),
+    ),
+    socks,
+  };
 }

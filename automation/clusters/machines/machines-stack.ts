@@ -3,7 +3,7 @@ import { errorMessage } from "../../../core/base/errors";
 import type { MakeHosts } from "../../../components/hosts/declare-machines";
 import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
 import { recordPool, recordStack } from "../../../core/inventory/cluster-record";
-import { isPrecondition } from "../../../core/engine/precondition";
+import { isPrecondition } from "../../../core/engine/failure";
 import { withoutDeadAgent } from "../../../core/pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../../../core/pulumi/stack";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { errorMessage } from "../../../core/base/errors";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { engineVersion } from "../../../core/engine/docker-queries";
-import { isPrecondition } from "../../../core/engine/precondition";
+import { isPrecondition } from "../../../core/engine/failure";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import type { NotReady } from "../../../core/readiness/prove";
 import { unreachableMachinesRemedy } from "../machines/ssh-access";

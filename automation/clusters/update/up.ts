@@ -1,4 +1,4 @@
-import { isPrecondition } from "../../../core/engine/precondition";
+import { isPrecondition } from "../../../core/engine/failure";
 import { PreconditionError } from "../../../core/base/errors";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
 import type { ClusterChange, PreparedCluster } from "../../../core/plan/cluster-change";
@@ -8,7 +8,7 @@ import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
 import { openBridgesForRefresh } from "../../../core/hosts/provider-connections";
 import { restoreFirewalls } from "../../../core/hosts/restore-firewalls";
 import { changeRecord, readRecord, recordCluster, recordStack } from "../../../core/inventory/cluster-record";
-import { unchangedStack } from "../../../core/inventory/deployed";
+import { readDeployed, unchangedStack } from "../../../core/inventory/deployed";
 import { holdCluster, type Hold } from "../../../core/inventory/holds/hold";
 import { located, noteNewAddresses } from "../../../core/inventory/host-addresses";
 import { recordedHosts } from "../../../core/inventory/host-record";
@@ -21,7 +21,6 @@ import { removeAbandonedApps } from "../../../core/change/apps";
 import { readyToChange } from "../../../core/change/before-change";
 import { notReady, proveAgain, readyWithApps, type UpProgress } from "./prove-again";
 import { restoreImages } from "../../../core/change/restore-images";
-import { inOtherSubnet, lostSubnet } from "./subnet-race";
 import { failure, unreachableHostsOutcome } from "./up-failure";
 import type { HostPlan } from "../../../core/plan/types";
 import { fromRecord, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
@@ -32,6 +31,9 @@ import { isSameHost } from "../../../core/plan/logical-names";
 import { hostsInState } from "../../../core/engine/ssh/stored-login";
 import type { StackState } from "../../../core/pulumi/state";
 import { settleAgents } from "../../../core/change/after-change";
+import type { WorkOptions } from "../../../core/engine/docker";
+import { hasFixedPorts } from "../../../core/plan/fixed-ports";
+import { avoidSubnet } from "../../../core/checks/subnet";
 
 export interface BringUpOptions extends UpProgress {
   /** Called with the change that is applied instead, if another network has taken a new cluster's subnet. */
@@ -197,4 +199,33 @@ async function replanned(change: ClusterChange, { signal, onProgress }: UpProgre
     const { name } = change.after.spec;
     return failure(error, name, [], reportFile(name));
   }
+}
+
+// Reservations keep one user's clusters apart. Another user or CI job on the same engine does not see them, and may
+// create a network in a cluster's subnet between our planning and Pulumi's creation of the network.
+
+/** Whether the engine refused a network because its subnet is in use. @param errors Pulumi's error messages */
+export function lostSubnet(errors: readonly string[]): boolean {
+  return errors.some((text) =>
+    /Pool overlaps with other one|networks have overlapping IPv4|subnet \S+ is already used/.test(text),
+  );
+}
+
+/**
+ * Plans a cluster again after it has lost its subnet, with the same images and owner.
+ * @throws PreconditionError if no other subnet is free
+ */
+async function inOtherSubnet({ after }: ClusterChange, options: WorkOptions): Promise<ClusterChange> {
+  const { spec, plan, ownership } = after;
+  const subnet = plan.network?.subnet ?? "";
+  options.say(`another network has taken ${subnet}; choosing another subnet`);
+  avoidSubnet(subnet);
+  const { planChange } = await import("../../../core/change/change.js");
+  return planChange(spec, {
+    ...options,
+    deployed: await readDeployed(spec.name),
+    ownership,
+    images: plan.images,
+    fixedPorts: hasFixedPorts(plan),
+  });
 }

@@ -5,7 +5,7 @@ import type { UpProgress } from "../update/prove-again";
 import { readRecord } from "../../../core/inventory/cluster-record";
 import { localPlan } from "../../../core/inventory/deployed";
 import { isBusy, readWarm } from "../../../core/inventory/warm-record";
-import { isPrecondition } from "../../../core/engine/precondition";
+import { isPrecondition } from "../../../core/engine/failure";
 import { resetCluster, type LastTest } from "./reset";
 import { signatureOf } from "./signature";
 import { hasCurrentContents } from "./uploads";

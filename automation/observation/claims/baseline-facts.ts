@@ -1,7 +1,6 @@
 import type { Step } from "../../../core/config/drills/drill-spec";
 import { stepText } from "../../../core/config/drills/message-moment";
-import { textAt } from "../exchange/json";
-import type { Message } from "../exchange/message";
+import { type Message, textAt } from "../exchange/message";
 import { operationsIn, statusIn, tasksIn } from "./fields";
 import type { Checkpoints } from "./outcome/course";
 import type { Footprint } from "./outcome/footprint";

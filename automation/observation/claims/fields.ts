@@ -1,5 +1,4 @@
-import { listAt, textAt, jsonAt } from "../exchange/json";
-import type { Json, Message } from "../exchange/message";
+import { type Json, jsonAt, listAt, type Message, textAt } from "../exchange/message";
 
 export interface TaskStatus {
   readonly task: string;

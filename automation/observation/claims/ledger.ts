@@ -1,5 +1,4 @@
-import type { Message } from "../exchange/message";
-import { textAt } from "../exchange/json";
+import { type Message, textAt } from "../exchange/message";
 import { statusIn, type TaskStatus } from "./fields";
 
 /** A status update that a framework got on its latest subscription, and has not acknowledged. */

@@ -1,6 +1,5 @@
 import type { Step } from "../../../core/config/drills/drill-spec";
-import { textAt } from "../exchange/json";
-import type { Message } from "../exchange/message";
+import { type Message, textAt } from "../exchange/message";
 import { statusIn } from "./fields";
 
 /** Names the messages of the test's frameworks as steps. It must get them in order. */

@@ -4,9 +4,8 @@ import type { FailedTask } from "../../report/run-report";
 import { oneLine } from "../../report/text";
 import { groupBy } from "../../../core/base/collections";
 import { statusIn } from "../claims/fields";
-import { jsonAt } from "../exchange/json";
+import { jsonAt, type Message } from "../exchange/message";
 import { withoutIds } from "../exchange/mask";
-import type { Message } from "../exchange/message";
 import type { Evidence, TaskOutput } from "./evidence";
 import { closingMessage, lastOwnLine, linesOf } from "./task-output";
 

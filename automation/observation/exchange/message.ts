@@ -1,7 +1,7 @@
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
-import { isMapping, parseJson } from "../../../core/base/json";
+import { isMapping, parseJson, valueAt } from "../../../core/base/json";
 
 /** The name of the record in a cell's folder. docs/reports.md describes its format. */
 export const exchangeFile = "exchange.jsonl";
@@ -199,3 +199,22 @@ function unreadable(error: unknown): Exchange {
   const text = `${exchangeFile} cannot be read (${(error as NodeJS.ErrnoException).code ?? "unknown error"})`;
   return { messages: [], gaps: [{ kind: "gap", reason: "undecodable", text, after: 0 }] };
 }
+
+// A body is whatever a client sent, so every access must tolerate any shape.
+
+export function jsonAt(value: Json | undefined, ...path: string[]): Json | undefined {
+  return valueAt(value, path) as Json | undefined;
+}
+
+export function textAt(value: Json | undefined, ...path: string[]): string {
+  const found = jsonAt(value, ...path);
+  return typeof found === "string" ? found : "";
+}
+
+export function listAt(value: Json | undefined, ...path: string[]): readonly Json[] {
+  const found = jsonAt(value, ...path);
+  return Array.isArray(found) ? (found as readonly Json[]) : [];
+}
+
+/** The depth at which a walk through a body stops. No Mesos message comes close. */
+export const deepest = 32;

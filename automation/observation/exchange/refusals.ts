@@ -1,9 +1,8 @@
 import { STATUS_CODES } from "node:http";
 import { groupBy } from "../../../core/base/collections";
 import { nameOf } from "./difference/actions";
-import { textAt } from "./json";
+import { type Exchange, type Message, textAt, tlsHandshake } from "./message";
 import { excerpt, withoutIds } from "./mask";
-import { type Exchange, type Message, tlsHandshake } from "./message";
 
 /** Something that Mesos refused, once or several times. */
 export interface Refusal {

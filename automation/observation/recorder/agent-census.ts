@@ -3,8 +3,7 @@
 import type { ClusterPlan } from "../../../core/plan/types";
 import type { CellAgent } from "../../report/run-report";
 import { groupBy, sum } from "../../../core/base/collections";
-import { listAt, textAt, jsonAt } from "../exchange/json";
-import type { Json, Message } from "../exchange/message";
+import { type Json, jsonAt, listAt, type Message, textAt } from "../exchange/message";
 
 interface Sighting {
   /** As `ip:port`. */

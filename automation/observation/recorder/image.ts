@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import type { RegistrySpec } from "../../../core/config/spec";
-import type { WorkOptions } from "../../../core/engine/docker-stream";
+import type { WorkOptions } from "../../../core/engine/docker";
 import { errorMessage } from "../../../core/base/errors";
 import type { Recorder } from "../exchange/recording";
 import { packageRoot } from "../../../core/system/paths";

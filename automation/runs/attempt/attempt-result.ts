@@ -10,7 +10,8 @@ import type { CellBasics } from "../results/cell-basics";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
 import { withCleanup } from "../cell/judge";
 import type { Attempt } from "./context";
-import { keptFiles } from "./kept-files";
+import * as path from "node:path";
+import { regularFilesIn, tail } from "../../observation/evidence/files";
 
 /** An attempt's outcome, and what was prepared for it before it ended. */
 export interface Ended {
@@ -100,4 +101,29 @@ function attemptWarnings(
 
 function ruleWarning(note: RuleNote): Warning {
   return { id: note.allowed ? "allowed-rule" : "rule", text: noteLine(note) };
+}
+
+/** How many lines of the test's output, and of each container's log, are included in a report. */
+const linesOfTest = 60;
+const linesOfLog = 30;
+
+/** Summarises a finished cell's folder for its report. */
+export function keptFiles(
+  folder: string,
+  verdict: CellResult["verdict"],
+): Pick<CellResult, "testTail" | "logs" | "evidence"> {
+  const cell = path.basename(folder);
+  const evidence = regularFilesIn(folder).map((file) => `${cell}/${file}`);
+  const passed = verdict === "passed";
+  const logs = evidence.filter((file) => file.endsWith(".log") && path.posix.basename(file) !== "test.log");
+  return {
+    testTail: tail(path.join(folder, "test.log"), linesOfTest),
+    logs: passed
+      ? []
+      : logs.map((file) => ({
+          file,
+          tail: tail(path.join(path.dirname(folder), file), linesOfLog),
+        })),
+    evidence,
+  };
 }

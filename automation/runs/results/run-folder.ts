@@ -11,7 +11,7 @@ import {
 import * as path from "node:path";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { ConfigError, type Problem } from "../../../core/config/problems/problem";
-import { show } from "../../../core/config/problems/wording";
+import { show } from "../../../core/config/problems/fault";
 import { printable } from "../../../core/base/text";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { htmlReport } from "../../report/formats/html";

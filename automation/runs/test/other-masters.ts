@@ -1,7 +1,7 @@
 // Finds the user's containers that run a Mesos master of their own, by what they do rather than by their names.
 import { setTimeout as pause } from "node:timers/promises";
 import { containerProcesses } from "../../../core/engine/docker-queries";
-import { dockerStream } from "../../../core/engine/docker-stream";
+import { dockerStream } from "../../../core/engine/docker";
 import { errorMessage } from "../../../core/base/errors";
 import { announcedMaster, isMasterProcess } from "../../../core/mesos/master-signs";
 import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";

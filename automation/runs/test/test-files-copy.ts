@@ -2,8 +2,7 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { Readable } from "node:stream";
 import type { MountSpec } from "../../../core/config/spec";
-import { docker } from "../../../core/engine/docker";
-import { dockerStream } from "../../../core/engine/docker-stream";
+import { docker, dockerStream } from "../../../core/engine/docker";
 import { failureMessage } from "../../../core/engine/failure";
 import { signs } from "../cell/companions/meanwhile";
 

@@ -1,8 +1,7 @@
 import { lstatSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import type { MountSpec } from "../../../core/config/spec";
-import { bindMountArgs } from "../../../core/engine/bind-mount";
-import { docker, DockerError } from "../../../core/engine/docker";
+import { bindMountArgs, docker, DockerError } from "../../../core/engine/docker";
 
 /** A margin in milliseconds, because file timestamps come from a coarser clock than `Date.now()`. */
 const clockSlack = 1000;

@@ -1,10 +1,8 @@
 import type { Axis } from "./axes";
 import { buildKeys } from "./axis-builds";
-import { formatPath, type Fault, type Path } from "../problems/fault";
+import { type Fault, formatPath, type Path, show, type View } from "../problems/fault";
 import type { CellSpec } from "../spec";
-import { type View } from "../problems/document-part";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 
 /** Maps each key under `mesos:` to the key that overrides it in `masters` or in an agent group. */

@@ -4,10 +4,17 @@ import { axisSource, type AxisSource } from "./axis-source";
 import { expandRange, isRange, takesVersions } from "./axis-ranges";
 import { IMAGES } from "../fields/field-rules";
 import { sourceName } from "../images/image-source";
-import { type Fault, type Finding, formatPath, type Path } from "../problems/fault";
-import { startsWith, type View, viewAt } from "../problems/document-part";
+import {
+  type Fault,
+  type Finding,
+  formatPath,
+  type Path,
+  show,
+  startsWith,
+  type View,
+  viewAt,
+} from "../problems/fault";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 
 /** One value of an axis, with its location in the document. */

@@ -1,8 +1,6 @@
-import { type View } from "../problems/document-part";
+import { type Finding, type Path, show, type View } from "../problems/fault";
 import { isMapping, valueAt } from "../../base/json";
-import type { Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 import { withValue } from "./axis-names";
 

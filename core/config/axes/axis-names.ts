@@ -1,10 +1,9 @@
 import { z } from "zod";
 import { clusterSchema } from "../cluster-schema";
-import { type Finding, formatPath, type Path } from "../problems/fault";
+import { type Finding, formatPath, type Path, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../problems/schema-walk";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 
 const SHORT: Readonly<Record<string, Path>> = {
   mesos: ["mesos", "version"],

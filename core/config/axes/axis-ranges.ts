@@ -2,9 +2,8 @@ import { looksLikeRange, parseRange, versionsIn } from "../../mesos/ranges";
 import { nearestVersions } from "../../mesos/versions";
 import { nearestWith } from "../../mesos/images/availability";
 import type { AxisSource } from "./axis-source";
-import type { Finding, Path } from "../problems/fault";
+import { type Finding, type Path, show } from "../problems/fault";
 import { isMapping } from "../../base/json";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 
 const EXAMPLE = '">=1.4 <1.8 latest-patch"';

@@ -1,7 +1,6 @@
 import { sourceHas } from "../../mesos/images/availability";
-import type { Path } from "../problems/fault";
+import { type Path, startsWith } from "../problems/fault";
 import { sourceName } from "../images/image-source";
-import { startsWith } from "../problems/document-part";
 import { isMapping, valueAt } from "../../base/json";
 
 /** The source of the images for a version axis. A version range skips any version that the source does not provide. */

@@ -1,10 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Axis, type AxisValue, namedApart, readValue } from "./axes";
-import type { Fault, Finding, Path } from "../problems/fault";
+import { type Fault, type Finding, type Path, show, type View, viewAt } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { type View, viewAt } from "../problems/document-part";
 import { isMapping } from "../../base/json";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 
 const MAX_CELLS = 1000;

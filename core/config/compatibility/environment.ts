@@ -5,7 +5,7 @@ import { acceptsFlag, flagType } from "../../mesos/flags/flags";
 import { flagOfVariable, flagReadFrom } from "../../mesos/flags/variables";
 import { isUnlisted } from "../../mesos/versions";
 import type { ClusterSpec } from "../spec";
-import { show } from "../problems/wording";
+import { show } from "../problems/fault";
 import { buildFinding } from "../flags/flag-check";
 import { textFinding } from "../flags/flag-values";
 import { suggestFlag } from "../flags/known-flags";

@@ -31,9 +31,7 @@ const rules = {
     "marathon-unknown",
     "nothing is known about this release of Marathon",
     "unknown",
-    `the release lines known here are ${marathonLines()
-      .map(({ line }) => line)
-      .join(", ")}`,
+    `the release lines known here are ${marathonLines.map(({ line }) => line).join(", ")}`,
     "mesosphere/marathon changelog.md",
   ),
   broken: info(
@@ -82,9 +80,7 @@ const rules = {
     "mesos-dns-unknown",
     "nothing is known about this release of Mesos-DNS",
     "unknown",
-    `the tags known here are ${mesosDnsReleases()
-      .map(({ version }) => version)
-      .join(", ")}`,
+    `the tags known here are ${mesosDnsReleases.map(({ version }) => version).join(", ")}`,
     "https://github.com/mesosphere/mesos-dns/tags",
   ),
   stream: info(
@@ -186,7 +182,7 @@ export function loadBalancerMarathon(name: string, mode: "events" | "poll", mara
   const since = loadBalancer(name)?.marathonSince[mode];
   const line = marathonLine(marathon)?.line;
   if (since === undefined || line === undefined) return [];
-  const order = marathonLines().map((row) => row.line);
+  const order = marathonLines.map((row) => row.line);
   if (order.indexOf(line) >= order.indexOf(since)) return [];
   const why = `Marathon ${marathon} has no event stream for ${name} to follow`;
   return [found(rules.stream, why, `use Marathon ${since} or newer, or poll`)];
@@ -203,7 +199,7 @@ function isOlder(version: string, release: string): boolean {
 
 /** Suggests the newest Marathon release line (major.minor) that supports a Mesos version. */
 function newestFor(mesos: string): string {
-  const line = marathonLines().findLast(
+  const line = marathonLines.findLast(
     ({ minimum, recommended, libmesos }) =>
       !isOlder(mesos, minimum ?? recommended) &&
       readableLabels(libmesos.at(-1)?.[1] ?? recommended).includes(masterInfoLabel(mesos)),

@@ -1,6 +1,5 @@
-import { type Fault, formatPath, type Path } from "../problems/fault";
+import { type Fault, formatPath, type Path, type View } from "../problems/fault";
 import type { ClusterSpec, RuleNote } from "../spec";
-import { type View } from "../problems/document-part";
 import { isMapping, valueAt } from "../../base/json";
 import { indented, printable, withRemedy } from "../../base/text";
 import { explainHint } from "../problems/problem";

@@ -1,6 +1,5 @@
-import type { Finding } from "../problems/fault";
+import { type Finding, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import { appPlacementRules } from "./app-placement";
 import { appRules } from "./apps";
 import { apacheRules } from "./apache";

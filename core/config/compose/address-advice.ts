@@ -1,8 +1,7 @@
 // Turns a container's stale addresses into warnings, and into the keys that correct them.
 import { hostEntries } from "../containers/compose-syntax";
-import { nonEmpty } from "../containers/without-empty";
+import { type Mapping, nonEmpty, stringsOf } from "../../base/json";
 import { zookeeperPathOf } from "../fields/zookeeper-path";
-import { type Mapping, stringsOf } from "../../base/json";
 import type { ClusterSpec, ContainerSpec } from "../spec";
 import {
   correctedPair,

@@ -1,11 +1,8 @@
 // Puts the services of a Compose file in the place of its name, so that the usual rules and axes apply to them.
-import { nonEmpty } from "../containers/without-empty";
+import { nonEmpty, stringsOf, valueAt } from "../../base/json";
 import { isServiceHost, usableName } from "../containers/names";
 import { emptyVariables, unescaped } from "../containers/variables";
-import type { View } from "../problems/document-part";
-import { stringsOf, valueAt } from "../../base/json";
-import type { Fault, Path } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Fault, type Path, show, type View } from "../problems/fault";
 import { hasDockerSocket } from "../mounted-paths";
 import type { ClusterSpec, ContainerSpec } from "../spec";
 import { flowText, yamlLines } from "../yaml/flow-text";

@@ -2,11 +2,10 @@
 import { posix } from "node:path";
 import { flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { flagStatus } from "../../mesos/flags/flag-history";
-import { nonEmpty } from "../containers/without-empty";
+import { type Mapping, nonEmpty } from "../../base/json";
 import { defaultZookeeperPath } from "../fields/zookeeper-path";
 import { mesosPath, type ServiceWithRole } from "./roles";
 import { droppedSettings, mountOf, type Dropped } from "./dropped-settings";
-import type { Mapping } from "../../base/json";
 import { sum } from "../../base/collections";
 
 export interface NodeSettings {

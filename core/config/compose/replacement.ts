@@ -1,8 +1,7 @@
 // Gives a cluster's nodes the names of the services that they replace, and tells the user what follows from that.
 import { usableName } from "../containers/names";
-import { nonEmpty } from "../containers/without-empty";
+import { nonEmpty, stringsOf } from "../../base/json";
 import { zookeeperPathOf } from "../fields/zookeeper-path";
-import { stringsOf } from "../../base/json";
 import type { ClusterSpec, ComposeReview, NodeNames } from "../spec";
 import { flowEntries } from "../yaml/flow-text";
 import { addressAdvice } from "./address-advice";

@@ -1,8 +1,7 @@
 import { z } from "zod";
 import { filePathRule } from "../fields/field-rules";
-import { viewAt, type View } from "../problems/document-part";
+import { type Fault, type View, viewAt } from "../problems/fault";
 import { isMapping } from "../../base/json";
-import type { Fault } from "../problems/fault";
 import { field, optional, required, withRule } from "../problems/hints";
 import { checkSchema } from "../problems/schema-check";
 import type { WrittenRoles } from "./roles";

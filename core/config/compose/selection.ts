@@ -1,11 +1,8 @@
 // Sorts a Compose file's services into those that become containers and those that nodes replace.
 import { usableName } from "../containers/names";
-import { nonEmpty } from "../containers/without-empty";
-import type { View } from "../problems/document-part";
-import { type Mapping, valueAt } from "../../base/json";
-import type { Fault, Finding, Path } from "../problems/fault";
+import { type Mapping, nonEmpty, valueAt } from "../../base/json";
+import { type Fault, type Finding, type Path, show, type View } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 import type { ComposeProject, ComposeRequest } from "./request";
 import { nodeRoles, withRoles, type ServiceWithRole, type WrittenRoles } from "./roles";

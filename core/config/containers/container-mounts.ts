@@ -1,8 +1,7 @@
 import { join, posix } from "node:path";
-import type { Finding } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Finding, show } from "../problems/fault";
 import type { ContainerMount, ContainerSpec, MountSpec } from "../spec";
-import { nonEmpty } from "./without-empty";
+import { nonEmpty } from "../../base/json";
 import { shortDigest } from "../../base/short-digest";
 
 /**

@@ -1,10 +1,8 @@
 import { posix } from "node:path";
 import { tokenRemedy } from "../fields/tokens";
-import { type View } from "../problems/document-part";
+import { type Fault, type Finding, type Path, show, type View } from "../problems/fault";
 import { isMapping, stringsOf, valueAt } from "../../base/json";
-import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 import { entriesOf } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";

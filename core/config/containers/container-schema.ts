@@ -5,9 +5,8 @@ import { secretSourceSchema } from "../fields/field-schemas";
 import { mountTargetRule } from "../fields/mounts";
 import { referenceRule } from "../images/docker-names";
 import { buildArgNameRule, filled, placeholderRule, sourcePathRule } from "../images/image-rules";
-import type { Finding } from "../problems/fault";
+import { type Finding, show } from "../problems/fault";
 import { field, optional, required, recordWithKeyRule, withRule, type Hint } from "../problems/hints";
-import { show } from "../problems/wording";
 import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
 import { anyText, durationField, booleanField, namedTexts, textField, wordRule } from "./container-fields";
 import {

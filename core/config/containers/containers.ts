@@ -9,7 +9,7 @@ import type { Condition, HealthcheckSpec } from "./container-spec";
 import { ignoredKeys, portEntries } from "./ignored-keys";
 import { readLogging } from "./logging";
 import { interpolated, unescaped } from "./variables";
-import { nonEmpty } from "./without-empty";
+import { nonEmpty } from "../../base/json";
 
 type Inputs = Readonly<Record<string, ContainerInput>>;
 

@@ -1,5 +1,4 @@
-import type { Finding } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Finding, show } from "../problems/fault";
 
 /** Our nodes and helper containers, and the words that commands accept in place of a node. */
 const ours =

@@ -1,14 +1,13 @@
 import type { Axis } from "../axes/axes";
 import { drillAxis } from "../axes/axis-names";
 import type { TestInput } from "../file-schema";
-import type { View } from "../problems/document-part";
-import type { Fault, Finding } from "../problems/fault";
+import { type Fault, type Finding, show, type View } from "../problems/fault";
 import { mergeSimilar } from "../problems/repeated-faults";
-import type { CellSpec } from "../spec";
+import type { CellSpec, ClusterSpec } from "../spec";
 import { buildDrill, drillInput, drillNameRule, noDrill } from "./drill-schema";
-import type { DrillSpec } from "./drill-spec";
+import { type DrillSpec, isAtMessage, schedulerContainer } from "./drill-spec";
 import { drillObstacle, factsOfSpec, timeObstacle } from "./obstacles";
-import { schedulerObstacles } from "./scheduler-obstacles";
+import { oneOf } from "../../base/text";
 
 /**
  * Builds a cell's drill (an injected fault). Its name comes from the `drill` axis if there is one,
@@ -78,4 +77,62 @@ export function drillFaults({ axes, cells, test, timeout }: DrillMatrix, documen
     ].flatMap((finding) => faultAt(drill.name, finding));
   });
   return [...faults, ...mergeSimilar(obstacles)];
+}
+
+// Why a cell cannot take a drill that holds the exchange at a message, or that kills the scheduler.
+
+interface TestFacts {
+  readonly hasImage: boolean;
+  readonly records: boolean;
+}
+
+function schedulerObstacles(drill: DrillSpec, cluster: ClusterSpec, test: TestFacts): Finding[] {
+  const holds = isAtMessage(drill.when) || drill.when === "every";
+  return [
+    ...(holds ? holdObstacles(drill, cluster, test) : []),
+    ...(drill.name === "message-lost" ? lossObstacles(drill, holds) : []),
+    ...(drill.name === "scheduler-dies" ? killObstacles(drill, cluster, test) : []),
+  ];
+}
+
+function holdObstacles({ after }: DrillSpec, { target }: ClusterSpec, { records }: TestFacts): Finding[] {
+  const rows: readonly (readonly [applies: boolean, why: string, cure: string])[] = [
+    [
+      target.kind !== "local",
+      "it would have to change a host's firewall",
+      "run locally, or write when: task",
+    ],
+    [!records, "it needs the record of the exchange", "remove record: false"],
+    [after > 0, "its moment is exact", "remove after:, or name a later message"],
+  ];
+  return rows.flatMap(([applies, why, cure]) =>
+    applies ? { message: `a drill at a message is not possible here, because ${why}`, cure } : [],
+  );
+}
+
+function lossObstacles({ when, for: lasts }: DrillSpec, holds: boolean): Finding[] {
+  if (!holds)
+    return [
+      { message: "message-lost has no message to lose", cure: "write when: { call: ACCEPT } or when: every" },
+    ];
+  if (isAtMessage(when) && when.kind === "event" && when.delivery === "after")
+    return [{ message: "an event cannot be lost after its delivery", cure: "write delivery: before" }];
+  return lasts === undefined ? [] : [{ message: "message-lost has no duration", cure: "remove for:" }];
+}
+
+function killObstacles(drill: DrillSpec, { containers = [] }: ClusterSpec, test: TestFacts): Finding[] {
+  const names = containers.map(({ name }) => name);
+  const wanted = drill.container ?? schedulerContainer;
+  if (names.includes(wanted)) return [];
+  const cure =
+    names.length === 0 ? "add the scheduler under containers:" : `write container: with ${oneOf(names)}`;
+  const missing = `the cluster has no container ${show(wanted)}`;
+  if (drill.container !== undefined) return [{ message: missing, cure }];
+  if (test.hasImage)
+    return [{ message: `${missing}, and scheduler-dies cannot kill a process inside test.image`, cure }];
+  if (drill.for !== undefined)
+    return [
+      { message: `${missing}, and only the test can keep a process down`, cure: `remove for:, or ${cure}` },
+    ];
+  return [];
 }

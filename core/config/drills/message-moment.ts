@@ -1,17 +1,16 @@
 import { z } from "zod";
 import { everyCall } from "../../mesos/api/calls";
 import { everyField } from "../../mesos/api/fields";
-import type { Finding } from "../problems/fault";
+import { type Finding, show } from "../problems/fault";
 import { field, optional, withRule } from "../problems/hints";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import type { DrillName, MessageMoment, Step } from "./drill-spec";
 
 const valuesOf = (name: string): string[] =>
-  everyField().flatMap((row) => (row.of === name && row.name !== "UNKNOWN" ? row.name : []));
+  everyField.flatMap((row) => (row.of === name && row.name !== "UNKNOWN" ? row.name : []));
 
 const types = {
-  call: everyCall().flatMap(({ api, type }) => (api === "scheduler" ? type : [])),
+  call: everyCall.flatMap(({ api, type }) => (api === "scheduler" ? type : [])),
   event: valuesOf("scheduler.Event.Type"),
 };
 const states = valuesOf("TaskState");

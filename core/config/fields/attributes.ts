@@ -1,5 +1,4 @@
-import type { Finding, Rule } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Finding, type Rule, show } from "../problems/fault";
 import { RANGES, SET } from "./resources";
 
 export const attributeNameRule: Rule<string> = (name) =>

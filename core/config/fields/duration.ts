@@ -1,5 +1,4 @@
-import type { Rule } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Rule, show } from "../problems/fault";
 
 const SYNTAX = /^(?=\d)(?:(\d{1,6})h)?(?:(\d{1,6})m)?(?:(\d{1,6})s)?$/;
 const DAY = 24 * 60 * 60;

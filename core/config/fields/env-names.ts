@@ -1,5 +1,4 @@
-import type { Finding, Rule } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Finding, type Rule, show } from "../problems/fault";
 
 export const envNameRule: Rule<string> = (name) => {
   if (/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) return undefined;

@@ -1,9 +1,8 @@
 import { dangers } from "../../mesos/dangers";
 import { vendors } from "../../mesos/images/images";
 import { findVersion, isVersion, nearestVersions } from "../../mesos/versions";
-import type { Finding, Rule } from "../problems/fault";
+import { type Finding, type Rule, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 
 /** The short names of image sources. */

@@ -1,6 +1,5 @@
-import type { Finding, Path, Rule } from "../problems/fault";
+import { type Finding, type Path, type Rule, show } from "../problems/fault";
 import { isMapping } from "../../base/json";
-import { show } from "../problems/wording";
 
 /** Checks that the value looks like a git commit hash. */
 export const commitRule: Rule<string> = (commit) => {

@@ -1,8 +1,7 @@
 import { posix } from "node:path";
 import { z } from "zod";
 import { customIssue, field, optional, required, withRule } from "../problems/hints";
-import type { Rule } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Rule, show } from "../problems/fault";
 import type { MountSpec } from "../spec";
 import { filePathRule } from "./field-rules";
 

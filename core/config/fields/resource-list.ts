@@ -1,7 +1,6 @@
 import { isMapping } from "../../base/json";
-import type { Finding, Rule } from "../problems/fault";
+import { type Finding, type Rule, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 
 /**

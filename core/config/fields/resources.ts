@@ -1,6 +1,5 @@
-import type { Finding, Rule } from "../problems/fault";
+import { type Finding, type Rule, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 import { resourceListRule } from "./resource-list";
 

@@ -1,5 +1,4 @@
-import type { Finding } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Finding, show } from "../problems/fault";
 import { tokenRemedy, unknownTokens } from "./tokens";
 import { testVariables } from "../containers/variables";
 

@@ -1,9 +1,7 @@
 import { isVersion, findVersion, tagKind, nearestVersions } from "../../mesos/versions";
 import { sourceName } from "../images/image-source";
-import { type View } from "../problems/document-part";
+import { type Fault, formatPath, type Path, show, type View } from "../problems/fault";
 import { isMapping, valueAt } from "../../base/json";
-import { formatPath, type Fault, type Path } from "../problems/fault";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 import { commonVersionPath } from "./mesos-commit";
 import { withoutTagPrefixes } from "./version-tags";

@@ -1,5 +1,4 @@
-import type { Rule } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Rule, show } from "../problems/fault";
 import type { ClusterSpec } from "../spec";
 
 export const defaultZookeeperPath = "/mesos";

@@ -6,15 +6,13 @@ import { sourcesWithTokens, tlsMode } from "../../mesos/flags/ssl";
 import { flagOfVariable, flagReadFrom, successorOf } from "../../mesos/flags/variables";
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
 import { defaultSource, isKnownImage, publishedSources } from "../../mesos/images/availability";
-import { formatPath, type Fault, type Finding, type Path } from "../problems/fault";
+import { type Fault, type Finding, formatPath, type Path, show, type View } from "../problems/fault";
 import { flagNameFault, RESERVED, recipientName, type FlagRecipient } from "./flag-names";
 import { flagText, flagValueFinding } from "./flag-values";
 import { resourceRoleFinding } from "./role-names";
 import { sourceName } from "../images/image-source";
 import { writtenNodes, type WrittenNode } from "../fields/unlisted-versions";
-import { type View } from "../problems/document-part";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 
 /** The maximum number of flags in a config. No Mesos version has this many master and agent flags combined. */

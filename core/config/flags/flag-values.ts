@@ -3,12 +3,11 @@ import { flagStatus } from "../../mesos/flags/flag-history";
 import { flagType } from "../../mesos/flags/flags";
 import { flagValueFault } from "../../mesos/flags/flag-values";
 import { atLeast } from "../../mesos/versions";
-import type { Finding } from "../problems/fault";
+import { type Finding, show } from "../problems/fault";
 import { type FlagRecipient, recipientName } from "./flag-names";
 import { aclFinding } from "./closed-acls";
 import { roleFinding } from "./role-names";
 import { isMapping } from "../../base/json";
-import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 
 /**

@@ -1,6 +1,5 @@
-import type { Rule } from "../problems/fault";
+import { type Rule, show } from "../problems/fault";
 import { filePathRule, processTextRule } from "../fields/field-rules";
-import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 
 /** Replaces the `{version}` placeholder in `text`. */

@@ -1,12 +1,11 @@
 import { z } from "zod";
 import { isRepository } from "./docker-names";
-import type { Finding, Rule } from "../problems/fault";
+import { type Finding, type Rule, show } from "../problems/fault";
 import { secretSourceSchema } from "../fields/field-schemas";
 import { customIssue, field, optional, required, withRule } from "../problems/hints";
 import { processTextRule } from "../fields/field-rules";
 import type { RegistrySpec } from "../spec";
 import { secretSource } from "../flags/spec-values";
-import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 
 /**

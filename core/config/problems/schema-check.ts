@@ -1,10 +1,8 @@
 import type { z } from "zod";
-import { type Fault, formatPath, type Path } from "./fault";
+import { type Fault, formatPath, type Path, show, type View } from "./fault";
 import { nearest } from "./nearest";
 import { keysOf, pathsIn, schemasAt } from "./schema-walk";
-import { type View } from "./document-part";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "./wording";
 import { oneOf } from "../../base/text";
 import { wrongType } from "./wrong-type";
 import { hintOf } from "./hints";

@@ -1,5 +1,4 @@
-import type { Fault } from "./fault";
-import { type View } from "./document-part";
+import type { Fault, View } from "./fault";
 import { isMapping, valueAt } from "../../base/json";
 
 /** Reports a file with the wrong `kind` as a single error, instead of the many schema errors that it would cause. */

@@ -1,10 +1,8 @@
 import type { z } from "zod";
-import { type Fault, type Finding, formatPath, type Path } from "./fault";
+import { type Fault, type Finding, formatPath, type Path, show, type View } from "./fault";
 import { hintOf } from "./hints";
 import { schemasAt } from "./schema-walk";
-import { type View } from "./document-part";
 import { valueAt } from "../../base/json";
-import { show } from "./wording";
 import { printable } from "../../base/text";
 
 /** Reports a value that is missing or has the wrong type. */

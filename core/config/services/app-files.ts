@@ -2,12 +2,11 @@ import { absoluteId, appFindings } from "./apps";
 import { inexactTexts } from "./app-values";
 import { locatedSecrets, type Locate } from "../files-beside";
 import { appSpecs } from "./exported-apps";
-import type { Fault } from "../problems/fault";
+import { type Fault, show } from "../problems/fault";
 import { ConfigError } from "../problems/problem";
 import { readSource } from "../yaml/source";
 import type { AppSpec, ClusterSpec, JsonObject } from "../spec";
 import { isMapping } from "../../base/json";
-import { show } from "../problems/wording";
 
 /** Inlines the files listed under `apps:`. Throws a ConfigError that lists the problems in all of them. */
 export function withAppFiles(

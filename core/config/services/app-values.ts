@@ -1,5 +1,4 @@
-import type { View } from "../problems/document-part";
-import type { Fault, Path } from "../problems/fault";
+import type { Fault, Path, View } from "../problems/fault";
 import { asBoolean, asNumber, mapScalars } from "../problems/scalars";
 import { printable } from "../../base/text";
 import type { JsonObject } from "../spec";

@@ -1,6 +1,5 @@
-import type { Finding, Path } from "../problems/fault";
+import { type Finding, type Path, show } from "../problems/fault";
 import { isMapping } from "../../base/json";
-import { show } from "../problems/wording";
 import { tokenRemedy, unknownTokens } from "../fields/tokens";
 import { isAppSecret, isVariablePath, appVariables } from "./app-env";
 import { envNameRule } from "../fields/env-names";

@@ -5,14 +5,12 @@ import {
   marathonFlagNeighbours,
   marathonFlagType,
 } from "../../mesos/services/marathon-flags";
-import type { Fault, Finding } from "../problems/fault";
+import { type Fault, type Finding, show, type View } from "../problems/fault";
 import { absenceOf } from "../flags/flag-names";
 import { flagText } from "../flags/flag-values";
 import { nearest } from "../problems/nearest";
 import { marathonVersionRule } from "./service-rules";
-import { type View } from "../problems/document-part";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 
 /** Marathon flags that are reserved for mesos-matrix, each with advice on what to do instead. */
 export const MARATHON_RESERVED: Readonly<Record<string, string>> = {

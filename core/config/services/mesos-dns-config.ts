@@ -7,11 +7,9 @@ import {
   mesosDnsRelease,
   type MesosDnsKeyType,
 } from "../../mesos/services/mesos-dns";
-import type { Fault, Finding } from "../problems/fault";
+import { type Fault, type Finding, show, type View } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { type View } from "../problems/document-part";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 import { mesosDnsVersionRule } from "./service-rules";
 

@@ -1,7 +1,6 @@
 import { mesosDnsReleases } from "../../mesos/services/mesos-dns";
-import type { Rule } from "../problems/fault";
+import { type Rule, show } from "../problems/fault";
 import { notOneOf } from "../fields/field-rules";
-import { show } from "../problems/wording";
 
 const MAX_MARATHONS = 9;
 
@@ -44,7 +43,7 @@ export const marathonImageRule: Rule<string> = (name) => imageName(name, MARATHO
 
 export const mesosDnsVersionRule: Rule<string> = (version) => {
   if (/^\d{1,2}\.\d{1,2}\.\d{1,2}(?:-rc\d{1,2})?$/.test(version)) return undefined;
-  const tags = mesosDnsReleases().map((release) => release.version);
+  const tags = mesosDnsReleases.map((release) => release.version);
   return notOneOf(version.replace(/^v/, ""), tags, "a version of Mesos-DNS");
 };
 

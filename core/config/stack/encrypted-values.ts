@@ -1,6 +1,5 @@
-import { type Fault, formatPath, type Path } from "../problems/fault";
+import { type Fault, formatPath, type Path, show } from "../problems/fault";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 import { isVariablePath } from "../services/app-env";
 
 /**

@@ -2,7 +2,7 @@
 // Pulumi.yaml. We still want the file, because only it has line numbers and shows which values are secret.
 import { types } from "node:util";
 import { parse } from "yaml";
-import { viewAt, type View } from "../problems/document-part";
+import { viewAt, type View } from "../problems/fault";
 import { isMapping, parseJson, valueAt } from "../../base/json";
 import { ConfigError } from "../problems/problem";
 import type { ClusterSpec } from "../spec";

@@ -1,7 +1,6 @@
-import type { Fault, Path } from "../problems/fault";
+import { type Fault, type Path, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { isMapping, valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 import { printable } from "../../base/text";
 
 /** The `mesos-matrix:` stack config keys that mesos-matrix writes itself. Users do not set them. */

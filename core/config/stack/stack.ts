@@ -3,7 +3,7 @@ import { clusterSchema } from "../cluster-schema";
 import { withComposeFile } from "../compose/expand";
 import type { WithCompose } from "../compose/request";
 import { composeOnDisk } from "../compose/run";
-import { type Fault, formatPath, type Path } from "../problems/fault";
+import { type Fault, formatPath, type Path, type View, viewAt } from "../problems/fault";
 import { nearestName } from "../fields/name";
 import { imageUses, unversionedImageFaults } from "../shared-images";
 import { refusals } from "../compatibility/review";
@@ -20,7 +20,6 @@ import { hasOwnValue, inheritedValue, type ProjectFile, type WrittenValue } from
 import { readSource, type YamlSource } from "../yaml/source";
 import type { ClusterSpec } from "../spec";
 import { noCluster, noProjectCluster, stackKeys, strayKeys } from "./stack-keys";
-import { viewAt, type View } from "../problems/document-part";
 import { isMapping, parseJson, valueAt } from "../../base/json";
 import { refusalsDespiteFaults } from "../partial-review";
 

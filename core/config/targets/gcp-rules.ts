@@ -1,7 +1,6 @@
 import { parseDuration } from "../fields/duration";
-import type { Finding, Rule } from "../problems/fault";
+import { type Finding, type Rule, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 import { diskTypes } from "./gcp-disks";
 

@@ -1,5 +1,4 @@
-import type { Rule } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Rule, show } from "../problems/fault";
 
 /** The prefix length of the smallest allowed address range. Each cluster needs a /20 subnet (core/plan/subnet.ts). */
 const longestPrefix = 20;

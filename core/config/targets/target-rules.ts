@@ -1,10 +1,9 @@
-import type { Finding, Rule } from "../problems/fault";
+import { type Finding, type Rule, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { destinationOf } from "./destination";
 import { placesFinding } from "./gcp-rules";
 import { gcpFields } from "./gcp-schema";
 import { placements } from "./agent-placement";
-import { show } from "../problems/wording";
 import { oneOf } from "../../base/text";
 
 /** The keys that each kind of target accepts. */

@@ -1,12 +1,10 @@
-import type { Fault } from "../problems/fault";
+import { type Fault, show, type View } from "../problems/fault";
 import { destinationOf } from "./destination";
 import { buildGcp } from "./gcp-schema";
 import { placements } from "./agent-placement";
 import { targetSchema, type TargetInput } from "./target-schema";
 import type { Placement, SshHostSpec, TargetSpec } from "../spec";
-import { type View } from "../problems/document-part";
 import { valueAt } from "../../base/json";
-import { show } from "../problems/wording";
 
 type Settings = Exclude<TargetInput, string>;
 type HostInput = NonNullable<Settings["hosts"]>[number];

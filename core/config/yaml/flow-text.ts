@@ -1,5 +1,5 @@
 import { isMapping } from "../../base/json";
-import { yamlText } from "../problems/wording";
+import { yamlText } from "../problems/fault";
 
 /** Writes a value as YAML on one line. */
 export function flowText(value: unknown): string {

@@ -1,8 +1,7 @@
 import { LineCounter, parseDocument } from "yaml";
 import type { YAMLError } from "yaml";
-import { type Fault, formatPath } from "../problems/fault";
+import { type Fault, formatPath, type View } from "../problems/fault";
 import { ConfigError, type Place, type Problem } from "../problems/problem";
-import type { View } from "../problems/document-part";
 import { NodeFinder } from "./yaml-nodes";
 import { readNodes } from "./yaml-values";
 import { movedLine, type MovedLine } from "./indentation";

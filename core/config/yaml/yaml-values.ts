@@ -1,8 +1,7 @@
 import { isAlias, isMap, isScalar, isSeq } from "yaml";
 import type { Node } from "yaml";
 import { isMapping } from "../../base/json";
-import type { Fault, Finding, Path } from "../problems/fault";
-import { show } from "../problems/wording";
+import { type Fault, type Finding, type Path, show } from "../problems/fault";
 import { isMergeKey } from "./yaml-nodes";
 
 const MAX_DEPTH = 50;

@@ -3,7 +3,9 @@ import type { RemoteInputs } from "../../plan/inputs";
 import { hostsOf } from "../../plan/host-choice";
 import { onEmptyHosts } from "../../plan/ports";
 import type { ClusterPlan } from "../../plan/types";
-import { callerRange } from "./own-address";
+import { Resolver } from "node:dns/promises";
+import { isIPv4 } from "node:net";
+import { errorMessage, PreconditionError } from "../../base/errors";
 
 /**
  * Chooses ports for machines that do not exist yet. There is no need to inspect the machines, because all of their
@@ -22,4 +24,33 @@ export function gcpPorts(spec: ClusterSpec, deployed?: ClusterPlan): RemoteInput
 /** Returns the address ranges that may connect over SSH. If none are configured, returns this machine's address. */
 export async function sshRanges({ sshFrom }: GcpTargetSpec): Promise<readonly string[]> {
   return sshFrom ?? [await callerRange()];
+}
+
+/**
+ * Google's name server (ns1.google.com), and a special DNS name. Querying the name's TXT record returns the
+ * caller's public address.
+ */
+const server = "216.239.32.10";
+const question = "o-o.myaddr.l.google.com";
+
+/**
+ * Finds this machine's public address as Google sees it, and returns it as a /32 range.
+ * @param servers the name servers to query, as `address:port`; only tests override the default
+ * @throws PreconditionError if no server responds
+ */
+async function callerRange(servers: readonly string[] = [server]): Promise<string> {
+  const resolver = new Resolver({ timeout: 3000, tries: 2 });
+  resolver.setServers([...servers]);
+  let detail: string;
+  try {
+    const texts = (await resolver.resolveTxt(question)).map((parts) => parts.join(""));
+    const address = texts.find(isIPv4);
+    if (address !== undefined) return `${address}/32`;
+    detail = texts.join(", ");
+  } catch (error) {
+    detail = errorMessage(error);
+  }
+  throw new PreconditionError(
+    `target gcp allows ssh only from this machine's address, but Google did not report that address (${detail})\nwrite your public address under sshFrom:, such as [203.0.113.7/32]`,
+  );
 }

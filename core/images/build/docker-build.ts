@@ -1,7 +1,13 @@
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
-import { docker, DockerError, DockerTimeoutError, NoEngineError } from "../../engine/docker";
-import { dockerStream, type WorkOptions } from "../../engine/docker-stream";
+import {
+  docker,
+  DockerError,
+  dockerStream,
+  DockerTimeoutError,
+  NoEngineError,
+  type WorkOptions,
+} from "../../engine/docker";
 import { currentContext } from "../../engine/docker-address";
 import { engineVersion, inspectImages } from "../../engine/docker-queries";
 import { isPodman } from "../../engine/podman";

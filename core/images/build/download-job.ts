@@ -4,8 +4,14 @@ import * as path from "node:path";
 import { Readable } from "node:stream";
 import * as tls from "node:tls";
 import { stripVTControlCharacters } from "node:util";
-import { docker, DockerError, DockerTimeoutError, NoEngineError } from "../../engine/docker";
-import { dockerStream, type WorkOptions } from "../../engine/docker-stream";
+import {
+  docker,
+  DockerError,
+  dockerStream,
+  DockerTimeoutError,
+  NoEngineError,
+  type WorkOptions,
+} from "../../engine/docker";
 import { PreconditionError } from "../../base/errors";
 import { packageRoot } from "../../system/paths";
 import { thisMachine, trustedBundles } from "../proxy/machine";

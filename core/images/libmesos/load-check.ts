@@ -1,8 +1,7 @@
 import { randomUUID } from "node:crypto";
 import * as path from "node:path";
 import type { MountSpec } from "../../config/spec";
-import { bindMountArgs, isMissingBindSource } from "../../engine/bind-mount";
-import { docker, DockerError, NoEngineError } from "../../engine/docker";
+import { bindMountArgs, docker, DockerError, isMissingBindSource, NoEngineError } from "../../engine/docker";
 import { runProgram } from "../../engine/program";
 import { libmesosMountPoint } from "../../plan/kept/libmesos";
 

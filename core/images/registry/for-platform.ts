@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { docker, DockerError } from "../../engine/docker";
-import type { WorkOptions } from "../../engine/docker-stream";
+import { docker, DockerError, type WorkOptions } from "../../engine/docker";
 import { buildPrefix } from "../build/docker-build";
 import { commit } from "../commit";
 import { findImage, type BuiltImage } from "../engine-images";

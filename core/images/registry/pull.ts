@@ -1,6 +1,5 @@
-import { DockerError, NoEngineError } from "../../engine/docker";
+import { DockerError, dockerStream, NoEngineError, type WorkOptions } from "../../engine/docker";
 import { engineAddress } from "../../engine/docker-address";
-import { type WorkOptions, dockerStream } from "../../engine/docker-stream";
 import { registryHost, withLogin, type Registry } from "./login";
 import { splitRepository } from "./tags";
 

@@ -1,10 +1,17 @@
 import { existsSync } from "node:fs";
 import { referencesFor } from "../../config/images/references";
 import type { OwnImage } from "../../config/spec";
-import { archiveImage } from "./archive";
 import { unavailable } from "../registry/failures";
-import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../registry/look-up";
+import { found, type FoundImage, type ImageOptions, isFailed, lookUp } from "../registry/look-up";
 import { userBuild } from "./user-build";
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import * as path from "node:path";
+import { docker, DockerError, dockerStream, NoEngineError, type WorkOptions } from "../../engine/docker";
+import { PreconditionError } from "../../base/errors";
+import { contentHash } from "../content-hash";
+import { findImage, loadedImages, withLoadRetry } from "../engine-images";
+import { measured, megabytes } from "../transfer-progress";
 
 /** An image source of any kind. It has a path if the source is a local file or folder. */
 export interface AnyImageSource {
@@ -57,3 +64,58 @@ export function prefersTwin(source: AnyImageSource | undefined, twin: AnyImageSo
 export const otherSources =
   "other sources: custom: {repository, tag}, archive: a saved image, build: a Dockerfile, " +
   "deb: a package, installTree: a make install, registry: a mirror, or image: simulator (not a real Mesos)";
+
+/** The timeout for `docker load`, in seconds. */
+const loadTimeout = 900;
+
+/** Loads the image in a `docker save` archive, unless the engine already has one with the same content. */
+export async function archiveImage(file: string, options: WorkOptions): Promise<FoundImage> {
+  const size = await sizeOf(file);
+  const reference = `mesos-matrix/archive:${await contentHash([{ name: "archive", file }])}`;
+  const present = await findImage(reference);
+  if (present !== undefined) return found(reference, present, "archive");
+  options.say(`loading ${file} (${megabytes(size)} MB)`);
+  const id = await load(file, size, options);
+  await docker(["image", "tag", id, reference]);
+  const image = await findImage(reference);
+  if (image === undefined) throw new Error(`docker loaded ${file}, but the engine does not have its image`);
+  return found(reference, image, "archive");
+}
+
+async function sizeOf(file: string): Promise<number> {
+  const stats = await stat(file).catch(() => undefined);
+  const cure = `create one with docker save -o ${path.basename(file)} IMAGE`;
+  if (stats === undefined)
+    throw new PreconditionError(`archive: there is no file ${path.resolve(file)}\n${cure}`);
+  if (!stats.isFile())
+    throw new PreconditionError(
+      `archive: ${path.resolve(file)} is not a file, and must be a saved image\n${cure}`,
+    );
+  return stats.size;
+}
+
+async function load(file: string, size: number, options: WorkOptions): Promise<string> {
+  let text: string;
+  try {
+    text = await withLoadRetry(() => {
+      const stdin = createReadStream(file).pipe(measured(`loading ${file}`, size, options.say));
+      return dockerStream(["load"], { timeout: loadTimeout, signal: options.signal, stdin });
+    });
+  } catch (error) {
+    if (!(error instanceof DockerError) || error instanceof NoEngineError) throw error;
+    throw new PreconditionError(
+      `archive: the engine does not accept ${file} as a saved image (${error.message})\ncreate one with docker save`,
+      { cause: error },
+    );
+  }
+  const loaded = loadedImages(text);
+  const ids = new Set<string>();
+  for (const name of loaded) ids.add((await findImage(name))?.id ?? name);
+  const [id, ...others] = ids;
+  if (id !== undefined && others.length === 0) return id;
+  throw new PreconditionError(
+    ids.size === 0
+      ? `archive: ${file} contains no image\ncreate one with docker save`
+      : `archive: ${file} contains ${ids.size} images (${loaded.join(", ")})\nsave only the one you need`,
+  );
+}

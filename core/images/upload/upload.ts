@@ -1,10 +1,16 @@
 import { createReadStream, statfsSync } from "node:fs";
 import { PassThrough, pipeline, type Transform } from "node:stream";
 import { constants, createGzip } from "node:zlib";
-import { docker, DockerError, DockerTimeoutError, NoEngineError } from "../../engine/docker";
+import {
+  docker,
+  DockerError,
+  dockerStream,
+  DockerTimeoutError,
+  NoEngineError,
+  type WorkOptions,
+} from "../../engine/docker";
 import { inspectImages } from "../../engine/docker-queries";
 import { dockerSource } from "../../engine/docker-source";
-import { dockerStream, type WorkOptions } from "../../engine/docker-stream";
 import { errorMessage } from "../../base/errors";
 import { inBatches } from "../../base/collections";
 import { stateDir } from "../../system/paths";

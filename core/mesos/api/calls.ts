@@ -15,7 +15,7 @@ export interface CallRow extends Fact {
 const NEWEST = "master";
 
 /** The call types of each API, taken from `enum Call.Type` at every Mesos tag. */
-const rows: readonly CallRow[] = [
+export const everyCall: readonly CallRow[] = [
   ...calls("scheduler", "0.24.0-rc1", [
     ..."SUBSCRIBE TEARDOWN ACCEPT DECLINE REVIVE KILL SHUTDOWN ACKNOWLEDGE RECONCILE MESSAGE REQUEST".split(
       " ",
@@ -63,14 +63,9 @@ const rows: readonly CallRow[] = [
   ...calls("agent", "1.8.0-rc1", ["MARK_RESOURCE_PROVIDER_GONE"]),
 ];
 
-/** Returns every API call type that exists in any Mesos version. */
-export function everyCall(): readonly CallRow[] {
-  return rows;
-}
-
 /** Whether the API defines this call type at `version`. */
 export function knowsCall(api: CallApi, version: string, type: string): boolean {
-  return rows.some((row) => row.api === api && row.type === type && inRange(version, row.range));
+  return everyCall.some((row) => row.api === api && row.type === type && inRange(version, row.range));
 }
 
 function calls(api: CallApi, since: string, types: readonly string[]): CallRow[] {

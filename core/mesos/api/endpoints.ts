@@ -42,7 +42,7 @@ const inProfiler = "apache/mesos 3rdparty/libprocess/include/process/profiler.hp
 const inMonitor = "apache/mesos src/slave/monitor.cpp, src/slave/slave.cpp";
 
 /** Each endpoint's version range, taken from the route() calls at every Mesos tag. */
-const rows: readonly EndpointRow[] = [
+export const everyEndpoint: readonly EndpointRow[] = [
   row("master", "/", [OLDEST, NEWEST], "none", "apache/mesos src/master/main.cpp, src/master/master.cpp"),
   row("both", "/health", [OLDEST, NEWEST], "none", inBoth),
   row("both", "/version", ["0.26.0-rc1", NEWEST], "none", "apache/mesos src/version/version.cpp"),
@@ -116,14 +116,9 @@ const rows: readonly EndpointRow[] = [
   ]),
 ];
 
-/** Returns every endpoint that exists in any Mesos version. */
-export function everyEndpoint(): readonly EndpointRow[] {
-  return rows;
-}
-
 /** Whether the binary of `role` at `version` serves `path` (without a leading `/master` or `/slave(1)`). */
 export function servesEndpoint(role: MesosRole, version: string, path: string): boolean {
-  return rows.some(
+  return everyEndpoint.some(
     (one) => one.path === path && (one.role === role || one.role === "both") && inRange(version, one.range),
   );
 }
@@ -157,7 +152,7 @@ export function endpointGuard(guard: AuthCategory, version: string): string | un
 
 /** Lists the endpoints that a master or agent serves in version `from` but not in version `to`. */
 export function endpointsLost(role: MesosRole, from: string, to: string): string[] {
-  return rows
+  return everyEndpoint
     .filter((row) => row.role === role || row.role === "both")
     .filter((row) => inRange(from, row.range) && !inRange(to, row.range))
     .map((row) => row.path);

@@ -17,34 +17,30 @@ export interface FieldRow {
  * maps version ranges such as `1.6.2-rc1..1.6.2, 1.7.1-rc1..master` to space-separated field names. Clusterd releases
  * are treated as 1.11.0. Call types are listed in `calls.ts`.
  */
-const rows: readonly FieldRow[] = Object.entries<Readonly<Record<string, string>>>(table).flatMap(
-  ([of, byRanges]) =>
-    Object.entries(byRanges).flatMap(([text, names]) => {
-      const ranges = text.split(", ").map((range) => {
-        const [first = "", last = ""] = range.split("..");
-        return [first, last] as const;
-      });
-      return names.split(" ").map((name) => ({ of, name, ranges, source: sourceOf(of) }));
-    }),
+export const everyField: readonly FieldRow[] = Object.entries<Readonly<Record<string, string>>>(
+  table,
+).flatMap(([of, byRanges]) =>
+  Object.entries(byRanges).flatMap(([text, names]) => {
+    const ranges = text.split(", ").map((range) => {
+      const [first = "", last = ""] = range.split("..");
+      return [first, last] as const;
+    });
+    return names.split(" ").map((name) => ({ of, name, ranges, source: sourceOf(of) }));
+  }),
 );
-
-/** Returns every field and enum value that exists in any Mesos version. */
-export function everyField(): readonly FieldRow[] {
-  return rows;
-}
 
 /**
  * Lists the API fields that exist in version `newer` but not in version `older`. If a whole message type is new, the
  * field that refers to it is listed, but the message's own fields are not.
  */
 export function fieldsAdded(older: string, newer: string): FieldRow[] {
-  const messages = new Set(rows.filter((row) => has(older, row)).map(({ of }) => of));
-  return rows.filter((row) => messages.has(row.of) && has(newer, row) && !has(older, row));
+  const messages = new Set(everyField.filter((row) => has(older, row)).map(({ of }) => of));
+  return everyField.filter((row) => messages.has(row.of) && has(newer, row) && !has(older, row));
 }
 
 /** Whether this Mesos version has a field or enum value with the given name. */
 export function knowsField(name: string, version: string): boolean {
-  return rows.some((row) => row.name === name && has(version, row));
+  return everyField.some((row) => row.name === name && has(version, row));
 }
 
 function has(version: string, { ranges }: FieldRow): boolean {

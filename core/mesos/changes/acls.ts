@@ -68,7 +68,7 @@ const AGENT = "apache/mesos src/slave/http.cpp";
 const LOCAL = "apache/mesos src/authorizer/local/authorizer.cpp";
 
 /** The ACLs that the simulator enforces, taken from the protobuf definition (`message ACL`) of every minor release. */
-const rows: readonly AclRow[] = [
+export const enforcedAcls: readonly AclRow[] = [
   row("register_frameworks", "roles", [OLDEST, NEWEST], "which roles frameworks may have"),
   row("run_tasks", "users", [OLDEST, NEWEST], "as which users frameworks may run tasks"),
   {
@@ -203,14 +203,9 @@ export const { has: aclsHave, all: aclChanges } = changeTable({
   namesAction: change("1.10.0-rc1", "a refusal names the action and what it was to be done to", MASTER),
 });
 
-/** Every ACL that simulated masters and agents enforce. */
-export function enforcedAcls(): readonly AclRow[] {
-  return rows;
-}
-
 /** Looks up an ACL by name. Returns undefined unless this Mesos version supports it and the simulator enforces it. */
 export function aclRow(name: string, version: string): AclRow | undefined {
-  return rows.find((one) => one.name === name && inRange(version, one.range));
+  return enforcedAcls.find((one) => one.name === name && inRange(version, one.range));
 }
 
 function row(action: AclAction, objects: string, range: AclRow["range"], fact: string): AclRow {

@@ -90,11 +90,7 @@ export function changeBehind(trace: Trace, present: Releases, absent: Releases):
 export function namesThatDiffer(one: Releases, other: Releases): Set<string> {
   if (!isVersion(one.masters) || !isVersion(other.masters)) return new Set();
   const differs = (row: FieldRow): boolean => defines(row, one.masters) !== defines(row, other.masters);
-  return new Set(
-    everyField()
-      .filter(differs)
-      .map(({ name }) => name),
-  );
+  return new Set(everyField.filter(differs).map(({ name }) => name));
 }
 
 function signRules(trace: Trace): Rule[] {
@@ -113,7 +109,7 @@ function signRules(trace: Trace): Rule[] {
 function tableRules(trace: Trace, present: Releases, absent: Releases): Rule[] {
   switch (trace.kind) {
     case "call":
-      return everyCall()
+      return everyCall
         .filter(({ api, type }) => api === trace.api && type === trace.type)
         .map(({ api, type, source }) => ({
           of: api === "agent" ? ("agents" as const) : undefined,
@@ -123,7 +119,7 @@ function tableRules(trace: Trace, present: Releases, absent: Releases): Rule[] {
           holds: (tag) => knowsCall(api, tag, type),
         }));
     case "endpoint":
-      return everyEndpoint()
+      return everyEndpoint
         .filter(
           ({ path, role }) => path === trace.path && role !== (trace.role === "agent" ? "master" : "agent"),
         )
@@ -157,8 +153,8 @@ function metricRules(name: string): Rule[] {
     }));
 }
 
-const qualifiedNames = new Set(everyField().map(({ of, name }) => `${of}.${name}`));
-const allNames = new Set(everyField().map(({ name }) => name));
+const qualifiedNames = new Set(everyField.map(({ of, name }) => `${of}.${name}`));
+const allNames = new Set(everyField.map(({ name }) => name));
 
 /**
  * JSON does not name its message types, so this considers every type that has all of the object's keys. It
@@ -174,7 +170,7 @@ function fieldRules(
   const fits = (message: string): boolean =>
     known.every((sibling) => qualifiedNames.has(`${message}.${sibling}`));
   const owner = ({ of }: FieldRow): string => (kind === "value" ? of.replace(/\.[^.]+$/, "") : of);
-  const named = everyField().filter((row) => row.name === name && !row.of.startsWith("executor."));
+  const named = everyField.filter((row) => row.name === name && !row.of.startsWith("executor."));
   const fitting = named.filter((row) => fits(owner(row)));
   // An enum may be defined outside the message that uses it.
   const rows = kind === "value" && fitting.length === 0 ? named : fitting;

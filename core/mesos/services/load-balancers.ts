@@ -13,7 +13,7 @@ export interface LoadBalancer {
   readonly source: string;
 }
 
-const rows: readonly LoadBalancer[] = [
+export const loadBalancers: readonly LoadBalancer[] = [
   {
     name: "haproxy-marathon-bridge",
     modes: ["poll"],
@@ -47,12 +47,8 @@ const rows: readonly LoadBalancer[] = [
 /** The newest marathon-lb image that public deployments use. There is a v1.15.0 git tag, but no known image for it. */
 const defaultMarathonLb = "1.14.1";
 
-export function loadBalancers(): readonly LoadBalancer[] {
-  return rows;
-}
-
 export function loadBalancer(name: string): LoadBalancer | undefined {
-  return rows.find((row) => row.name === name);
+  return loadBalancers.find((row) => row.name === name);
 }
 
 /** Returns the image name for a marathon-lb release. An empty `version` selects the default release. */

@@ -28,7 +28,7 @@ const ifKilled = "if its machine ran out of memory, set a smaller heap in marath
 const checkZookeeper = "check whether the ZooKeeper servers run and answer";
 
 /** Marathon's exit codes, as its source uses them at each tag. Its documentation describes only the newest release. */
-const exits: readonly MarathonExit[] = [
+export const marathonExits: readonly MarathonExit[] = [
   {
     code: 9,
     only: before("1.3.0"),
@@ -135,14 +135,9 @@ const exits: readonly MarathonExit[] = [
   },
 ];
 
-/** Lists the rows of the table, in the order of their codes. */
-export function marathonExits(): readonly MarathonExit[] {
-  return exits;
-}
-
 /** Looks up what an exit code means in a Marathon release. An unknown release counts as the newest. */
 export function marathonExit(version: string | undefined, code: number): MarathonExit | undefined {
-  return exits.find(
+  return marathonExits.find(
     ({ code: own, only }) => own === code && (only === undefined || (version !== undefined && only(version))),
   );
 }

@@ -22,7 +22,8 @@ const check = "mesosphere/marathon src/main/scala/mesosphere/mesos/LibMesos.scal
 const crash =
   "it reads the version in MasterInfo and exits with code 106, or with 137 in releases without exit codes";
 
-const lines: readonly MarathonLine[] = [
+/** All known Marathon release lines, oldest first. Marathon 0.12, 1.0 and 1.2 only had release candidates. */
+export const marathonLines: readonly MarathonLine[] = [
   row("0.8", [["0.8.2", "0.22.1"]], undefined, "0.22.1", builds),
   row("0.9", [["0.9.0", "0.22.1"]], undefined, "0.22.1", builds),
   row("0.10", [["0.10.0", "0.22.1"]], undefined, "0.22.1", builds),
@@ -96,15 +97,10 @@ const knownBad: readonly { readonly version: string; readonly why: string; reado
   },
 ];
 
-/** Lists all known Marathon release lines, oldest first. Marathon 0.12, 1.0 and 1.2 only had release candidates. */
-export function marathonLines(): readonly MarathonLine[] {
-  return lines;
-}
-
 /** Looks up the release line (major.minor) of a Marathon version such as `1.4.12` or `v1.4`. Undefined if unknown. */
 export function marathonLine(version: string): MarathonLine | undefined {
   const [, line] = /^v?(\d+\.\d+)(?:[.-]|$)/.exec(version) ?? [];
-  return lines.find((row) => row.line === line);
+  return marathonLines.find((row) => row.line === line);
 }
 
 /** Returns the libmesos version that a Marathon release bundles, or undefined if the release is unknown. */

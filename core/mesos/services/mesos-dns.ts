@@ -10,8 +10,8 @@ export interface MesosDnsRelease {
 
 const source = "mesosphere/mesos-dns records/generator.go, records/config.go";
 
-/** The tags of mesosphere/mesos-dns. Versions 0.5.3 and 0.7.0 exist only as release candidates. */
-const releases: readonly MesosDnsRelease[] = [
+/** The tags of mesosphere/mesos-dns, oldest first. Versions 0.5.3 and 0.7.0 exist only as release candidates. */
+export const mesosDnsReleases: readonly MesosDnsRelease[] = [
   ...[
     ...["0.1.0", "0.1.1", "0.1.2", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.5.1", "0.5.2"],
     ...["0.5.3-rc1", "0.5.3-rc2", "0.6.0"],
@@ -114,14 +114,9 @@ export function mesosDnsImageVersions(source: string | undefined): readonly stri
   return source === undefined || source === "mesosphere" ? Object.keys(mesosDnsImages.tags) : undefined;
 }
 
-/** Lists all known Mesos-DNS releases, oldest first. */
-export function mesosDnsReleases(): readonly MesosDnsRelease[] {
-  return releases;
-}
-
 /** Looks up a Mesos-DNS release by its tag, with or without the leading `v`. */
 export function mesosDnsRelease(version: string): MesosDnsRelease | undefined {
-  return releases.find((release) => release.version === version.replace(/^v/, ""));
+  return mesosDnsReleases.find((release) => release.version === version.replace(/^v/, ""));
 }
 
 /**
@@ -146,7 +141,7 @@ function typesOf(version: string): Keys {
 }
 
 function positionOf(version: string): number {
-  const position = releases.findIndex((release) => release.version === version.replace(/^v/, ""));
+  const position = mesosDnsReleases.findIndex((release) => release.version === version.replace(/^v/, ""));
   if (position < 0) throw new Error(`${version} is no known tag of Mesos-DNS`);
   return position;
 }

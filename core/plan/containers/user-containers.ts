@@ -8,9 +8,8 @@ import {
 } from "../../config/containers/variables";
 import { volumeNameAt } from "../../config/containers/container-mounts";
 import type { ContainerSettings } from "../../config/inferred.generated";
-import { nonEmpty } from "../../config/containers/without-empty";
+import { nonEmpty, stringsOf } from "../../base/json";
 import { mapScalars } from "../../config/problems/scalars";
-import { stringsOf } from "../../base/json";
 import type { ClusterSpec, ContainerSpec } from "../../config/spec";
 import { generatedUpload, passwordIn } from "../generated";
 import { imageOf, type PlanInputs } from "../inputs";

@@ -1,4 +1,4 @@
-import { nonEmpty } from "../../config/containers/without-empty";
+import { nonEmpty } from "../../base/json";
 import { same } from "../../base/same";
 import type { ClusterPlan, ContainerPlan } from "../types";
 

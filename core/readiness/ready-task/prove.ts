@@ -1,6 +1,6 @@
 import { errorMessage } from "../../base/errors";
 import { printable } from "../../base/text";
-import { getAsUser } from "../../engine/authorized-get";
+import { type Asked, getAsUser } from "../../engine/authorized-get";
 import { inspectContainers } from "../../engine/docker-queries";
 import { type HostLinks, linkOf } from "../../engine/hosts";
 import { type AllocatorState, quotasIn, withheldBy } from "../../mesos/allocation";
@@ -9,9 +9,9 @@ import { LABEL } from "../../plan/labels";
 import { askNode, queryTarget } from "../ask";
 import { leaderAmong } from "../judge";
 import type { NodeObservation } from "../observation";
-import { readyTaskFramework, hasEnded, runTasks, type Statuses } from "./run";
-import { capabilitiesFor, isFull, type ListedAgent, type ReadyTask, roleFor } from "./tasks";
+import { capabilitiesFor, isFull, type ListedAgent, type ReadyTask, roleFor, taskInfo } from "./tasks";
 import { isPidOf } from "../operator-state";
+import { type FrameworkInfo, type Offer, type Scheduler, subscribe, type StatusUpdate } from "./scheduler";
 
 /** A task that did not finish. */
 export interface TaskFailure {
@@ -165,4 +165,66 @@ async function stderrOf(
   const query = new URLSearchParams({ path: `${executor.directory}/stderr` });
   const { status, body } = await getAsUser(asked, `/files/download?${query.toString()}`);
   return status === 200 ? body.split("\n").filter(Boolean).slice(-stderrLines).map(printable) : [];
+}
+
+const readyTaskFramework = "mesos-matrix-ready-task";
+
+/** The latest status of each launched task, by id. Undefined until the first update. */
+type Statuses = Map<string, StatusUpdate | undefined>;
+
+const unfinished = /^TASK_(?:STAGING|STARTING|RUNNING|KILLING)$/;
+
+/**
+ * Registers a framework with the given role and capabilities, runs the tasks, and then removes the framework.
+ * @param statuses updated as the tasks progress, so that the caller has the statuses even if this function throws
+ * @throws Error if the master rejects the framework, or the signal aborts
+ */
+async function runTasks(
+  master: Asked,
+  framework: Omit<FrameworkInfo, "name">,
+  tasks: readonly ReadyTask[],
+  statuses: Statuses,
+  signal: AbortSignal,
+): Promise<void> {
+  const scheduler = await subscribe(master, { name: readyTaskFramework, ...framework }, signal);
+  try {
+    for await (const { offers, update } of scheduler.events) {
+      for (const offer of offers?.offers ?? []) await answer(scheduler, offer, tasks, statuses);
+      if (update === undefined) continue;
+      const { task_id, agent_id, uuid } = update.status;
+      statuses.set(task_id.value, update.status);
+      if (uuid !== undefined)
+        await scheduler.call("ACKNOWLEDGE", { acknowledge: { task_id, agent_id, uuid } });
+      if (tasks.every(({ id }) => hasEnded(statuses.get(id)))) return;
+    }
+    throw new Error("the master closed the connection");
+  } finally {
+    await scheduler.remove();
+  }
+}
+
+function hasEnded(status: StatusUpdate | undefined): boolean {
+  return status !== undefined && !unfinished.test(status.state);
+}
+
+async function answer(
+  scheduler: Scheduler,
+  offer: Offer,
+  tasks: readonly ReadyTask[],
+  statuses: Statuses,
+): Promise<void> {
+  const [next, ...others] = tasks.filter(
+    ({ id, agentId }) => agentId === offer.agent_id.value && !statuses.has(id),
+  );
+  const info = next && taskInfo(next, offer);
+  if (next !== undefined && info !== undefined) statuses.set(next.id, undefined);
+  const wantsMore = next !== undefined && (info === undefined || others.length > 0);
+  // An ACCEPT without operations declines the offer.
+  await scheduler.call("ACCEPT", {
+    accept: {
+      offer_ids: [offer.id],
+      operations: info === undefined ? [] : [{ type: "LAUNCH", launch: { task_infos: [info] } }],
+      filters: { refuse_seconds: wantsMore ? 0 : 3600 },
+    },
+  });
 }

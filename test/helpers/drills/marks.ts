@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from "node:fs";
 import * as path from "node:path";
-import { drillToolsImage } from "../../../core/images/sources/drill-tools";
+import { drillToolsImage } from "../../../core/images/sources/helper-images";
 import { docker } from "../../../core/engine/docker";
 import { quietOptions, type Running } from "../harness";
 

@@ -52,7 +52,7 @@ function shareWarmCluster(): void {
 
 /** Wraps exported functions, which works because compiled modules look them up at each call. */
 function tapWorker(load: NodeJS.Require, out: string): void {
-  load("./system/patches");
+  load("../core/system/patches");
   const run = load("./runs/cell/run") as typeof Run;
   const observer = load("./observation/claims/outcome/observer") as typeof Observer;
   const footprint = load("./observation/claims/outcome/footprint") as typeof Footprint;

@@ -11,20 +11,21 @@ import { preloadLibrary } from "../../../core/images/sources/preload";
 import { carrierImage } from "../../../core/images/sources/carrier";
 import { clusterdImage } from "../../../core/images/sources/clusterd";
 import { debImage } from "../../../core/images/sources/deb";
-import { dockerProxyImage } from "../../../core/images/sources/docker-proxy";
-import { drillToolsImage } from "../../../core/images/sources/drill-tools";
+import {
+  dockerProxyImage,
+  drillToolsImage,
+  leaderProxyImage,
+  relayImage,
+  taskImage,
+} from "../../../core/images/sources/helper-images";
 import { installTreeImage } from "../../../core/images/sources/install-tree/install-tree";
 import { withJava } from "../../../core/images/sources/java";
 import { loadBalancerImage } from "../../../core/images/sources/load-balancer";
 import { mesosDnsImage } from "../../../core/images/sources/mesos-dns";
-import { relayImage } from "../../../core/images/sources/relay";
-import { leaderProxyImage } from "../../../core/images/sources/leader-proxy";
 import { simulatorImage } from "../../../core/images/sources/simulator";
 import { userBuild } from "../../../core/images/sources/user-build";
-import { taskImage } from "../../../core/images/sources/task";
 import { packagedZookeeper, zookeeperImage } from "../../../core/images/sources/zookeeper";
-import { docker } from "../../../core/engine/docker";
-import { dockerStream } from "../../../core/engine/docker-stream";
+import { docker, dockerStream } from "../../../core/engine/docker";
 import { releaseLink } from "../../../core/plan/containers/keeper";
 import { derivedDeb } from "../../helpers/derived-candidate";
 import { quietOptions, Scratch, uniqueName } from "../../helpers/harness";

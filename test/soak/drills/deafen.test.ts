@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { setSocketsBlocked, runHelperContainer } from "../../../automation/drills/network-tools";
-import { drillToolsImage } from "../../../core/images/sources/drill-tools";
+import { drillToolsImage } from "../../../core/images/sources/helper-images";
 import { docker } from "../../../core/engine/docker";
 import { withHosts } from "../../../core/engine/hosts";
 import { connectionsOf } from "../../../core/plan/drills/connections";

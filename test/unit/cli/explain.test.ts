@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { nearTopics, topicsOf } from "../../../automation/explain/explain";
-import { topicText } from "../../../automation/explain/text";
-import type { Topic } from "../../../automation/explain/topic";
+import { type Topic, topicText } from "../../../automation/explain/topic";
 import { allRules } from "../../../core/config/compatibility/rules";
 import { dangers } from "../../../core/mesos/dangers";
 import { everyCall } from "../../../core/mesos/api/calls";
@@ -42,7 +41,7 @@ describe("mesos-matrix explain", () => {
         "flag",
       ]),
       ...allVersions().map(({ tag }): [string, string] => [tag, "version"]),
-      ...everyEndpoint().map(({ path }): [string, string] => [path, "endpoint"]),
+      ...everyEndpoint.map(({ path }): [string, string] => [path, "endpoint"]),
       ...metrics().map(({ key }): [string, string] => [key, "metric"]),
     ];
     for (const [word, kind] of terms) {
@@ -127,7 +126,7 @@ describe("mesos-matrix explain", () => {
   });
 
   it("shows which version added each v1 API call and capability", () => {
-    for (const { type } of everyCall())
+    for (const { type } of everyCall)
       one(type, "call").facts.forEach(({ source = "" }) => assertSource(source));
     assert.match(textOf("UPDATE_FRAMEWORK", "call"), /scheduler +since 1\.9\.0-rc1, at \/api\/v1\/scheduler/);
     assert.match(textOf("get_tasks", "call"), /master +since 1\.0\.0-rc2.*\n +agent +since 1\.1\.0-rc1/);
@@ -136,7 +135,7 @@ describe("mesos-matrix explain", () => {
   });
 
   it("shows which version added each message field and enum value", () => {
-    for (const { of, name } of everyField())
+    for (const { of, name } of everyField)
       one(`field:${of}.${name}`, "field").facts.forEach(({ source = "" }) => assertSource(source));
     assert.match(textOf("max_completion_time", "field"), /TaskInfo +since 1\.6\.0-rc1/);
     assert.match(textOf("TASK_STARTING", "field"), /since 1\.5\.0-rc1 +the built-in executors send/);

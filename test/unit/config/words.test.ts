@@ -2,12 +2,11 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { repositoryRule, tagRule } from "../../../core/config/images/docker-names";
 import { durationRule, parseDuration } from "../../../core/config/fields/duration";
-import { formatPath, type Rule } from "../../../core/config/problems/fault";
+import { formatPath, type Rule, show } from "../../../core/config/problems/fault";
 import { nameRule, nearestName } from "../../../core/config/fields/name";
 import { editDistance, nearest } from "../../../core/config/problems/nearest";
 import { attributeValueRule } from "../../../core/config/fields/attributes";
 import { resourcesRule } from "../../../core/config/fields/resources";
-import { show } from "../../../core/config/problems/wording";
 import { printable } from "../../../core/base/text";
 
 function assertPasses<T>(rule: Rule<T>, values: readonly T[]): void {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { DownloadEnvironment } from "../../../core/images/proxy/machine";
 import { proxySettings } from "../../../core/images/proxy/settings";
-import { goFailure, goSettings } from "../../../core/images/sources/go-settings";
+import { goFailure, goSettings } from "../../../core/images/sources/mesos-dns";
 import { mavenSettings } from "../../../core/images/sources/maven/settings";
 
 const direct = proxySettings({});

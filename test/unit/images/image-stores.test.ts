@@ -3,7 +3,7 @@ import { chmodSync, readFileSync } from "node:fs";
 import { deliver } from "../../../core/images/deliver";
 import { findImage } from "../../../core/images/engine-images";
 import { isFailed, lookUp } from "../../../core/images/registry/look-up";
-import { archiveImage } from "../../../core/images/sources/archive";
+import { archiveImage } from "../../../core/images/sources/user-image";
 import { Scratch } from "../../helpers/harness";
 import { useFakeDocker } from "../fake-docker";
 

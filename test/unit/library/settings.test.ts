@@ -5,7 +5,7 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import type * as library from "../../../components/index";
-import { physicalName } from "../../../components/program/component-name";
+import { physicalName } from "../../../components/program/constructor-checks";
 import { checkPlainSettings, specOf } from "../../../components/program/settings-spec";
 import { clusterSpec } from "../../../components/program/cluster-spec";
 import type { clusterSchema } from "../../../core/config/cluster-schema";

@@ -81,7 +81,7 @@ const nestedValues: Mistakes = [
 ];
 
 const valuesOf = (name: string): string[] =>
-  everyField().flatMap((row) => (row.of === name && row.name !== "UNKNOWN" ? row.name : []));
+  everyField.flatMap((row) => (row.of === name && row.name !== "UNKNOWN" ? row.name : []));
 
 const unions: Readonly<Record<string, readonly string[]>> = {
   "mesos.MesosImage": IMAGES,
@@ -91,7 +91,7 @@ const unions: Readonly<Record<string, readonly string[]>> = {
   'mesos.LoadBalancer["image"]': LOAD_BALANCER_IMAGES,
   'Required<mesos.Host>["roles"][number]': placements,
   'Required<mesos.GcpMachines>["disk"]["type"]': diskTypes,
-  "mm.SchedulerCall": everyCall().flatMap(({ api, type }) => (api === "scheduler" ? type : [])),
+  "mm.SchedulerCall": everyCall.flatMap(({ api, type }) => (api === "scheduler" ? type : [])),
   "mm.SchedulerEvent": valuesOf("scheduler.Event.Type"),
   "mm.TaskState": valuesOf("TaskState"),
 };

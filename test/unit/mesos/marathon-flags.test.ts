@@ -209,6 +209,6 @@ describe("marathonExit", () => {
   });
 
   it("cites a source for each row", () => {
-    for (const { source } of marathonExits()) assertSource(source);
+    for (const { source } of marathonExits) assertSource(source);
   });
 });

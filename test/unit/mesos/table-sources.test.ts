@@ -32,24 +32,24 @@ const tags = allVersions().map(({ tag }) => tag);
 const sources: readonly string[] = [
   ...allRules(),
   ...dangers(),
-  ...everyEndpoint(),
+  ...everyEndpoint,
   ...everyEnvRule(),
   ...aclChanges(),
-  ...enforcedAcls(),
+  ...enforcedAcls,
   ...metrics(),
   ...wireChanges(),
   ...recoveryChanges.all(),
   heartbeats,
-  ...upgradeRules(),
-  ...downgradeRules(),
+  ...upgradeRules,
+  ...downgradeRules,
   ...Object.values(hostRequirements),
-  ...marathonLines(),
+  ...marathonLines,
   ...marathonStateRows,
   ...identityFlags,
   ...[latestAgent, detectedResources, recoveryFlags],
   ...["0.15.2", "1.6.322"].map((version) => marathonKnownBad(version) ?? { source: "" }),
-  ...mesosDnsReleases(),
-  ...loadBalancers(),
+  ...mesosDnsReleases,
+  ...loadBalancers,
   ...zookeeperLines().map((line) => zookeeperLine(line) ?? { source: "" }),
   ...(["mesosphere", "redjack", "mesos"] as const).map((vendor) => imageTraits(vendor, "master", "1.0.0")),
   ...[fromOneMaster, zookeeperGuarantee],
@@ -66,7 +66,7 @@ describe("each Mesos data table", () => {
 
 describe("the per-version Mesos data", () => {
   it("refers only to known tags", () => {
-    const ranges = [...everyEndpoint(), ...everyEnvRule(), ...metrics(), ...enforcedAcls()].map(
+    const ranges = [...everyEndpoint, ...everyEnvRule(), ...metrics(), ...enforcedAcls].map(
       ({ range }) => range,
     );
     for (const [first, last] of ranges) assert.ok(tags.includes(first) && tags.includes(last), first);
@@ -76,7 +76,7 @@ describe("the per-version Mesos data", () => {
   });
 
   it("contains no duplicate endpoints or metrics", () => {
-    const ends = everyEndpoint().flatMap(({ role, path }) =>
+    const ends = everyEndpoint.flatMap(({ role, path }) =>
       (role === "both" ? ["master", "agent"] : [role]).map((one) => `${one} ${path}`),
     );
     assert.equal(new Set(ends).size, ends.length);

@@ -85,7 +85,7 @@ describe("Mesos version table", () => {
 
 describe("Marathon release table", () => {
   it("refers only to known Mesos versions", () => {
-    for (const { line, libmesos, minimum, recommended, source } of marathonLines()) {
+    for (const { line, libmesos, minimum, recommended, source } of marathonLines) {
       for (const [since, version] of libmesos) {
         assert.ok(since.startsWith(`${line}.`), since);
         assert.ok(findVersion(version) !== undefined, version);
@@ -116,7 +116,7 @@ describe("Marathon release table", () => {
 
 describe("Mesos-DNS release table", () => {
   it("uses /master/state.json up to 0.6.0 and /master/state from 0.7.0-rc1 on", () => {
-    const paths = new Map(mesosDnsReleases().map(({ version, statePath }) => [version, statePath]));
+    const paths = new Map(mesosDnsReleases.map(({ version, statePath }) => [version, statePath]));
     assert.equal(paths.get("0.6.0"), "/master/state.json");
     assert.equal(paths.get("0.7.0-rc1"), "/master/state");
     assert.equal(mesosDnsRelease("v0.6.0")?.version, "0.6.0");
@@ -142,7 +142,7 @@ describe("Mesos-DNS release table", () => {
 
 describe("load balancer table", () => {
   it("has a valid source and Marathon version in every row", () => {
-    for (const row of loadBalancers()) {
+    for (const row of loadBalancers) {
       assertSource(row.source);
       for (const line of Object.values(row.marathonSince)) assert.ok(marathonLine(line) !== undefined, line);
     }
@@ -152,13 +152,13 @@ describe("load balancer table", () => {
 
 describe("upgrade rule table", () => {
   it("lists the rules in version order", () => {
-    const places = upgradeRules().map(({ to }) => tags.indexOf(to));
+    const places = upgradeRules.map(({ to }) => tags.indexOf(to));
     assert.ok(places.every((place) => place >= 0));
     assert.deepEqual(
       places,
       [...places].sort((a, b) => a - b),
     );
-    for (const { source } of [...upgradeRules(), fromOneMaster]) assertSource(source);
+    for (const { source } of [...upgradeRules, fromOneMaster]) assertSource(source);
   });
 
   it("finds the rules that apply to an upgrade between two versions", () => {
@@ -199,7 +199,7 @@ describe("downgrade rule table", () => {
 
 describe("endpoint table", () => {
   const guardOf = (path: string, version: string): string | undefined =>
-    endpointGuard(everyEndpoint().find((row) => row.path === path)?.guard ?? "none", version);
+    endpointGuard(everyEndpoint.find((row) => row.path === path)?.guard ?? "none", version);
 
   it("records which versions and roles serve each endpoint", () => {
     const serving = (role: "master" | "agent", path: string): string[] => {

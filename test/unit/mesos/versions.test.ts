@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { topicsOf } from "../../../automation/explain/explain";
-import { topicText } from "../../../automation/explain/text";
+import { topicText } from "../../../automation/explain/topic";
 import { amongKnownVersions } from "../../../core/config/axes/version-order";
 import { changeBehind } from "../../../core/mesos/changes/traces";
 import { acceptsFlag } from "../../../core/mesos/flags/flags";

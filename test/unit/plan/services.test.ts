@@ -63,7 +63,7 @@ describe("the planned Mesos-DNS container", () => {
   });
 
   it("has no setting that its Mesos-DNS release would ignore", () => {
-    for (const { version } of mesosDnsReleases()) {
+    for (const { version } of mesosDnsReleases) {
       const config = dnsConfig({ mesosDns: dns({ version }), timings: "fast" });
       const ignored = Object.keys(config).filter((key) => mesosDnsKeyType(version, key) === undefined);
       assert.deepEqual(ignored, [], version);

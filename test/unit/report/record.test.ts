@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { keptFiles } from "../../../automation/runs/attempt/kept-files";
+import { keptFiles } from "../../../automation/runs/attempt/attempt-result";
 import { hideInResult } from "../../../automation/runs/hide-secrets";
 import type { CellResult } from "../../../automation/report/run-report";
 import { filterOf } from "../../../core/engine/redact";

@@ -11,7 +11,7 @@ import * as gates from "../../../automation/drills/gate/open";
 import { clusterNotReady } from "../../../automation/drills/moment";
 import * as drills from "../../../automation/drills/perform";
 import * as sites from "../../../automation/drills/running-cluster";
-import * as sightings from "../../../automation/drills/sightings";
+import * as sightings from "../../../automation/drills/moment";
 import * as steps from "../../../automation/drills/step-outcome";
 import * as observers from "../../../automation/observation/claims/outcome/observer";
 import * as witnesses from "../../../automation/observation/claims/witness";

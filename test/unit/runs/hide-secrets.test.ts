@@ -9,7 +9,7 @@ import { CellFilter } from "../../../automation/runs/cell/cell-filter";
 import { PacedLines } from "../../../automation/runs/test/line-batches";
 import { unstarted } from "../../../automation/runs/results/cell-basics";
 import { hideInFolder, hideInRun } from "../../../automation/runs/hide-secrets";
-import { OutputFile } from "../../../core/system/output-file";
+import { OutputFile } from "../../../core/system/child-process";
 import type { CellJob } from "../../../automation/worker/protocol";
 import { SecretFilter } from "../../../core/plan/hidden/filter";
 import { Scratch } from "../../helpers/harness";

@@ -7,7 +7,7 @@ import {
   startApps,
   startUserContainers,
 } from "../../../automation/clusters/update/prove-again";
-import { lostSubnet } from "../../../automation/clusters/update/subnet-race";
+import { lostSubnet } from "../../../automation/clusters/update/up";
 import { failure } from "../../../automation/clusters/update/up-failure";
 import { removesAfter, runnerDiedReason } from "../../../automation/worker/protocol";
 import { PreconditionError } from "../../../core/base/errors";

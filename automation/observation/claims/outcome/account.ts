@@ -1,7 +1,6 @@
 // Tells what happened between a fault and a difference, from the record alone. Pure.
 import { stepText } from "../../../../core/config/drills/message-moment";
-import { textAt } from "../../exchange/json";
-import type { Message } from "../../exchange/message";
+import { type Message, textAt } from "../../exchange/message";
 import { detailsOf, offersIn, operationsIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
 import type { StepDifference } from "./difference";

@@ -1,8 +1,7 @@
 // The claim `outcome`: Mesos did the same for the framework as without the fault. Pure.
 import type { DrillSpec } from "../../../../core/config/drills/drill-spec";
 import { count } from "../../../../core/base/text";
-import { textAt } from "../../exchange/json";
-import type { Message } from "../../exchange/message";
+import { type Message, textAt } from "../../exchange/message";
 import { failed, type ClaimResult, notChecked, passed } from "../facts";
 import { detailsOf, tasksIn } from "../fields";
 import { accountOf } from "./account";

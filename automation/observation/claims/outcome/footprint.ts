@@ -1,7 +1,6 @@
 // Reduces a baseline or a step to the same plain value: what Mesos did for the test's frameworks. Pure.
 import type { OperatorResource, OperatorState } from "../../../../core/readiness/operator-state";
-import { listAt, textAt } from "../../exchange/json";
-import type { Json, Message } from "../../exchange/message";
+import { type Json, listAt, type Message, textAt } from "../../exchange/message";
 import { launchedIn, offersIn, operationsIn, statusIn } from "../fields";
 import type { StepFault } from "./fault";
 import { type Launch, launchesOf } from "./launches";

@@ -1,6 +1,5 @@
 // Decides from the exchange when a framework has done all that it is going to do for now. Pure.
-import { jsonAt } from "../../exchange/json";
-import type { Message } from "../../exchange/message";
+import { jsonAt, type Message } from "../../exchange/message";
 import { detailsOf, launchedIn, offersIn, operationsIn, statusIn } from "../fields";
 import { isActive } from "../history";
 

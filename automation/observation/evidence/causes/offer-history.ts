@@ -1,8 +1,7 @@
 // Follows each framework's offers through a record of the exchange.
 import { detailsOf, launchedIn, offersIn, statusIn } from "../../claims/fields";
 import { isActive } from "../../claims/history";
-import { listAt, textAt, jsonAt } from "../../exchange/json";
-import type { Json, Message } from "../../exchange/message";
+import { type Json, jsonAt, listAt, type Message, textAt } from "../../exchange/message";
 import { sum } from "../../../../core/base/collections";
 
 /** A framework that first subscribed during the test, as it was at the end. Times are epoch milliseconds. */

@@ -10,7 +10,7 @@ import {
 } from "../../../../core/mesos/allocation";
 import { list } from "../../../../core/base/text";
 import { oneLine } from "../../../report/text";
-import { textAt } from "../../exchange/json";
+import { textAt } from "../../exchange/message";
 import { amountIn, type OfferHistory } from "./offer-history";
 
 export interface Master {

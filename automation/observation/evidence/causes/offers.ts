@@ -1,7 +1,6 @@
 import { kinds, quotasIn } from "../../../../core/mesos/allocation";
-import { listAt, textAt } from "../../exchange/json";
+import { listAt, type Message, textAt } from "../../exchange/message";
 import { launchedIn, statusIn } from "../../claims/fields";
-import type { Message } from "../../exchange/message";
 import { oneLine } from "../../../report/text";
 import type { Evidence } from "../evidence";
 import {

@@ -2,8 +2,7 @@ import { nearest } from "../../../../core/config/problems/nearest";
 import { everyCall, knowsCall } from "../../../../core/mesos/api/calls";
 import { everyEndpoint, servesEndpoint } from "../../../../core/mesos/api/endpoints";
 import { atLeast } from "../../../../core/mesos/versions";
-import { textAt } from "../../exchange/json";
-import type { Message } from "../../exchange/message";
+import { type Message, textAt } from "../../exchange/message";
 import { oneLine } from "../../../report/text";
 import type { Evidence } from "../evidence";
 import { type Cause, completeExchange, firstMatch, messagesOf, nodesWithRole } from "./cause";
@@ -20,7 +19,7 @@ export const unknownCall: Cause = {
       if (!answer.includes("Call: Expecting 'type' to be present") && !answer.includes(`enum for '${type}'`))
         continue;
       const version = versionOf(evidence, master) ?? "";
-      const known = everyCall().find((call) => call.api === "scheduler" && call.type === type);
+      const known = everyCall.find((call) => call.api === "scheduler" && call.type === type);
       if (known !== undefined && !knowsCall("scheduler", version, type))
         return `the test sends the call ${type}, which Mesos ${version} does not know: it was added in ${known.range[0]}`;
       const what = type === "UNKNOWN" ? "a call that has no type, or one" : `the call ${oneLine(type, 60)},`;
@@ -89,7 +88,7 @@ function printedEndpoint(evidence: Evidence): string | undefined {
   const version = nodesWithRole(evidence, "agent")[0]?.version;
   const requests = printedRequests(evidence);
   if (version === undefined) return undefined;
-  const row = everyEndpoint()
+  const row = everyEndpoint
     .filter(({ path }) => path !== "/" && !servesEndpoint("master", version, path))
     .find(
       ({ path }) =>
@@ -108,9 +107,9 @@ function printedRequests({ test }: Evidence): string[] {
 function notServed(path: string, role: "master" | "agent", version: string): string | undefined {
   const serves = (one: string): boolean => servesEndpoint(role, version, one);
   if (serves(path)) return undefined;
-  const row = everyEndpoint().find((one) => one.path === path);
+  const row = everyEndpoint.find((one) => one.path === path);
   if (row === undefined) {
-    const served = everyEndpoint().flatMap((one) => (serves(one.path) ? one.path : []));
+    const served = everyEndpoint.flatMap((one) => (serves(one.path) ? one.path : []));
     // Mesos also routes any longer path to an endpoint, as in /quota/ROLE.
     if (served.some((one) => one !== "/" && path.startsWith(`${one}/`) && !one.startsWith("/api")))
       return undefined;

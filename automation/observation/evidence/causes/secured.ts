@@ -1,7 +1,6 @@
 import { usesTls } from "../../../../core/plan/scheme";
 import { oneLine } from "../../../report/text";
-import { textAt } from "../../exchange/json";
-import { type Message, tlsHandshake } from "../../exchange/message";
+import { type Message, textAt, tlsHandshake } from "../../exchange/message";
 import type { Evidence } from "../evidence";
 import { type Cause, completeExchange, firstLine, messagesOf, nodesWithRole } from "./cause";
 

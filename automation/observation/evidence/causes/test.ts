@@ -1,5 +1,4 @@
 import { oneLine } from "../../../report/text";
-import { crashLoop } from "./crash-loop";
 import { failedTask } from "./failed-task";
 import { despiteFailovers, marathonRestarted } from "./marathon";
 import { jvmCauses, unreachableScheduler } from "./jvm";
@@ -8,9 +7,75 @@ import { unfitOffers } from "./offers";
 import { missingEndpoint, unknownCall, unnamedPath } from "./refused";
 import { killedDuringTest } from "./start";
 import { unacknowledged } from "./unacknowledged";
-import { unknownField } from "./unknown-field";
-import { firstMatch, messagesOf, nodesWithRole, type Cause, libprocessRemedy } from "./cause";
+import {
+  type Cause,
+  failureMessageOf,
+  firstMatch,
+  libprocessRemedy,
+  messagesOf,
+  nodesWithRole,
+} from "./cause";
 import { testNodeIn } from "../../../../core/plan/user-dependencies";
+import { CrashLoops, loopText } from "../crash-loops";
+import { taskFile } from "../evidence";
+import { lastOwnLine } from "../task-output";
+import { fieldsAdded, knowsField } from "../../../../core/mesos/api/fields";
+import { wireChanges } from "../../../../core/mesos/changes/wire";
+import { atLeast } from "../../../../core/mesos/versions";
+
+/** Detects a framework that relaunches a failing task until the test gives up, often without printing anything. */
+const crashLoop: Cause = {
+  id: "crash-loop",
+  title: "a framework that keeps relaunching a task that fails",
+  source: "apache/mesos docs/task-state-reasons.md, docs/sandbox.md",
+  find: (evidence) => {
+    const { test, tasks } = evidence;
+    if (test === undefined) return undefined;
+    const complaint = failureMessageOf(test) ?? test.lines.at(-1)?.text ?? "";
+    if (test.outcome?.timedOut !== true && !waitedInVain.test(complaint)) return undefined;
+    const found = new CrashLoops();
+    for (const message of messagesOf(evidence)) found.add(message);
+    const loop = found
+      .loops()
+      .find(({ first, last }) => Date.parse(test.ended) - last <= Math.max(quietMilliseconds, last - first));
+    if (loop === undefined) return undefined;
+    const ids = new Set(loop.tasks);
+    const task = tasks.findLast(
+      (one) => ids.has(one.id) && one.state === loop.state && lastOwnLine(one) !== undefined,
+    );
+    return task === undefined
+      ? loopText(loop, undefined)
+      : `${loopText(loop, lastOwnLine(task))}\n  the output of one is saved as ${taskFile(task, tasks, "*")}`;
+  },
+};
+
+/**
+ * Detects a test that uses a protobuf field that is missing from this Mesos release. Mesos silently ignores
+ * unknown fields, so the only evidence is the test's failure message.
+ */
+const unknownField: Cause = {
+  id: "unknown-field",
+  title: "a field or a value of the API that this release does not have",
+  source: "apache/mesos include/mesos/v1/mesos.proto, 3rdparty/stout/include/stout/protobuf.hpp",
+  find: (evidence) => {
+    const words = new Set(failureMessageOf(evidence.test)?.match(/\w+_\w+/g));
+    const mesos = [...nodesWithRole(evidence, "master"), ...nodesWithRole(evidence, "agent")];
+    for (const version of new Set(mesos.flatMap((node) => node.version ?? []))) {
+      const found = fieldsAdded(version, "master").find(
+        ({ of, name }) => words.has(name) && frameworkMessages.includes(of) && !knowsField(name, version),
+      );
+      if (found !== undefined)
+        return `the test names ${found.name}, which Mesos ${version} does not have: it was added in ${found.ranges.at(-1)?.[0] ?? ""}`;
+      // Also check for enum values that this Mesos release defines, but that only later releases actually send.
+      const later = wireChanges().find(
+        ({ since, fact }) => words.has(/ send (\w+)$/.exec(fact)?.[1] ?? "") && !atLeast(version, since),
+      );
+      if (later !== undefined)
+        return `${later.fact} only from ${later.since} on, and this is Mesos ${version}`;
+    }
+    return undefined;
+  },
+};
 
 /** Detectors for problems that make a framework fail or hang even though the cluster is healthy. */
 export const testCauses: readonly Cause[] = [
@@ -86,4 +151,19 @@ export const testCauses: readonly Cause[] = [
   marathonRestarted,
   despiteFailovers(killedDuringTest),
   unnamedPath,
+];
+
+/** Matches a failure that a crash loop explains. A test may also make its tasks fail on purpose, and fail otherwise. */
+const waitedInVain = /time[d -]?out|deadline|\bwait(?:ed|ing)\b|\bin \d+ ?m?s\b/i;
+
+/** A loop whose last failure is older than this, and than its earlier rounds took, has probably ended. */
+const quietMilliseconds = 10_000;
+
+/**
+ * The protobuf messages that frameworks build or receive. Other messages are skipped, because their generic
+ * field names, such as `status_code`, would cause false matches.
+ */
+const frameworkMessages = [
+  ...["TaskInfo", "FrameworkInfo", "ExecutorInfo"],
+  ...["TaskState", "TaskStatus.Reason", "FrameworkInfo.Capability.Type", "Offer.Operation.Type"],
 ];

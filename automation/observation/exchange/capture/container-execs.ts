@@ -1,6 +1,5 @@
-import { docker } from "../../../../core/engine/docker";
+import { docker, dockerStream } from "../../../../core/engine/docker";
 import { inspectContainers } from "../../../../core/engine/docker-queries";
-import { dockerStream } from "../../../../core/engine/docker-stream";
 import type { DockerContainer } from "../../../../core/engine/docker-types";
 import { errorMessage } from "../../../../core/base/errors";
 import type { ClusterPlan } from "../../../../core/plan/types";

@@ -1,6 +1,5 @@
-import type { Exchange, Json, Message } from "../message";
+import { type Exchange, type Json, jsonAt, listAt, type Message, textAt } from "../message";
 import { final, type Action, type RecordEntry, type Reply } from "./action";
-import { listAt, textAt, jsonAt } from "../json";
 import { excerpt, withoutIds, withoutNumbers } from "../mask";
 import { eventReplies, operationReply, responseReply, updateReply } from "./replies";
 

@@ -4,10 +4,9 @@ import {
   type Trace,
   type TracedChange,
 } from "../../../../core/mesos/changes/traces";
-import type { Exchange, Json } from "../message";
+import { deepest, type Exchange, type Json, textAt } from "../message";
 import type { Action } from "./action";
 import type { SortedRecord } from "./actions";
-import { deepest, textAt } from "../json";
 import { isMapping } from "../../../../core/base/json";
 import { opposite, type Side, type Sides } from "./match";
 

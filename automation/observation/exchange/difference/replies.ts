@@ -1,6 +1,5 @@
-import type { Json } from "../message";
+import { type Json, jsonAt, listAt, textAt } from "../message";
 import { final, type Action, type RecordEntry, type Reply } from "./action";
-import { listAt, textAt, jsonAt } from "../json";
 import { excerpt, withoutIds } from "../mask";
 
 const stages = new Map([

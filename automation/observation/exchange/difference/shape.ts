@@ -1,7 +1,6 @@
-import { deepest } from "../json";
+import { deepest, type Json, type JsonFields } from "../message";
 import { isMapping } from "../../../../core/base/json";
 import { excerpt, withoutIds } from "../mask";
-import type { Json, JsonFields } from "../message";
 
 /** The structure that a number of JSON values have at one path. The items of a list count as values of its path. */
 interface Shape {

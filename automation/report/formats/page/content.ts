@@ -1,7 +1,6 @@
 import { printable } from "../../../../core/base/text";
-import { deepest } from "../../../observation/exchange/json";
+import { deepest, type Json, type JsonFields, type Message } from "../../../observation/exchange/message";
 import { withoutIds } from "../../../observation/exchange/mask";
-import type { Json, JsonFields, Message } from "../../../observation/exchange/message";
 import { elementText, markup, type Markup } from "../markup";
 
 /** One line of a printed body. */

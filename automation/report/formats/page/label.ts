@@ -1,5 +1,4 @@
-import { listAt, textAt, jsonAt } from "../../../observation/exchange/json";
-import type { Json, Message } from "../../../observation/exchange/message";
+import { type Json, jsonAt, listAt, type Message, textAt } from "../../../observation/exchange/message";
 import { groupBy } from "../../../../core/base/collections";
 import { count, listFirst } from "../../../../core/base/text";
 

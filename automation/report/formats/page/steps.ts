@@ -2,8 +2,7 @@ import type { PlacedFault } from "../../fault-moment";
 import type { Row } from "./rows";
 import type { TimedCase } from "../../../observation/exchange/difference/cases";
 import type { RecordComparison } from "../../../observation/exchange/difference/result";
-import type { Exchange, Gap, Message } from "../../../observation/exchange/message";
-import { listAt, textAt } from "../../../observation/exchange/json";
+import { type Exchange, type Gap, listAt, type Message, textAt } from "../../../observation/exchange/message";
 
 export type RowSide = keyof Row;
 

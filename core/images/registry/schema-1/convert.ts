@@ -1,9 +1,8 @@
 import { randomUUID } from "node:crypto";
 import * as path from "node:path";
 import { PassThrough } from "node:stream";
-import { docker, DockerError, NoEngineError } from "../../../engine/docker";
+import { docker, DockerError, dockerStream, NoEngineError, type WorkOptions } from "../../../engine/docker";
 import { dockerSource } from "../../../engine/docker-source";
-import { dockerStream, type WorkOptions } from "../../../engine/docker-stream";
 import { packageRoot } from "../../../system/paths";
 import { withEllipsis } from "../../build/build-error";
 import { baseImage } from "../../debian-base";

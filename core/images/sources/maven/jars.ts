@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
-import type { WorkOptions } from "../../../engine/docker-stream";
+import type { WorkOptions } from "../../../engine/docker";
 import { PreconditionError } from "../../../base/errors";
 import type { Jar } from "../../../mesos/services/zookeeper-jars";
 import { packageRoot } from "../../../system/paths";

@@ -76,7 +76,7 @@ function page(agent = "", title: string, links: readonly string[], below: string
 
 function helpOf(role: MesosRole, tag: string): Help {
   const help = new Map<string, string[]>();
-  const served = everyEndpoint().filter((row) => row.role === role || row.role === "both");
+  const served = everyEndpoint.filter((row) => row.role === role || row.role === "both");
   for (const { path } of served) {
     const id = processOf(role, path);
     if (id === "help" || id === "__processes__" || !servesEndpoint(role, tag, path)) continue;

@@ -31,7 +31,7 @@ export function readAcls(tag: string, json: Json, log: Log): Acls {
   const { permissive = true, ...lists } = json;
   if (typeof permissive !== "boolean") throw new Error("Not expecting a value of that type for 'permissive'");
   const below = aclsHave("reachesBelow", tag);
-  const known = enforcedAcls().filter(({ range }) => inRange(tag, range));
+  const known = enforcedAcls.filter(({ range }) => inRange(tag, range));
   const rules = new Map<AclAction, readonly Rule[]>(known.map(({ action }) => [action, []]));
   // By name shutdown_frameworks comes before teardown_frameworks.
   for (const [name, list] of Object.entries(lists).sort(([a], [b]) => (a < b ? -1 : 1))) {

@@ -72,7 +72,7 @@ export function httpAccess(flags: Flags, known: KnownSecrets, acls: Acls | undef
 }
 
 function closingFlags(role: MesosRole, tag: string): readonly string[] {
-  const names = everyEndpoint()
+  const names = everyEndpoint
     .filter((row) => row.role === role || row.role === "both")
     .map(({ guard }) => endpointGuard(guard, tag))
     .filter((name) => name !== undefined);
@@ -121,7 +121,7 @@ function authenticatorsOf(flags: Flags, flag: string, known: KnownSecrets): read
 
 /** The access class of an endpoint, or `none` if this version does not serve it. */
 function guardOf(role: MesosRole, version: string, path: string): AuthCategory {
-  const found = everyEndpoint().find(
+  const found = everyEndpoint.find(
     (one) => one.path === path && (one.role === role || one.role === "both") && inRange(version, one.range),
   );
   return found?.guard ?? "none";

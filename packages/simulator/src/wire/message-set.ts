@@ -78,7 +78,7 @@ const withCalls: DefinitionTable = {
   ...v1,
   since: [
     ...v1.since,
-    ...everyCall().map(({ api, type, range: [first] }) => ({
+    ...everyCall.map(({ api, type, range: [first] }) => ({
       first,
       of: `${api}.Call.Type`,
       values: type,

@@ -63,7 +63,7 @@ describe("a simulated master that is sent any call that its messages allow", fun
 
   for (const tag of ["1.0.4", "1.4.3", "1.8.0", "1.11.0"]) {
     it(`answers it, promises nothing twice and can still say what it knows (${tag})`, () => {
-      const types = everyCall()
+      const types = everyCall
         .filter(({ api, type }) => api === "master" && knowsCall("master", tag, type))
         .map(({ type }) => type)
         // Streams are answered by the process.
@@ -85,7 +85,7 @@ describe("a simulated master that is sent any call that its messages allow", fun
             master.pass(1_100);
             assertSound(master);
           }
-          for (const { path, role } of everyEndpoint()) {
+          for (const { path, role } of everyEndpoint) {
             if (role !== "agent" && path !== "/api/v1/scheduler" && servesEndpoint("master", tag, path))
               ask(master, "GET", path);
           }

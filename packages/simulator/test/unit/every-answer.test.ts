@@ -52,7 +52,7 @@ describe("every simulated program", () => {
     needsLinux.it(`answers at each endpoint that the version's ${role} has`, async () => {
       const silent = new Set<string>();
       for (const tag of versions) {
-        const paths = everyEndpoint().filter((row) => row.role === role || row.role === "both");
+        const paths = everyEndpoint.filter((row) => row.role === role || row.role === "both");
         for (const { path } of paths.filter((row) => servesEndpoint(role, tag, row.path))) {
           const { status } = await answerOf(role, tag, "GET", path);
           if (status === 404 || status === 501) silent.add(path);
@@ -63,7 +63,7 @@ describe("every simulated program", () => {
 
     needsLinux.it(`carries out each call of the operator API that the version's ${role} knows`, async () => {
       const silent = new Set<string>();
-      const calls = everyCall().filter(({ api }) => api === role);
+      const calls = everyCall.filter(({ api }) => api === role);
       for (const tag of versions) {
         for (const { type } of calls.filter((row) => answersOperatorCall(role, tag, row.type))) {
           const { status, body = "" } = await answerOf(role, tag, "POST", "/api/v1", type);

@@ -35,7 +35,7 @@ const changes = [
 const sources: readonly string[] = [
   ...changes,
   ...jsonFields(),
-  ...everyCall(),
+  ...everyCall,
   ...operatorEvents(),
   ...registryParts(),
   ...badRequests,

@@ -1,0 +1,80 @@
+// Our own small images, each built from one folder of images/.
+import * as path from "node:path";
+import { packageRoot } from "../../system/paths";
+import { buildOnNode } from "../node-base";
+import { found, type FoundImage, type ImageOptions } from "../registry/look-up";
+import { packageFunctions } from "../build/package-functions";
+import { baseImage } from "../debian-base";
+import { buildOnce, type BuiltImage } from "../engine-images";
+import { findRelayImage } from "../../engine/relay/relay";
+
+/** The image of the proxy behind leader.mesos. */
+export function leaderProxyImage(options: ImageOptions): Promise<FoundImage> {
+  return buildOnNode(
+    {
+      name: "leader",
+      what: "leader.mesos",
+      folder: path.join(packageRoot, "images", "leader"),
+      files: { "leader-proxy.cjs": path.join(packageRoot, "dist", "leader-proxy.cjs") },
+    },
+    options,
+  );
+}
+
+/** Returns the relay container's image, building it first if the engine does not have it. */
+export async function provideRelayImage(options: Omit<ImageOptions, "refresh">): Promise<string> {
+  return (await findRelayImage()) ?? (await relayImage({ ...options, refresh: false })).id;
+}
+
+/** Builds the relay image. The relay lets this process reach a cluster from outside the engine's network. */
+export function relayImage(options: ImageOptions): Promise<FoundImage> {
+  const folder = path.join(packageRoot, "images", "relay");
+  return buildOnNode(
+    { name: "relay", what: "the relay into the engine's network", folder, files: {} },
+    { ...options, platform: undefined },
+  );
+}
+
+/** The image of the proxy between agents and the Docker engine. */
+export async function dockerProxyImage(options: ImageOptions): Promise<FoundImage> {
+  const image = await buildOnNode(
+    {
+      name: "docker-proxy",
+      what: "the proxy for Docker tasks",
+      folder: path.join(packageRoot, "images", "docker-tasks"),
+      files: { "docker-proxy.cjs": path.join(packageRoot, "dist", "docker-proxy.cjs") },
+    },
+    options,
+  );
+  return { ...image, attachesTasks: true };
+}
+
+/** Builds the image that an app names with `${MESOS_MATRIX_TASK_IMAGE}`. */
+export async function taskImage(options: ImageOptions): Promise<FoundImage> {
+  const image = await buildOnDebian("task", ["Dockerfile"], options, packageFunctions);
+  return found(image.reference, image, "build");
+}
+
+/** Builds the image with Debian's dnsmasq, through which tasks query Mesos-DNS. */
+export async function resolverImage(options: ImageOptions): Promise<FoundImage> {
+  const image = await buildOnDebian("resolver", ["Dockerfile"], options);
+  return found(image.reference, image, "build");
+}
+
+/** Returns the image with the tools that drills use to inject network faults. */
+export function drillToolsImage(options: ImageOptions): Promise<BuiltImage> {
+  return buildOnDebian("drill", ["Dockerfile", "deafen.pl", "gate.pl"], options);
+}
+
+async function buildOnDebian(
+  name: string,
+  own: readonly string[],
+  options: ImageOptions,
+  shared = {},
+): Promise<BuiltImage> {
+  const files = Object.fromEntries(own.map((file) => [file, path.join(packageRoot, "images", name, file)]));
+  return buildOnce(
+    { name, files: { ...files, ...shared }, args: { BASE: await baseImage(options) } },
+    options,
+  );
+}
