@@ -22,7 +22,7 @@ import type { Turn } from "../scheduling/schedule";
 import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
 import { clusterFields, type Ended, resultOf } from "./attempt-result";
-import { planOrCheckOut, type PlannedCluster } from "./cluster";
+import { planOrCheckOut, type AttemptCluster } from "./cluster";
 import { type Attempt, reportProgress } from "./context";
 import { cellImages } from "./images";
 import { jobOf, policyOf } from "./job";
@@ -55,7 +55,7 @@ async function planAndRun(attempt: Attempt): Promise<Ended> {
   const { run, cell, about } = attempt;
   const images = run.images.images.get(attempt.source);
   if (typeof images !== "object") throw new Error(`${about.displayName} is to start without images`);
-  let cluster: PlannedCluster;
+  let cluster: AttemptCluster;
   try {
     run.filter.declare(cellSecrets(cell.cluster, run.test)).publish([about.name, about.displayName]);
     cluster = await planOrCheckOut(attempt, images);
@@ -74,7 +74,7 @@ async function planAndRun(attempt: Attempt): Promise<Ended> {
 }
 
 /** Sends the job to a worker, and passes the worker's news on to the run. */
-async function runInWorker(attempt: Attempt, cluster: PlannedCluster): Promise<CellOutcome> {
+async function runInWorker(attempt: Attempt, cluster: AttemptCluster): Promise<CellOutcome> {
   const { run, turn, timeline, signal, displayName } = attempt;
   const { spec } = cluster.change.after;
   run.filter.declare(generatedSecrets(spec));

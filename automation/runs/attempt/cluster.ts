@@ -10,7 +10,7 @@ import type { Checkout } from "../../clusters/warm/warm-clusters";
 import type { Phase } from "../../worker/protocol";
 import { type Attempt, reportProgress } from "./context";
 
-export interface PlannedCluster {
+export interface AttemptCluster {
   readonly change: ClusterChange;
   /** Set for a warm or shared cluster, which the attempt must give back. */
   readonly checkout: Checkout | undefined;
@@ -23,7 +23,7 @@ export interface PlannedCluster {
 export async function planOrCheckOut(
   attempt: Attempt,
   images: PlanInputs["images"],
-): Promise<PlannedCluster> {
+): Promise<AttemptCluster> {
   const { run, cell, about, signal } = attempt;
   const say = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
   const keyLogs = run.images.keyLogs.get(attempt.source);

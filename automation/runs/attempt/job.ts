@@ -5,11 +5,11 @@ import { targetPlatform } from "../../../core/hosts/platform";
 import { resolveImages } from "../../../core/images/resolve";
 import type { CellJob, ClusterUpgrade, Keep, VerdictPolicy } from "../../worker/protocol";
 import type { PreparedRun } from "../prepare-run";
-import type { PlannedCluster } from "./cluster";
+import type { AttemptCluster } from "./cluster";
 import type { Attempt } from "./context";
 
 /** Puts all that a worker needs into a plain value. */
-export async function jobOf(attempt: Attempt, { change, checkout }: PlannedCluster): Promise<CellJob> {
+export async function jobOf(attempt: Attempt, { change, checkout }: AttemptCluster): Promise<CellJob> {
   const { run, cell, about, source, signal } = attempt;
   const { test, images, options } = run;
   return {
