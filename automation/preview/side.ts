@@ -13,7 +13,7 @@ import { withoutUnbuiltFiles } from "../../core/config/build-outputs";
 import { isResourceFile } from "../../core/config/fields/resources";
 import {
   type AnyFile,
-  type ClusterAccess,
+  type FileAccess,
   diskFiles,
   type Files,
   parseWithoutFiles,
@@ -152,7 +152,7 @@ async function parsedWith(
   text: string,
   shown: string,
   mayLack: (file: string) => Promise<boolean>,
-  access: ClusterAccess,
+  access: FileAccess,
 ): Promise<AnyFile> {
   const project = await projectAmong(text, side.file, async (file) => {
     const found = await side.tree.find(file);

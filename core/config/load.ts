@@ -222,7 +222,7 @@ export function clusterOfStackFile(file: string): WrittenValue {
 }
 
 /** How to get at the cluster of another file, which may be on disk or in a git revision. */
-export interface ClusterAccess {
+export interface FileAccess {
   readonly exists: (path: string) => boolean;
   readonly read: (path: string) => string;
   /** Returns the text that stands for a `secure:` value of `stack`, or why there is none. */
@@ -230,13 +230,13 @@ export interface ClusterAccess {
 }
 
 /** Needs no passphrase, but the result can only be validated and planned. */
-export const withoutSecrets: ClusterAccess = {
+export const withoutSecrets: FileAccess = {
   exists: existsSync,
   read: readText,
   reveal: () => STILL_ENCRYPTED,
 };
 
-const withSecrets: ClusterAccess = {
+const withSecrets: FileAccess = {
   ...withoutSecrets,
   reveal: (ciphertext, stack) => decrypt(ciphertext, stack, passphrase()),
 };

@@ -8,7 +8,7 @@ import type { SshLogin } from "../config/spec";
 import { lockHolderOf, takeLock, waitForLock, type Lock } from "../system/lock-file";
 import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
-import { pathsIn } from "../system/try-read";
+import { entryPaths } from "../system/try-read";
 
 const kinds = ["keys", "known_hosts"] as const;
 
@@ -58,13 +58,13 @@ export function usesCopiedKey({ identity }: SshLogin): boolean {
 
 /** Deletes every private key and pinned host key that no cluster needs. */
 export function removeUnusedLoginFiles(state = stateDir()): void {
-  if (kinds.every((kind) => pathsIn(path.join(state, kind)).length === 0)) return;
+  if (kinds.every((kind) => entryPaths(path.join(state, kind)).length === 0)) return;
   using _gate = takeGate(state);
   for (const kind of kinds) {
-    const files = pathsIn(path.join(state, kind));
+    const files = entryPaths(path.join(state, kind));
     // Read the reservations before the records, because a process writes the record before it ends its reservation.
     const live = files.filter((file) => file.endsWith(".reserved") && lockHolderOf(file) !== undefined);
-    const records = pathsIn(path.join(state, "hosts")).map(readIfExists).join("\n");
+    const records = entryPaths(path.join(state, "hosts")).map(readIfExists).join("\n");
     const isNeeded = (file: string): boolean =>
       live.some((one) => one === file || one.startsWith(`${file}.`)) ||
       // Compare only the end of the path, because the state folder may be reachable by several paths.

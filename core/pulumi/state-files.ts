@@ -7,7 +7,7 @@ import { gunzipSync } from "node:zlib";
 import type { LockHolder, StackLock } from "../plan/guards/locks";
 import { launchScript } from "../system/launch";
 import { project, type StackState } from "./state";
-import { namesIn, pathsIn } from "../system/try-read";
+import { namesIn, entryPaths } from "../system/try-read";
 
 /** The files of one stack. */
 export class StateFiles {
@@ -35,7 +35,7 @@ export class StateFiles {
   copies(): { readonly file: string; readonly state: StackState }[] | undefined {
     const [file] = this.#states();
     if (file === undefined || stateIn(file) !== "damaged") return undefined;
-    return [`${file}.bak`, ...pathsIn(this.#folder("backups")).reverse()].flatMap((copy) => {
+    return [`${file}.bak`, ...entryPaths(this.#folder("backups")).reverse()].flatMap((copy) => {
       const state = stateIn(copy);
       return typeof state === "object" ? [{ file: copy, state }] : [];
     });
@@ -44,7 +44,7 @@ export class StateFiles {
   /** Each lock's id is its file. */
   locks(): StackLock[] {
     return [this.#folder("locks/organization"), path.join(this.root, "locks", this.stack)]
-      .flatMap(pathsIn)
+      .flatMap(entryPaths)
       .filter((file) => file.endsWith(".json"))
       .flatMap((id): StackLock[] => {
         try {

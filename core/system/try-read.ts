@@ -30,6 +30,6 @@ export function namesIn(folder: string): string[] {
 }
 
 /** Like `namesIn`, but returns whole paths. */
-export function pathsIn(folder: string): string[] {
+export function entryPaths(folder: string): string[] {
   return namesIn(folder).map((name) => path.join(folder, name));
 }

@@ -1,5 +1,6 @@
 // Docker engines, ssh hosts and Pulumi backends in memory, for tests of the code that reads a cluster's state.
 import assert from "node:assert/strict";
+import { createRequire } from "node:module";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -31,7 +32,7 @@ const restorations: (() => void)[] = [];
 
 /** Replaces one export of a module until the end of a test that has `useFakeMachines`. */
 export function stub(module: string, name: string, replacement: (...args: never[]) => unknown): void {
-  const exported = require(`../../${module}`) as Record<string, unknown>;
+  const exported = createRequire(__filename)(`../../${module}`) as Record<string, unknown>;
   const original = exported[name];
   assert.ok(original, `${module} does not export ${name}`);
   restorations.unshift(() => (exported[name] = original));
@@ -199,7 +200,9 @@ class FakeMachines {
     }
     this.dockerCalls.push(`${engine}: ${args.join(" ")}`);
     if (verb === "create" && named.length === 0) {
-      const labels = Object.fromEntries(values("--label").map((label) => label.split(/=(.*)/, 2)));
+      const labels = Object.fromEntries(
+        values("--label").map((label) => label.split(/=(.*)/, 2) as [string, string]),
+      );
       objects.push({ kind: "volume", id: rest.at(-1)!, name: rest.at(-1)!, labels });
     }
     if (verb !== "rm") return {};

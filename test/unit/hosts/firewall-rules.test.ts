@@ -15,8 +15,10 @@ const plan = planOf({}, onHostsSpec());
 const unmanaged = planOf({}, onHostsSpec([1, 2], false));
 const { chain } = plan.setups[0]!.firewall!;
 const keysOf = (hosts: readonly SshHostPlan[]): string[] => hosts.map(({ key }) => key);
-const madeByStack = (one: ClusterPlan): ClusterPlan =>
-  ({ ...one, hosts: one.hosts.map((host) => ({ ...host, machine: "m" })) }) as ClusterPlan;
+const madeByStack = (one: ClusterPlan): ClusterPlan => ({
+  ...one,
+  hosts: one.hosts.map((host) => ({ ...host, machine: "m" })),
+});
 
 function rules(name: string, ...peers: string[]): string {
   const allowed = peers.map((ip) => `-A ${name}-bar -s ${ip}/32 -j RETURN`);

@@ -34,7 +34,7 @@ describe("inspecting a cluster's hosts", () => {
     machines.onHost = (host, command) =>
       command.includes("fib_trie")
         ? { stdout: routes(...addresses[host]!) }
-        : (Object.entries(answers).find(([part]) => `${host} ${command}`.match(part))?.[1] ?? {});
+        : (Object.entries(answers).find(([part]) => RegExp(part).exec(`${host} ${command}`))?.[1] ?? {});
     for (const probe of ["forwardingProblem", "engineProblem"])
       stub("core/engine/ssh/forwarding", probe, () => Promise.resolve(undefined));
     stub("core/engine/ssh/own-address", "ownAddress", () =>

@@ -196,7 +196,7 @@ describe("the work_dirs of a cluster", () => {
       const reset = idResetOf(agentIn(plan));
       const kind = reset === undefined ? "none" : reset === "old" ? reset : "new";
       assert.equal(
-        kind + ("grownAgents" in plan ? `, ${plan.grownAgents?.join().replace("agent-1", "grown")}` : ""),
+        kind + ("grownAgents" in plan ? `, ${plan.grownAgents.join().replace("agent-1", "grown")}` : ""),
         expected,
       );
     });

@@ -121,7 +121,7 @@ describe("the impact of an update on nodes", () => {
         const nodes = plan.readiness.nodes.map((node) =>
           node.role === "agent" ? { ...node, version } : node,
         );
-        return { ...plan, readiness: { ...plan.readiness, nodes } } as ClusterPlan;
+        return { ...plan, readiness: { ...plan.readiness, nodes } };
       };
     return { to: agent({ flags: { gc_delay: "2days" } }), before: running(was), after: running(is) };
   };
@@ -695,7 +695,7 @@ describe("a change with its impact", () => {
       const danger = findDanger(id)!;
       assert.deepEqual(namingLosses(danger, changes), { ...danger, title: `${danger.title}${names}` });
       assert.ok(
-        dangersOf(changes, { refused: [], warnings: [] } as never).some(
+        dangersOf(changes, { refused: [], warnings: [] }).some(
           ({ title }) => title === `${danger.title}${names}`,
         ),
       );

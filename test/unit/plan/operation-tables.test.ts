@@ -259,7 +259,11 @@ describe("nodes that move", () => {
     ({ kind: "ssh", key: `h${n}`, ip: `192.0.2.${n}`, login: { address: `box${n}` }, ...more }) as HostPlan;
 
   /** @param places the host of each master and each server, as one digit a node */
-  function plan(masters: string, servers = "", hosts = [..."123456789"].map((n) => host(n))): ClusterPlan {
+  function plan(
+    masters: string,
+    servers = "",
+    hosts = "123456789".split("").map((n) => host(n)),
+  ): ClusterPlan {
     const of = (role: string, places: string) =>
       places.split("").map((n, i) => ({ key: `${role}-${i + 1}`, role, host: `h${n}` }));
     const nodes = [...of("zookeeper", servers), ...of("master", masters)];

@@ -280,7 +280,13 @@ describe("the check of a GcpHosts' project", () => {
     const onCreate = (type: string): void => {
       if (type.startsWith("gcp:") && !isChecked) early.push(type);
     };
-    await graphOf(() => void new GcpHosts("nightly", { plan, check }), {}, onCreate);
+    await graphOf(
+      () => {
+        new GcpHosts("nightly", { plan, check });
+      },
+      {},
+      onCreate,
+    );
     assert.deepEqual([isChecked, early], [true, []]);
   });
 });

@@ -7,7 +7,7 @@ import * as removal from "../../../automation/clusters/removal/remove-cluster";
 import * as engineStops from "../../../automation/observation/evidence/engine-stop";
 import * as keep from "../../../automation/observation/evidence/keep";
 import { noFramework } from "../../../automation/report/summary";
-import { clusterFields, type Ended, resultOf } from "../../../automation/runs/attempt/attempt-result";
+import { clusterFields, resultOf } from "../../../automation/runs/attempt/attempt-result";
 import type { Attempt } from "../../../automation/runs/attempt/context";
 import { finishForWorker } from "../../../automation/runs/attempt/dead-worker";
 import { keepPolicy } from "../../../automation/runs/attempt/job";
@@ -60,10 +60,12 @@ describe("an attempt's entry in the report", () => {
       ...attempt,
     };
     const whole = { ...outcomeOf({ ...factsOf(), ...facts }, plain), ...outcome };
-    return resultOf(
-      context as unknown as Attempt,
-      { outcome: whole, images: [], checkout: undefined, ...ended } as Ended,
-    );
+    return resultOf(context as unknown as Attempt, {
+      outcome: whole,
+      images: [],
+      checkout: undefined,
+      ...ended,
+    });
   }
 
   const tests = casesWith();
@@ -214,8 +216,8 @@ describe("a cell whose worker has died", () => {
     ],
   ] as const)
     it(`${what}, and its cluster is removed`, async () => {
-      mock.method(engineStops, "findEngineStop", async () => engineStop);
-      const remove = mock.method(removal, "removeCluster", async () => left);
+      mock.method(engineStops, "findEngineStop", () => Promise.resolve(engineStop));
+      const remove = mock.method(removal, "removeCluster", () => Promise.resolve(left));
       const outcome = await finish(death);
       assert.partialDeepStrictEqual(outcome, "judged" in expected ? expected : { judged: expected });
       assert.deepEqual([outcome.left, outcome.kept, outcome.engineStop], [left, false, engineStop]);
@@ -223,20 +225,20 @@ describe("a cell whose worker has died", () => {
     });
 
   it("reports a removal that fails", async () => {
-    mock.method(engineStops, "findEngineStop", async () => undefined);
+    mock.method(engineStops, "findEngineStop", () => Promise.resolve(undefined));
     mock.method(removal, "removeCluster", () => Promise.reject(new Error("busy")));
     assert.match((await finish({})).left.join(), new RegExp(`^all of ${cluster} \\(busy;`));
   });
 
   it("is interrupted if the user had it killed, and only its processes are ended", async () => {
     const end = mock.method(processes, "endLeftoverProcesses", () => undefined);
-    const remove = mock.method(removal, "removeCluster", async () => []);
+    const remove = mock.method(removal, "removeCluster", () => Promise.resolve([]));
     assert.equal((await finish({ killed: true })).judged.verdict, "interrupted");
     assert.deepEqual([callsOf(end), callsOf(remove)], [[[cluster]], []]);
   });
 
   function finish(death: object) {
-    mock.method(keep, "keepEvidence", async () => evidence);
+    mock.method(keep, "keepEvidence", () => Promise.resolve(evidence));
     const { secrets: filter, job } = cellWith();
     const attempt = { run: { filter }, timeline: { progress: () => undefined } } as unknown as Attempt;
     return finishForWorker(attempt, job, {

@@ -44,14 +44,14 @@ describe("a cell's cluster", () => {
   ] as const)
     it(what, async () => {
       const done: string[] = [];
-      const step = (name: string) => async () => {
+      const step = (name: string) => () => {
         done.push(name);
-        return up;
+        return Promise.resolve(up);
       };
       mock.method(updates, "bringUp", step("create"));
       mock.method(proofs, "startApps", step("apps"));
       mock.method(blueprints, "saveBlueprint", step("blueprint"));
-      mock.method(signatures, "awaitSignature", async () => ({}));
+      mock.method(signatures, "awaitSignature", () => Promise.resolve({}));
       const context = cellWith(more, job);
       const hiding = { filter: context.secrets, context };
       const cell = await getCluster(context.job, hiding as never, { attach: step("record") } as never);
@@ -61,16 +61,12 @@ describe("a cell's cluster", () => {
 
   it("is recorded while it gets ready, and has the plan that its creation ended with", async () => {
     const done: string[] = [];
-    mock.method(
-      updates,
-      "bringUp",
-      async (_: unknown, options: Record<string, (...args: unknown[]) => void>) => {
-        assert.equal(options.startsContainers, true);
-        options.onReplanned!({ after: withContainer });
-        for (const phase of ["images", "ready"]) options.onProgress!(phase, "");
-        return broken;
-      },
-    );
+    mock.method(updates, "bringUp", (_: unknown, options: Record<string, (...args: unknown[]) => void>) => {
+      assert.equal(options.startsContainers, true);
+      options.onReplanned!({ after: withContainer });
+      for (const phase of ["images", "ready"]) options.onProgress!(phase, "");
+      return Promise.resolve(broken);
+    });
     const context = cellWith({ progress: (phase: string) => done.push(phase) });
     const recorder = {
       attach: (plan: object) => done.push(plan === withContainer.plan ? "record" : "record the old plan"),
@@ -124,10 +120,10 @@ describe("a cluster that waits for its turn", () => {
         up: ready,
       };
       const { now, problem, warm, seconds, ends, up } = { ...defaults, ...world };
-      mock.method(signatures, "awaitSignature", async () => unchanged);
-      mock.method(signatures, "signatureOf", async () => now);
-      mock.method(apps, "keepApps", async () => problem);
-      mock.method(proofs, "readyWithApps", async () => checked);
+      mock.method(signatures, "awaitSignature", () => Promise.resolve(unchanged));
+      mock.method(signatures, "signatureOf", () => Promise.resolve(now));
+      mock.method(apps, "keepApps", () => Promise.resolve(problem));
+      mock.method(proofs, "readyWithApps", () => Promise.resolve(checked));
       const wait = new AbortController();
       const cell = cellWith(
         { [ends]: wait.signal, ...("turn" in world && inTurn) },

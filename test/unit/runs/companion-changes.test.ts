@@ -59,7 +59,7 @@ describe("an upgrade during a test", () => {
       after = bare,
       applied,
       stageCount = 0,
-      change = async () => undefined,
+      change = () => Promise.resolve(undefined),
       version = "1.11.0",
     } = world;
     const calls: string[] = [];
@@ -69,16 +69,18 @@ describe("an upgrade during a test", () => {
         calls.push(name);
         return (await change((args.at(-1) as { signal: AbortSignal }).signal)) ?? otherwise;
       };
-    mock.method(deployed, "readDeployed", async () => undefined);
-    mock.method(planner, "planChange", async () => ({ after, before: applied && { applied: applied.plan } }));
+    mock.method(deployed, "readDeployed", () => Promise.resolve(undefined));
+    mock.method(planner, "planChange", () =>
+      Promise.resolve({ after, before: applied && { applied: applied.plan } }),
+    );
     mock.method(rollout, "rollOut", apply("in place"));
-    mock.method(stages, "findStages", async () => Array.from({ length: stageCount }));
+    mock.method(stages, "findStages", () => Promise.resolve(Array.from({ length: stageCount })));
     mock.method(stages, "applyInStages", apply("in stages", ready));
     mock.method(updates, "bringUp", apply("at once", ready));
     mock.method(records, "recordCluster", () => calls.push("record"));
     mock.method(hosts, "withHosts", (_: unknown, work: () => unknown) => work());
     const agents = bare.plan.readiness.nodes.filter(({ role }) => role === "agent");
-    mock.method(observations, "observe", async () => agents.map((node) => ({ node, version })));
+    mock.method(observations, "observe", () => Promise.resolve(agents.map((node) => ({ node, version }))));
 
     const cell = cellWith();
     const spec = { to, spec: after.spec, images: {}, after: world.delay ?? 0 };
@@ -98,19 +100,21 @@ describe("an upgrade during a test", () => {
     ["starts from the plan that was applied", { applied: recreated }, { ...done, ...replaced }, "at once"],
     [
       "stops with the rollout",
-      { change: async () => ({ message: "no leader" }) },
+      { change: () => Promise.resolve({ message: "no leader" }) },
       stopped("no leader"),
       "in place",
     ],
     [
       "stops with a failed update",
-      { after: recreated, change: async () => ({ kind: "error", message: "no image" }) },
+      { after: recreated, change: () => Promise.resolve({ kind: "error", message: "no image" }) },
       { ...stopped("no image"), ...replaced },
       "at once",
     ],
     [
       "names three tasks whose own executors did not survive",
-      { change: async () => ({ message: "m", missing: ["a", "b", "c", "d"], byOwnExecutors: true }) },
+      {
+        change: () => Promise.resolve({ message: "m", missing: ["a", "b", "c", "d"], byOwnExecutors: true }),
+      },
       { ...stopped("a\nb\nc"), byOwnExecutors: true },
       "in place",
     ],
@@ -184,22 +188,24 @@ describe("a drill during a test", () => {
   async function accompany({
     drill = timed,
     hasLeader = true,
-    setUp = async () => ({}),
-    perform = async () => ({ name, result }),
+    setUp = () => Promise.resolve({}),
+    perform = () => Promise.resolve({ name, result }),
     ...world
   }: World) {
     const calls: string[] = [];
     mock.method(observers, "observerOf", () => disposable);
     mock.method(witnesses, "witnessOf", () => disposable);
     mock.method(sightings, "sightingsIn", () => disposable);
-    mock.method(ask, "findLeader", async () => (hasLeader ? {} : undefined));
+    mock.method(ask, "findLeader", () => Promise.resolve(hasLeader ? {} : undefined));
     mock.method(sites, "withSite", async (...args: unknown[]) =>
       (args[3] as (site: object) => unknown)(await setUp()),
     );
-    mock.method(gates, "openGate", async () => ({
-      gate: { release: () => calls.push("release") },
-      [Symbol.asyncDispose]: () => calls.push("close"),
-    }));
+    mock.method(gates, "openGate", () =>
+      Promise.resolve({
+        gate: { release: () => calls.push("release") },
+        [Symbol.asyncDispose]: () => calls.push("close"),
+      }),
+    );
     const performed = mock.method(drills, "performDrill", () => {
       calls.push("fault");
       return perform();
@@ -268,7 +274,7 @@ describe("a drill during a test", () => {
     ["compares nothing without a record", { job: expected }, { result }, "command, fault"],
     [
       "compares nothing without a fault",
-      { cell: recorded, job: expected, perform: async () => ({ name, missed: "m" }) },
+      { cell: recorded, job: expected, perform: () => Promise.resolve({ name, missed: "m" }) },
       { missed: "m" },
       "command, fault",
     ],
@@ -320,7 +326,7 @@ describe("a drill during a test", () => {
 
   for (const [what, undone, expected] of [
     ["no fault has begun", undefined, false],
-    ["the fault has been undone", async () => undefined, true],
+    ["the fault has been undone", () => Promise.resolve(undefined), true],
     ["undoing it failed", () => Promise.reject(new Error("no iptables")), false],
   ] as const)
     it(`${expected ? "lets" : "does not let"} the user's containers blame its fault if ${what}`, async () => {
@@ -339,7 +345,7 @@ describe("a drill during a test", () => {
     ["that the user accepts that", partial, { ...atMessage, waivesCoverage: true }, "when waived"],
   ] as const)
     it(`tells the judge ${what}`, () => {
-      const { when, coverage = "" } = aboutMessage(job as never, drill as DrillSpec);
+      const { when, coverage = "" } = aboutMessage(job as never, drill);
       assert.equal(`${when === undefined ? "" : "when"} ${coverage}`.trim(), fields);
     });
 });

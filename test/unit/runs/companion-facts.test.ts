@@ -40,14 +40,14 @@ import {
 
 /** Has the nodes answer. `answer` returns undefined for one that does not. */
 function answering(answer: (key: string, request: string) => Json | undefined) {
-  mock.method(ask, "askNode", async ({ node }: { node: ReadinessNode }, request: string) => {
+  mock.method(ask, "askNode", ({ node }: { node: ReadinessNode }, request: string) => {
     const value = answer(node.key, request);
-    return value === undefined ? { failure: `${node.key} is down` } : { value };
+    return Promise.resolve(value === undefined ? { failure: `${node.key} is down` } : { value });
   });
   return mock.method(
     ask,
     "askEach",
-    (_: unknown, nodes: ReadinessNode[], question: (seen: object) => object) =>
+    (_: unknown, nodes: ReadinessNode[], question: (seen: object) => Promise<object>) =>
       Promise.all(nodes.map(async (node) => ({ node, ...(await question({ node })) }))),
   );
 }
@@ -163,10 +163,10 @@ describe("the watch for crashes of our own programs", () => {
     ],
   ] as const)
     it(what, async () => {
-      mock.method(crashes, "crashesInSandboxes", async (_: unknown, from: string) =>
-        from === since ? [inSandbox] : [],
+      mock.method(crashes, "crashesInSandboxes", (_: unknown, from: string) =>
+        Promise.resolve(from === since ? [inSandbox] : []),
       );
-      mock.method(crashes, "crashedProxies", async () => []);
+      mock.method(crashes, "crashedProxies", () => Promise.resolve([]));
       const recording = gaps && recordingWith(gaps);
       const companion = ownCrashWatch(cellWith({ recording }));
       for (const line of lines) recording?.send(line);
@@ -179,8 +179,8 @@ describe("the watch for crashes of our own programs", () => {
   it("finds a crashed proxy although the agents do not answer, unless the run was interrupted", async () => {
     const proxy = { program: "proxy agent-1", error: "EPIPE" };
     mock.method(crashes, "crashesInSandboxes", () => Promise.reject(new Error("no answer")));
-    mock.method(crashes, "crashedProxies", async (_: unknown, from: string) =>
-      from === since ? [proxy] : [],
+    mock.method(crashes, "crashedProxies", (_: unknown, from: string) =>
+      Promise.resolve(from === since ? [proxy] : []),
     );
     assert.deepEqual(await ownCrashWatch(cellWith()).end(factsOf()), { ownCrash: proxy });
     assert.deepEqual(await ownCrashWatch(cellWith(interrupted)).end(factsOf()), {});
@@ -195,22 +195,24 @@ describe("the companion of the user's containers", () => {
   /** Takes the companion through a test, and lists what it did. */
   async function accompany(started: object, facts = factsOf({ contact: "none" }), more = {}, job = {}) {
     const calls: string[] = [];
-    const start = mock.method(testStart, "startTest", async () => ({
-      [Symbol.dispose]: () => calls.push("release"),
-      ...started,
-    }));
+    const start = mock.method(testStart, "startTest", () =>
+      Promise.resolve({
+        [Symbol.dispose]: () => calls.push("release"),
+        ...started,
+      }),
+    );
     mock.method(otherMasters, "watchOtherMasters", () => ({
-      end: async (isThorough: boolean) => ({ names: isThorough ? ["searched"] : [] }),
-      [Symbol.asyncDispose]: async () => undefined,
+      end: (isThorough: boolean) => Promise.resolve({ names: isThorough ? ["searched"] : [] }),
+      [Symbol.asyncDispose]: () => Promise.resolve(undefined),
     }));
     const read = mock.method(engineEvents, "readEngineEvents", () =>
       ["2026-01-31T11:59:59.999Z", since].map((at) => ({ at })),
     );
-    const observe = mock.method(containers, "observeAfterTest", async () => {
+    const observe = mock.method(containers, "observeAfterTest", () => {
       calls.push("observe");
-      return { containers: troubled, restarts: ["db restarted"] };
+      return Promise.resolve({ containers: troubled, restarts: ["db restarted"] });
     });
-    const recording = { beginCommand: async () => calls.push("begin command") };
+    const recording = { beginCommand: () => Promise.resolve(calls.push("begin command")) };
     const progress = (_: string, __: string, details: object) => calls.push(JSON.stringify(details));
     const cell = cellWith({ recording, progress, ...more }, job, withContainer);
     const drill = { end: () => calls.push("undo fault") } as unknown as CellDrill;
@@ -226,7 +228,7 @@ describe("the companion of the user's containers", () => {
   ] as const)
     it(`reports the contact "${contact}" since their start next to the command's own`, async () => {
       const facts = factsOf({ contact: "unknown" });
-      const { found } = await accompany({ contact: async () => contact }, facts);
+      const { found } = await accompany({ contact: () => Promise.resolve(contact) }, facts);
       assert.deepEqual(found, {
         test: { ...facts.test, contact, commandContact: "unknown", otherMasters: { names } },
         containers: troubled,
@@ -352,9 +354,9 @@ describe("a cell's recorder", () => {
         });
         return {
           gaps,
-          begin: async () => done.push("begin"),
-          stop: async () => done.push("stop") + gaps.push({ text: "late" }),
-          [Symbol.asyncDispose]: async () => done.push("free"),
+          begin: () => Promise.resolve(done.push("begin")),
+          stop: () => Promise.resolve(done.push("stop") + gaps.push({ text: "late" })),
+          [Symbol.asyncDispose]: () => Promise.resolve(done.push("free")),
         };
       });
       {
@@ -374,7 +376,7 @@ describe("the companion that learns what to hide", () => {
   const during = { steps: [] };
 
   it("learns the cluster's keys before the test", async () => {
-    mock.method(keys, "secretsToHide", async () => ["a-private-key-0123"]);
+    mock.method(keys, "secretsToHide", () => Promise.resolve(["a-private-key-0123"]));
     const cell = cellWith();
     await hiddenValues(cell, new TestStatus(cell)).start?.();
     assert.doesNotMatch(cell.secrets.text("sent a-private-key-0123"), /private/);
@@ -388,7 +390,7 @@ describe("the companion that learns what to hide", () => {
     ["a drill without a test", { ...factsOf(), test: undefined, drill: during }, undefined],
   ] as const)
     it(`${warnings ? "queries a silent node again" : "changes nothing"} after ${what}`, async () => {
-      mock.method(cellFilter, "learnWhatWasSent", async () => []);
+      mock.method(cellFilter, "learnWhatWasSent", () => Promise.resolve([]));
       const cell = cellWith();
       const found = await hiddenValues(cell, new TestStatus(cell)).end(facts as never);
       assert.deepEqual(found, warnings ? { test: { ...facts.test, warnings } } : {});

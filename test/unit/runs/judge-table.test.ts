@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { clusterNotReady } from "../../../automation/drills/moment";
 import { otherMasterLines, ranOwnMaster } from "../../../automation/observation/evidence/causes/other-master";
-import type { AttemptFacts } from "../../../automation/observation/evidence/facts";
 import { standingOf } from "../../../automation/report/summary";
 import { judgeAttempt, outcomeOf, withCleanup } from "../../../automation/runs/cell/judge";
 import { testFailure } from "../../../automation/runs/cell/test-failure";
@@ -35,7 +34,7 @@ function table(title: string, rows: readonly Row[]): void {
     for (const [what, facts, expected, reason, policy] of rows)
       it(`${expected} if ${what}`, () => {
         const judged = [plain, { ...plain, untested: "fail" as const }, strict].map((one) =>
-          judgeAttempt({ ...factsOf(), ...facts } as AttemptFacts, { ...one, ...policy }),
+          judgeAttempt({ ...factsOf(), ...facts }, { ...one, ...policy }),
         );
         assert.equal(
           judged.map((one) => `${standingOf(one)} ${one.exitCode}`).join(", "),

@@ -84,13 +84,13 @@ describe("cleanUp", () => {
     cell: object,
     job: object,
     facts = passed,
-    remove = async (): Promise<string[]> => [],
+    remove = (): Promise<string[]> => Promise.resolve([]),
   ) {
     const calls: string[] = [];
     const log =
       (what: string) =>
-      async (...args: unknown[]) =>
-        calls.push(`${what} ${JSON.stringify(args)}`);
+      (...args: unknown[]) =>
+        Promise.resolve(calls.push(`${what} ${JSON.stringify(args)}`));
     mock.method(leases, "keepCluster", log("keep"));
     mock.method(records, "recordCluster", (after: object) => calls.push(`record ${after === bare}`));
     mock.method(records, "changeRecord", log("change"));
@@ -99,7 +99,7 @@ describe("cleanUp", () => {
       return remove();
     });
     const events = { endTurn: () => calls.push("end turn"), progress: (phase: string) => calls.push(phase) };
-    const captures = { [Symbol.asyncDispose]: async () => void calls.push("end captures") };
+    const captures = { [Symbol.asyncDispose]: () => Promise.resolve(void calls.push("end captures")) };
     return {
       ended: await cleanUp(cellWith({ ...events, ...cell }, job), outcomeOf(facts, plain), captures),
       calls,
@@ -147,14 +147,14 @@ describe("cleanUp", () => {
     ],
   ] as const)
     it(what, async () => {
-      mock.method(engineStops, "findEngineStop", async () => stopped);
+      mock.method(engineStops, "findEngineStop", () => Promise.resolve(stopped));
       assert.deepEqual(await clean(cell, job, facts), { ended, calls });
     });
 
   const fails = () => Promise.reject(new Error("busy"));
   const onStopped = [engineStops.leftOnStoppedEngine(name)];
   for (const [what, remove, known, found, left, engineStop] of [
-    ["what a removal leaves", async () => ["volume v"], undefined, stopped, ["volume v"], stopped],
+    ["what a removal leaves", () => Promise.resolve(["volume v"]), undefined, stopped, ["volume v"], stopped],
     [
       "a removal that throws",
       fails,
@@ -167,7 +167,7 @@ describe("cleanUp", () => {
     ["an engine that had stopped before", fails, stopped, undefined, onStopped, stopped],
   ] as const)
     it(`reports ${what}`, async () => {
-      mock.method(engineStops, "findEngineStop", async () => found);
+      mock.method(engineStops, "findEngineStop", () => Promise.resolve(found));
       const { ended } = await clean({}, {}, { ...failed, engineStop: known }, remove);
       assert.deepEqual(ended, { ...removed, left, engineStop });
     });
@@ -189,20 +189,21 @@ describe("runCell", () => {
     const calls: string[] = [];
     const step =
       <T>(what: string, result: T) =>
-      async () => {
+      () => {
         calls.push(what);
-        if (result instanceof Error) throw result;
-        return result;
+        return result instanceof Error ? Promise.reject(result) : Promise.resolve(result);
       };
     const announce = ({ verdict }: { verdict: string }) => calls.push(`announce ${verdict}`);
-    mock.method(clusters, "getCluster", async () => ({ ...cell, announce }));
+    mock.method(clusters, "getCluster", () => Promise.resolve({ ...cell, announce }));
     const companion = {
       start: step("start", startFailure),
       onCommand: () => calls.push("command"),
       afterCommand: step("after", undefined),
       end: () => ({ warnings: [warning], builds: ["a build"], ...found }),
     };
-    mock.method(companions, "companionsOf", async () => new companions.Companions([companion as never]));
+    mock.method(companions, "companionsOf", () =>
+      Promise.resolve(new companions.Companions([companion as never])),
+    );
     mock.method(tests, "runTest", async (_: Cell, hooks: Record<string, (line?: object) => unknown>) => {
       hooks.onStart!();
       await hooks.onEnd!();

@@ -374,8 +374,11 @@ describe("the data on a former host", () => {
         return Promise.resolve(machines.engines.h1?.map((one) => ({ ...one, imageId: "i" })) ?? []);
       },
     );
-    stub("core/engine/docker", "docker", (args: string[]) => {
-      assert.match(args.join(" "), /--volume c-[\w-]+:\/volume:ro .*sh i -c cd \/volume && ls -A/);
+    stub("core/engine/docker", "runAsRoot", (image: string, command: string[], options: string[]) => {
+      assert.match(
+        [...options, image, ...command].join(" "),
+        /--volume c-[\w-]+:\/volume:ro i sh -c cd \/volume && ls -A/,
+      );
       return listing instanceof Error ? Promise.reject(listing) : Promise.resolve(listing);
     });
     return (await dataOnFormerHost("c", undefined, host!, all)).map(({ what }) => what);

@@ -279,7 +279,7 @@ describe("reserving a cluster's name", () => {
     machines.silent = ["h2"];
     assert.deepEqual(await reserve(remote, { applied, ownership: undefined }), ["h1", "h3"]);
     const hosts = remote.hosts.map((host) => ({ ...host, machine: "m" }));
-    assert.deepEqual(await reserve({ ...remote, hosts } as ClusterPlan), []);
+    assert.deepEqual(await reserve({ ...remote, hosts }), []);
   });
 
   it("gives up on every host if one is taken, and asks the lowest address first", async () => {

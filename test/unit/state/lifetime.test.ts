@@ -36,8 +36,10 @@ const remote = c.planOf({ expires: c.past }, c.onHostsSpec());
 const warmRecord = (state: WarmState): WarmRecord =>
   ({ schema: 1, name: "c", engine: localEngine, state, idleUntil: soon }) as WarmRecord;
 
-function pick<T extends object>(value: T | undefined, like: object): object {
-  return Object.fromEntries(Object.keys(like).map((key) => [key, value?.[key as keyof T]]));
+function pick(value: object | undefined, like: object): object {
+  return Object.fromEntries(
+    Object.keys(like).map((key) => [key, (value as Record<string, unknown> | undefined)?.[key]]),
+  );
 }
 
 describe("a cluster's expiry", () => {
@@ -236,7 +238,7 @@ describe("the clusters that this machine knows", () => {
 
   it("describe a colleague's cluster by what its hosts show, which is newer than its plan", async () => {
     const [h1, h2] = sshHostsOf(remote);
-    machines.addStack("c", c.stateOf({ ...remote, hosts: [h1!, { ...h2!, machine: "m" }] } as ClusterPlan));
+    machines.addStack("c", c.stateOf({ ...remote, hosts: [h1!, { ...h2!, machine: "m" }] }));
     const lease = (kind: string): FakeObject => ({
       kind: "volume",
       id: kind,

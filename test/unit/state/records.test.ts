@@ -71,7 +71,7 @@ describe("a cluster's record", () => {
     assert.equal(readRecord("c")?.extended, undefined);
     machines.record(c.recordOf(plan, chosen));
     record({ id: c.theirId });
-    assert.deepEqual(kept(), [false, false, false, ...Array(5).fill(undefined)]);
+    assert.deepEqual(kept(), [false, false, false, ...Array<undefined>(5).fill(undefined)]);
   });
 
   it("has a registry's login only if that names its password instead of holding it", () => {
@@ -222,8 +222,10 @@ describe("a cluster's recorded hosts", () => {
   });
 
   it("lose a host whose key only the stack had, once it has left the stack", () => {
-    const borrowed = (host: SshHostPlan): SshHostPlan =>
-      ({ ...host, login: { ...host.login, stored: { cluster: "c", stack: "c" } } }) as SshHostPlan;
+    const borrowed = (host: SshHostPlan): SshHostPlan => ({
+      ...host,
+      login: { ...host.login, stored: { cluster: "c", stack: "c" } },
+    });
     hosts.recordHosts(withHosts(borrowed(h1), borrowed(h2), h3));
     inState(borrowed(h1), h3);
     assert.deepEqual(
