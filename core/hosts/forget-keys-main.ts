@@ -1,4 +1,4 @@
-// Pulumi runs this program when a cluster no longer needs our copies of its private keys (see key-removal.ts).
+// Pulumi runs this program when a cluster no longer needs our copies of its private keys (see components/removal-commands.ts).
 import { rmSync } from "node:fs";
 import { DockerError } from "../engine/docker";
 import { onEngines } from "../inventory/all-engines";
