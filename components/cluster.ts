@@ -164,7 +164,7 @@ export function declareCluster(
   const names = new ChildNames(plan.cluster, args.adoptUnprefixed);
   const child = (key: string): pulumi.ComponentResourceOptions => names.options(key, { parent });
 
-  // The hosts: their set-up, a Docker provider for each, and the network and volumes.
+  // The hosts: their set-up, a Docker provider for each, and the network and volumes. Existing URNs call this `ground`.
   const infrastructure = new ClusterInfrastructure(
     names.name("ground"),
     { ...args, hostSteps: update },

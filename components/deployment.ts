@@ -70,7 +70,7 @@ export function deploy(
   source: PlanSource,
   declare: (planned: ResourceArgs, parent: pulumi.Resource) => DeclaredCluster,
 ): Deployment {
-  // The result is no value of the output, which would be unknown or secret as a whole if any of its parts were.
+  // Keep the result outside the output, because one unknown or secret part would make all of it unknown or secret.
   let result: ClusterParts | undefined;
   const done = source.whenPlanned(cluster, (planned) => {
     result = { ...planned, ...declare(planned, cluster) };

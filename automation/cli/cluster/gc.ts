@@ -112,7 +112,9 @@ async function confirmed(cluster: KnownCluster): Promise<Confirmed | Unknown> {
   const answer = await confirmGarbage(cluster);
   if (answer.kind === "unknown" || !answer.remove) return answer;
   const identity = identityOf(cluster) || undefined;
-  const plan = planRemoval(await gatherFacts(cluster.name, { mode: "gc", found: answer.found, identity }));
+  const plan = planRemoval(
+    await gatherFacts(cluster.name, { mode: "check-gc", found: answer.found, identity }),
+  );
   return "refusal" in plan ? { kind: "unknown", why: `${answer.why}, but ${plan.refusal}` } : answer;
 }
 

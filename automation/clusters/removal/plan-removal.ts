@@ -18,11 +18,11 @@ export type RemovalMode =
   /** Removes the objects, the stack and the record. */
   | "remove"
   /** Only checks that the user may remove the cluster of that name. */
-  | "down"
+  | "check-down"
   /** Only checks that the stack allows a removal. It leaves the locks to the removal, which first ends dead commands' processes. */
-  | "gc"
+  | "check-gc"
   /** Only checks that the objects may be removed without their stack. */
-  | "without-state"
+  | "check-without-state"
   /** Deletes the stack and the record, but no objects. */
   | "forget"
   /** Like `forget`, for a local cluster whose engine the user says is gone. */
@@ -40,7 +40,7 @@ export interface RemovalRequest {
   readonly isTemporary?: boolean | undefined;
   /** The keys of hosts that no longer exist, so the removal should skip them. */
   readonly forget?: readonly string[];
-  /** For `down`: what has the name, and why the CLI must not change its stack, if that is so. */
+  /** For `check-down`: what has the name, and why the CLI must not change its stack, if that is so. */
   readonly named?: (FoundCluster | AbsentCluster) & { readonly objection: string | undefined };
 }
 
@@ -61,6 +61,7 @@ export interface RemovalFacts extends RemovalRequest {
   readonly pulumi: (args: string) => string;
 }
 
+/** Volumes are deleted by the two kinds of destroy, `remove-by-label`, `remove-from-hosts` and `remove-namesake`. */
 export type RemovalStep =
   | "restore-state"
   | "claim-stack"
@@ -104,7 +105,7 @@ export function planRemoval(facts: RemovalFacts | Unknown): RemovalPlan | { read
   if (refusal !== undefined) return { refusal };
   const reason = stackRefusal(facts);
   // The callers of these two modes name the cluster themselves.
-  const prefix = mode === "remove" || mode === "gc" ? "" : `${name} was not removed: `;
+  const prefix = mode === "remove" || mode === "check-gc" ? "" : `${name} was not removed: `;
   if (reason !== undefined) return { refusal: `${prefix}${reason}` };
   const scope = scopeOf(facts);
   return { ...facts, ...scope, steps: stepsOf(facts, scope) };
@@ -139,7 +140,7 @@ function requestRefusal({ name, mode, found, forget = [], recordedHosts }: Remov
 
 function stackRefusal(facts: RemovalFacts): string | undefined {
   const { name, found, place, lock, isTemporary, pulumi } = facts;
-  if (isOfAnother(facts)) return undefined;
+  if (stackHasAnother(facts)) return undefined;
   if (typeof lock === "object") return lock.refusal;
   const guards = hasStack(found) ? guardsIn(found.state?.resources) : [];
   if (guards.length > 0) return guardText(guards, pulumi);
@@ -176,14 +177,17 @@ function scopeOf(facts: RemovalFacts): Scope {
   };
 }
 
-/** A lasting cluster is destroyed by Pulumi, if that is possible at all. */
+/**
+ * Pulumi destroys a lasting cluster if that is possible at all, and whatever remains is removed by its labels. A temporary
+ * local cluster is removed by its labels alone.
+ */
 function stepsOf(facts: RemovalFacts, scope: Scope): RemovalStep[] {
   const { name, mode, found, place, seen } = facts;
   if (mode === "forget" || mode === "give-up")
     return [...when(hasStack(found), "remove-stack"), "forget-here"];
-  if (isOfAnother(facts)) return ["remove-namesake"];
+  if (stackHasAnother(facts)) return ["remove-namesake"];
   const ownsStack = hasStack(found) && found.program === undefined;
-  const byLabel: RemovalStep[] = [
+  const lastSteps: RemovalStep[] = [
     scope.hosts.own.length === 0 ? "remove-by-label" : "remove-from-hosts",
     // If this process is killed next, the stack's absence from Pulumi Cloud must not look like a problem with the login.
     ...when(ownsStack && found.record !== undefined && found.inPulumi !== undefined, "record-no-stack"),
@@ -192,21 +196,21 @@ function stepsOf(facts: RemovalFacts, scope: Scope): RemovalStep[] {
     "forget-here",
     ...when(isPool(found.record), "forget-guests"),
   ];
-  if (!ownsStack || skipsPulumi(facts)) return [...preparation(facts, scope, false), ...byLabel];
+  if (!ownsStack || skipsPulumi(facts)) return [...preparation(facts, scope, false), ...lastSteps];
 
   const restore = when(found.copy !== undefined, "restore-state");
   // Pulumi deletes volumes by their names, so it would take those of another stack that has the name here.
   if (place === "local" && seen.others.some(({ host }) => host === undefined))
-    return [...restore, "claim-stack", ...preparation(facts, scope, false), ...byLabel];
+    return [...restore, "claim-stack", ...preparation(facts, scope, false), ...lastSteps];
   const { hosts, unrecorded, userNodes } = scope;
-  const isBlocked =
+  const needsPreparation =
     hosts.gone.length + hosts.shared.length + unrecorded.length + userNodes.length > 0 ||
     (place !== "machines" && facts.lastUpdateFailed) ||
     facts.hasAttached;
   // Nothing may be stopped before Pulumi has accepted the lock and the passphrase.
-  const prepare = when(isBlocked, "claim-stack", ...preparation(facts, scope, true));
+  const prepare = when(needsPreparation, "claim-stack", ...preparation(facts, scope, true));
   const destroy = place === "machines" ? "delete-machines" : facts.isTemporary ? "try-destroy" : "destroy";
-  return [...restore, ...prepare, destroy, ...byLabel];
+  return [...restore, ...prepare, destroy, ...lastSteps];
 }
 
 /** Stops the user's containers in order, and frees the cluster of whatever would block its removal. */
@@ -249,11 +253,11 @@ function hasStack({ state, unseen }: StackOfCluster): boolean {
 
 /** Whether the request is for both the objects and the stack. */
 export function removesAll({ mode }: RemovalRequest): boolean {
-  return mode === "remove" || mode === "down" || mode === "gc";
+  return mode === "remove" || mode === "check-down" || mode === "check-gc";
 }
 
 /** Whether the stack has another cluster than the one to remove. */
-export function isOfAnother({ found, identity }: RemovalRequest): boolean {
+export function stackHasAnother({ found, identity }: RemovalRequest): boolean {
   const { identities } = found.stored.proof;
   return (
     identity !== undefined && !identities.includes(identity) && (identities.length > 0 || hasCluster(found))
@@ -270,14 +274,17 @@ export function proofOf({ found: { stored }, identity }: RemovalRequest): Proof 
 export function hostsToClean(
   facts: RemovalRequest & Pick<RemovalFacts, "place" | "recordedHosts">,
 ): SshHostPlan[] {
-  if (facts.place !== "hosts" || isOfAnother(facts)) return [];
+  if (facts.place !== "hosts" || stackHasAnother(facts)) return [];
   const { hosts, doubts } = facts.found.stored;
   return facts.recordedHosts
     .filter((host) => doubts.length > 0 || hosts?.includes(hostId(host)) !== false)
     .filter(({ key }) => facts.forget?.includes(key) !== true);
 }
 
-/** The containers that proved a cluster without an id to be ours will be gone before its volumes are. */
+/**
+ * The proof for a cluster without an id is its containers, which are removed before its volumes. So match by identity
+ * alone, if no other stack can have the name.
+ */
 export function proofByLabel({ proof, seen }: RemovalPlan): Proof {
   return seen.others.length + seen.unreachable.length === 0 ? { identities: proof.identities } : proof;
 }

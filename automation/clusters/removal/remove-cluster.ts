@@ -56,7 +56,7 @@ import { deleteMachines } from "./deleted-machines";
 import { dropHosts } from "./drop-hosts";
 import {
   hostsToClean,
-  isOfAnother,
+  stackHasAnother,
   knownLeftovers,
   planRemoval,
   proofByLabel,
@@ -106,7 +106,7 @@ export interface DownOutcome extends Pick<Removal, "left"> {
 }
 
 /**
- * Removes the cluster that a user has named. It is no error if there is none.
+ * Removes the cluster that a user has named. It is no error if there is none. This process plans only to refuse early.
  * @param inWorker runs `removeCluster` in another process, where Ctrl-C cannot interrupt Pulumi
  * @throws PreconditionError if the removal is refused
  */
@@ -147,7 +147,7 @@ export async function removeCluster(
     return await withSharedLogins(async () => {
       const plan = planRemoval(await gatherFacts(name, await findHeld(name, options)));
       if ("refusal" in plan) throw new PreconditionError(plan.refusal);
-      if (!isOfAnother(plan)) options.onNamesakes?.(plan.seen.others);
+      if (!stackHasAnother(plan)) options.onNamesakes?.(plan.seen.others);
       return takeSteps(plan, options);
     });
   } catch (error) {
@@ -216,7 +216,7 @@ async function findNamed(name: string, options: DownOptions): Promise<RemovalReq
   if (mayGiveUp && cluster.kind === "found" && isOnAnotherMachine(cluster)) return giveUp();
   const objection =
     cluster.kind === "found" ? await objectionOf(() => requireChangeable(cluster)) : undefined;
-  return { mode: "down", found: stackOf(cluster), forget, named: { ...cluster, objection } };
+  return { mode: "check-down", found: stackOf(cluster), forget, named: { ...cluster, objection } };
 }
 
 /** Whether the selected engine is the cluster's own, and answers. */
@@ -260,7 +260,7 @@ async function findHeld(name: string, options: RemoveOptions): Promise<RemovalRe
   if (found.kind === "unknown") return found;
   const { identity, isTemporary, forget = [] } = options;
   const request: RemovalRequest = { mode: "remove", found, identity, isTemporary, forget };
-  if (!isOfAnother(request) || found.stored.proof.identities.length === 0) endLeftoverProcesses(name);
+  if (!stackHasAnother(request) || found.stored.proof.identities.length === 0) endLeftoverProcesses(name);
   return request;
 }
 
@@ -277,7 +277,7 @@ export async function gatherFacts(
   const place = hasMachines(name, found) ? "machines" : isRemote ? "hosts" : "local";
   const isTemporary =
     request.isTemporary === true || (record?.ownership.owner ?? readWarm(name)) !== undefined;
-  const usesStack = !isOfAnother(request);
+  const usesStack = !stackHasAnother(request);
   const facts: RemovalFacts = {
     ...request,
     name,
@@ -286,7 +286,7 @@ export async function gatherFacts(
     recordedHosts: hosts,
     restoreRefusal:
       usesStack && removesAll(request) ? await restoreRefusal(found, request.forget) : undefined,
-    lock: usesStack && mode !== "gc" ? await clearLocks(name, program, () => lacksRoom(name)) : "free",
+    lock: usesStack && mode !== "check-gc" ? await clearLocks(name, program, () => lacksRoom(name)) : "free",
     // A local cell needs no room anyway.
     isDiskFull: (isRemote || !isTemporary) && lacksRoom(name),
     lastUpdateFailed: lastUpdateFailed(cluster),
@@ -378,7 +378,7 @@ const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
   async "remove-stack"({ stack, found, destroyed }) {
     if (destroyed !== "stack") await removeStack(stack, found.copy !== undefined && destroyed === undefined);
   },
-  "forget-other-name": ({ cluster }) => forgetLocally(cluster),
+  "forget-other-name": ({ cluster }) => forgetClusterName(cluster),
   "forget-here": ({ name }) => forgetHere(name),
   async "forget-guests"(work) {
     work.left = await forgetGuests(work.name);
@@ -402,12 +402,12 @@ async function destroyResources(work: Work): Promise<void> {
 
 /** Deletes everything that this machine stores about a cluster. */
 export function forgetHere(name: string): void {
-  forgetLocally(name);
+  forgetClusterName(name);
   removeStackFolder(name);
   forgetWarm(name);
 }
 
-function forgetLocally(name: string): void {
+function forgetClusterName(name: string): void {
   forgetHosts(name);
   forgetProgramPlan(name);
   releaseSubnet(name);

@@ -62,7 +62,7 @@ export async function downWithoutState(
   }
   // A first update has a lock long before its state shows what is its own.
   const found = stack && { ...stack, state: own && stack.state };
-  const plan = found && planRemoval(await gatherFacts(name, { mode: "without-state", found }));
+  const plan = found && planRemoval(await gatherFacts(name, { mode: "check-without-state", found }));
   if (plan !== undefined && "refusal" in plan) throw new PreconditionError(plan.refusal);
 
   if (here) await detachOthers(name, removeAttached, onProgress);

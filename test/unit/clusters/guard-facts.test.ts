@@ -175,7 +175,7 @@ describe("the facts about a stack", () => {
     });
 
     const planFor = async (found: ReturnType<typeof fromRecord>, identity?: string) =>
-      planRemoval(await gatherFacts(name, { mode: "down", found, identity }));
+      planRemoval(await gatherFacts(name, { mode: "check-down", found, identity }));
 
     it("have its protected resources and its lock", async () => {
       assert.ok("steps" in (await planFor(withVolume())));
@@ -189,7 +189,7 @@ describe("the facts about a stack", () => {
 
     it("leave the lock to the removal itself in a check for gc", async () => {
       lockFile();
-      assert.ok("steps" in planRemoval(await gatherFacts(name, { mode: "gc", found: withVolume() })));
+      assert.ok("steps" in planRemoval(await gatherFacts(name, { mode: "check-gc", found: withVolume() })));
     });
 
     it("take a colleague's cluster for a lasting one, and tell it from a namesake", async () => {

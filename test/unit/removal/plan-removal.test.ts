@@ -47,7 +47,7 @@ function named(more: object): Change {
     isOfProgram: false,
     ...more,
   };
-  return { mode: "down", named: cluster as NonNullable<RemovalFacts["named"]> };
+  return { mode: "check-down", named: cluster as NonNullable<RemovalFacts["named"]> };
 }
 
 function planned(change: Change): RemovalPlan {
@@ -69,7 +69,7 @@ describe("a removal is refused", () => {
     ["the stack is locked", locked, /^jane has it$/],
     [
       "gc finds a protected volume",
-      { mode: "gc", found: guarded("protect") },
+      { mode: "check-gc", found: guarded("protect") },
       /^Pulumi protects volume data\n.*\n {2}pulumi state unprotect --all$/,
     ],
     [
@@ -80,7 +80,7 @@ describe("a removal is refused", () => {
     ["down finds a lock", { ...named({}), ...locked }, /^c was not removed: jane has it$/],
     [
       "a protected cluster is to go without its state",
-      { mode: "without-state", found: guarded("protect") },
+      { mode: "check-without-state", found: guarded("protect") },
       /^c was not removed: Pulumi protects/,
     ],
     [
@@ -126,7 +126,7 @@ describe("a removal is refused", () => {
       /Pulumi program.*\n {2}pulumi destroy$/s,
     ],
     ["a program's lock cannot be seen", { found: stack({ program }), lock: "unseen" }, /Pulumi program/],
-    ...(["remove", "down", "gc"] as const).map((mode): [string, Change, RegExp] => [
+    ...(["remove", "check-down", "check-gc"] as const).map((mode): [string, Change, RegExp] => [
       `${mode} finds a lasting cluster's state beyond repair`,
       { ...beyondRepair, mode },
       /no copy fits$/,
@@ -175,7 +175,7 @@ describe("a removal is allowed", () => {
     ["the stack to give up is missing from a folder", { mode: "give-up", found: unseen(false) }],
     [
       "a hidden stack's cluster goes without its state",
-      { mode: "without-state", found: unseen(true), place: "machines" },
+      { mode: "check-without-state", found: unseen(true), place: "machines" },
     ],
     ["a pool's guest has a hidden stack", { mode: "forget", found: unseen(true) }],
     ["nothing is left of a hidden stack's cluster", { found: unseen(true), seen: sighting([]) }],

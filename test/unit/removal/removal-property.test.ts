@@ -69,7 +69,14 @@ function forEachPlan(check: (situation: Situation, steps: string) => void): void
 
 describe("the plan of any removal", () => {
   it("never touches a cluster whose stack is locked or has guarded resources, in any mode", () => {
-    const modes = fc.constantFrom("remove", "down", "gc", "without-state", "forget", "give-up");
+    const modes = fc.constantFrom(
+      "remove",
+      "check-down",
+      "check-gc",
+      "check-without-state",
+      "forget",
+      "give-up",
+    );
     const property = fc.property(anySituation, modes, (situation, mode) => {
       const { stack, lock, guard } = situation;
       const isLocked = typeof lock === "object" && stack !== "another";
