@@ -50,7 +50,8 @@ export function clusterSpec(cluster: object, name?: string): ClusterSpec {
 }
 
 /**
- * Reads and validates a `kind: Cluster` file, or the cluster in a `Pulumi.<stack>.yaml` that has no encrypted value.
+ * Reads and validates a `kind: Cluster` file, or the cluster in a `Pulumi.<stack>.yaml`. If that has encrypted values,
+ * the result contains them in plain text, so do not log it.
  * @param overrides - a `version`, `image` or `name` to use instead of the file's
  * @throws ConfigError with every problem
  */

@@ -1,13 +1,13 @@
 // A user's Pulumi program leaves the place of its stack, and a copy of each cluster's plan for when that cannot be read.
-// A copy can outlive its cluster (see hosts/key-removal.ts), so it does not prove that the cluster still exists.
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+// A copy can outlive its cluster (see components/removal-commands.ts), so it does not prove that the cluster still exists.
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { nameRule } from "../config/fields/name";
 import type { ClusterPlan } from "../plan/types";
 import { stackFolder } from "../pulumi/stack-folder";
 import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
-import { namesIn, tryReadJson, tryReadText } from "../system/try-read";
+import { namesIn, tryReadJson } from "../system/try-read";
 
 /** Records the plan that a Pulumi program is about to apply. */
 export function recordProgramPlan(plan: ClusterPlan): void {
@@ -74,7 +74,8 @@ export function recordProgramRegistry(name: string, address: string | undefined)
 }
 
 export function programRegistry(name: string): string | undefined {
-  return tryReadText(path.join(programFolder(name), "registry"));
+  const file = path.join(programFolder(name), "registry");
+  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
 }
 
 function write(name: string, file: string, text: string): void {

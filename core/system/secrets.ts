@@ -11,6 +11,7 @@ import {
 import { credentialsIn } from "../mesos/flags/flag-files";
 import type { FlagFile } from "../plan/containers/user-flags";
 import { contentsOf, secretVariables, type Content } from "../plan/contents";
+import { isDistinctive } from "../plan/hidden/values";
 
 /** The contents of secrets and files, keyed by their names in the plan. */
 type Texts = Record<"secrets" | "files", Record<string, string>>;
@@ -37,7 +38,14 @@ export function readContents(contents: readonly Content[]): Texts {
 export function cellSecrets(cluster: ClusterSpec, test: TestSpec): string[] {
   const contents = [...contentsOf(cluster), ...secretVariables(test.env, "test")];
   const { secrets } = readContents(contents.filter(({ kind, secret }) => secret && kind !== "private"));
-  return [...Object.values(secrets), ...mountedSecrets(cluster), ...generatedSecrets(cluster)];
+  // A test inherits the passphrase, which opens all of a stack's secrets.
+  const passphrases = [process.env.PULUMI_CONFIG_PASSPHRASE ?? ""].filter(isDistinctive);
+  return [
+    ...Object.values(secrets),
+    ...mountedSecrets(cluster),
+    ...generatedSecrets(cluster),
+    ...passphrases,
+  ];
 }
 
 /** Reads Compose's secret files, except those that no log would quote, such as a key store. */

@@ -140,7 +140,7 @@ describe("a Compose file under containers", function () {
     const cluster = loadMatrixFile(file).cells[0]?.cluster ?? assert.fail();
     assert.deepEqual(cluster.containers?.[0]?.privateEnv, { A: "first", B: "sec$ond" });
     assert.doesNotMatch(JSON.stringify(planned(cluster)), /first|sec\$/);
-    const watched = namedPaths(file, scratch.path)?.inputs.map((one) => path.basename(one));
+    const watched = namedPaths(file, scratch.path).inputs.map((one) => path.basename(one));
     assert.deepEqual(watched?.sort(), [".env", "compose.yaml", "db.env"]);
   });
 

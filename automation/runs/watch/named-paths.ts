@@ -28,18 +28,19 @@ export interface NamedPaths {
 }
 
 /**
- * Lists the paths in a matrix file without opening them, so that a missing or broken file is watched too. Returns
- * undefined if the matrix file itself is invalid.
+ * Lists the paths in a matrix file without opening them, so that a missing or broken file is watched too.
  * @param folder the working directory
+ * @param earlier the paths that stay while the matrix is invalid
  */
-export function namedPaths(matrixFile: string, folder: string): NamedPaths | undefined {
+export function namedPaths(
+  matrixFile: string,
+  folder: string,
+  earlier: NamedPaths = { inputs: [], early: [], clusterWrites: [], testWrites: [] },
+): NamedPaths {
   const named = new Set<string>();
   const matrix = parsed(matrixFile, (file) => named.add(path.resolve(folder, file)));
   // The mistake may be in the cluster's file, so that has to be watched for the correction.
-  if (matrix === undefined)
-    return named.size === 0
-      ? undefined
-      : { inputs: [...named], early: [], clusterWrites: [], testWrites: [] };
+  if (matrix === undefined) return { ...earlier, inputs: [...new Set([...earlier.inputs, ...named])] };
   const absolute = (name: string): string => path.resolve(folder, name);
   const beside = locatorFor(path.dirname(matrixFile), existsSync, homedir());
   const locate = (name: string): string => {

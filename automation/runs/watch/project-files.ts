@@ -126,7 +126,7 @@ export class ProjectWatcher {
   }
 
   #planned(): WatchScope {
-    this.#named = namedPaths(this.project.matrixFile, this.project.folder) ?? this.#named;
+    this.#named = namedPaths(this.project.matrixFile, this.project.folder, this.#named);
     const scope = planScope(this.project, this.#named, inspectPath, (folder) => this.#isHuge(folder));
     this.#poller.poll([this.index, ...scope.polled]);
     return scope;

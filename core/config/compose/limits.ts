@@ -36,10 +36,13 @@ function writtenExcess(text: string): Finding | undefined {
 function expandedExcess(text: string): Finding | undefined {
   if (!text.includes("*")) return undefined;
   const anchors = new Map<string, unknown>();
+  // An alias means the anchor that preceded it, even if a later one has the same name.
+  const targets = new Map<unknown, unknown>();
   let values = 0;
   let characters = 0;
   const walk = (node: unknown, depth: number, isRepeated: boolean): Finding | undefined => {
-    if (isAlias(node)) return walk(anchors.get(node.source), depth, true);
+    if (isAlias(node) && !isRepeated) targets.set(node, anchors.get(node.source));
+    if (isAlias(node)) return walk(targets.get(node), depth, true);
     if (isPair(node)) return walk(node.key, depth, isRepeated) ?? walk(node.value, depth, isRepeated);
     values += 1;
     if (isScalar(node)) characters += String(node.value).length;

@@ -14,6 +14,10 @@ const tooDeep = /nested more than 100 deep/;
 
 const oversized: Record<string, readonly [string, RegExp]> = {
   "aliases of aliases": [bomb, tooLarge],
+  "aliases of aliases whose names are used again": [
+    bomb.replaceAll(/^x-(\d).*\*(a\d).*\n/gm, "$&r-$1: &$2 x\n"),
+    tooLarge,
+  ],
   "aliases of aliases in a second document": [`---\n${bomb}`, tooLarge],
   "many aliases of a long text": [`x-a: &a ${"x".repeat(100_000)}\nx-b: ${repeated("*a", 200)}\n`, tooLarge],
   "too many values": [`x-a: ${repeated("1", 100_001)}\n`, tooLarge],
@@ -54,6 +58,13 @@ describe("an oversized Compose file", function () {
 
   it("is not expanded by init or a preview, which parse it themselves", () => {
     assert.equal(documentOf(`${services}x-a: ${"[".repeat(200)}${"]".repeat(200)}\n`), undefined);
+  });
+
+  it("is not confused with one that uses an anchor's name twice", () => {
+    assert.equal(
+      exceededLimit("x-a: &env { A: 1 }\nx-b: &base { environment: *env }\nx-c: &env { <<: *base }\n"),
+      undefined,
+    );
   });
 
   it("is not confused with one in which many services share their settings", () => {

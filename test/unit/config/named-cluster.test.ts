@@ -15,6 +15,7 @@ import { read } from "../../helpers/docs/pages";
 import { root } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 import { Repository } from "../preview/repository";
+import { cellSecrets } from "../../../core/system/secrets";
 
 const stackFile = "infra/Pulumi.dev.yaml";
 const encrypted = read("test/fixtures/encrypted-stack.yaml");
@@ -140,7 +141,28 @@ describe("a matrix that names its cluster's file", function () {
   it("has that file watched, also while it has a mistake", () => {
     for (const config of [encrypted, stack("{ master: {} }")]) {
       using files = project(config);
-      assert.deepEqual(namedPaths(files.at("m.yaml"), files.top)?.inputs, [files.at(stackFile)]);
+      assert.deepEqual(namedPaths(files.at("m.yaml"), files.top).inputs, [files.at(stackFile)]);
+    }
+  });
+
+  it("keeps the paths that were watched before the mistake", () => {
+    using files = project(stack("{ master: {} }"));
+    const earlier = { inputs: ["/compose.yaml"], early: [], clusterWrites: ["/data"], testWrites: [] };
+    assert.deepEqual(namedPaths(files.at("m.yaml"), files.top, earlier), {
+      ...earlier,
+      inputs: ["/compose.yaml", files.at(stackFile)],
+    });
+  });
+
+  it("has the stack's passphrase hidden in a test's output, unless it is an ordinary word", () => {
+    using files = project(stack("{}"));
+    const { cells, test } = loadMatrixFile(files.at("m.yaml"));
+    for (const [passphrase, expected] of [
+      ["k7-Qx92-mesa", ["k7-Qx92-mesa"]],
+      ["test", []],
+    ] as const) {
+      using _env = withEnv({ PULUMI_CONFIG_PASSPHRASE: passphrase });
+      assert.deepEqual(cellSecrets(cells[0]!.cluster, test), expected);
     }
   });
 
