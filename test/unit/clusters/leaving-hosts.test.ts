@@ -76,6 +76,33 @@ describe("the hosts that leave a cluster", () => {
     assert.equal((await reachLeavingHosts(made, changingHost(swapped, 4, { login }))).length, 1);
   });
 
+  it("suggest a new address only for a silent host that has nodes", async () => {
+    const messageFor = (before: typeof deployed) => reachLeavingHosts(before, swapped).then(String, String);
+    const idle = { ...plan, containers: plan.containers.filter(({ host }) => host !== "h3") };
+    silent(3);
+    const [withNodes, without] = [await messageFor(deployed), await messageFor({ ...deployed, plan: idle })];
+    assert.deepEqual(
+      [/address/.test(withNodes), /address/.test(without), without.includes("forget-host")],
+      [true, false, true],
+    );
+  });
+
+  it("include one that answers beside a silent machine, and one that only the applied plan has", async () => {
+    silent(3);
+    const one = planAfter(plan, onHosts(1, 4, 5));
+    assert.deepEqual(
+      (await reachLeavingHosts(made, one)).map((host) => host.ip),
+      [ip(2)],
+    );
+    restoreFunctions();
+    silent();
+    assert.deepEqual(
+      (await reachLeavingHosts({ ...deployed, plan: swapped }, swapped)).map((host) => host.ip),
+      [ip(3)],
+    );
+    assert.deepEqual(await reachLeavingHosts({ ...deployed, plan: undefined }, swapped), []);
+  });
+
   it("stop it if they take a majority's data with them", () => {
     requireSafeMoves(forgotten, swapped, undefined);
     assert.throws(
@@ -120,7 +147,10 @@ describe("a host that joins a cluster", () => {
       standIn(lookFor, () => ({ objects: kinds.map((kind) => ({ kind })) }));
       const check = requireCleanNewHosts(before, after, { identities: [] });
       await (isRefused
-        ? assert.rejects(check, /192\.0\.2\.4.* is not in the stack, but has containers of test/)
+        ? assert.rejects(
+            check,
+            /192\.0\.2\.4.* is not in the stack, but has containers of test\nif it has come back, clean it: mesos-matrix forget-host/,
+          )
         : assert.doesNotReject(check));
     });
 });

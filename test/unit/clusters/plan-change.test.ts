@@ -36,6 +36,8 @@ import { checkCertificates } from "../../../core/system/certificates";
 import { restoreFunctions, standIn } from "../../helpers/stand-in";
 import { planOf, specOf } from "../plan/edits";
 import { deployedWith, onHosts, ownership } from "../plan/requests";
+import { keyLogs } from "../../../core/checks/preloads";
+import { gcpTarget } from "../gcp-fixtures";
 
 const healthy = {
   refused: [] as readonly object[],
@@ -311,4 +313,57 @@ describe("planChange", () => {
         );
       },
     );
+
+  it("gives a cluster that logs its TLS keys its own libraries, and any other the caller's", async () => {
+    const library = (name: string) => ({
+      masters: { processor: "x86_64", library: name, imagePreload: undefined },
+    });
+    machine();
+    standIn(keyLogs, () => library("b3du"));
+    const first = (await plan({ tls: true }, { keyLogs: library("bmV3") })).after.plan;
+    const next = (await plan({ tls: true }, { deployed: deployedWith(first), keyLogs: library("bmV3") }))
+      .after.plan;
+    assert.deepEqual(
+      [first, next].map((one) => /bmV3|b3du/.exec(JSON.stringify(one.containers))?.[0]),
+      ["bmV3", "b3du"],
+    );
+  });
+
+  it("lets a server that lost its disk join as an observer, and bars no host that is listed again", async () => {
+    machine({ hosts: [{}, {}, { volumes: [] }] });
+    const { after } = await plan(onHosts(1, 2, 3), {
+      deployed: { ...onThree, hosts: ["192.0.2.1", "192.0.2.2"] },
+    });
+    assert.match(
+      JSON.stringify(after.plan.containers.find(({ key }) => key === "zookeeper-3")!.uploads),
+      /server\.3=[^\\]*observer/,
+    );
+    assert.deepEqual(after.plan.setups, onThree.plan!.setups);
+  });
+
+  it("plans a cluster on Google Cloud without asking any host", async () => {
+    const { leaving } = machine();
+    const spec = { ...specOf({}), target: gcpTarget({ count: 2 }) };
+    const { after } = await planChange(spec, {
+      deployed: undefined,
+      ownership,
+      say: () => undefined,
+      signal: undefined,
+    });
+    assert.deepEqual(
+      [after.plan.hosts.map(({ kind }) => kind), after.plan.network, leaving],
+      [["ssh", "ssh"], undefined, []],
+    );
+  });
+
+  it("asks the engine only for the running containers of a cluster with extra rights", async () => {
+    machine();
+    const queries = standIn(listContainers, () => []);
+    await plan(twoAgents, { deployed });
+    await plan(dockerTasks, { deployed: deployedWith(planOf(dockerTasks)) });
+    assert.deepEqual(
+      queries.map(([filters]) => filters),
+      [{ label: ["mesos-matrix.cluster=test"], status: ["running"] }],
+    );
+  });
 });

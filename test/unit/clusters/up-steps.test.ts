@@ -37,6 +37,7 @@ interface World {
   readonly stages?: number;
   readonly isOvertaken?: boolean;
   readonly appProblem?: string;
+  readonly died?: string;
 }
 
 /** Plans and applies a request, and returns the steps that could change something. */
@@ -46,19 +47,28 @@ async function up(request: Partial<UpRequest>, world: World = {}) {
   const step = (real: (...args: never[]) => unknown, answer?: unknown) =>
     standIn(real, () => (steps.push(real.name), answer));
   const outcome = world.outcome ?? { kind: "ready" };
-  for (const check of [
-    requireNeverWarm,
-    requireHoldable,
-    engineFacts,
-    prepareLibmesos,
-    installPlugins,
-    holdCluster,
-  ])
-    standIn(check, nothing);
+  const checks: unknown[][] = [];
+  for (const check of [requireNeverWarm, requireHoldable, engineFacts, prepareLibmesos, installPlugins])
+    standIn(
+      check,
+      (first: unknown, second: unknown) =>
+        void checks.push([
+          check.name,
+          ...[first, second].filter((one) => typeof one === "string" || Array.isArray(one)),
+        ]),
+    );
+  const holds = standIn(holdCluster, nothing);
+  const lines: string[] = [];
+  const report =
+    (kind: string) =>
+    (line = "") =>
+      void lines.push(`${kind} ${line}`.trim());
   standIn(localPlan, () => world.recorded);
   standIn(unchangedStack, () => (world.isOvertaken === true ? undefined : {}));
   standIn(findStages, () => Array.from({ length: world.stages ?? 0 }));
-  standIn(withSignalForwarding, () => ({ answer: outcome }));
+  standIn(withSignalForwarding, () =>
+    world.died === undefined ? { answer: outcome } : { died: world.died },
+  );
   const found = standIn(deployedUnlessAbandoned, () => world.deployed);
   const planning = standIn(planChange, (spec: ClusterSpec, options: ChangeOptions) => ({
     before: options.deployed,
@@ -67,17 +77,17 @@ async function up(request: Partial<UpRequest>, world: World = {}) {
   }));
   const jobs = step(startWorker);
   step(proveAgain, outcome);
-  step(applyInStages, outcome);
+  const staged = step(applyInStages, outcome);
   step(pullOnHosts);
   step(restartOutdatedApps, world.appProblem);
-  step(changeRecord);
-  step(extendCluster);
+  const records = step(changeRecord);
+  step(extendCluster, "tomorrow");
   const caller = {
     signal: new AbortController().signal,
-    say: nothing,
-    warn: nothing,
-    working: nothing,
-    rest: nothing,
+    say: report("say"),
+    warn: report("warn"),
+    working: report("working"),
+    rest: report("rest"),
   } as unknown as Caller;
   const planned = await planUp(specOf(settings), { given: undefined, ...request }, caller);
   const applied = await applyUp(planned, caller);
@@ -85,6 +95,12 @@ async function up(request: Partial<UpRequest>, world: World = {}) {
     planned,
     applied,
     steps,
+    checks,
+    holds,
+    lines,
+    records,
+    staged: staged[0]?.[2] as { to: string } | undefined,
+    onNews: jobs[0]?.[1] as (news: { text: string; warning?: boolean }) => void,
     isToStay: found[0]![1],
     options: planning[0]![1] as ChangeOptions,
     job: jobs[0]?.[0] as UpJob | undefined,
@@ -264,5 +280,46 @@ describe("mesos-matrix up", () => {
   it("returns the plan that the worker used, if it had to choose another subnet", async () => {
     const moved = { plan: other };
     assert.equal((await up({}, { outcome: { kind: "ready", moved } })).applied.prepared, moved);
+  });
+
+  it("refuses a warm or busy cluster, and queries the engine, before it plans", async () => {
+    const { checks } = await up({});
+    assert.deepEqual(checks, [
+      ["requireNeverWarm", "test"],
+      ["requireHoldable", "test", "update"],
+      ["engineFacts"],
+      ["installPlugins", ["local"]],
+    ]);
+  });
+
+  it("lets --ttl override the file, and records the file", async () => {
+    const given = { file: "cluster.yaml" } as UpRequest["given"];
+    const { planned, records, lines } = await up({ ttl: 60, given }, { deployed: expiring });
+    assert.deepEqual([planned.spec.ttl, records], [60, [["test", { given }]]]);
+    assert.deepEqual(lines, [
+      "working looking for the images of test",
+      "working updating test",
+      "rest",
+      "say test lives until tomorrow",
+    ]);
+  });
+
+  it("holds the cluster through all stages of an upgrade, and while it restarts apps", async () => {
+    const { holds, staged } = await up({ isUpgrade: true, refreshImages: true }, { deployed, stages: 2 });
+    assert.deepEqual(holds, [
+      ["test", "update"],
+      ["test", "update", { nested: true }],
+    ]);
+    assert.equal(staged?.to, "1.11.0");
+  });
+
+  it("shows the worker's warnings and progress, and fails if it dies", async () => {
+    const { applied, lines, onNews, job } = await up({}, { died: "SIGKILL" });
+    for (const news of [{ text: "" }, { text: "a" }, { text: "b", warning: true }]) onNews(news);
+    assert.deepEqual(lines.slice(1), ["working starting test", "rest", "working a", "warn b"]);
+    assert.deepEqual(
+      [job?.kind, applied.up],
+      ["up", { kind: "error", message: "the worker process ended unexpectedly (SIGKILL)" }],
+    );
   });
 });

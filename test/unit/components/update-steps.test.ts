@@ -17,7 +17,8 @@ import { diffWithStack } from "../../../core/plan/assessment";
 import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
 import { restoreFunctions, standIn } from "../../helpers/stand-in";
 import { planAfter, planOf, specOf } from "../plan/edits";
-import { deployedWith, ownership } from "../plan/requests";
+import { deployedWith, onHosts, ownership } from "../plan/requests";
+import { withHosts } from "../../../core/engine/hosts";
 
 const deployed = deployedWith(planOf({}));
 const finished = { begun: 4, finished: 4 };
@@ -25,6 +26,7 @@ const unfinished = { begun: 5, finished: 4 };
 
 async function updating(before: Deployed | undefined, settings: object, updates = finished, lost?: string[]) {
   const steps: string[] = [];
+  const said: string[] = [];
   const effects = [
     recordProgramPlan,
     forgetDrills,
@@ -44,13 +46,13 @@ async function updating(before: Deployed | undefined, settings: object, updates 
   const after = { spec: specOf(settings), ownership, plan, ...(lost && { lost }) };
   const update = await programUpdate(
     { before, after, diff: diffWithStack(before, after) } as unknown as ClusterChange,
-    () => undefined,
+    (line) => said.push(line),
   );
   const outcome = {
     checked: plan.readiness.nodes,
     containerIds: Object.fromEntries(plan.containers.map(({ key }) => [key, key])),
   };
-  return { update, steps, plan, outcome };
+  return { update, steps, said, plan, outcome };
 }
 
 describe("a program's part in an update", () => {
@@ -127,5 +129,57 @@ describe("a program's part in an update", () => {
     await update.begin!();
     assert.equal(await update.applied(plan, { ...outcome, containerIds: {} }), undefined);
     assert.ok(!steps.includes("finishUpdate"));
+  });
+
+  const app = { id: "/web", cmd: "sleep 1", cpus: 0.1, mem: 32 };
+  const marathon = "1.8.244";
+  const withApp = deployedWith(planOf({ marathon, apps: [app] }));
+  for (const [title, apps, hasSteps] of [
+    ["an app that only changes", [{ ...app, cmd: "sleep 2" }], false],
+    [
+      "an app that becomes a group, which Pulumi would not remove",
+      [{ id: "/web", apps: [{ ...app, id: "/web/a" }] }],
+      true,
+    ],
+  ] as const)
+    it(`has ${hasSteps ? "" : "no "}steps for ${title}`, async () => {
+      assert.equal((await updating(withApp, { marathon, apps })).update.begin !== undefined, hasSteps);
+    });
+
+  it("tells the user and the steps that it is a retry, and names the orphans that it removes", async () => {
+    const { update, said, plan, outcome } = await updating(deployed, {}, unfinished);
+    standIn(removeOrphans, () => Promise.resolve(["test-agent-9"]));
+    const calls = [readyToChange, finishUpdate, removeOrphanedNetwork].map((step) =>
+      standIn(step, () => Promise.resolve()),
+    );
+    await update.begin!();
+    await update.applied(plan, outcome);
+    assert.deepEqual(
+      calls.map(([call]) => (call![1] as { isRetry?: boolean }).isRetry ?? call![1]),
+      [true, true, "test-net"],
+    );
+    assert.deepEqual(said, [
+      "the last update of test did not finish, so its nodes may differ from its plan",
+      "removed test-agent-9, which an interrupted update had left",
+    ]);
+  });
+
+  it("records the plan on this machine once Pulumi has stored it", async () => {
+    const { update, steps, said } = await updating(deployed, {});
+    update.stored();
+    assert.deepEqual([steps, said], [["recordProgramPlan"], []]);
+  });
+
+  it("clears each ssh host, and releases its name there, only when that host's turn comes", async () => {
+    const { update, steps, plan } = await updating(undefined, onHosts(1, 2, 3));
+    standIn(reserveName, () => Promise.resolve(plan.hosts));
+    const visits = standIn(withHosts, () => Promise.resolve());
+    const released = standIn(releaseName, () => Promise.resolve());
+    await update.begin!();
+    assert.deepEqual([visits.length, steps.includes("removeOrphans")], [0, false]);
+    await update.clearHost("h2");
+    await update.noteContainers("h2");
+    const second = [plan.hosts[1]];
+    assert.deepEqual([visits.map(([hosts]) => hosts), released], [[second, second], [["test", second]]]);
   });
 });

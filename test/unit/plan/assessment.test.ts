@@ -207,4 +207,16 @@ describe("a file whose content has changed", () => {
     );
     assert.deepEqual(diff.operations, change.diff.operations);
   });
+
+  it("names the file, unless its container is replaced anyway or does not have it yet", () => {
+    const reasons = (change: ClusterChange, known = remains): string[] =>
+      withContentChanges(change, known, { [upload.file]: "new" }).diff.changes.flatMap((one) =>
+        one.reasons.flatMap(({ what }) => (what.startsWith("new content") ? what : [])),
+      );
+    const replacing = { agents: [{ ...settings.agents[0], env: { GLOG_v: "1" } }] };
+    assert.deepEqual(reasons(assessed(settings, { deployed })), [`new content of ${upload.file}`]);
+    assert.deepEqual(reasons(assessed(replacing, { deployed })), []);
+    assert.deepEqual(reasons(assessed(settings, { deployed }), { ...remains, containers: new Map() }), []);
+    assert.deepEqual(reasons(assessed(settings, { deployed: { ...deployed, applied: undefined } })), []);
+  });
 });

@@ -82,6 +82,25 @@ describe("a stack whose plan a failed update at commit 8f4ca927 has dropped", ()
     });
   }
 
+  for (const [[key, change], ids] of [
+    [replacing[2], "quorum-loss, registry-loss"],
+    [replacing[4], "quorum-loss, zookeeper-data-loss"],
+  ] as const)
+    it(`names what replacing ${key} may lose, and why it would be replaced`, () => {
+      const lines = (update(change).refusal ?? "").split("\n");
+      assert.match(lines[0]!, /^nothing changed: a failed update lost the plan of /);
+      assert.match(lines[lines.indexOf(`  ${key} would be replaced`) + 1]!, /^ {4}\S/);
+      assert.ok(lines.at(-1)!.includes(`confirm: [${ids}`), lines.at(-1));
+    });
+
+  it("is never taken for up to date, because its plan was rebuilt", () => {
+    const { doubts, unknown, interrupted } = update({}).deployed!;
+    assert.deepEqual(
+      [doubts, unknown, interrupted],
+      [["the plan was rebuilt from the stack's resources"], [], false],
+    );
+  });
+
   it("refuses to remove a container", () => {
     const { refusal } = recover(state, { ...forgotten.spec(), agents: [] }, real);
     assert.match(refusal ?? "", /agent-1 would be removed/);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { resourceArgs, contentsFor } from "../../../components/cluster-args";
-import { displacedClusters } from "../../../components/program/declared-clusters";
+import { displacedClusters, noteCluster } from "../../../components/program/declared-clusters";
 import { planInProgram, refreshVariable } from "../../../components/program/plan-in-program";
 import { programUpdate } from "../../../components/program/update-steps";
 import { pullOnHosts, restartOutdatedApps } from "../../../core/change/app-images";
@@ -12,7 +12,7 @@ import { killForgottenProcesses } from "../../../core/change/forgotten-processes
 import { restoreImages } from "../../../core/change/restore-images";
 import { failingNodes } from "../../../core/checks/failing-nodes";
 import { inspectRemoval } from "../../../core/checks/holdings";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec, RuleNote } from "../../../core/config/spec";
 import { restoreFirewalls } from "../../../core/hosts/restore-firewalls";
 import { readDeclarations } from "../../../core/inventory/declarations";
 import { readApps, readDeployed, readIdentity, readRemains } from "../../../core/inventory/deployed";
@@ -30,6 +30,9 @@ import { withEnv } from "../../helpers/with-env";
 import { planOf, specOf } from "../plan/edits";
 import { deployedWith } from "../plan/requests";
 import { mock } from "node:test";
+import { noteChange } from "../../../components/program/preview-notes";
+import { openPortsOf } from "../../../core/hosts/open-ports";
+import { ttlNotes } from "../../../core/plan/notes";
 
 interface Stack {
   readonly deployed?: Deployed;
@@ -38,6 +41,8 @@ interface Stack {
   readonly displaced?: object[];
   readonly hasSteps?: boolean;
   readonly isPreview?: boolean;
+  readonly warnings?: RuleNote[];
+  readonly isQuiet?: boolean;
 }
 
 const component = { name: "mesos", cluster: {} as pulumi.Resource };
@@ -57,7 +62,7 @@ async function inProgram(
     mock.method(pulumi.log, level, (line: string) => Promise.resolve(logs.push(`${level}: ${line}`)));
   mock.method(pulumi.runtime, "isDryRun", () => stack.isPreview === true);
   standIn(ownStack, () => "org/project/dev");
-  standIn(readDeployed, () => stack.deployed);
+  const sources = standIn(readDeployed, () => stack.deployed);
   standIn(readRemains, () => stack.labels && { labels: stack.labels, containers: new Map() });
   standIn(readApps, () => []);
   standIn(readIdentity, () => ({ identity: undefined, proof: { identities: [] } }));
@@ -70,7 +75,8 @@ async function inProgram(
     isRetry: false,
     begin: stack.hasSteps === true ? () => undefined : undefined,
   }));
-  standIn(driftWarning, () => "something has drifted");
+  standIn(driftWarning, () => (stack.isQuiet === true ? undefined : "something has drifted"));
+  const noted = [noteCluster, noteChange].map((note) => standIn(note, () => undefined));
   const effects = [
     recordOwnPlace,
     restoreFirewalls,
@@ -85,6 +91,7 @@ async function inProgram(
   const planned = standIn(planChange, (spec: ClusterSpec, options: ChangeOptions) => {
     const after = { spec, ownership: options.ownership, plan: planOf(settings) };
     const review = { refused: [], warnings: [] };
+    options.onReview?.({ ...review, warnings: stack.warnings ?? [] });
     return assessChange(requestFor(spec, options), {
       after,
       review,
@@ -99,6 +106,8 @@ async function inProgram(
   return {
     args,
     steps,
+    noted,
+    sources,
     log: logs.join("\n"),
     options: planned.map((call) => call[1] as ChangeOptions),
     own: passed[0]![1],
@@ -235,5 +244,31 @@ describe("planning in a Pulumi program", () => {
     };
     await assert.rejects(attempt([]), /agent-2 would be replaced/);
     assert.equal((await attempt(["agent-2"])).options.length, 2);
+  });
+
+  it("reads its own stack, logs nothing if nothing changes, and leaves notes for a preview", async () => {
+    const { log, noted, sources } = await inProgram(twoAgents, { deployed, isQuiet: true });
+    assert.deepEqual([log, sources, noted.map((calls) => calls.length)], ["", [["test", "program"]], [1, 1]]);
+  });
+
+  it("warns about the rules' findings, and lists the ports that are open on ssh hosts", async () => {
+    const warnings = [
+      { rule: "some-rule", path: "agents", message: "a doubt", cure: "check it" },
+    ] as RuleNote[];
+    standIn(openPortsOf, () => ({ lines: ["open:", "80"] }));
+    assert.match((await inProgram({}, { warnings })).log, /^warn: .*a doubt[^]*^info: open:\n80$/m);
+  });
+
+  it("says that a new ttl has no effect on a cluster that never expires", async () => {
+    standIn(ttlNotes, () => ["the ttl is ignored"]);
+    assert.match((await inProgram(twoAgents, { deployed })).log, /the ttl is ignored/);
+    restoreFunctions();
+    standIn(ttlNotes, () => ["the ttl is ignored"]);
+    assert.doesNotMatch((await inProgram({ ttl: "1h" })).log, /the ttl is ignored/);
+  });
+
+  it("takes a cluster for new if its remains are no cluster", async () => {
+    standIn(recovered, () => undefined);
+    assert.equal((await inProgram(twoAgents, { labels })).options.length, 1);
   });
 });
