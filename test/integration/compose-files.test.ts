@@ -141,7 +141,7 @@ describe("a Compose file under containers", function () {
     assert.deepEqual(cluster.containers?.[0]?.privateEnv, { A: "first", B: "sec$ond" });
     assert.doesNotMatch(JSON.stringify(planned(cluster)), /first|sec\$/);
     const watched = namedPaths(file, scratch.path).inputs.map((one) => path.basename(one));
-    assert.deepEqual(watched?.sort(), [".env", "compose.yaml", "db.env"]);
+    assert.deepEqual(watched.sort(), [".env", "compose.yaml", "db.env"]);
   });
 
   it("gives the services that share a missing folder one volume, whose name does not depend on the checkout", () => {

@@ -82,7 +82,7 @@ describe("the hosts that leave a cluster", () => {
     silent(3);
     const [withNodes, without] = [await messageFor(deployed), await messageFor({ ...deployed, plan: idle })];
     assert.deepEqual(
-      [/address/.test(withNodes), /address/.test(without), without.includes("forget-host")],
+      [withNodes.includes("address"), without.includes("address"), without.includes("forget-host")],
       [true, false, true],
     );
   });
