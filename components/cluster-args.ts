@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { registryOf } from "../core/images/registry/look-up";
-import { type Declarations, readDeclarations } from "../core/inventory/declarations";
+import { adoptsRemoteCommands } from "../core/inventory/declarations";
 import { readRemains } from "../core/inventory/deployed";
 import { recordHosts, relyOnRecordedHosts } from "../core/inventory/host-record";
 import { refuseProtectedRemoval } from "../core/inventory/resource-history";
@@ -58,7 +58,8 @@ export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptio
   const { secrets, files } = await contentsFor(prepared);
   const generated = await generatedInProgram(prepared);
   const reached = machines === undefined ? await connections(prepared) : gcpConnections(spec.name, machines);
-  const hosts = spec.target.kind === "local" ? reached : adopting(reached, await readDeclarations(plan));
+  const hosts =
+    spec.target.kind === "local" ? reached : adopting(reached, await adoptsRemoteCommands(spec.name));
   // Any other cluster leaves only its plan, which has no secret and makes no command wait for a host.
   const leavesFiles = spec.target.kind !== "local" || usesTls(plan);
   if (own !== undefined && !pulumi.runtime.isDryRun()) linkInstallation();
@@ -95,7 +96,7 @@ export async function machinesFor(
 
 function adopting(
   hosts: Readonly<Record<string, HostConnection>>,
-  { adoptRemoteCommands }: Declarations,
+  adoptRemoteCommands: boolean,
 ): Record<string, HostConnection> {
   return Object.fromEntries(
     Object.entries(hosts).map(([key, host]) => [key, { ...host, adoptRemoteCommands }]),

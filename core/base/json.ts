@@ -1,3 +1,5 @@
+import { orUndefined } from "./errors";
+
 export type Mapping = Readonly<Record<string, unknown>>;
 
 /** Whether a parsed value is an object with keys, rather than a list, a scalar or null. */
@@ -7,11 +9,7 @@ export function isMapping(value: unknown): value is Mapping {
 
 /** Parses text that may not be JSON, such as a damaged file or a program's output. Returns undefined if it is not. */
 export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return orUndefined((): unknown => JSON.parse(text));
 }
 
 /** The value at `path`, or undefined if it is missing. */

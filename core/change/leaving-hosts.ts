@@ -18,7 +18,7 @@ import type { RemoteInputs } from "../plan/inputs";
 
 /** @throws PreconditionError if too few ZooKeeper servers or masters would keep their data */
 export function requireSafeMoves(
-  running: Deployed | undefined,
+  running: Deployed,
   after: ClusterPlan,
   remote: RemoteInputs | undefined,
 ): void {

@@ -11,7 +11,6 @@ import { ownState } from "../pulumi/program-state";
 /** How a cluster's resources must be declared, so that Pulumi recognises those of earlier updates. */
 export interface Declarations {
   readonly adoptUnprefixed: boolean;
-  readonly adoptRemoteCommands: boolean;
   readonly ownProvider: boolean;
   readonly atRoot: boolean;
   readonly shortDiff: boolean;
@@ -22,9 +21,13 @@ export async function readDeclarations(plan: ClusterPlan): Promise<Declarations>
   const state = await ownState();
   return {
     adoptUnprefixed: adoptsUnprefixed(state, plan.cluster),
-    adoptRemoteCommands: hasRemoteCommands(state, plan.cluster),
     ownProvider: hasOwnProvider(state, plan.cluster),
     atRoot: hasPartsAtRoot(state, plan.cluster),
     shortDiff: allowsShortDiff(state, plan),
   };
+}
+
+/** Whether an earlier release set up the cluster's hosts with remote commands, which the stack must then adopt. */
+export async function adoptsRemoteCommands(cluster: string): Promise<boolean> {
+  return hasRemoteCommands(await ownState(), cluster);
 }

@@ -2,7 +2,7 @@
 // agents fit their reservations, and whether the containers that it keeps still work.
 import { withoutIdResets } from "./agent-identity";
 import { withAppRevisions } from "./app-revisions";
-import { holdingBack } from "./changes/stages";
+import { type HeldBack, holdingBack } from "./changes/stages";
 import { planCluster } from "./cluster";
 import type { Deployed } from "./cluster-change";
 import { hasFixedPorts, withFixedPorts } from "./fixed-ports";
@@ -92,7 +92,13 @@ export function draftRefusal(
 }
 
 /** Holds back the nodes whose turn has not come, and gives new ids to the agents and apps that need them. */
-export function finishPlan({ deployed, heldBack }: ChangeRequest, draft: ClusterPlan): ClusterPlan {
+export function finishPlan(
+  {
+    deployed,
+    heldBack,
+  }: { readonly deployed: Pick<Deployed, "plan" | "applied"> | undefined; readonly heldBack?: HeldBack },
+  draft: ClusterPlan,
+): ClusterPlan {
   const staged = heldBack === undefined ? draft : holdingBack(draft, heldBack);
   if (deployed?.plan === undefined) return staged;
   return withAppRevisions(withIdResets(staged, deployed.plan, deployed.applied), deployed.plan);

@@ -116,8 +116,7 @@ export async function down(
   inWorker: (options: RemoveOptions) => Promise<Removal>,
 ): Promise<DownOutcome> {
   using _hold = await holdForUser(name, options);
-  const plan = planRemoval(await gatherFacts(name, await findNamed(name, options)));
-  if ("refusal" in plan) throw new PreconditionError(plan.refusal);
+  const plan = await planOrRefuse(name, await findNamed(name, options));
   if (plan.mode === "give-up") {
     await takeSteps(plan, options);
     removeStaleHolds(name);
@@ -145,8 +144,7 @@ export async function removeCluster(
     using _hold = holdCluster(name, "removal", { nested: true });
     using _tidy = tidyAfterwards(name);
     return await withSharedLogins(async () => {
-      const plan = planRemoval(await gatherFacts(name, await findHeld(name, options)));
-      if ("refusal" in plan) throw new PreconditionError(plan.refusal);
+      const plan = await planOrRefuse(name, await findHeld(name, options));
       if (!stackHasAnother(plan)) options.onNamesakes?.(plan.seen.others);
       return takeSteps(plan, options);
     });
@@ -161,9 +159,15 @@ export async function removeCluster(
  * @throws PreconditionError if the stack is locked or has protected resources
  */
 export async function forgetCluster(name: string, found: StackOfCluster): Promise<void> {
-  const plan = planRemoval(await gatherFacts(name, { mode: "forget", found }));
-  if ("refusal" in plan) throw new PreconditionError(plan.refusal);
+  const plan = await planOrRefuse(name, { mode: "forget", found });
   await takeSteps(plan, {});
+}
+
+/** Gathers the facts, and lets `planRemoval` decide. @throws PreconditionError if it refuses */
+export async function planOrRefuse(name: string, request: RemovalRequest | Unknown): Promise<RemovalPlan> {
+  const plan = planRemoval(await gatherFacts(name, request));
+  if ("refusal" in plan) throw new PreconditionError(plan.refusal);
+  return plan;
 }
 
 /**

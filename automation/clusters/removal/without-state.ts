@@ -1,5 +1,4 @@
 // `mesos-matrix down --without-state`, for a cluster whose stack is lost.
-import { PreconditionError } from "../../../core/base/errors";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { withOpenedLinks } from "../../../core/engine/hosts";
 import { hostTag, identityOf } from "../../../core/plan/identity";
@@ -13,8 +12,7 @@ import { lookFor } from "../../../core/inventory/sighting";
 import { removeStack } from "../../../core/pulumi/stack-state";
 import { detachOthers } from "./attached";
 import { removeEverywhere, undoHostSetup } from "./clean-hosts";
-import { planRemoval } from "./plan-removal";
-import { type DownOptions, type DownOutcome, forgetHere, gatherFacts, holdForUser } from "./remove-cluster";
+import { type DownOptions, type DownOutcome, forgetHere, planOrRefuse, holdForUser } from "./remove-cluster";
 
 /**
  * Removes whatever has a cluster's name, without changing any stack.
@@ -62,8 +60,7 @@ export async function downWithoutState(
   }
   // A first update has a lock long before its state shows what is its own.
   const found = stack && { ...stack, state: own && stack.state };
-  const plan = found && planRemoval(await gatherFacts(name, { mode: "check-without-state", found }));
-  if (plan !== undefined && "refusal" in plan) throw new PreconditionError(plan.refusal);
+  if (found !== undefined) await planOrRefuse(name, { mode: "check-without-state", found });
 
   if (here) await detachOthers(name, removeAttached, onProgress);
   const { left, cleared } = await removeEverywhere(name, undefined, hosts, here);

@@ -35,12 +35,11 @@ const question = "o-o.myaddr.l.google.com";
 
 /**
  * Finds this machine's public address as Google sees it, and returns it as a /32 range.
- * @param servers the name servers to query, as `address:port`; only tests override the default
- * @throws PreconditionError if no server responds
+ * @throws PreconditionError if the server does not respond
  */
-async function callerRange(servers: readonly string[] = [server]): Promise<string> {
+async function callerRange(): Promise<string> {
   const resolver = new Resolver({ timeout: 3000, tries: 2 });
-  resolver.setServers([...servers]);
+  resolver.setServers([server]);
   let detail: string;
   try {
     const texts = (await resolver.resolveTxt(question)).map((parts) => parts.join(""));

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { resourceArgs } from "../../../components/cluster-args";
 import { connections, ownStack } from "../../../components/hosts/connections";
 import { withKeyRemoval } from "../../../components/removal-commands";
-import { readDeclarations } from "../../../core/inventory/declarations";
+import { adoptsRemoteCommands } from "../../../core/inventory/declarations";
 import { readRemains } from "../../../core/inventory/deployed";
 import { recordHosts, relyOnRecordedHosts } from "../../../core/inventory/host-record";
 import { refuseProtectedRemoval } from "../../../core/inventory/resource-history";
@@ -25,7 +25,7 @@ async function argsOf(settings: object, { isOwn = false, isPreview = false, secr
   standIn(withKeyRemoval, (_, hosts: unknown) => (steps.push("withKeyRemoval"), hosts));
   standIn(ownStack, () => "org/project/dev");
   standIn(connections, () => ({ h1: { engine: "ssh://h1" } }));
-  standIn(readDeclarations, () => ({ adoptRemoteCommands: false }));
+  standIn(adoptsRemoteCommands, () => false);
   standIn(readContents, () => ({ secrets, files: { acls: "{}" } }));
   standIn(readRemains, () => (steps.push("readRemains"), "the state"));
   standIn(earlierCredentials, (_, __, remains: unknown) =>
