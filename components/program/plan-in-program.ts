@@ -1,4 +1,4 @@
-// What a Pulumi program does around `planChange`: it reads its own stack, and warns about a danger that the CLI would refuse.
+// Calls `planChange` from a Pulumi program, which reads its own stack and only warns about dangers that the CLI would refuse.
 import * as pulumi from "@pulumi/pulumi";
 import { refuseWith } from "../../core/base/errors";
 import { type ChangeOptions, planChange } from "../../core/change/change";

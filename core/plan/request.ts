@@ -1,4 +1,4 @@
-// The first decisions of `planChange`: what is asked of this particular cluster, and whether that is allowed at all.
+// The first step of `planChange`: adjusts the request to the deployed cluster, and checks that it is allowed.
 import { zookeeperPathOf } from "../config/fields/zookeeper-path";
 import type { ClusterSpec } from "../config/spec";
 import type { HeldBack } from "./changes/stages";
@@ -34,7 +34,7 @@ export interface RequestOptions {
   readonly heldBack?: HeldBack;
 }
 
-/** What is asked of one cluster, given what exists of it. */
+/** A requested change, adjusted to the cluster's deployed state. */
 export interface ChangeRequest extends RequestOptions {
   /** The user's spec with the hosts in their deployed order, and without the features that the cluster does not get. */
   readonly spec: ClusterSpec;

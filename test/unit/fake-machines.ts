@@ -63,7 +63,7 @@ class FakeMachines {
   dockerVersion: object = { Version: "28.1.0" };
   /** The hosts that were logged in to. */
   logins: string[] = [];
-  /** What `warnOf` was given by other modules. */
+  /** The warnings that other modules passed to `warnOf`. */
   warnings: string[] = [];
   /** Answers the commands that run on a host. */
   onHost: (host: string, command: string) => Partial<CommandResult> = () => ({});

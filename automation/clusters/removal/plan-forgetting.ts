@@ -18,7 +18,7 @@ export interface ForgettingFacts {
   readonly wanted: string;
   readonly host: SshHostPlan;
   readonly found: Pick<StackOfCluster, "cluster" | "state" | "copy">;
-  /** What the host has of the cluster. */
+  /** The cluster's Docker objects on that host. */
   readonly seen: Pick<Sighting, "own" | "objects">;
 }
 

@@ -53,7 +53,7 @@ export interface RemovalFacts extends RemovalRequest {
   /** Set if a damaged state has no copy that may replace it. */
   readonly restoreRefusal: string | undefined;
   readonly lastUpdateFailed: boolean;
-  /** What the engines have under the cluster's name. They are queried only in the mode `remove`. */
+  /** The Docker objects with the cluster's name. The engines are queried only in the mode `remove`. */
   readonly seen: Sighting;
   /** Whether the user has attached containers of their own to the network of a lasting cluster. */
   readonly hasAttached: boolean;
@@ -83,7 +83,7 @@ export type RemovalStep =
   | "forget-guests"
   | "remove-namesake";
 
-/** What a removal covers. */
+/** The hosts and containers that a removal affects, and the proof that they are ours. */
 interface Scope {
   readonly proof: Proof;
   /** The hosts to clean, those that are gone for good, and those on which another stack has the name too. */

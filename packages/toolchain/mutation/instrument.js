@@ -37,7 +37,7 @@ async function instrument(modules) {
   };
 }
 
-/** Installs the locked packages in the cache folder, unless they are there. */
+/** Installs the locked packages in the cache folder, unless they are already installed. */
 async function loadStryker() {
   const folder = path.join(cacheDir, "stryker");
   fs.mkdirSync(folder, { recursive: true });

@@ -29,7 +29,7 @@ const { root } = require("../../../core/launch/layout");
 
 /** @typedef {Record<string, number>} Hits by the mutant's id */
 /**
- * What the instrumented code reads and writes.
+ * The state shared with the instrumented code.
  * @type {{activeMutant?: string | undefined, hitCount?: number | undefined, hitLimit?: number | undefined,
  *   currentTestId?: string | undefined, mutantCoverage: {static: Hits, perTest: Record<string, Hits>}}}
  */

@@ -1,4 +1,4 @@
-// What each container, volume and replicated store loses, as a table of edits.
+// Table tests of the losses that each edit causes in containers, volumes and replicated stores.
 import assert from "node:assert/strict";
 import { dangersOf, namingLosses } from "../../../core/plan/changes/dangers";
 import {

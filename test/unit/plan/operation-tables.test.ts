@@ -1,4 +1,4 @@
-// What Pulumi will do to get from one plan to another, and how nodes get to other hosts.
+// Table tests of Pulumi's operations between two plans, and of nodes moving to other hosts.
 import assert from "node:assert/strict";
 import { withIdReset } from "../../../core/plan/agent-identity";
 import { operationsBetween, renewedHosts, volumeName } from "../../../core/plan/changes/operations";

@@ -25,7 +25,7 @@ interface ContainerOptions {
 }
 
 /**
- * Gives this process an empty state folder, and a Docker and a Pulumi that note what they are told to change.
+ * Gives this process an empty state folder, and stand-ins for Docker and Pulumi that record every requested change.
  * Its ssh reaches no host.
  */
 export class ScriptedMachine {

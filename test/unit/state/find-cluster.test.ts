@@ -142,7 +142,7 @@ describe("finding a cluster by its name", () => {
     assert.deepEqual(machines.warnings, []);
   });
 
-  it("lists everything of that name on the local engine, whoever owns it", async () => {
+  it("lists all objects with that name on the local engine, regardless of their owner", async () => {
     machines.addStack("c", c.stateOf(ours));
     machines.engines.local = [...c.objectsOf(ours), c.objectsOf(theirs)[0]!];
     const { local, objects } = await found();
