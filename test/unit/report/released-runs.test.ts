@@ -9,7 +9,18 @@ import { packageRoot } from "../../../core/system/paths";
 import { matrixFile } from "../../helpers/matrix-file";
 import { storedFile } from "../../fixtures/stored/stacks";
 
-for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20", "459712c7", "ce47dd5c"]) {
+const releases = [
+  "51ae3a4",
+  "24683eb",
+  "8f4ca927",
+  "e4756e95",
+  "12696d20",
+  "459712c7",
+  "ce47dd5c",
+  "2c877740",
+];
+
+for (const release of releases) {
   describe(`a run's folder from commit ${release}`, function () {
     this.timeout(60_000);
     const written = readFileSync(storedFile(release, "run", "report.json"), "utf8");
@@ -51,6 +62,7 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20",
           "12696d20": /TASK_STARTING/,
           "459712c7": /TASK_STARTING/,
           ce47dd5c: /TASK_STARTING/,
+          "2c877740": /TASK_STARTING/,
         }[release] ?? /has no exchange\.jsonl/;
       assert.match(cli("compare", `old/${failed.displayName}`, `old/${passed.displayName}`), expected);
     });

@@ -12,6 +12,13 @@ import { reconcile } from "../../../core/inventory/reconcile";
 import { readResults } from "../../../automation/runs/results/previous-runs";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { changesBetween } from "../../../core/plan/changes/changes";
+import { loadClusterFile } from "../../../core/config/load";
+import { portablePlan } from "../../../core/plan/hosts/logins";
+import { withDeployedHosts } from "../../../core/plan/hosts/placement";
+import { ownershipIn } from "../../../core/plan/identity";
+import { withLivingContainers } from "../../../core/plan/living-containers";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { preparedCluster } from "../../helpers/prepared-cluster";
 import { planAgain, stateOf, storedFile, storedStacks } from "../../fixtures/stored/stacks";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { FakeDocker, inspected, useFakeDocker } from "../fake-docker";
@@ -37,12 +44,52 @@ for (const stored of storedStacks) {
   });
 }
 
+// The cluster was created on the hosts 10.77.87.1 and .2. Its file then listed .3 and .1, which moved agent-2.
+describe("a stack whose hosts were changed at commit 2c877740", () => {
+  const stack = "organization/mesos-matrix/stored-moves";
+  const read = (file: string): unknown =>
+    JSON.parse(readFileSync(storedFile("2c877740", "moved", file), "utf8"));
+  const { deployment } = read("up-state.json") as { deployment: object };
+  const { applied, doubts, unknown } = reconcile(deployment, undefined);
+  const spec = loadClusterFile(storedFile("2c877740", "moved", "cluster.yaml"), {});
+  const planOn = (deployed: ClusterPlan | undefined): ClusterPlan => {
+    const wanted = withDeployedHosts(spec, deployed);
+    const inputs = {
+      ...unresolvedInputs(wanted, undefined, deployed),
+      images: applied!.images,
+      ownership: ownershipIn(applied!),
+    };
+    return portablePlan(preparedCluster(wanted, inputs, deployed).plan, stack);
+  };
+  const addresses = ({ containers }: ClusterPlan): object =>
+    Object.fromEntries(containers.map(({ key, address }) => [key, address]));
+
+  it("contains no unknown or ambiguous resources, and has the plan of its record", () => {
+    assert.deepEqual([doubts, unknown], [[], []]);
+    const { plan } = read("cluster.json") as { plan: ClusterPlan };
+    assert.deepEqual(applied, JSON.parse(JSON.stringify(portablePlan(plan, stack))));
+  });
+
+  it("keeps its nodes on their hosts, although a new cluster would place them differently", () => {
+    const again = withLivingContainers(planOn(applied), applied);
+    assert.deepEqual(addresses(again), {
+      "zookeeper-1": "10.77.87.1",
+      "master-1": "10.77.87.1",
+      "agent-1": "10.77.87.1",
+      "agent-2": "10.77.87.3",
+    });
+    assert.notDeepEqual(addresses(planOn(undefined)), addresses(again));
+    assert.deepEqual(changesBetween(applied!, again).operations, []);
+  });
+});
+
 const releases = [
   { release: "51ae3a4", name: "kept", mesos: "1.8.1", containers: 5, failed: "0.28.3" },
   { release: "24683eb", name: "change-kept", mesos: "1.7.3", containers: 7, failed: "1.8.1" },
   { release: "12696d20", name: "stored-with-container", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
   { release: "459712c7", name: "stored-portable", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
   { release: "ce47dd5c", name: "stored-identity", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
+  { release: "2c877740", name: "stored-path-disk", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
 ];
 
 for (const { release, name, mesos, containers, failed } of releases) {
