@@ -6,8 +6,9 @@ import { succeeds } from "../../helpers/library-project";
 import { checkOut } from "./released-tree";
 
 const releases = [
-  { release: "459712c7", tag: "" },
+  { release: "459712c7", tag: " @soak" },
   { release: "ce47dd5c", tag: " @soak" },
+  { release: "2c877740", tag: "" },
 ];
 
 for (const { release, tag } of releases)

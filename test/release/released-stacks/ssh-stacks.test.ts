@@ -12,7 +12,16 @@ import { succeeds, Workstation } from "../../lab/workstation";
 import { needsLab } from "../../helpers/needs";
 import { checkOut, withOwnState } from "./released-tree";
 
-const releases = ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20", "459712c7", "ce47dd5c"];
+const releases = [
+  "51ae3a4",
+  "24683eb",
+  "8f4ca927",
+  "e4756e95",
+  "12696d20",
+  "459712c7",
+  "ce47dd5c",
+  "2c877740",
+];
 
 for (const release of releases) {
   const tag = release === releases.at(-1) ? "" : " @soak";
