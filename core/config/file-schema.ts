@@ -267,7 +267,7 @@ export const matrixFileSchema = field(
   z.strictObject({
     ...header("Matrix"),
     cluster: required(clusterSchema, {
-      about: "The settings of every cluster.",
+      about: "The settings of every cluster, or in a matrix file the path of a stack's config.",
       see: "configuration.md#the-cluster",
       type: "Partial<ClusterSettings>",
     }),
