@@ -179,15 +179,21 @@ export async function restoreState(stack: KnownStack): Promise<void> {
 /**
  * Destroys a stack's resources.
  * @param isLocal whether they are all on the local engine
+ * @param excluded the URNs of resources that the caller deletes itself, which only our private backend allows
  * @returns whether the stack is gone too
  */
-export async function destroyStack(stack: KnownStack, isLocal = false): Promise<boolean> {
+export async function destroyStack(
+  stack: KnownStack,
+  isLocal = false,
+  excluded: readonly string[] = [],
+): Promise<boolean> {
   // `--remove` saves a call, but leaves the backups, which we can delete only in a folder. Ours needs no call anyway.
   const url = backendOf(stack.name);
   const files = isLocal && !isPrivate(url) ? StateFiles.of(url, stack.name) : undefined;
   // An unreachable host must not prevent the cleanup of the others.
   const how = isLocal ? ["--parallel", "64"] : ["--continue-on-error"];
-  await change(stack, ["destroy", ...unattended, ...how, ...(files ? ["--remove"] : [])]);
+  const exclusions = excluded.flatMap((urn) => ["--exclude", urn]);
+  await change(stack, ["destroy", ...unattended, ...how, ...exclusions, ...(files ? ["--remove"] : [])]);
   files?.removeBackups();
   return files !== undefined;
 }

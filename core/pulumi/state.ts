@@ -58,6 +58,12 @@ export function withoutDanglingReferences(state: StackState): StackState | undef
 }
 
 /** The ids of the Docker objects in a state. A volume's id is its name. */
-export function dockerIdsIn({ resources = [] }: StackState = {}): string[] {
-  return resources.filter(({ type }) => type.startsWith("docker:")).map(({ outputs }) => String(outputs?.id));
+export function dockerIdsIn(state?: StackState): string[] {
+  return [...dockerUrnsIn(state).keys()];
+}
+
+/** The URNs of the Docker objects in a state, by their ids. */
+export function dockerUrnsIn({ resources = [] }: StackState = {}): Map<string, string> {
+  const objects = resources.filter(({ type }) => type.startsWith("docker:"));
+  return new Map(objects.map(({ outputs, urn }) => [String(outputs?.id), urn]));
 }

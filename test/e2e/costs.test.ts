@@ -168,13 +168,14 @@ describe("mesos-matrix resource usage", () => {
     });
     await costs(["down", name], {
       pulumi: 1,
-      docker: 0,
+      // These remove the network and the volumes, for which the provider would wait two seconds.
+      docker: 2,
       question: 14,
-      engine: 40,
+      engine: 24,
       ssh: 0,
       request: 0,
       session: 0,
-      state: 45,
+      state: 36,
     });
   });
 

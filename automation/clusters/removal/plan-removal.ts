@@ -12,7 +12,7 @@ import type { Proof } from "../../../core/plan/identity";
 import { hostId } from "../../../core/plan/logical-names";
 import type { ReadinessNode, SshHostPlan } from "../../../core/plan/types";
 import type { Unknown } from "../../../core/pulumi/stack-state";
-import { dockerIdsIn, guardsIn } from "../../../core/pulumi/state";
+import { dockerUrnsIn, guardsIn } from "../../../core/pulumi/state";
 
 export type RemovalMode =
   /** Removes the objects, the stack and the record. */
@@ -49,6 +49,8 @@ export interface RemovalFacts extends RemovalRequest {
   readonly place: "local" | "hosts" | "machines";
   readonly recordedHosts: readonly SshHostPlan[];
   readonly lock: LockFacts;
+  /** Whether the stack is in our private backend, where the hold on the cluster keeps every other command away from it. */
+  readonly isPrivate: boolean;
   readonly isDiskFull: boolean;
   /** Set if a damaged state has no copy that may replace it. */
   readonly restoreRefusal: string | undefined;
@@ -91,6 +93,8 @@ interface Scope {
   readonly userNodes: readonly ReadinessNode[];
   /** The local containers that Pulumi does not know, and that would keep it from deleting the network or a volume. */
   readonly unrecorded: readonly ClusterObject[];
+  /** The network and volumes that a destroy leaves to `remove-by-label`. */
+  readonly excluded: readonly (ClusterObject & { readonly urn: string })[];
 }
 
 export interface RemovalPlan extends RemovalFacts, Scope {
@@ -162,7 +166,8 @@ function stackRefusal(facts: RemovalFacts): string | undefined {
 function scopeOf(facts: RemovalFacts): Scope {
   const { found, seen, forget = [] } = facts;
   const own = hostsToClean(facts);
-  const recorded = dockerIdsIn(found.state);
+  const recorded = dockerUrnsIn(found.state);
+  const local = seen.objects.filter((one) => seen.local.includes(one));
   return {
     proof: proofOf(facts),
     hosts: {
@@ -171,10 +176,20 @@ function scopeOf(facts: RemovalFacts): Scope {
       shared: own.filter(({ ip }) => seen.others.some(({ host }) => host?.ip === ip)),
     },
     userNodes: found.stored.plan?.readiness.nodes.filter(({ user }) => user !== undefined) ?? [],
-    unrecorded: seen.objects.filter(
-      (one) => one.kind === "container" && seen.local.includes(one) && !recorded.includes(one.id),
-    ),
+    unrecorded: local.filter(({ kind, id }) => kind === "container" && !recorded.has(id)),
+    excluded: local.flatMap((one) => {
+      const urn = recorded.get(one.id);
+      return one.kind !== "container" && urn !== undefined && sparesWait(facts) ? [{ ...one, urn }] : [];
+    }),
   };
+}
+
+/**
+ * The Docker provider waits two seconds before it deletes a network or a volume, which is a third of a removal. A shared
+ * stack accepts that, so that Pulumi's lock covers the whole removal.
+ */
+function sparesWait({ place, isPrivate }: RemovalFacts): boolean {
+  return place === "local" && isPrivate;
 }
 
 /**
@@ -295,10 +310,10 @@ export function proofByLabel({ proof, seen }: RemovalPlan): Proof {
  * @param isDestroyed whether Pulumi's destroy has succeeded
  */
 export function knownLeftovers(
-  { steps, seen, place }: RemovalPlan,
+  { steps, seen, place, excluded }: RemovalPlan,
   isDestroyed: boolean,
 ): readonly ClusterObject[] | undefined {
-  if (isDestroyed) return place === "local" ? [] : undefined;
+  if (isDestroyed) return place === "local" ? excluded : undefined;
   return steps.includes("try-destroy") || steps.includes("delete-machines") ? undefined : seen.local;
 }
 

@@ -28,7 +28,7 @@ import { lookFor, type Namesake, namesakeText, withoutStateCommand } from "../..
 import { changeWarm, forgetWarm, readWarm } from "../../../core/inventory/warm-record";
 import { localHost } from "../../../core/plan/host-choice";
 import { hostTag, identityOf } from "../../../core/plan/identity";
-import { defaultBackend, pointerTo } from "../../../core/pulumi/backend-choice";
+import { backendOf, defaultBackend, isPrivate, pointerTo } from "../../../core/pulumi/backend-choice";
 import { isPulumiFailure, isRefusal } from "../../../core/pulumi/failure";
 import {
   pulumiCommandLine,
@@ -291,6 +291,7 @@ export async function gatherFacts(
     restoreRefusal:
       usesStack && removesAll(request) ? await restoreRefusal(found, request.forget) : undefined,
     lock: usesStack && mode !== "check-gc" ? await clearLocks(name, program, () => lacksRoom(name)) : "free",
+    isPrivate: isPrivate(backendOf(name)),
     // A local cell needs no room anyway.
     isDiskFull: (isRemote || !isTemporary) && lacksRoom(name),
     lastUpdateFailed: lastUpdateFailed(cluster),
@@ -398,10 +399,11 @@ const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
 };
 
 async function destroyResources(work: Work): Promise<void> {
-  const { stack, cluster, hosts, place } = work;
+  const { stack, cluster, hosts, place, excluded } = work;
   openBridges(cluster, hosts.own);
   await using _bridges = { [Symbol.asyncDispose]: () => closeBridges(cluster, hosts.own) };
-  work.destroyed = (await destroyStack(stack, place === "local")) ? "stack" : "resources";
+  const urns = excluded.map(({ urn }) => urn);
+  work.destroyed = (await destroyStack(stack, place === "local", urns)) ? "stack" : "resources";
 }
 
 /** Deletes everything that this machine stores about a cluster. */

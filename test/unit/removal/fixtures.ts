@@ -23,7 +23,7 @@ export function host(n: number): SshHostPlan {
 
 /** A resource of the cluster `c`. Its Docker id is its name. */
 export function resource(
-  kind: "Container" | "Volume" | "Command",
+  kind: "Container" | "Network" | "Volume" | "Command",
   name: string,
   more: Partial<StateResource> = {},
 ): StateResource {
@@ -83,6 +83,7 @@ export function facts(more: Partial<RemovalFacts> = {}): RemovalFacts {
     place: "local",
     recordedHosts: [],
     lock: "free",
+    isPrivate: false,
     isDiskFull: false,
     restoreRefusal: undefined,
     lastUpdateFailed: false,

@@ -377,6 +377,34 @@ describe("a removal covers", () => {
     assert.equal(knownLeftovers(planned({ place: "machines" }), false), undefined);
   });
 
+  describe("by label after the destroy", () => {
+    const recorded = [
+      resource("Container", "master-1"),
+      resource("Network", "net"),
+      resource("Volume", "data"),
+    ];
+    const [network, volume] = [object("network", "net"), object("volume", "data")];
+    const lasting: Change = {
+      isPrivate: true,
+      found: stack({ state: { resources: [...recorded, resource("Volume", "unlabelled")] } }),
+      seen: sighting([master, network, volume, object("volume", "unrecorded")]),
+    };
+
+    it("the network and volumes that both the private state and the engine have", () => {
+      const plan = planned(lasting);
+      assert.deepEqual(plan.excluded, [
+        { ...network, urn: recorded[1]!.urn },
+        { ...volume, urn: recorded[2]!.urn },
+      ]);
+      assert.deepEqual(knownLeftovers(plan, true), plan.excluded);
+    });
+
+    it("nothing of a stack that others can reach, or on other hosts", () => {
+      for (const change of [{ isPrivate: false }, { place: "hosts" }, { place: "machines" }] as Change[])
+        assert.deepEqual(planned({ ...lasting, ...change }).excluded, [], JSON.stringify(change));
+    });
+  });
+
   const shared = (id: string): Change => ({
     seen: sighting([master], { others: [namesake(), namesake(host(2), id)] }),
   });
