@@ -1,7 +1,7 @@
-import { copyFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../core/system/paths";
-import { execute, limits } from "./common";
+import { execute, limits, progress } from "./common";
 import { alternate } from "./rounds";
 import type { Bench } from "./samples";
 
@@ -16,28 +16,29 @@ export const stackCommands = {
 };
 
 /**
- * Measures Pulumi's commands on this project. The baseline is a plain program with the same containers, network and
- * volumes, which it takes from our stack's state.
+ * Measures Pulumi's commands on the walkthrough's program, with our package installed from its tarball. The baseline is a
+ * plain program with the same containers, network and volumes, which it takes from our stack's state.
  */
 export async function measureFullStack(bench: Bench): Promise<void> {
-  const { folder, samples } = bench;
+  const { samples } = bench;
   const stack = `${bench.name}-stack`;
-  const state = path.join(folder, "state.json");
-  const plainProject = {
-    name: "plain",
-    runtime: { name: "nodejs", options: { typescript: false } },
-    main: path.join(__dirname, "plain-program.js"),
-    config: { state },
-  };
-  writeFileSync(path.join(folder, "Pulumi.yaml"), JSON.stringify(plainProject));
+  const project = path.join(bench.folder, "walkthrough");
+  // Inside the other project, so that both load the same packages.
+  const plainProject = path.join(project, "plain");
+  mkdirSync(plainProject, { recursive: true });
+  await installWalkthrough(project);
+  writeFileSync(path.join(plainProject, "Pulumi.yaml"), "name: plain\nruntime: nodejs\n");
+  copyFileSync(path.join(packageRoot, "bench", "plain-program.ts"), path.join(plainProject, "index.ts"));
+  // A user's shell has no cache of compiled modules.
+  const env = { ...process.env, NODE_COMPILE_CACHE: undefined };
+  const program = path.join(process.env.MESOS_MATRIX_PULUMI_ROOT ?? "", "bin", "pulumi");
   let hasImages = false;
 
   const measure = async (side: "pulumi" | "plain"): Promise<void> => {
-    const cwd = side === "pulumi" ? packageRoot : folder;
-    const config = path.join(cwd, `Pulumi.${stack}.yaml`);
+    const cwd = side === "pulumi" ? project : plainProject;
     const pulumi = (...args: string[]): Promise<{ stdout: string }> =>
-      execute(path.join(packageRoot, "bin", "pulumi"), [...args, "--stack", stack], { ...limits, cwd });
-    if (side === "pulumi") copyFileSync(bench.stackConfig, config);
+      execute(program, [...args, "--stack", stack], { ...limits, cwd, env });
+    if (side === "pulumi") copyFileSync(bench.stackConfig, path.join(cwd, `Pulumi.${stack}.yaml`));
     try {
       await pulumi("stack", "init", "--no-select");
       // A preview builds the missing images.
@@ -45,15 +46,27 @@ export async function measureFullStack(bench: Bench): Promise<void> {
       hasImages = true;
       for (const [name, args] of Object.entries(stackCommands))
         await samples.time(`${side} ${name}`, () => pulumi(...args));
-      if (side === "pulumi") writeFileSync(state, (await pulumi("stack", "export")).stdout);
+      if (side === "pulumi")
+        writeFileSync(path.join(plainProject, "state.json"), (await pulumi("stack", "export")).stdout);
       await samples.time(`${side} destroy`, () => pulumi("destroy", ...unasked));
     } catch (error) {
       await pulumi("destroy", ...unasked).catch(() => undefined);
       throw error;
     } finally {
       await pulumi("stack", "rm", "--yes").catch(() => undefined);
-      rmSync(config, { force: true });
     }
   };
   await alternate("pulumi", bench, [() => measure("pulumi"), () => measure("plain")]);
+}
+
+/** Installs the packages that docs/walkthrough.md names, and saves its files. */
+async function installWalkthrough(project: string): Promise<void> {
+  progress("pulumi: installing the package from its tarball");
+  const page = readFileSync(path.join(packageRoot, "docs", "walkthrough.md"), "utf8");
+  const packages = /^npm install "git\+\S+" (.+)$/m.exec(page)?.[1]?.split(" ") ?? [];
+  const packed = await execute("npm", ["pack", "--silent", "--pack-destination", project], limits);
+  writeFileSync(path.join(project, "package.json"), "{}\n");
+  await execute("npm", ["install", `./${packed.stdout.trim()}`, ...packages], { ...limits, cwd: project });
+  for (const [, file = "", text = ""] of page.matchAll(/Save\sthis\sas\s`(\S+)`:\n\n```\w+\n([^]*?)^```$/gm))
+    writeFileSync(path.join(project, file), text);
 }
