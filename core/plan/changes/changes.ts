@@ -137,10 +137,19 @@ function changeOf(
       subject: owner.name,
       reasons,
       touched,
-      consequences: [...consequences, ...sideEffects],
+      consequences: [...consequences, ...newPorts(owner), ...sideEffects],
       dangers,
     },
   ];
+}
+
+/** Names the recreated containers whose ports on this machine Docker chooses anew. */
+function newPorts({ before, replaced }: Owner): Consequence[] {
+  const keys = before
+    .filter(({ key, publish }) => replaced.includes(key) && publish.some(({ at }) => at === undefined))
+    .map(({ key }) => key);
+  const text = `new ports at 127.0.0.1 for ${list(keys)}; addresses stay`;
+  return keys.length === 0 ? [] : [{ about: "endpoints", text }];
 }
 
 /** Returns a warning that Marathon will restart, if a change to the masters can trigger a leader election. */

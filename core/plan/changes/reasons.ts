@@ -120,7 +120,7 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
     case "flag":
       return flagReason(difference, all, owner);
     case "variable":
-      return name === "SIMULATED_MESOS"
+      return name === "SIMULATED_MESOS" || name === "SIMULATED_MARATHON"
         ? []
         : [{ what: `${name} ${howChanged(from, to)}`, key: `${owner.name}.env.${name}` }];
     case "file":

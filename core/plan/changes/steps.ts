@@ -22,9 +22,9 @@ export function stepsOf(
   const volumes = [...keys("volume", "create"), ...keys("volume", "replace")].map((name) =>
     privateNames.has(name.replace(/@.*$/, "")) ? "[secret]" : name,
   );
-  const [replaced, created, updated] = (["replace", "create", "update"] as const).map((operation) =>
-    keys("container", operation),
-  );
+  const replaced = keys("container", "replace");
+  const created = keys("container", "create");
+  const updated = keys("container", "update");
   const deleted = keys("container", "delete");
   const ready = operations.find(({ kind }) => kind === "readiness");
   return [
@@ -32,8 +32,8 @@ export function stepsOf(
     ...all(members, "take out of the ZooKeeper ensemble"),
     ...(network === undefined ? [] : [networkSteps[network]]),
     ...(volumes.length > 0 ? [`make ${count(volumes.length, "fresh volume")}: ${list(volumes)}`] : []),
-    ...all(replaced, "remove, then recreate, all at the same time"),
-    ...all(created, "create, at the same time"),
+    ...all(replaced, `remove, then recreate${replaced.length > 1 ? ", all at the same time" : ""}`),
+    ...all(created, `create${created.length > 1 ? ", at the same time" : ""}`),
     ...all(updated, "change in place"),
     ...all(members, "take into the ZooKeeper ensemble"),
     ...all(
@@ -66,6 +66,6 @@ function appName(resource: string): string {
   return subjectOf("app", resource) ?? resource;
 }
 
-function all(keys: readonly string[] | undefined, what: string): string[] {
-  return keys === undefined || keys.length === 0 ? [] : [`${what}: ${list(keys)}`];
+function all(keys: readonly string[], what: string): string[] {
+  return keys.length === 0 ? [] : [`${what}: ${list(keys)}`];
 }

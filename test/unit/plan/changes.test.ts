@@ -9,6 +9,7 @@ import { editedPlan } from "../../../core/plan/edited-plan";
 import { same } from "../../../core/base/same";
 import type { PlanChanges } from "../../../core/plan/changes/types";
 import { planCluster } from "../../../core/plan/cluster";
+import { withFixedPorts } from "../../../core/plan/fixed-ports";
 import { imageOf } from "../../../core/plan/inputs";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
@@ -207,5 +208,34 @@ describe("changesBetween", () => {
       }),
       { numRuns: 300 },
     );
+  });
+});
+
+describe("a change to a published container", () => {
+  const withMarathon = (version: string): Config => ({ ...large, marathon: { version, image: "simulator" } });
+  const withAgent = (rack: string, more = {}): Config => ({
+    ...small,
+    agents: [{ env: { RACK: rack } }],
+    ...more,
+  });
+  const linesOf = (from: Config, to: Config, finish = (plan: ClusterPlan) => plan): string[] => {
+    const found = changesBetween(finish(planOf(specOf(from))), finish(planOf(specOf(to))));
+    assert.ok(found.operations.some(({ operation }) => operation === "replace"));
+    return explanationLines(found).filter((line) => /new ports|SIMULATED/.test(line));
+  };
+
+  it("announces the new port of a service, and no variable that the user did not set", () => {
+    assert.deepEqual(linesOf(withMarathon("1.6.352"), withMarathon("1.7.216")), [
+      "new ports at 127.0.0.1 for marathon-1; addresses stay",
+    ]);
+  });
+
+  it("announces an agent's new port, unless it is fixed or on an ssh host", () => {
+    const onHost = { target: { kind: "ssh", hosts: ["192.0.2.1"] } };
+    assert.deepEqual(linesOf(withAgent("a"), withAgent("b")), [
+      "new ports at 127.0.0.1 for agent-1; addresses stay",
+    ]);
+    assert.deepEqual(linesOf(withAgent("a"), withAgent("b"), withFixedPorts), []);
+    assert.deepEqual(linesOf(withAgent("a", onHost), withAgent("b", onHost)), []);
   });
 });

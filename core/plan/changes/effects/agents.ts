@@ -7,18 +7,12 @@ import { list } from "../../../base/text";
 
 /** Describes how changes to the agents affect offers and clients. */
 export function effectOnAgents(owner: Owner): Effect {
-  const { replaced, created, keptRunning } = owner;
+  const { created, keptRunning } = owner;
   const consequences: Consequence[] = [];
   if (keptRunning.length > 0)
     consequences.push({ about: "endpoints", text: `about 7 s without ${list(keptRunning)}` });
   if (created.length > 0)
     consequences.push({ about: "frameworks", text: `new offers from ${list(created)}` });
-  if (replaced.length > 0) {
-    consequences.push({
-      about: "endpoints",
-      text: `new ports at 127.0.0.1 for ${list(replaced)}; addresses stay`,
-    });
-  }
   return { consequences: [...consequences, ...version(owner)], dangers: [] };
 }
 

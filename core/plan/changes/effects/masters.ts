@@ -55,10 +55,10 @@ function leadership({ after, replaced, deleted, created, keptRunning }: Owner): 
         : `${count(replaced.length, "master")} recreated at the same time: no leading master until ${is} of them are back`,
     });
     if (!enough) dangers.push("quorum-loss");
-    consequences.push(
-      { about: "frameworks", text: "schedulers are disconnected and must follow the new leading master" },
-      { about: "endpoints", text: `new ports at 127.0.0.1 for ${list(replaced)}; addresses stay` },
-    );
+    consequences.push({
+      about: "frameworks",
+      text: "schedulers are disconnected and must follow the new leading master",
+    });
   }
   if (deleted.length > 0 && replaced.length === 0) {
     consequences.push({
