@@ -4,7 +4,7 @@ import { subnetBits } from "../plan/subnet";
 import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../plan/subnet-choice";
 import { listNetworks } from "../engine/docker-queries";
 import { PreconditionError } from "../base/errors";
-import { blockResource, release, reserve } from "../system/reservation";
+import { blockResource, reserve } from "../system/reservation";
 import { machineRanges } from "../system/routes";
 
 const reservations = "subnets";
@@ -46,11 +46,6 @@ export function avoidSubnet(subnet: string): void {
 
 function fileName(subnet: string): string {
   return subnet.replace("/", "_");
-}
-
-/** Releases the subnet reservation of a removed cluster. */
-export function releaseSubnet(cluster: string): void {
-  release(reservations, cluster);
 }
 
 /**

@@ -21,7 +21,7 @@ import { engineProblem, forwardingProblem } from "../engine/ssh/forwarding";
 import { HostError, type SshLink } from "../engine/ssh/link";
 import { where } from "../engine/ssh/login";
 import { ownAddress } from "../engine/ssh/own-address";
-import { reserve, reservedByOther } from "../system/reservation";
+import { reserve, reservedByOther, type ReservedKind } from "../system/reservation";
 import type { WorkOptions } from "../engine/docker";
 import { checkPortsBetweenHosts } from "./between-hosts";
 import { checkHost, type HostCheck } from "./check";
@@ -214,7 +214,7 @@ function takenPortsOn({ host, survey: found, containers }: InspectedHost, cluste
   };
 }
 
-function reservations(ip: string): string {
+function reservations(ip: string): ReservedKind {
   return `ports-${ip}`;
 }
 

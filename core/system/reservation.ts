@@ -6,13 +6,15 @@ import { tryReadText } from "./try-read";
 /** How long a reservation lasts. This is long enough for the reserved resource to appear on the Docker engine. */
 const reservationSeconds = 300;
 
+/** The subnets of this machine, or the ports of the host at an address. Each kind has a folder of that name. */
+export type ReservedKind = "subnets" | `ports-${string}`;
+
 /**
  * Reserves a resource for a cluster, so that clusters created concurrently do not pick the same one.
- * @param kind the resource type, used as a folder name: `subnets`
  * @param thing the resource, used as a file name
  * @returns false if another cluster has reserved it
  */
-export function reserve(kind: string, thing: string, cluster: string): boolean {
+export function reserve(kind: ReservedKind, thing: string, cluster: string): boolean {
   const file = path.join(freshFolder(kind), thing);
   try {
     writeFileSync(file, cluster, { flag: "wx" });
@@ -24,25 +26,29 @@ export function reserve(kind: string, thing: string, cluster: string): boolean {
 }
 
 /** Keeps every cluster from reserving a resource for a while, even the one that has reserved it. */
-export function blockResource(kind: string, thing: string): void {
+export function blockResource(kind: ReservedKind, thing: string): void {
   writeFileSync(path.join(freshFolder(kind), thing), "");
 }
 
-export function release(kind: string, cluster: string): void {
+/** Releases everything that a removed cluster has reserved. */
+export function releaseAll(cluster: string): void {
   // A full disk has no room for a new folder.
-  if (!existsSync(path.join(stateDir(), kind))) return;
-  const folder = freshFolder(kind);
-  for (const thing of readdirSync(folder)) {
-    if (tryReadText(path.join(folder, thing)) === cluster) rmSync(path.join(folder, thing), { force: true });
+  const folders = existsSync(stateDir()) ? readdirSync(stateDir()) : [];
+  for (const kind of folders.filter((name) => /^(subnets$|ports-)/.test(name))) {
+    const folder = freshFolder(kind as ReservedKind);
+    for (const thing of readdirSync(folder)) {
+      if (tryReadText(path.join(folder, thing)) === cluster)
+        rmSync(path.join(folder, thing), { force: true });
+    }
   }
 }
 
-export function reservedByOther(kind: string, thing: string, cluster: string): boolean {
+export function reservedByOther(kind: ReservedKind, thing: string, cluster: string): boolean {
   return (tryReadText(path.join(freshFolder(kind), thing)) ?? cluster) !== cluster;
 }
 
 /** Returns the folder for `kind`, after deleting expired reservations. */
-function freshFolder(kind: string): string {
+function freshFolder(kind: ReservedKind): string {
   const folder = path.join(stateDir(), kind);
   mkdirSync(folder, { recursive: true });
   for (const name of readdirSync(folder)) {

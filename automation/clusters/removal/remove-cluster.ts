@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs";
 import { PreconditionError } from "../../../core/base/errors";
 import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
-import { releaseSubnet } from "../../../core/checks/subnet";
 import { expectedFailure, failureMessage } from "../../../core/engine/failure";
 import { removeNodes } from "../../../core/engine/orphans";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
@@ -50,6 +49,7 @@ import {
 import { stopUserContainers } from "../../../core/readiness/stop-user-containers";
 import { unlessDiskFull } from "../../../core/system/full-disk";
 import { endLeftoverProcesses, workerOf } from "../../../core/system/leftover-processes";
+import { releaseAll } from "../../../core/system/reservation";
 import { attachedTo, detachOthers } from "./attached";
 import { removeEverywhere, undoHostSetup, unreachableText } from "./clean-hosts";
 import { deleteMachines } from "./deleted-machines";
@@ -416,7 +416,7 @@ export function forgetHere(name: string): void {
 function forgetClusterName(name: string): void {
   forgetHosts(name);
   forgetProgramPlan(name);
-  releaseSubnet(name);
+  releaseAll(name);
   removeUnusedLoginFiles();
 }
 
