@@ -103,12 +103,14 @@ export function appState(id: string, app: ShownApp, queued?: QueueEntry): AppSta
     !healthy && good >= instances && old === 0 ? "its deployment has not finished" : undefined;
   const why = obstacle?.reason ?? unfinished;
   const { taskId, host = "", version: failed = changed } = app.lastTaskFailure ?? {};
+  // Marathon keeps the last failure even after the definition that caused it was changed.
+  const isOutdated = failed < changed;
   return {
     healthy,
     instances,
     good,
-    failure: taskId === undefined || failed < changed ? undefined : { taskId, host, env: app.env ?? {} },
-    text: `${id}: ${count}${lastFailure(app)}${why === undefined ? "" : `; ${why}`}`,
+    failure: taskId === undefined || isOutdated ? undefined : { taskId, host, env: app.env ?? {} },
+    text: `${id}: ${count}${isOutdated ? "" : lastFailure(app)}${why === undefined ? "" : `; ${why}`}`,
     remedy: obstacle?.remedy,
     tasks: isChecked
       ? undefined
