@@ -140,7 +140,7 @@ export function readyEndpoints({ plan }: PreparedCluster, leader: string | undef
 }
 
 export function lostLeader(name: string): Error {
-  return new PreconditionError(`${name} lost its leading master right after it became ready\nrun up again`);
+  return new PreconditionError(`${name} lost its leading master right after it became ready\nrun this again`);
 }
 
 function requireExtendable(name: string, existing: Ownership | undefined): void {

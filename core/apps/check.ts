@@ -85,10 +85,15 @@ function statusOf(state: ObservedApp, inFile: number, isUndeployed: boolean): Ap
   const { id, text, healthy, isMissing, instances = inFile, good = 0 } = state;
   if (isMissing === true)
     return isUndeployed
-      ? { id, ready: false, text: `${id}: was never deployed; run up again` }
-      : { id, ready: true, text: `${id}: deleted in Marathon; up restores it`, changed: "deleted" };
+      ? { id, ready: false, text: `${id}: was never deployed; update the cluster again` }
+      : {
+          id,
+          ready: true,
+          text: `${id}: deleted in Marathon; mesos-matrix up restores it`,
+          changed: "deleted",
+        };
   if (instances >= inFile) return { id, ready: healthy, text };
   // The surplus tasks may still be ending.
-  const scaled = `${text}; scaled down from ${inFile} in Marathon, which up undoes`;
+  const scaled = `${text}; scaled down from ${inFile} in Marathon, which mesos-matrix up undoes`;
   return { id, ready: good >= instances, text: scaled, changed: "scaled" };
 }

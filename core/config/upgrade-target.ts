@@ -36,7 +36,7 @@ export function nodesLeft(upgraded: ClusterSpec, to: string): string[] {
     const key = formatPath(path);
     return withRemedy(
       `${key} is left at Mesos ${version}, because ${key}.image has no other version`,
-      `change ${key}.image and ${key}.version, and run up`,
+      `change ${key}.image and ${key}.version, and update the cluster`,
     );
   });
 }

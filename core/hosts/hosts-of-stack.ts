@@ -5,6 +5,7 @@ import { hostSchema } from "../config/targets/target-schema";
 import { writeLoginFile } from "../inventory/login-files";
 import { PreconditionError } from "../base/errors";
 import { findStackOf } from "../inventory/find-stack";
+import { backendOf, backendText } from "../pulumi/backend-choice";
 import { requireKnown } from "../pulumi/stack-state";
 
 /** The schema of a stack's `hosts` output. Each host may include the private key that the stack generated. */
@@ -20,7 +21,7 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
   const found = await (await import("../pulumi/stack.js")).findStack(stack, place);
   if (found === undefined) {
     throw new PreconditionError(
-      `the Pulumi project mesos-matrix has no stack ${stack} to take hosts from\ncorrect hostsFrom:, or for a stack of another project, pass its hosts output to target.hosts with a StackReference`,
+      `the Pulumi project mesos-matrix has no stack ${stack} in ${backendText(backendOf(stack))} to take hosts from\ncorrect hostsFrom: or the backend, or for a stack of another project, pass its hosts output to target.hosts with a StackReference`,
     );
   }
   const outputs = await found.workspace.stackOutputs(found.name);

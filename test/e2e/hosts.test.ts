@@ -185,7 +185,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
       const { code, stderr } = await up.ended;
       assert.equal(code, 3, stderr);
       assert.match(stderr, /host h2 \(root@10\.77\.\d+\.2\): its Docker engine does not answer/);
-      assert.match(stderr, /the other hosts are unchanged; run up again when the host is back/);
+      assert.match(stderr, /the other hosts are unchanged; update the cluster again when the host is back/);
       assert.doesNotMatch(stderr, /host h[1345] /);
       await lab.host(2).forgetProcess();
     } finally {

@@ -25,7 +25,7 @@ export async function unreachableHostsOutcome(
   const reasons = await unreachableHostLines(plan);
   if (reasons.length === 0) return undefined;
   const remedy = target.kind === "gcp" ? [unreachableMachinesRemedy(name, target)] : [];
-  const rest = "the other hosts are unchanged; run up again when the host is back";
+  const rest = "the other hosts are unchanged; update the cluster again when the host is back";
   return { kind: "precondition", message: [...reasons, ...remedy, rest].join("\n") };
 }
 

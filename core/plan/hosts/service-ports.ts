@@ -77,7 +77,7 @@ export function openPortLines({ host, isStrict }: ExposedBalancer, open: readonl
     `the firewall leaves service ports open on ${host.key} (${host.ip}): ${list([...new Set(ports)])}`,
     isStrict
       ? "  to close them, list these apps in the file, or let Marathon choose their ports"
-      : "  to close them, write firewall: strict under target, and run up",
+      : "  to close them, write firewall: strict under target, and update the cluster",
   ];
 }
 

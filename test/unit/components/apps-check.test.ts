@@ -44,7 +44,10 @@ describe("checking the apps of a running cluster", () => {
     const [deleted] = (await checkApps(marathon, [web], now)).apps;
     assert.deepEqual([deleted?.ready, deleted?.changed], [true, "deleted"]);
     const [absent] = (await checkApps(marathon, [web], { ...now, undeployed: [web] })).apps;
-    assert.deepEqual([absent?.ready, absent?.text], [false, "/web: was never deployed; run up again"]);
+    assert.deepEqual(
+      [absent?.ready, absent?.text],
+      [false, "/web: was never deployed; update the cluster again"],
+    );
   });
 
   it("fails an app that was scaled down if its remaining instance is dead", async () => {
@@ -111,6 +114,27 @@ describe("checking the apps of a running cluster", () => {
       ).explanations,
       [],
     );
+  });
+
+  it("does not blame an app's command for the failure of an earlier one", async () => {
+    const textAfter = async (lastConfigChangeAt: string): Promise<string | undefined> => {
+      const failure = { ...lastTaskFailure, message: "Command exited with status 127" };
+      const app = {
+        cmd: "serve",
+        instances: 3,
+        lastTaskFailure: failure,
+        versionInfo: { lastConfigChangeAt },
+      };
+      return (
+        await checkApps(
+          showing(() => app),
+          [web],
+          now,
+        )
+      ).apps[0]?.text;
+    };
+    assert.match((await textAfter("2")) ?? "", /do not have the program in "serve"/);
+    assert.equal(await textAfter("3"), "/web: 0 of 3 instances run");
   });
 });
 

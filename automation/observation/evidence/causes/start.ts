@@ -102,7 +102,7 @@ export const startCauses: readonly Cause[] = [
       if (found === undefined) return undefined;
       const { node } = found;
       const what = firstLine([node], /^(hostname|port|attributes|resources|domain) changed/)?.match[1];
-      return `${node.plan.key} refuses its work_dir, which belongs to an agent with other ${what ?? "resources or attributes"}\n  give it a fresh work_dir (mesos-matrix down, then up), or restore its earlier settings`;
+      return `${node.plan.key} refuses its work_dir, which belongs to an agent with other ${what ?? "resources or attributes"}\n  give it a fresh work_dir (remove the cluster, and create it again), or restore its earlier settings`;
     },
   },
   {
