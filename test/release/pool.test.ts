@@ -186,6 +186,6 @@ test: { command: [node, ${test}], timeout: 5m }
     const text = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster: { mesos: { version: "1.11.0", image: apache }, target: { kind: ssh, hostsFrom: no-such-pool } }\n`;
     const up = await cli(["up", scratch.file("cluster.yaml", text)]);
     assert.equal(up.code, 3, up.stderr);
-    assert.match(up.stderr, /there is no stack no-such-pool/);
+    assert.match(up.stderr, /has no stack no-such-pool in the (local )?backend.* to take hosts from/);
   });
 });
