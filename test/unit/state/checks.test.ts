@@ -117,7 +117,7 @@ describe("the nodes that are down", () => {
   });
 
   it("are recreated only if they were asked about, and their host answers", async () => {
-    stub("core/base/wait", "waitFor", (look: () => Promise<object>) => look());
+    stub("core/base/wait", "waitUntil", async (read: () => Promise<object>) => ({ value: await read() }));
     stub("core/readiness/observe", "observe", ({ nodes }: ClusterPlan["readiness"]) =>
       Promise.resolve(nodes.map((node) => ({ node, healthy: node.key === "master-1" }))),
     );
