@@ -185,7 +185,7 @@ function scopeOf(facts: RemovalFacts): Scope {
 }
 
 /**
- * The Docker provider waits two seconds before it deletes a network or a volume, which is a third of a removal. A shared
+ * The Docker provider waits two seconds before it deletes a network or a volume, which doubles the time of a removal. A shared
  * stack accepts that, so that Pulumi's lock covers the whole removal.
  */
 function sparesWait({ place, isPrivate }: RemovalFacts): boolean {
