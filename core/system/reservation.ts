@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { stateDir } from "./paths";
-import { tryReadText } from "./try-read";
+import { namesIn, tryReadText } from "./try-read";
 
 /** How long a reservation lasts. This is long enough for the reserved resource to appear on the Docker engine. */
 const reservationSeconds = 300;
@@ -33,8 +33,7 @@ export function blockResource(kind: ReservedKind, thing: string): void {
 /** Releases everything that a removed cluster has reserved. */
 export function releaseAll(cluster: string): void {
   // A full disk has no room for a new folder.
-  const folders = existsSync(stateDir()) ? readdirSync(stateDir()) : [];
-  for (const kind of folders.filter((name) => /^(subnets$|ports-)/.test(name))) {
+  for (const kind of namesIn(stateDir()).filter((name) => /^(subnets$|ports-)/.test(name))) {
     const folder = freshFolder(kind as ReservedKind);
     for (const thing of readdirSync(folder)) {
       if (tryReadText(path.join(folder, thing)) === cluster)
