@@ -1,6 +1,6 @@
 import * as path from "node:path";
-import type { CellSpec, GcpTargetSpec, SshTarget } from "../../core/config/spec";
-import { machinePools, poolKey, type MachinePool } from "../../core/plan/hosts/pools";
+import type { CellSpec, SshTarget } from "../../core/config/spec";
+import { poolKey, type MachinePool } from "../../core/plan/hosts/pools";
 import { keepCluster } from "../../core/inventory/lease";
 import { newOwnership } from "../../core/inventory/ownership";
 import { cellName } from "../../core/system/names";
@@ -12,10 +12,9 @@ import { delegateRemoval } from "../worker/delegate-removal";
 export const hostsProgram = path.join(__dirname, "..", "..", "components", "hosts", "declare-machines.js");
 
 /** Machines for the cells of a run. */
-export interface Pool {
+export interface Pool extends MachinePool {
   /** The name of the machines' stack. */
   readonly name: string;
-  readonly target: GcpTargetSpec;
   /** Why the machines could not be created. Undefined on success. */
   readonly failure: string | undefined;
   /** Whether any machine may have been created, and so needs to be removed. */
@@ -32,15 +31,56 @@ export interface PoolOptions {
   readonly giveUp: AbortSignal;
 }
 
+type CloseOptions = Pick<PoolOptions, "say" | "giveUp">;
+
 /**
- * Creates the machines for a run's cells. Cells with the same requirements share a pool, which is sized for the
- * largest cell. Google Cloud deletes the machines when the target's `ttl` expires, whatever happens to the run.
+ * The Google Cloud machines of one command, which may run several matrices. Google deletes the machines when the
+ * target's `ttl` expires, whatever happens to the command.
  */
-export async function makePools(cells: readonly CellSpec[], options: PoolOptions): Promise<Pool[]> {
-  const pools = machinePools(cells);
-  return Promise.all(
-    pools.map((pool, i) => makePool(pool, pools.length > 1 ? `hosts ${i + 1}` : "hosts", options)),
-  );
+export class CloudPools {
+  /** The pools that may have machines. */
+  readonly #pools = new Set<Pool>();
+  /** The last call for each `poolKey`. */
+  readonly #calls = new Map<string, Promise<unknown>>();
+  #started = 0;
+
+  /** Creates the pool, or returns an earlier one that has the same target and meets the needs. */
+  ensure(wanted: MachinePool, options: PoolOptions): Promise<Pool> {
+    return this.#inTurn(wanted, async () => {
+      const earlier = [...this.#pools].find((pool) => pool.failure === undefined && suffices(pool, wanted));
+      if (earlier !== undefined) return earlier;
+      this.#started++;
+      const pool = await makePool(wanted, this.#started === 1 ? "hosts" : `hosts ${this.#started}`, options);
+      if (pool.made) this.#pools.add(pool);
+      return pool;
+    });
+  }
+
+  /**
+   * Replaces a lost machine. Calls for one pool take turns.
+   * @param host the machine's name in the pool's `hosts` output
+   * @returns undefined on success, or else the reason
+   */
+  replace(pool: Pool, host: string, _options: PoolOptions): Promise<string | undefined> {
+    return this.#inTurn(pool, () => Promise.resolve(`${host} of ${pool.name} cannot be replaced`));
+  }
+
+  /**
+   * Removes the machines, even after Ctrl-C. If a cluster is being kept, its machines stay until they expire.
+   * @returns descriptions of what could not be removed
+   */
+  async close(kept: boolean, options: CloseOptions): Promise<string[]> {
+    await Promise.allSettled(this.#calls.values());
+    const pools = [...this.#pools];
+    this.#pools.clear();
+    return (await Promise.all(pools.map((pool) => (kept ? keepPool : removePool)(pool, options)))).flat();
+  }
+
+  #inTurn<Result>({ target }: MachinePool, call: () => Promise<Result>): Promise<Result> {
+    const result = (this.#calls.get(poolKey(target)) ?? Promise.resolve()).then(call, call);
+    this.#calls.set(poolKey(target), result);
+    return result;
+  }
 }
 
 /**
@@ -58,32 +98,28 @@ export function onPool(cell: CellSpec, pools: readonly Pool[]): CellSpec | strin
   return { ...cell, cluster: { ...cell.cluster, target: poolTarget } };
 }
 
-/**
- * Removes the machines once the last cell has finished, even after Ctrl-C. If a cluster is being kept, its
- * machines stay until they expire. Returns descriptions of what could not be removed.
- */
-export async function removePools(
-  pools: readonly Pool[],
-  kept: boolean,
-  { say, giveUp }: Pick<PoolOptions, "say" | "giveUp">,
-): Promise<string[]> {
-  const left = pools
-    .filter(({ made }) => made)
-    .map(async ({ name }): Promise<string[]> => {
-      if (kept) {
-        await keepCluster(name, {});
-        say(
-          `the machines of ${name} are left running for the clusters that were kept\nremove both with: mesos-matrix down ${name}`,
-        );
-        return [];
-      }
-      if (giveUp.aborted) return [`the machines of ${name} (remove them with: mesos-matrix down ${name})`];
-      say(`removing the machines of ${name}`);
-      const ifDied = (how: string): string =>
-        `the machines of ${name} (${how}; remove them with: mesos-matrix down ${name})`;
-      return [...(await delegateRemoval(name, {}, { giveUp, working: say }, ifDied)).left];
-    });
-  return (await Promise.all(left)).flat();
+function suffices(pool: MachinePool, { target, cgroupV1 }: MachinePool): boolean {
+  return (
+    poolKey(pool.target) === poolKey(target) &&
+    pool.target.count >= target.count &&
+    (pool.cgroupV1 || !cgroupV1)
+  );
+}
+
+async function keepPool({ name }: Pool, { say }: CloseOptions): Promise<string[]> {
+  await keepCluster(name, {});
+  say(
+    `the machines of ${name} are left running for the clusters that were kept\nremove both with: mesos-matrix down ${name}`,
+  );
+  return [];
+}
+
+async function removePool({ name }: Pool, { say, giveUp }: CloseOptions): Promise<string[]> {
+  if (giveUp.aborted) return [`the machines of ${name} (remove them with: mesos-matrix down ${name})`];
+  say(`removing the machines of ${name}`);
+  const ifDied = (how: string): string =>
+    `the machines of ${name} (${how}; remove them with: mesos-matrix down ${name})`;
+  return [...(await delegateRemoval(name, {}, { giveUp, working: say }, ifDied)).left];
 }
 
 async function makePool(
@@ -103,11 +139,12 @@ async function makePool(
     if (text !== "") say(text);
   });
   const end = await withSignalForwarding(worker, { signal, giveUp });
-  if ("died" in end) return { name, target, failure: end.died, made: true };
+  if ("died" in end) return { name, target, cgroupV1, failure: end.died, made: true };
   const ready = end.answer.kind === "ready";
   return {
     name,
     target,
+    cgroupV1,
     failure: ready || !("message" in end.answer) ? undefined : end.answer.message,
     made: ready,
   };

@@ -7,7 +7,8 @@ import { subnetCapacity } from "../../core/checks/subnet";
 import { installPlugins } from "../../core/pulumi/plugins";
 import { inspectCertificates } from "../../core/system/certificates";
 import { type Capacity, machineCapacity, runCapacity } from "../../core/checks/capacity";
-import { hostsProgram, makePools, type Pool } from "./machines";
+import { machinePools } from "../../core/plan/hosts/pools";
+import { CloudPools, hostsProgram, type Pool } from "./machines";
 import { longestFirst } from "./scheduling/order";
 import { overlapOf } from "./scheduling/overlap";
 import { prepareCells, type Preparation } from "./preparation";
@@ -29,6 +30,7 @@ export interface PreparedRun extends Run {
   /** The families of the cells that take turns on the `shared` clusters, by their index in `cells`. */
   readonly families: ReadonlyMap<number, Family>;
   readonly shared: SharedClusters;
+  readonly cloud: CloudPools;
   /** The cloud machines that the cells share. */
   readonly pools: readonly Pool[];
   readonly room: Room;
@@ -84,7 +86,9 @@ export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
   const memory = warm?.memory ?? machine.memory;
   const room = { ...machine, memory, slots, clusters, machineSlots: machine.slots };
   const program = options.hostsProgram ?? hostsProgram;
-  const pools = await makePools(startable, { matrix: matrix.name, run: id, program, say, signal, giveUp });
+  const cloud = options.cloudPools ?? new CloudPools();
+  const forPools = { matrix: matrix.name, run: id, program, say, signal, giveUp };
+  const pools = await Promise.all(machinePools(startable).map((pool) => cloud.ensure(pool, forPools)));
   const families = sharingFamilies(cells, options);
   const recorder = images.recorder && "image" in images.recorder ? images.recorder.image.id : undefined;
   if (warm !== undefined) warm.recorder = recorder;
@@ -105,6 +109,7 @@ export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
     warm,
     families,
     shared,
+    cloud,
     pools,
     room,
     [Symbol.dispose]: () => warm?.close(),

@@ -2,6 +2,7 @@ import * as path from "node:path";
 import type { CellResult } from "../report/report-types.generated";
 import { defaultOut } from "../../core/system/paths";
 import type { RunEvent } from "./events";
+import type { CloudPools } from "./machines";
 import type { Timings } from "./scheduling/order";
 import type { LookAhead } from "./scheduling/overlap";
 import type { Selection } from "./selection";
@@ -9,6 +10,8 @@ import { defaultIdleTimeout } from "../clusters/warm/policy";
 
 export interface RunnerOptions extends PublicRunOptions, InternalRunOptions {
   readonly onEvent?: (event: RunEvent) => void;
+  /** The cloud machines of a command that runs several matrices. The caller closes them. */
+  readonly cloudPools?: CloudPools;
 }
 
 /** The options that the library offers to scripts. */
@@ -109,7 +112,7 @@ export interface InternalRunOptions {
   readonly giveUp?: AbortSignal;
 }
 
-type WithoutDefault = "confirm" | "hostsProgram" | "onFolder" | "onBuilt";
+type WithoutDefault = "cloudPools" | "confirm" | "hostsProgram" | "onFolder" | "onBuilt";
 
 /** A run's options, with their defaults. */
 export type RunSettings = Pick<RunnerOptions, WithoutDefault> & {

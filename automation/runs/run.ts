@@ -10,7 +10,6 @@ import { listenToEngine } from "../observation/evidence/engine-events";
 import type { CellResult, RunReport } from "../report/run-report";
 import { attemptCell } from "./attempt/attempt";
 import { watchLoad } from "./scheduling/load";
-import { removePools } from "./machines";
 import { soonestReady } from "./scheduling/order";
 import { prepareRun, type PreparedRun } from "./prepare-run";
 import { judgeImages, queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
@@ -140,8 +139,9 @@ async function tidyUp(run: PreparedRun): Promise<void> {
       record.add(changed);
     if (record !== run.record) record.end();
   }
+  if (run.options.cloudPools !== undefined) return;
   const kept = run.record.results().some((result) => result.kept);
-  run.record.leave(await removePools(run.pools, kept, { say: run.note, giveUp: run.options.giveUp }));
+  run.record.leave(await run.cloud.close(kept, { say: run.note, giveUp: run.options.giveUp }));
 }
 
 /** A key that we ignore, such as a host port, may be why a cell did not pass. */

@@ -4,6 +4,7 @@ import { bisect, searchName } from "../../runs/bisect/bisect";
 import { bisectionText } from "../../runs/bisect/text";
 import { earlierReports } from "../../runs/bisect/earlier-results";
 import { newestChange } from "../../runs/bisect/newest-change";
+import { CloudPools } from "../../runs/machines";
 import type { CellResult, RunReport } from "../../report/run-report";
 import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../../terminal/interruption";
@@ -36,6 +37,7 @@ export async function bisectCommand(
   const { good, bad, only, retry, fresh, reuse = false, idleTimeout } = options;
   const isOwn = ({ matrix }: RunReport): boolean => [name, searchName(name)].includes(matrix);
   const cells: CellResult[] = [];
+  const cloudPools = new CloudPools();
   const result = await bisect(readConfigText(file), file, {
     good,
     bad,
@@ -46,13 +48,16 @@ export async function bisectCommand(
     run: async (matrix) => {
       const report = await runWithProgress(
         matrix,
-        { retries: retry, out, reuse, idleTimeout, earlier: cells },
+        { retries: retry, out, reuse, idleTimeout, earlier: cells, cloudPools },
         options,
         interruption,
       );
       cells.push(...report.cells);
       return report;
     },
+  }).finally(async () => {
+    for (const text of await cloudPools.close(false, { say, giveUp: interruption.giveUp }))
+      say(`could not be removed: ${text}`);
   });
   // Print a blank line to separate the results table from the progress lines, which look similar.
   if (options.logFormat !== "json") say("");
