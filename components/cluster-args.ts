@@ -18,6 +18,7 @@ import { connections, ownStack } from "./hosts/connections";
 import type { MachineOptions } from "./hosts/declare-machines";
 import { gcpConnections } from "./hosts/gcp-connections";
 import type { GcpHosts } from "./hosts/gcp-hosts";
+import { outputOf } from "./known-value";
 import { withKeyRemoval } from "./removal-commands";
 import type { ClusterInfrastructureArgs } from "./infrastructure";
 import type { ProgramUpdate } from "./update-start";
@@ -57,6 +58,8 @@ export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptio
   else if (spec.target.kind !== "gcp") recordHosts(plan);
   const { secrets, files } = await contentsFor(prepared);
   const generated = await generatedInProgram(prepared);
+  // The update generates other values than its preview, so a saved plan must not contain them.
+  const unknown = pulumi.runtime.isDryRun() ? (generated?.fresh ?? []) : [];
   const reached = machines === undefined ? await connections(prepared) : gcpConnections(spec.name, machines);
   const hosts =
     spec.target.kind === "local" ? reached : adopting(reached, await adoptsRemoteCommands(spec.name));
@@ -66,8 +69,12 @@ export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptio
   return {
     plan: portablePlan(plan, ownStack()),
     files,
-    secrets: { ...secrets, ...generated?.secrets },
-    generated: generated?.values,
+    secrets: {
+      ...secrets,
+      ...generated?.secrets,
+      ...Object.fromEntries(unknown.map((name) => [name, outputOf<string>(undefined)])),
+    },
+    generated: unknown.length > 0 ? outputOf(undefined) : generated?.values,
     hosts: own !== undefined && leavesFiles ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
     delivery: { cluster: spec.name, registry: registryOf(spec.registry) },
     machines,

@@ -10,6 +10,7 @@ import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
 import type { ImageDelivery } from "./hosts/image-delivery";
 import { ignoredSettings } from "./ignored-settings";
+import { knownValue, outputOf } from "./known-value";
 import { userArguments } from "./user-container";
 
 /**
@@ -121,11 +122,13 @@ export function declareContainer(
           ...(readOnly ? { readOnly } : {}),
         })),
       ],
-      uploads: plan.uploads.map((upload) => ({
-        file: upload.path,
-        ["base64" in upload ? "contentBase64" : "content"]: contentOf(upload, infrastructure),
-        permissions: "executable" in upload ? "0755" : "0644",
-      })),
+      uploads: knownOnlyAsWhole(
+        plan.uploads.map((upload) => ({
+          file: upload.path,
+          ["base64" in upload ? "contentBase64" : "content"]: contentOf(upload, infrastructure),
+          permissions: "executable" in upload ? "0755" : "0644",
+        })),
+      ),
       ...logSettings(planned, host.connection),
       restart: plan.restart,
       destroyGraceSeconds: plan.stopGraceSeconds,
@@ -145,6 +148,16 @@ export function declareContainer(
   );
   host.took(container);
   return container;
+}
+
+/**
+ * Makes a list unknown if a preview does not know a part of it. The provider marks the whole list as secret only once it
+ * knows the secret, and `pulumi up --plan` would take that for a change, and print the list.
+ */
+function knownOnlyAsWhole<T>(list: T[]): pulumi.Input<T[]> {
+  if (!pulumi.runtime.isDryRun()) return list;
+  const whole = knownValue(pulumi.output(list)).then((known) => (known ? list : outputOf<T[]>(undefined)));
+  return whole as Promise<T[]>;
 }
 
 /** Returns the resource that uploads a container's image. Undefined on the local engine. */

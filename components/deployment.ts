@@ -2,7 +2,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClientAccess } from "./client-access";
-import { settled } from "./known-value";
+import { dependingOn, settled } from "./known-value";
 import type { Readiness } from "./readiness";
 import { storePlan } from "./stored-plan";
 import { type ResourceArgs } from "./cluster-args";
@@ -100,19 +100,6 @@ function dependingOnlyOn<T>(
   resource: Promise<pulumi.Resource>,
   make: () => pulumi.Output<T>,
 ): pulumi.Output<T> {
-  return pulumi.output(
-    resource.then(async (last) => {
-      const output = make();
-      let known: { readonly value: T } | undefined;
-      const isSecret = await pulumi.isSecret(output.apply((value) => void (known = { value })));
-      // Pulumi stores no dependencies of a value that it does not know.
-      if (known === undefined) return output;
-      // The resource's own outputs would delay the value, and a callback may create something that an app waits for.
-      const parts = [known.value, true, isSecret, [last]].map((part) => Promise.resolve(part));
-      return Reflect.construct(pulumi.Output as unknown as new () => unknown, [
-        [last],
-        ...parts,
-      ]) as pulumi.Output<T>;
-    }),
-  ) as pulumi.Output<T>;
+  // The resource's own outputs would delay the value, and a callback may create something that an app waits for.
+  return pulumi.output(resource.then((last) => dependingOn([last], make()))) as pulumi.Output<T>;
 }

@@ -8,10 +8,10 @@ import { generatedType } from "../core/plan/generated";
 export class GeneratedValues extends pulumi.ComponentResource {
   constructor(
     name: string,
-    values: Readonly<Record<string, string>>,
+    values: pulumi.Input<Readonly<Record<string, string>>>,
     opts?: pulumi.ComponentResourceOptions,
   ) {
     super(generatedType, name, {}, opts);
-    this.registerOutputs({ values: pulumi.secret(JSON.stringify(values)) });
+    this.registerOutputs({ values: pulumi.secret(pulumi.jsonStringify(values)) });
   }
 }

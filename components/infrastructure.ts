@@ -21,7 +21,7 @@ export interface ClusterInfrastructureArgs {
   /** The values of the secrets, keyed by the names that the plan uses for them. */
   readonly secrets: Readonly<Record<string, pulumi.Input<string>>>;
   /** The keys, certificates and passwords that were generated for the cluster, if any. The state keeps them. */
-  readonly generated?: Readonly<Record<string, string>> | undefined;
+  readonly generated?: pulumi.Input<Readonly<Record<string, string>>> | undefined;
   /** The contents of the user's files, keyed by the names that the plan uses for them. */
   readonly files: Readonly<Record<string, pulumi.Input<string>>>;
   /** The connection to each host's Docker engine, by host key. */

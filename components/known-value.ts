@@ -21,3 +21,29 @@ export async function storedInput(command: {
 export async function settled(output: pulumi.Output<unknown>): Promise<void> {
   await pulumi.isSecret(output);
 }
+
+/**
+ * Creates an output that depends only on these resources. `pulumi up --plan` requires a resource to have the same
+ * dependencies as in the preview, even if only the update knows its inputs.
+ * @param known undefined if a preview does not know the value
+ */
+export function outputOf<T>(
+  known: { readonly value: T } | undefined,
+  { isSecret = false, dependsOn = [] }: { isSecret?: boolean; dependsOn?: pulumi.Resource[] } = {},
+): pulumi.Output<T> {
+  const parts = [known?.value, known !== undefined, isSecret, dependsOn].map((part) => Promise.resolve(part));
+  return Reflect.construct(pulumi.Output as unknown as new () => unknown, [
+    dependsOn,
+    ...parts,
+  ]) as pulumi.Output<T>;
+}
+
+/** Replaces an output's dependencies. */
+export async function dependingOn<T>(
+  dependsOn: pulumi.Resource[],
+  output: pulumi.Output<T>,
+): Promise<pulumi.Output<T>> {
+  let known: { readonly value: T } | undefined;
+  const isSecret = await pulumi.isSecret(output.apply((value) => void (known = { value })));
+  return outputOf(known, { isSecret, dependsOn });
+}

@@ -41,7 +41,7 @@ export function retirement(
  */
 export function orphanRemoval(
   name: string,
-  { cluster, note }: { readonly cluster: string; readonly note: string },
+  { cluster, note }: { readonly cluster: string; readonly note: pulumi.Input<string> },
   { plan, connection, parent }: DockerHost,
   used: Promise<pulumi.Resource[]>,
 ): command.local.Command {

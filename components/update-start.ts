@@ -11,7 +11,7 @@ import type { HostConnection } from "./hosts/connection";
 /** A Pulumi program's steps against orphans on each host (see core/engine/orphans.ts). Each function takes the host's key. */
 export interface HostSteps {
   /** The name of the note that an update leaves on a host while it creates containers. */
-  readonly note: string;
+  readonly note: pulumi.Input<string>;
   /** Runs once the host is set up, before its network is created. */
   readonly clearHost: (key: string) => Promise<void>;
   /** Runs before the host's containers are created. */

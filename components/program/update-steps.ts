@@ -1,3 +1,5 @@
+import * as pulumi from "@pulumi/pulumi";
+import { outputOf } from "../known-value";
 import type { ProgramUpdate } from "../update-start";
 import { expectedFailure } from "../../core/engine/failure";
 import { linkOf, withHosts } from "../../core/engine/hosts";
@@ -28,7 +30,8 @@ export async function programUpdate(
 ): Promise<ProgramUpdate & { readonly isRetry: boolean }> {
   const { plan } = change.after;
   const remains = await readRemains(plan.cluster);
-  const { begun, finished, dockerIds, note = newNoteName(plan.cluster) } = await readUpdates(plan.cluster);
+  const { begun, finished, dockerIds, note: storedNote } = await readUpdates(plan.cluster);
+  const note = storedNote ?? newNoteName(plan.cluster);
   const isRetry = begun !== finished && change.before?.applied !== undefined;
   if (isRetry)
     say(`the last update of ${plan.cluster} did not finish, so its nodes may differ from its plan`);
@@ -69,7 +72,8 @@ export async function programUpdate(
     isRetry,
     id: change.after.ownership.id,
     begin: isDue ? begin : undefined,
-    note,
+    // A new name is random, so a saved plan must not contain it.
+    note: storedNote === undefined && pulumi.runtime.isDryRun() ? outputOf(undefined) : note,
     clearHost,
     async noteContainers(key) {
       if (!hasBegun) return;

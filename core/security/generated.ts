@@ -12,6 +12,8 @@ export interface Generated {
   readonly secrets: Texts;
   /** The keys, certificates and passwords that they were built from. The next update needs them. */
   readonly values: Texts;
+  /** The names of the secrets that contain a value which the stack does not have yet, and so differ from run to run. */
+  readonly fresh: readonly string[];
 }
 
 /** Generates a cluster's keys, certificates and passwords, unless the running program's stack has them already. */
@@ -24,10 +26,15 @@ export async function generatedInProgram(prepared: PreparedCluster): Promise<Gen
 /** @param stored the `values` of the previous update */
 export async function generate({ spec, plan }: PreparedCluster, stored: Texts): Promise<Generated> {
   const values: Record<string, string> = {};
+  const used = new Set<string>();
+  const known = (id: string): string | undefined => {
+    used.add(id);
+    return values[id] ?? stored[id];
+  };
   const value = async (id: string, create: () => Promise<string>): Promise<string> =>
-    (values[id] ??= stored[id] ?? (await create()));
+    (values[id] = known(id) ?? (await create()));
   const password = (name: string): string =>
-    (values[`password ${name}`] ??= stored[`password ${name}`] ?? spec.passwords?.[name] ?? newPassword());
+    (values[`password ${name}`] = known(`password ${name}`) ?? spec.passwords?.[name] ?? newPassword());
   const authority = async (): Promise<Authority> => {
     const key = await value("authority key", newPrivateKey);
     return { key, certificate: await value("authority", () => authorityCertificate(plan.cluster, key)) };
@@ -44,6 +51,11 @@ export async function generate({ spec, plan }: PreparedCluster, stored: Texts): 
     );
   };
   const secrets: Record<string, string> = {};
-  for (const [name, recipe] of recipesOf(plan)) secrets[name] = await textOf(recipe);
-  return { secrets, values };
+  const fresh: string[] = [];
+  for (const [name, recipe] of recipesOf(plan)) {
+    used.clear();
+    secrets[name] = await textOf(recipe);
+    if ([...used].some((id) => stored[id] === undefined)) fresh.push(name);
+  }
+  return { secrets, values, fresh };
 }

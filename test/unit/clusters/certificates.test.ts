@@ -32,7 +32,8 @@ describe("a cluster's generated keys and passwords", function () {
       const [[name, pem] = ["", ""], ...others] = Object.entries(after.secrets).filter(
         ([key, text]) => before.secrets[key] !== text,
       );
-      assert.deepEqual(others, []);
+      assert.deepEqual([others, after.fresh], [[], [name]]);
+      assert.deepEqual(before.fresh, Object.keys(before.secrets));
       assert.match(after.secrets["generated credentials"] ?? "", /"test","secret":"first"/);
       const added = new X509Certificate(pem);
       assert.ok(added.verify(new X509Certificate(before.secrets["generated authority"] ?? "").publicKey));
