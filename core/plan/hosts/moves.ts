@@ -78,7 +78,9 @@ export function successionOf(
   const staying = old.filter((key) => now.includes(key) && !leaving.includes(key));
   if (leaving.length === 0) return { kind: "none" };
   const left = old.filter((key) => !lost.includes(key));
-  if (left.length === 0 || (staying.length === 0 && left.length === old.length))
+  // A surplus server leaves by a vote of the ensemble, for which those that move have stopped too early.
+  const needsVote = role === "zookeeper" && now.length < old.length;
+  if (left.length === 0 || (staying.length === 0 && left.length === old.length && !needsVote))
     return { kind: "anew", isLost: left.length === 0 };
   const [noun, key] =
     role === "master" ? ["master", "masters.count"] : ["ZooKeeper server", "zookeeper.count"];

@@ -122,6 +122,12 @@ describe("a change of hosts", () => {
     ],
     ["a host and the number of masters", { ...on(1, 2, 4), masters: 5 }, [], /keep masters.count at 3/],
     [
+      "the host of the only ZooKeeper server that is to stay",
+      { ...on(2, 3), zookeeper: 1 },
+      [],
+      /zookeeper.count cannot change while zookeeper-1 must be replaced\nkeep zookeeper.count at 3/,
+    ],
+    [
       "a host while another has lost its disk",
       on(1, 2, 4),
       ["master-1"],
