@@ -27,6 +27,7 @@ import { hostsWithResources, isReadable, reconcile, type Stored, untrackedApps }
 import { storedIdentity, type StoredIdentity } from "./stored-identity";
 import {
   deployedApps,
+  inheritedApps,
   plansIn,
   storedFor,
   type StoredForComponent,
@@ -293,6 +294,7 @@ export function storedInProgram(resources: readonly OwnResource[], name: string)
   const containers = plan?.containers.filter((one) => remains?.containers.has(logicalName(plan, one))) ?? [];
   return {
     ...untrackedApps(plan, resources),
+    ...inheritedApps(resources, name),
     ...hostsWithResources(name, resources),
     plan,
     applied: plan && { ...plan, containers, apps: deployedApps(resources, name) },

@@ -8,7 +8,7 @@ import type { ClusterPlan } from "../plan/types";
 import type { StackState, StateResource } from "../pulumi/state";
 import type { RecordedPlan } from "./cluster-record";
 import { checkState, withRecreated } from "./state-check";
-import { plansIn } from "./stored-plans";
+import { inheritedApps, plansIn } from "./stored-plans";
 
 /** The plan schema version that this release can read. */
 const knownSchema = 1;
@@ -38,6 +38,7 @@ export function reconcile(state: StackState | undefined, record: RecordedPlan | 
   return {
     ...checked,
     ...untrackedApps(plan, state?.resources ?? []),
+    ...inheritedApps(state?.resources ?? [], plan?.cluster),
     ...hostsWithResources(plan?.cluster, state?.resources),
     plan,
     attempted,

@@ -3,6 +3,7 @@ import type { AppInput } from "../apps/input";
 import { hasDigest } from "../pulumi/short-diff";
 import { noteVariable } from "../engine/orphans";
 import { type AppliedPlan, storedPlanType } from "../plan/applied-plan";
+import type { Deployed } from "../plan/cluster-change";
 import { COMMAND, kindOf, ownerOf, scopedName, typeAndName } from "../plan/logical-names";
 import type { AppPlan, ClusterPlan } from "../plan/types";
 import type { StateResource } from "../pulumi/state";
@@ -74,6 +75,20 @@ export function deployedApps(resources: readonly Resource[], cluster: string): A
     .filter(({ urn }) => (ownerOf(urn) ?? cluster) === cluster && urn.includes(":MarathonApp$"))
     .filter(({ urn }) => kindOf(...typeAndName(urn)) === "app")
     .flatMap((resource) => inputOf<AppInput>(resource).app ?? []);
+}
+
+/** Up to 0.8, each app had a command of its own, which Pulumi deletes only at the end of an update. */
+export function inheritedApps(
+  resources: readonly Resource[],
+  cluster: string | undefined,
+): Pick<Deployed, "inheritedApps"> {
+  if (cluster === undefined) return {};
+  const hasRecord = resources.some(
+    ({ urn, outputs }) =>
+      urn.endsWith(`::${scopedName(cluster, COMMAND.allApps)}`) && (outputs?.stdout ?? "") !== "",
+  );
+  const apps = hasRecord ? [] : deployedApps(resources, cluster);
+  return apps.length === 0 ? {} : { inheritedApps: apps };
 }
 
 function inCommands(resources: readonly Resource[]): AppliedPlan[] {

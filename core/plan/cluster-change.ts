@@ -30,6 +30,8 @@ export interface Deployed {
    * running them.
    */
   readonly untrackedApps?: readonly AppPlan[];
+  /** The apps that an earlier release has deployed, as long as the command that deploys all apps has no record of them. */
+  readonly inheritedApps?: readonly AppPlan[];
   /** The ids of the hosts on which the stack has resources. A host of the plan that is missing here is gone. */
   readonly hosts?: readonly string[];
   /** The id of the host of each container in the stack, by the container's id. */

@@ -18,6 +18,9 @@ import { idVariable, ownershipIn } from "../../../core/plan/identity";
 import { LABEL } from "../../../core/plan/labels";
 import type { ClusterPlan } from "../../../core/plan/types";
 import type { StackState, StateResource } from "../../../core/pulumi/state";
+import { abandonedApps } from "../../../core/plan/abandoned-apps";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { stateOf, storedStacks } from "../../fixtures/stored/stacks";
 import { stub, useFakeMachines } from "../fake-machines";
 import * as c from "./fixtures";
 import { digestEnvironment } from "../../../core/pulumi/short-diff";
@@ -171,6 +174,18 @@ describe("comparing a state with its plan", () => {
     const recorded = ["c/app-a-applied", "b/app-b-applied", "app-c-applied"].map((name) => command(name, {}));
     assert.deepEqual(untrackedApps(plan, recorded), { untrackedApps: [{ key: "app-b" }] });
     assert.deepEqual([untrackedApps(ours, recorded), untrackedApps(undefined, recorded)], [{}, {}]);
+  });
+
+  it("removes a renamed app of an earlier release first, until the command for all apps has a record", () => {
+    const released = stateOf(storedStacks.find(({ release }) => release === "24683eb")!)
+      .deployment as StackState;
+    const abandoned = (...more: StateResource[]): string[] => {
+      const before = reconcile({ resources: [...released.resources!, ...more] }, undefined);
+      const after = { plan: { apps: [{ id: "/renamed", kind: "app" }] } };
+      return abandonedApps({ before, after } as unknown as ClusterChange).map(({ id }) => id);
+    };
+    assert.deepEqual(abandoned(), ["/sleeper"]);
+    assert.deepEqual(abandoned(command("change-kept/all-apps", { stdout: '{"sent":[]}' })), []);
   });
 
   it("keeps a failed attempt while the state has no plan, and prefers the state's own doubts", () => {
