@@ -73,7 +73,7 @@ export async function planInProgram(
     const change = await planFromStack(spec, owner, deployed);
     await reportChange(change, owner, component?.name);
     const update = await programUpdate(change, say);
-    const drift = await driftWarning(change, update.isRetry);
+    const drift = await driftWarning(change, update.begin !== undefined);
     if (drift !== undefined) await pulumi.log.warn(drift);
     if (!pulumi.runtime.isDryRun()) await prepareUpdate(change, update, deployed);
     return { change, update };

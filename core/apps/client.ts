@@ -4,6 +4,7 @@ import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { containerStates } from "../engine/container-state";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import { directAgent, type Route } from "../engine/http-get";
+import { activeAgentIds } from "../readiness/gone-agents";
 import { type FailedTask, readStderr } from "./stderr";
 import { parseJson } from "../base/json";
 
@@ -23,6 +24,7 @@ export class MarathonClient {
   constructor(
     private readonly nodes: readonly ReadinessNode[],
     private readonly links: HostLinks,
+    private readonly cluster?: ReadinessPlan,
   ) {}
 
   /** Sends a request to each Marathon instance in turn until one responds. Rejects if none does. */
@@ -50,6 +52,11 @@ export class MarathonClient {
     return marathon && readStderr(task, marathon, this.links);
   }
 
+  /** Returns the ids of the agents that are connected to the leading master, or undefined if no master lists them. */
+  async activeAgents(): Promise<ReadonlySet<string> | undefined> {
+    return this.cluster && activeAgentIds(this.cluster, this.links);
+  }
+
   private async routeTo(node: ReadinessNode): Promise<Route | undefined> {
     const link = linkOf(this.links, node.host);
     const state = (await containerStates([node.container], { engine: link.engine })).get(node.container);
@@ -58,10 +65,11 @@ export class MarathonClient {
 }
 
 /** Returns a client for the Marathons among a cluster's nodes. */
-export function marathonOf({ nodes }: Pick<ReadinessPlan, "nodes">, links: HostLinks): MarathonClient {
+export function marathonOf(plan: ReadinessPlan, links: HostLinks): MarathonClient {
   return new MarathonClient(
-    nodes.filter(({ role }) => role === "marathon"),
+    plan.nodes.filter(({ role }) => role === "marathon"),
     links,
+    plan,
   );
 }
 

@@ -4,6 +4,8 @@ import { plural } from "../base/text";
 
 interface ShownTask {
   readonly id?: string;
+  readonly state?: string;
+  readonly slaveId?: string;
   readonly version?: string;
   readonly startedAt?: string | null;
   readonly healthCheckResults?: readonly ({ readonly alive?: boolean } | null)[];
@@ -72,8 +74,15 @@ export class Steadiness {
 /**
  * Returns whether all instances of an app are running and healthy, along with a progress message.
  * @param queued the app's entry in `/v2/queue`, if it has one
+ * @param activeAgents the ids of the agents that are connected, if known. Marathon counts a task on any other agent
+ * until Mesos gives that agent up.
  */
-export function appState(id: string, app: ShownApp, queued?: QueueEntry): AppState {
+export function appState(
+  id: string,
+  app: ShownApp,
+  queued?: QueueEntry,
+  activeAgents?: ReadonlySet<string>,
+): AppState {
   const {
     instances = 0,
     tasksRunning = 0,
@@ -83,7 +92,17 @@ export function appState(id: string, app: ShownApp, queued?: QueueEntry): AppSta
     tasks = [],
   } = app;
   const isChecked = healthChecks.length > 0;
-  const good = isChecked ? tasksHealthy : tasksRunning;
+  const isGood = ({ startedAt, healthCheckResults: results = [] }: ShownTask): boolean =>
+    typeof startedAt === "string" &&
+    results.filter((one) => one?.alive === true).length >= healthChecks.length;
+  const stranded = tasks.filter(
+    (task) =>
+      isGood(task) &&
+      (task.state ?? "TASK_RUNNING") === "TASK_RUNNING" &&
+      task.slaveId !== undefined &&
+      activeAgents?.has(task.slaveId) === false,
+  ).length;
+  const good = Math.max(0, (isChecked ? tasksHealthy : tasksRunning) - stranded);
   const healthy = good === instances && tasksRunning === instances && deployments.length === 0;
   const verb = isChecked ? "are healthy" : "run";
   // Count only the tasks of the current definition. Marathon's own counts include old tasks that a deployment is
@@ -91,9 +110,6 @@ export function appState(id: string, app: ShownApp, queued?: QueueEntry): AppSta
   const changed = app.versionInfo?.lastConfigChangeAt ?? "";
   const current = tasks.filter(({ version = changed }) => version >= changed);
   const old = tasks.length - current.length;
-  const isGood = ({ startedAt, healthCheckResults: results = [] }: ShownTask): boolean =>
-    typeof startedAt === "string" &&
-    results.filter((one) => one?.alive === true).length >= healthChecks.length;
   const count =
     old === 0
       ? `${good} of ${instances} instances ${verb}`
@@ -101,7 +117,11 @@ export function appState(id: string, app: ShownApp, queued?: QueueEntry): AppSta
   const obstacle = queued === undefined ? undefined : obstacleOf(queued, old > 0);
   const unfinished =
     !healthy && good >= instances && old === 0 ? "its deployment has not finished" : undefined;
-  const why = obstacle?.reason ?? unfinished;
+  const away =
+    stranded > 0
+      ? `${stranded} ${plural(stranded, "is", "are")} on an agent that is down or gone`
+      : undefined;
+  const why = away ?? obstacle?.reason ?? unfinished;
   const { taskId, host = "", version: failed = changed } = app.lastTaskFailure ?? {};
   // Marathon keeps the last failure even after the definition that caused it was changed.
   const isOutdated = failed < changed;

@@ -8,6 +8,7 @@ export type ObservedApp = AppState & { readonly id: string };
 /** Queries Marathon once for the state of each app. Never rejects. */
 export async function statesOf(client: AppClient, ids: readonly string[]): Promise<ObservedApp[]> {
   let queue: Promise<readonly QueueEntry[]> | undefined;
+  let agents: Promise<ReadonlySet<string> | undefined> | undefined;
   const observe = async (id: string): Promise<AppState> => {
     const answer = await tryRequest(client, "GET", `/v2/apps${id}`);
     const unseen = { healthy: false, tasks: undefined };
@@ -23,11 +24,13 @@ export async function statesOf(client: AppClient, ids: readonly string[]): Promi
         isMissing: answer.status === 404,
       };
     const { app } = answer.body as { app: ShownApp };
-    const state = appState(id, app);
+    agents ??= client.activeAgents?.().catch(() => undefined);
+    const active = await agents;
+    const state = appState(id, app, undefined, active);
     if (state.healthy) return state;
     queue ??= launchQueue(client);
     const queued = (await queue).find((entry) => entry.app?.id === id);
-    return appState(id, app, queued);
+    return appState(id, app, queued, active);
   };
   return Promise.all(ids.map(async (id) => ({ id, ...(await observe(id)) })));
 }

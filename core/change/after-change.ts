@@ -4,13 +4,14 @@ import { located } from "../inventory/host-addresses";
 import type { ClusterChange } from "../plan/cluster-change";
 import { proveReady } from "../readiness/prove";
 import { rollOut } from "../readiness/rollout";
+import { awaitApps } from "./app-readiness";
 import { sendLostApps } from "./apps";
 import { dismissFormerAgents } from "./vacate";
 import type { RetryOptions, StepOptions } from "./step";
 import { linkOf, withHosts } from "../engine/hosts";
 import { dropStalePids, restartProgram } from "../readiness/keeper";
 import { logExcerpt } from "../readiness/log-excerpt";
-import { recreatedAgents } from "./relocation";
+import { formerAgents, recreatedAgents } from "./relocation";
 
 /**
  * Takes the steps that follow Pulumi's own in a program, before its plan is stored.
@@ -29,11 +30,23 @@ export async function finishUpdate(
       (await proveReady(readiness, { onProgress, starts: "all" }));
     if (!("ready" in end))
       throw new PreconditionError([end.message, ...(await downLinesNow(cluster, readiness))].join("\n"));
-    // An update that changes an app must not wait for its old definition to become healthy.
-    const changesApps = change.diff.operations.some(({ kind }) => kind === "app");
-    refuseWith(changesApps ? undefined : await sendLostApps(change.after, onProgress));
+    refuseWith(changesApps(change) ? undefined : await sendLostApps(change.after, onProgress));
   }
   await settleAgents(change, { onProgress });
+  await awaitMovedTasks(change, onProgress);
+}
+
+/** No resource changes when Marathon replaces the tasks of an agent that has left, so Pulumi would not wait for them. */
+async function awaitMovedTasks(change: ClusterChange, onProgress: StepOptions["onProgress"]): Promise<void> {
+  const { before, after } = change;
+  if (before === undefined || changesApps(change) || formerAgents(before, after.plan).length === 0) return;
+  const options = { signal: new AbortController().signal, say: onProgress, working: onProgress };
+  refuseWith(await awaitApps({ plan: located(after.plan) }, options));
+}
+
+/** An update that changes an app must not wait for its old definition to become healthy. */
+function changesApps({ diff }: ClusterChange): boolean {
+  return diff.operations.some(({ kind }) => kind === "app");
 }
 
 /**

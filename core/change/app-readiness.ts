@@ -23,9 +23,14 @@ export async function appStatuses(
   links: HostLinks,
   signal: AbortSignal,
 ): Promise<AppsCheck> {
-  const nodes = seen.filter(({ marathon }) => marathon !== undefined).map(({ node }) => node);
-  const entries = nodes.length === 0 ? [] : plan.apps;
-  return checkApps(marathonOf({ nodes }, links), entries, { timeoutSeconds: 0, undeployed, signal });
+  const marathons = seen.filter(({ marathon }) => marathon !== undefined);
+  const entries = marathons.length === 0 ? [] : plan.apps;
+  const nodes = [...marathons, ...seen.filter(({ node }) => node.role === "master")].map(({ node }) => node);
+  return checkApps(marathonOf({ ...plan.readiness, nodes }, links), entries, {
+    timeoutSeconds: 0,
+    undeployed,
+    signal,
+  });
 }
 
 /**

@@ -79,9 +79,8 @@ export async function removeAbandonedApps({ before, after }: ClusterChange, say:
   const abandoned = abandonedApps({ before, after });
   const running = before && livingPlan(before);
   if (running === undefined || abandoned.length === 0) return;
-  const { hosts, nodes } = running.readiness;
-  await withHosts(hosts, async (links) => {
-    const client = marathonOf({ nodes }, links);
+  await withHosts(running.readiness.hosts, async (links) => {
+    const client = marathonOf(running.readiness, links);
     const answer = await tryRequest(client, "GET", "/v2/leader");
     if (answer instanceof Error || answer.status !== 200) return;
     try {

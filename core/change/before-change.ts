@@ -2,7 +2,7 @@ import { PreconditionError } from "../base/errors";
 import { withHosts } from "../engine/hosts";
 import type { ClusterChange } from "../plan/cluster-change";
 import { sshHostsOf } from "../plan/hosts/moves";
-import type { ReadinessPlan } from "../plan/types";
+import type { ClusterPlan, ReadinessPlan } from "../plan/types";
 import { handOver } from "../readiness/hand-over";
 import { observe } from "../readiness/observe";
 import { livingPlan } from "../inventory/deployed";
@@ -15,6 +15,8 @@ import { hostId } from "../plan/logical-names";
 import { findVeteran, isAmong, type EnsembleMember, membersOf } from "../readiness/zookeeper-members";
 import { downNodes } from "../checks/stopped-nodes";
 import { leavingMasters } from "./relocation";
+import { resumeNodes } from "./resume";
+import { dropStaleCheckpoints } from "./stale-checkpoints";
 import type { RetryOptions } from "./step";
 import { plural } from "../base/text";
 
@@ -38,6 +40,8 @@ export async function readyToChange(change: ClusterChange, options: RetryOptions
   const old = members(deployed.plan?.readiness ?? readiness);
   const now = members(after.readiness);
   if (old > 0 && now > 0 && old !== now) await requireZookeeperServers(after.cluster, readiness);
+  // On hosts and in a retry, `vacateHosts` does this once it has repaired the ensemble.
+  if (before.network !== undefined && !options.isRetry) await resumeStayingNodes(before, after, options);
   if (change.diff.endsMarathon === true) await endMarathon(deployed, before, options);
   else await removeAbandonedApps(change, options.onProgress);
   const going = leavingMasters(before, after);
@@ -48,6 +52,21 @@ export async function readyToChange(change: ClusterChange, options: RetryOptions
       `nothing changed: none of the remaining masters became leader, and only the leader is sure to have the whole registry\ncheck mesos-matrix status ${after.cluster}, then try again`,
     );
   await vacateHosts(change, options);
+  await dropStaleCheckpoints(deployed, before, after, options);
+}
+
+/** The update cannot finish while a node is down, and its next steps need the masters and Marathon. */
+async function resumeStayingNodes(
+  before: ClusterPlan,
+  after: ClusterPlan,
+  options: RetryOptions,
+): Promise<void> {
+  const nodes = before.readiness.nodes.filter(({ key }) => after.containers.some((one) => one.key === key));
+  const readiness = { ...before.readiness, nodes };
+  await withHosts(before.hosts, async (links) => {
+    if ((await downNodes(readiness, links)).length > 0)
+      await resumeNodes({ ...before, readiness }, links, options);
+  });
 }
 
 /**

@@ -11,11 +11,11 @@ import { plural } from "../base/text";
 /**
  * Describes what has happened to a program's containers behind Pulumi's back. Without a refresh, Pulumi would report
  * them as unchanged.
- * @param isRetry whether the last update did not finish, so that this one starts the stopped nodes itself
+ * @param startsNodes whether this update has steps of its own, which start the stopped nodes
  */
 export async function driftWarning(
   { before, after }: ClusterChange,
-  isRetry: boolean,
+  startsNodes: boolean,
 ): Promise<string | undefined> {
   if (before?.applied === undefined) return undefined;
   const { cluster, readiness } = located(after.plan);
@@ -34,7 +34,7 @@ export async function driftWarning(
     if (expectedFailure(error) === undefined) throw error;
     return [];
   });
-  const down = findDownNodes(seen).filter(({ state }) => !isRetry || state !== "stopped");
+  const down = findDownNodes(seen).filter(({ state }) => !startsNodes || state !== "stopped");
   if (down.length > 0) {
     const keys = down.map(({ node }) => node.key).join(", ");
     const them = plural(down.length, "it", "them");

@@ -34,7 +34,7 @@ export interface VacatingPlan {
   /** The nodes on the hosts that keep their addresses, and those of them that stay as they are. */
   readonly usable: ReadinessPlan;
   readonly rest: ReadinessPlan;
-  /** The strays to stop: first those without a vote, then the ZooKeeper servers and masters that move. */
+  /** The strays to stop after the agents: first those without a vote, then the ZooKeeper servers and masters that move. */
   readonly stopsFirst: readonly Stray[];
   readonly stopsLast: readonly Stray[];
   /** The nodes that must be able to vote before any of those stops. */
@@ -58,7 +58,7 @@ export function relocationOf(before: Deployed, after: ClusterChange["after"]): R
   };
 }
 
-/** @param running the live containers on that host that have the cluster's name */
+/** @param running the containers on that host that have the cluster's name */
 export function straysAmong(
   running: readonly Pick<ContainerSummary, "name" | "labels">[],
   host: HostPlan,
@@ -69,8 +69,8 @@ export function straysAmong(
   return running.flatMap(({ name, labels }) => {
     const { [LABEL.node]: key = "", [LABEL.role]: role = "", [LABEL.id]: id } = labels;
     const planned = after.containers.find((one) => one.key === key);
-    // A host that stays stops its surplus containers itself.
-    const stays = planned === undefined ? isListed : hostIdOf(after, planned) === here;
+    // A host that stays stops its surplus containers itself, but cannot tell Mesos that an agent is gone.
+    const stays = planned === undefined ? isListed && role !== "agent" : hostIdOf(after, planned) === here;
     if (stays || id !== after.labels[LABEL.id]) return [];
     const [port] = portsFrom(labels[LABEL.ports] ?? "")?.listen ?? [];
     return [{ name, key, role, host, ...(role === "agent" && { agent: `${ip ?? ""}:${port ?? 0}` }) }];
@@ -97,14 +97,11 @@ export function planVacating(
     );
   };
   const kept = agentAddresses(after, lost);
-  const known = [
-    ...plansOf(before).flatMap((plan) => agentAddresses(plan)),
-    ...strays.flatMap(({ agent }) => agent ?? []),
-  ];
+  const known = [...earlierAgents(before), ...strays.flatMap(({ agent }) => agent ?? [])];
   return {
     usable: { ...staying, nodes: usable },
     rest: { ...staying, nodes: rest },
-    stopsFirst: strays.filter((stray) => !votes(stray)),
+    stopsFirst: strays.filter((stray) => !votes(stray) && stray.role !== "agent"),
     stopsLast,
     voters: { ...staying, nodes: rest.filter(({ role }) => stopsLast.some((stray) => stray.role === role)) },
     keepsQuorum: stopsLast.every(({ role }) => isMajority(role)),
@@ -129,13 +126,15 @@ export function leavingMasters(before: ClusterPlan, after: ClusterPlan): Readonl
   return new Set(isSafe || !masters.some((key) => staying.has(key)) ? [] : going);
 }
 
-/** Returns the old `ip:port` of each agent that has another address now. */
-export function formerAgents(before: ClusterPlan | undefined, after: ClusterPlan): string[] {
-  const hasMoved = (old: ReadinessNode): boolean =>
-    after.containers.some(({ key, address }) => key === old.key && address !== old.address);
-  return (before?.readiness.nodes ?? [])
-    .filter((old) => old.role === "agent" && hasMoved(old))
-    .map(({ address, port }) => `${address}:${port}`);
+/** Returns the `ip:port` of each agent in the applied or the attempted plan. */
+export function earlierAgents(before: Deployed): string[] {
+  return [...new Set(plansOf(before).flatMap((plan) => agentAddresses(plan)))];
+}
+
+/** Returns the `ip:port` of each such agent that the update removes or moves. */
+export function formerAgents(before: Deployed, after: ClusterPlan): string[] {
+  const kept = agentAddresses(after);
+  return earlierAgents(before).filter((address) => !kept.includes(address));
 }
 
 /** Returns the agents that have a new container, with new pids, but their old work_dir. */

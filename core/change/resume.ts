@@ -7,7 +7,7 @@ import { findDownNodes } from "../checks/stopped-nodes";
 import { logExcerpt } from "../readiness/log-excerpt";
 import { observe, observeContainers } from "../readiness/observe";
 import { waitFor } from "../base/wait";
-import { latestAgent, uselessIds } from "../mesos/agent-recovery";
+import { latestAgent, uselessIdIn } from "../mesos/agent-recovery";
 import { inspectContainers } from "../engine/docker-queries";
 import { leaderAmong } from "../readiness/judge";
 import { askNode } from "../readiness/ask";
@@ -24,20 +24,26 @@ export async function resumeNodes(plan: ClusterPlan, links: HostLinks, work: Ste
   const stopped = findDownNodes(seen).flatMap(({ node, state }) =>
     state === "stopped" && node.user === undefined ? node : [],
   );
-  const crashing = seen.flatMap(({ node, container }) => (container?.status === "restarting" ? node : []));
+  const withStatus = (status: string): ReadinessNode[] =>
+    seen.flatMap(({ node, container }) => (container?.status === status ? node : []));
   if (stopped.length > 0) work.onProgress(`starting ${list(stopped.map(({ key }) => key))} again`);
   for (const node of stopped) await start(node, links);
-  await readmitAgents(plan, [...stopped, ...crashing], links, work);
+  await readmitAgents(plan, [...stopped, ...withStatus("restarting")], links, work, withStatus("running"));
 }
 
-/** Waits for the agents among some nodes that have just started, and gives a new id to each that cannot run with its own. */
+/**
+ * Waits for the agents among some nodes that have just started, and gives a new id to each that cannot run with its own.
+ * @param running further nodes, which are inspected only once. After Mesos has been changed in place, a container keeps
+ * running although its agent exits at every start.
+ */
 export async function readmitAgents(
   plan: ClusterPlan,
   started: readonly ReadinessNode[],
   links: HostLinks,
   { signal, onProgress }: StepOptions,
+  running: readonly ReadinessNode[] = [],
 ): Promise<void> {
-  const waiting = new Set(started.filter(({ role }) => role === "agent"));
+  const waiting = new Set([...started, ...running].filter(({ role }) => role === "agent"));
   if (waiting.size === 0) return;
   await waitFor(
     async () => {
@@ -45,11 +51,13 @@ export async function readmitAgents(
       const active = await activeAgents(seen, links, signal);
       for (const { node, container } of seen.filter((one) => waiting.has(one.node))) {
         const hasExited = container?.status !== "running";
-        if (hasExited || active.includes(`${node.address}:${node.port}`)) waiting.delete(node);
+        const isActive = !hasExited && active.includes(`${node.address}:${node.port}`);
+        if (hasExited || isActive || running.includes(node)) waiting.delete(node);
         const { engine } = linkOf(links, node.host);
-        const log = hasExited ? await logExcerpt(node, lastRunLines, engine) : [];
-        const cause = uselessIds.find(({ message }) => log.some((line) => message.test(line)));
+        const log = isActive ? [] : await logExcerpt(node, lastRunLines, engine);
+        const cause = uselessIdIn(log);
         if (cause === undefined) continue;
+        waiting.delete(node);
         onProgress(`${node.key} gets a new id, because ${cause.fact}`);
         await docker(["stop", "-t", "1", node.container], { engine });
         await forgetId(plan, node, engine);

@@ -1,5 +1,5 @@
-// Takes the nodes that change hosts out of a running cluster, before Pulumi creates their successors. A node on a dead
-// host leaves in the same way, with less to stop. Each step looks at what runs, so that an interrupted update can go on.
+// Takes the agents that are removed, and the nodes that change hosts, out of a running cluster before Pulumi starts. A node on
+// a dead host leaves in the same way, with less to stop. Each step looks at what runs, so that an interrupted update can go on.
 import { docker, DockerError } from "../engine/docker";
 import { listContainers, liveStates } from "../engine/docker-queries";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
@@ -16,6 +16,8 @@ import { observe } from "../readiness/observe";
 import { waitFor } from "../base/wait";
 import { isServing } from "../readiness/zookeeper-members";
 import { located } from "../inventory/host-addresses";
+import { livingPlan } from "../inventory/deployed";
+import { stopLeavingAgents } from "./leaving-agents";
 import { reachLeavingHosts } from "./leaving-hosts";
 import { hostId } from "../plan/logical-names";
 import { mendEnsemble } from "./ensemble";
@@ -23,6 +25,7 @@ import { resumeNodes } from "./resume";
 import { HostError } from "../engine/ssh/host-error";
 import {
   agentAddresses,
+  earlierAgents,
   formerAgents,
   planVacating,
   type Relocation,
@@ -45,11 +48,27 @@ export async function vacateHosts(change: ClusterChange, work: RetryOptions): Pr
   const leaving = await reachLeavingHosts(before, after.plan);
   if (moves.length + leaving.length + lost.length + readdressed.length > 0)
     return relocate(relocation, leaving, work);
+  await dismissRemovedAgents(relocation, work);
   // On hosts, a colleague's update may have been interrupted, which this machine's record does not show.
   if (before.applied === undefined || !(work.isRetry || after.spec.target.kind === "ssh")) return;
   await relocate(relocation, leaving, work).catch((error: unknown) => {
     // The update may be what repairs a host or its engine.
     if (!(error instanceof HostError || error instanceof DockerError)) throw error;
+  });
+}
+
+/** Asks the masters that the cluster has now, because the update may also change their number. */
+async function dismissRemovedAgents({ before, after }: Relocation, work: StepOptions): Promise<void> {
+  const running = livingPlan(before);
+  const addresses = formerAgents(before, after);
+  if (running === undefined || addresses.length === 0) return;
+  const ids = await stopLeavingAgents(running.hosts, running.readiness, located(after), work);
+  await withHosts(running.hosts, async (links) => {
+    await restart(
+      await markAgentsGone(running.readiness, { addresses, ids }, links, work.signal),
+      links,
+      work,
+    );
   });
 }
 
@@ -61,16 +80,18 @@ async function relocate(
   const { before, readdressed } = relocation;
   const after = located(relocation.after);
   const staying = onlyOn(after, (host) => before.hosts?.includes(hostId(host)) === true);
-  const strays = await Promise.all([...staying.hosts, ...leaving].map((host) => straysOn(host, after)));
+  const hosts = [...staying.hosts, ...leaving];
+  const strays = await Promise.all(hosts.map((host) => straysOn(host, after)));
   const plan = planVacating(relocation, staying.readiness, strays.flat());
   const takeOut = async (links: HostLinks): Promise<void> => {
     await requireVoters(after.cluster, plan, links, work);
+    const ids = await stopLeavingAgents(hosts, (livingPlan(before) ?? after).readiness, after, work);
     await stop(plan.stopsFirst, work);
     await stop(plan.stopsLast, work);
     if (before.applied === undefined) return;
     await mendEnsemble({ plan: after, links, readdressed, ...work });
     await resumeNodes({ ...after, readiness: plan.usable }, links, work);
-    const leader = await markAgentsGone(plan.rest, plan.goneAgents, links, work.signal);
+    const leader = await markAgentsGone(plan.rest, { addresses: plan.goneAgents, ids }, links, work.signal);
     if (!plan.restartsMasters) await restart(leader, links, work);
   };
   await withHosts(plan.rest.hosts, takeOut, work.signal);
@@ -80,15 +101,16 @@ async function relocate(
 }
 
 /**
- * After an update, marks the agents at their old addresses as gone, in case no master led before it.
+ * After an update, marks the ids that no agent has any more as gone. No master may have led before the update, and one
+ * that has restarted does not notice that an agent has returned with a new id.
  * @returns whether it has restarted the leader
  */
 export async function dismissFormerAgents(change: ClusterChange, work: StepOptions): Promise<boolean> {
   const after = located(change.after.plan);
-  const former = formerAgents(change.before?.applied, change.after.plan);
-  if (former.length === 0) return false;
+  if (change.before?.applied === undefined) return false;
+  const former = { addresses: earlierAgents(change.before), inUse: agentAddresses(after) };
   return withHosts(after.hosts, async (links) => {
-    const leader = await markAgentsGone(after.readiness, former, links, work.signal, agentAddresses(after));
+    const leader = await markAgentsGone(after.readiness, former, links, work.signal);
     await restart(leader, links, work);
     return leader !== undefined;
   });

@@ -17,6 +17,7 @@ import type { ClusterPlan } from "../plan/types";
 import { shrinkingAgents } from "../plan/work-dirs";
 import { queryLeader } from "../readiness/ask";
 import { emptyAmong } from "./empty-volumes";
+import { requireNoHiddenReservations } from "./hidden-reservations";
 import { isPidOf } from "../readiness/operator-state";
 
 /** An agent in a master's `/slaves`. */
@@ -84,6 +85,8 @@ export async function outgrownAgents(deployed: Deployed, after: ClusterPlan): Pr
   const shrinking = [plan, deployed.applied].flatMap((one) => (one ? shrinkingAgents(one, after) : []));
   if (plan === undefined || shrinking.length === 0) return [];
   const agents = await agentsOf(plan, plan);
+  const unlisted = shrinking.flatMap(({ key }) => (reservedBy(agents.get(key)) === undefined ? key : []));
+  await requireNoHiddenReservations(plan, unlisted);
   return shrinking.flatMap((agent) =>
     fitsIn(reservedBy(agents.get(agent.key)) ?? [], offeredBy(agent)) ? [] : agent.key,
   );

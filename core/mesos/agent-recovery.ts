@@ -1,5 +1,6 @@
 // What an agent recovers from its work_dir when it starts with other settings.
 import type { Fact } from "./fact";
+import { atLeast, isVersion } from "./versions";
 
 /** A flag on which it depends whether an agent can start again under its id. */
 export interface IdentityFlag extends Fact {
@@ -41,6 +42,41 @@ export const latestAgent: Fact & { readonly path: string } = {
   source: "apache/mesos src/slave/state.cpp, src/slave/paths.cpp",
 };
 
+/** The file in a work_dir that lists the agent's reservations and persistent volumes. */
+export const resourcesCheckpoint: Fact & { readonly path: string } = {
+  path: "meta/resources/resources.info",
+  fact: "every release writes it, and it is missing or empty if nothing is reserved",
+  source: "apache/mesos src/slave/state.cpp, src/slave/paths.cpp",
+};
+
+/** The second copy of that list, which newer releases keep. */
+export const newerCheckpoint: Fact & { readonly since: string; readonly paths: readonly string[] } = {
+  since: "1.8.0-rc1",
+  paths: ["state", "target"].map((end) => `meta/resources/resources_and_operations.${end}`),
+  fact: "an agent that finds this copy ignores resources.info, and an older agent neither updates nor deletes it",
+  source: "apache/mesos src/slave/state.cpp, src/slave/paths.cpp",
+};
+
+export function readsNewerCheckpoint(version: string | undefined): boolean {
+  return isSince(version, newerCheckpoint.since);
+}
+
+/** How a master learns that an agent will not return. */
+export const goneAgents: Fact & { readonly since: string } = {
+  since: "1.5.0-rc1",
+  fact: "the operator API has MARK_AGENT_GONE; before that, only a running agent can unregister, which it does on SIGUSR1",
+  source: "apache/mesos src/master/http.cpp, src/slave/slave.cpp",
+};
+
+export function canMarkAgentsGone(version: string | undefined): boolean {
+  return isSince(version, goneAgents.since);
+}
+
+/** A build without a version, such as one of the main branch, counts as new. */
+function isSince(version: string | undefined, first: string): boolean {
+  return version === undefined || !isVersion(version) || atLeast(version, first);
+}
+
 /** The resources whose amounts an agent measures if its flag leaves them out. */
 export const detectedResources: Fact & { readonly names: readonly string[] } = {
   names: ["cpus", "mem", "disk", "ports"],
@@ -55,6 +91,15 @@ export const recoveryFlags: Fact & { readonly pattern: RegExp } = {
   fact: "an agent recovers its executors through the same containerizer, launcher and isolators, and kills those that do not reconnect in time",
   source: "apache/mesos docs/agent-recovery.md, src/slave/containerizer/mesos/containerizer.cpp",
 };
+
+/** An agent logs one of these once a master has accepted its id (apache/mesos src/slave/slave.cpp). */
+const registration = /\b(?:Re-registered|Registered) with master /;
+
+/** Returns why an agent cannot run with its id, unless its log shows that it has registered since. */
+export function uselessIdIn(log: readonly string[]): Fact | undefined {
+  const since = log.slice(log.findLastIndex((line) => registration.test(line)) + 1);
+  return uselessIds.find(({ message }) => since.some((line) => message.test(line)));
+}
 
 /** The messages with which an agent exits at every start, until it has forgotten its id. */
 export const uselessIds: readonly (Fact & { readonly message: RegExp })[] = [

@@ -2,6 +2,8 @@ import { postAsUser } from "../engine/authorized-get";
 import type { HostLinks } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { askNode, findLeader, queryTarget } from "./ask";
+import { leaderAmong } from "./judge";
+import { observe } from "./observe";
 import { waitFor } from "../base/wait";
 
 /** An agent in a master's `/slaves`. One that has not come back since a failover has no `pid`. */
@@ -15,35 +17,41 @@ interface ListedAgent {
 
 export type ListedAgents = Readonly<Partial<Record<"slaves" | "recovered_slaves", readonly ListedAgent[]>>>;
 
+/** The agents that will not return. An address is `ip:port`. */
+export interface GoneAgents {
+  readonly addresses: readonly string[];
+  readonly ids?: readonly string[];
+  /** The addresses at which an agent stays. Only an id that it has given up is gone. */
+  readonly inUse?: readonly string[];
+}
+
 /** Long enough for the session of a leader that has just been stopped to expire. */
 const electionSeconds = 30;
 
 /**
  * Tells the leader that these agents will not return, so that frameworks replace their tasks now. After a failover, it
  * would otherwise wait ten minutes for them. That is also what happens if this fails, as it does before Mesos 1.5.
- * @param addresses each as `ip:port`
- * @param inUse those at which another agent has registered, which stays
  * @returns the leader, if it still waits for one of them. Only its successor then reports their tasks as gone.
  */
 export async function markAgentsGone(
   plan: ReadinessPlan,
-  addresses: readonly string[],
+  gone: GoneAgents,
   links: HostLinks,
   signal: AbortSignal | undefined,
-  inUse: readonly string[] = [],
 ): Promise<ReadinessNode | undefined> {
-  if (addresses.length === 0 || plan.nodes.every(({ role }) => role !== "master")) return undefined;
+  const masters = { ...plan, nodes: plan.nodes.filter(({ role }) => role === "master") };
+  if (gone.addresses.length + (gone.ids?.length ?? 0) === 0) return undefined;
   const { value } = await waitFor(
     async () => {
-      const leader = await findLeader(plan, links, signal);
+      const seen = await observe(masters, links, signal);
+      if (seen.every(({ container }) => container?.status !== "running"))
+        return { state: "hopeless", value: undefined };
+      const leader = leaderAmong(seen);
       const to = leader && (await queryTarget(leader, links));
       const listed = leader && (await askNode<ListedAgents>(leader, "/slaves", links, signal)).value;
       if (to === undefined || listed === undefined) return { state: "waiting", value: undefined };
-      const { slaves = [], recovered_slaves: recovered = [] } = listed;
       let stillWaits = false;
-      for (const { id, hostname = "", port = 0, pid } of [...slaves, ...recovered]) {
-        const address = pid?.split("@")[1] ?? `${hostname}:${port}`;
-        if (!addresses.includes(address) || (pid !== undefined && inUse.includes(address))) continue;
+      for (const { id, pid } of goneAmong(listed, gone)) {
         const call = { type: "MARK_AGENT_GONE", mark_agent_gone: { agent_id: { value: id } } };
         const answer = await postAsUser(to, "/api/v1", call, signal).catch(() => undefined);
         stillWaits ||= answer?.status === 200 && pid === undefined;
@@ -53,4 +61,32 @@ export async function markAgentsGone(
     { timeoutSeconds: electionSeconds, pauseMilliseconds: 500, signal },
   );
   return value;
+}
+
+/** Picks the agents to mark from the leader's list. */
+export function goneAmong(
+  { slaves = [], recovered_slaves: recovered = [] }: ListedAgents,
+  { addresses, ids = [], inUse = [] }: GoneAgents,
+): ListedAgent[] {
+  const addressOf = ({ hostname = "", port = 0, pid }: ListedAgent): string =>
+    pid?.split("@")[1] ?? `${hostname}:${port}`;
+  return [...slaves, ...recovered].filter((agent) => {
+    const address = addressOf(agent);
+    if (ids.includes(agent.id)) return true;
+    if (!addresses.includes(address)) return false;
+    const hasSuccessor = slaves.some(
+      (other) => other.active === true && other.id !== agent.id && addressOf(other) === address,
+    );
+    return !inUse.includes(address) || (agent.active !== true && hasSuccessor);
+  });
+}
+
+/** Returns the ids of the agents that are connected to the leader, or undefined if no leader lists them. */
+export async function activeAgentIds(
+  plan: ReadinessPlan,
+  links: HostLinks,
+): Promise<ReadonlySet<string> | undefined> {
+  const leader = await findLeader(plan, links);
+  const listed = leader && (await askNode<ListedAgents>(leader, "/slaves", links)).value;
+  return listed?.slaves && new Set(listed.slaves.flatMap(({ id, active }) => (active === false ? [] : id)));
 }

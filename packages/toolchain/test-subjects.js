@@ -116,6 +116,7 @@ const subjects = {
   "core/apps/": [services],
   "core/change/": [...stored, named("up agent-work-dirs accidents library-updates subnet-race costs")],
   "core/change/ensemble": [named("host-swap"), "life"],
+  "core/change/leaving-agents": [named("host-swap"), "life", "previews"],
   "core/change/resume": [named("host-swap"), "life"],
   "core/change/vacate": [named("host-swap"), "life"],
   "core/checks/": [named("host-facts workplace namesakes subnet-race")],

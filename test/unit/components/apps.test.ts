@@ -237,6 +237,18 @@ describe("app deployment", () => {
     );
   });
 
+  it("does not count a task whose agent has left, although Marathon still does", () => {
+    const tasks = ["S1", "S2"].map((slaveId) => ({ id: slaveId, slaveId, startedAt: "2026-01-31" }));
+    const stateWith = (...agents: string[]): AppState =>
+      appState("/a", { instances: 2, tasksRunning: 2, tasks }, undefined, new Set(agents));
+    assert.equal(stateWith("S1", "S2").healthy, true);
+    const { healthy, text } = stateWith("S1");
+    assert.deepEqual(
+      [healthy, text],
+      [false, "/a: 1 of 2 instances run; 1 is on an agent that is down or gone"],
+    );
+  });
+
   it("counts an app scaled to zero as healthy", () => {
     assert.equal(appState("/a", { instances: 0, tasksRunning: 0, deployments: [] }).healthy, true);
     assert.equal(appState("/a", { instances: 1, tasksRunning: 1, deployments: [{}] }).healthy, false);

@@ -3,9 +3,12 @@ import { allRules } from "../../../core/config/compatibility/rules";
 import { aclChanges, enforcedAcls } from "../../../core/mesos/changes/acls";
 import {
   detectedResources,
+  goneAgents,
   identityFlags,
   latestAgent,
+  newerCheckpoint,
   recoveryFlags,
+  resourcesCheckpoint,
 } from "../../../core/mesos/agent-recovery";
 import { marathonStateRows } from "../../../core/mesos/services/marathon-state";
 import { capabilitySource } from "../../../core/mesos/api/capabilities";
@@ -38,6 +41,9 @@ const sources: readonly string[] = [
   ...enforcedAcls,
   ...metrics(),
   ...wireChanges(),
+  goneAgents,
+  newerCheckpoint,
+  resourcesCheckpoint,
   ...recoveryChanges.all(),
   heartbeats,
   ...upgradeRules,

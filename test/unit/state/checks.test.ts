@@ -308,7 +308,13 @@ describe("what a running cluster would lose", () => {
       { name: "cpus", type: "SCALAR", scalar: { value }, reservations: [{ type: "DYNAMIC", role: "r" }] },
     ];
     assert.deepEqual([await outgrownAgents({ plan } as Deployed, plan), asked], [[], []]);
+    stub("core/checks/work-dir", "runInWorkDir", () => Promise.resolve(""));
     assert.deepEqual(await outgrownAgents({ plan } as Deployed, smaller), []);
+    stub("core/checks/work-dir", "runInWorkDir", () => Promise.resolve("reserved"));
+    await assert.rejects(
+      outgrownAgents({ plan } as Deployed, smaller),
+      /nothing changed: no master lists the reservations of agent-1 and agent-2/,
+    );
     leader["/slaves"] = { slaves: [agent("agent-1", cpus(0.5)), agent("agent-2", cpus(1))] };
     assert.deepEqual(await outgrownAgents({ plan } as Deployed, smaller), ["agent-2"]);
     assert.deepEqual(await outgrownAgents({ plan: smaller, applied: plan } as Deployed, smaller), [

@@ -33,6 +33,11 @@ function changeWith(
   return { before, after: { ...prepared, ...after }, diff: { operations } } as unknown as ClusterChange;
 }
 
+function withVersion(version: string): ClusterPlan {
+  const nodes = plan.readiness.nodes.map((node) => ({ ...node, version }));
+  return { ...plan, readiness: { ...plan.readiness, nodes } };
+}
+
 describe("the end of Marathon", () => {
   it("removes only the framework that has its name and its host name", () => {
     const { containers } = preparedCluster(clusterSpec({ marathon: marathon() }), planInputs()).plan;
@@ -98,12 +103,62 @@ describe("on a cluster with a leading master,", () => {
       assert.deepEqual([gone, machine.calls()], [["old"], ["docker restart -t 1 c-master-1"]]);
     });
 
-    it("starts a stopped node only if the last update did not finish", async () => {
-      machine.container("c-agent-1", { status: "exited" });
-      await begin(changeWith());
-      assert.deepEqual(starts(), []);
+    for (const isRetry of [false, true])
+      it(`starts a stopped node ${isRetry ? "in a retry" : "first"}`, async () => {
+        machine.container("c-agent-1", { status: "exited" });
+        await begin(changeWith(), isRetry);
+        assert.deepEqual([gone, starts()], [[], ["docker start c-agent-1"]]);
+      });
+
+    describe("that removes an agent", () => {
+      const without = <T extends { key: string }>(all: readonly T[]): T[] =>
+        all.filter(({ key }) => key !== "agent-2");
+      const readiness = { ...plan.readiness, nodes: without(plan.readiness.nodes) };
+      const smaller = { plan: { ...plan, containers: without(plan.containers), readiness } };
+      beforeEach(() => {
+        machine.container("c-agent-2", { labels: { [LABEL.role]: "agent" } });
+        machine.volume("c-agent-2-work-0a1b");
+      });
+
+      it("stops it, makes it forget its id, and marks it as gone", async () => {
+        await begin(changeWith(smaller));
+        assert.match(
+          machine.calls().join("\n"),
+          /^docker stop c-agent-2\n.* c-agent-2-work.* rm -f meta\/slaves\/latest$/,
+        );
+        assert.deepEqual(gone, ["agent-2"]);
+      });
+
+      it("asks it to unregister if the master is too old to mark it", async () => {
+        await begin(changeWith(smaller, [], withVersion("1.4.3")));
+        assert.deepEqual(starts(), ["docker kill --signal USR1 c-agent-2", "docker stop c-agent-2"]);
+      });
+    });
+
+    for (const [from, to, deletes] of [
+      ["1.7.3", "1.8.1", true],
+      ["1.4.3", "1.7.3", false],
+      ["1.8.1", "1.11.0", false],
+    ] as const)
+      it(`${deletes ? "deletes" : "keeps"} a newer agent's list of volumes if ${from} becomes ${to}`, async () => {
+        machine.container("c-agent-1", { labels: { [LABEL.role]: "agent" } });
+        machine.volume("c-agent-1-work-0a1b");
+        await begin(changeWith({ plan: withVersion(to) }, [], withVersion(from)));
+        assert.equal(/rm -f \S+resources_and_operations\.state/.test(machine.calls().join()), deletes);
+      });
+
+    it("gives a new id to an agent that a master keeps shutting down in its running container", async () => {
+      const line = (text: string): string => `2026-01-31T12:00:00.000000000Z ${text}\n`;
+      const refused = line(
+        "Agent asked to shut down by master@192.0.2.1:5050 because 'Agent has been marked gone'",
+      );
+      listed = { slaves: (listed as { slaves: object[] }).slaves.slice(1) };
+      machine.write("log", refused + line("Registered with master master@192.0.2.1:5050; given agent ID S2"));
       await begin(changeWith(), true);
-      assert.deepEqual([gone, starts()], [[], ["docker start c-agent-1"]]);
+      assert.deepEqual(starts(), []);
+      machine.write("log", refused);
+      await begin(changeWith(), true);
+      assert.deepEqual(starts(), ["docker stop -t 1 c-agent-1", "docker start c-agent-1"]);
     });
 
     it("gives a new id only to a stopped agent whose log shows that its own is useless", async () => {
@@ -162,6 +217,17 @@ describe("on a cluster with a leading master,", () => {
       const change = changeWith({}, [], { ...plan, readiness: { ...plan.readiness, nodes } });
       await assert.rejects(finishUpdate(change, { ...quiet, isRetry: false }), /c is not ready/);
       assert.deepEqual([gone, machine.calls()], [["old"], ["docker restart -t 1 c-master-1"]]);
+    });
+
+    it("marks an agent's old id as gone only once it has returned with a new one", async () => {
+      const old = { id: "old", hostname: agents[0]!.address, port: 5051 };
+      const { slaves } = listed as { slaves: object[] };
+      listed = { slaves: slaves.slice(1), recovered_slaves: [old] };
+      await settleAgents(changeWith(), quiet);
+      assert.deepEqual(gone, []);
+      listed = { slaves, recovered_slaves: [old] };
+      await assert.rejects(settleAgents(changeWith(), quiet), /c is not ready/);
+      assert.deepEqual(gone, ["old"]);
     });
 
     it("checks a program's cluster itself only if the last update did not finish", async () => {

@@ -116,6 +116,13 @@ describe("a running container is a stray", () => {
       first,
       [stray("master-3", { host: first.hosts[0]! })],
     ],
+    [
+      "if it is a surplus agent, even on a host that stays",
+      { ...labelsOf("agent-3"), [LABEL.node]: "agent-4" },
+      third,
+      first,
+      [stray("agent-4", { agent: addressOf("agent-3") })],
+    ],
     ["unless it is surplus on a host that stays", surplus, third, first, []],
     ["unless the plan has it there", labelsOf("master-3"), third, first, []],
     ["unless it is another stack's", { ...labelsOf("master-3"), [LABEL.id]: "ffffffff" }, third, swapped, []],
@@ -160,12 +167,12 @@ describe("before an update,", () => {
     );
   });
 
-  it("agents stop first, then the voters that move, and no surplus voter", () => {
+  it("other containers stop before the voters that move, and no surplus voter stops", () => {
     const { stopsFirst, stopsLast } = vacating(
       {},
-      [...moves, "master-5"].map((key) => stray(key)),
+      [...moves, "db", "master-5"].map((key) => stray(key)),
     );
-    assert.deepEqual([stopsFirst, stopsLast].map(keysOf), ["agent-3", "zookeeper-3 master-3"]);
+    assert.deepEqual([stopsFirst, stopsLast].map(keysOf), ["db", "zookeeper-3 master-3"]);
   });
 
   it("the other nodes of a voter's role must be able to vote", () => {
@@ -222,9 +229,13 @@ describe("before an update,", () => {
 });
 
 describe("after an update,", () => {
-  it("only the agents whose address has changed are dismissed", () => {
-    assert.deepEqual(formerAgents(first, swapped), [addressOf("agent-3")]);
-    assert.deepEqual([formerAgents(first, first), formerAgents(undefined, first)], [[], []]);
+  it("only the agents that have moved or were removed are dismissed", () => {
+    const nodes = first.readiness.nodes.filter(({ key }) => key !== "agent-2");
+    const smaller = { ...first, readiness: { ...first.readiness, nodes } };
+    assert.deepEqual(formerAgents(deployed(first), swapped), [addressOf("agent-3")]);
+    assert.deepEqual(formerAgents(deployed(first), smaller), [addressOf("agent-2")]);
+    assert.deepEqual(formerAgents(deployed(smaller, first), smaller), [addressOf("agent-2")]);
+    assert.deepEqual(formerAgents(deployed(first), first), []);
   });
 
   const change = (operation: string, wanted: string, kind = "container"): object => ({
