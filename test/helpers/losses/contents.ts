@@ -75,6 +75,26 @@ export async function fill(site: Site, known?: readonly Thing[]): Promise<readon
   });
 }
 
+/** Gives the first agent a further persistent volume. */
+export async function addVolume(site: Site): Promise<void> {
+  const things = await observe(site);
+  const nodes = await site.nodes();
+  const { node, mark } = things.find(({ what }) => what === "agent-id")!;
+  const leader = await eventually("a leading master", 120, () => leaderAmong(nodes));
+  await createVolume(
+    nodes.find(({ key }) => key === node)!,
+    mark,
+    leader,
+  );
+}
+
+/** Deploys apps that the cluster's file does not have. */
+export async function addApps(site: Site, ids: readonly string[]): Promise<void> {
+  const marathon = (await site.nodes()).find(({ role }) => role === "marathon")!;
+  await appsOf(marathon);
+  for (const id of ids) await send(marathon, "PUT", `/v2/apps${id}?force=true`, { ...app, id });
+}
+
 function isInstance(thing: Thing, { what, node, volume }: Wanted): boolean {
   const isSameVolume = volume === undefined || thing.volume === volume;
   return thing.what === what && thing.node === node && isSameVolume && thing.app === undefined;

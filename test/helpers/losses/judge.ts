@@ -81,6 +81,8 @@ export function label({ what, volume, node, host, app }: Omit<Thing, "mark">): s
 function announces(loss: Loss, thing: Thing, isInspected: boolean): boolean {
   if (isInspected && loss.what === "persistent-volumes" && loss.volume === undefined) return false;
   const isInZookeeper = thing.what === "marathon-state" || thing.what === "app-scale";
+  const isInMarathon = thing.what === "app-scale" || thing.app !== undefined;
+  if (loss.what === "marathon-state" && isInMarathon) return true;
   return names(loss, thing) || (loss.what === "zookeeper-data" && isInZookeeper);
 }
 

@@ -59,6 +59,17 @@ export async function observe(site: Site): Promise<Thing[]> {
   return found.flat();
 }
 
+/** Lists the ids of the agents that the leader knows or waits for, although no agent has them. */
+export async function ghostAgents(site: Site): Promise<string[]> {
+  const nodes = await site.nodes();
+  type Listed = Partial<Record<"slaves" | "recovered_slaves", { id: string; active?: boolean }[]>>;
+  const { slaves = [], recovered_slaves: recovered = [] } = await eventually("the agents", 120, async () => {
+    const leader = await leaderAmong(nodes);
+    return leader && ask<Listed>(leader, "/master/slaves");
+  });
+  return [...slaves.filter(({ active }) => active !== true), ...recovered].map(({ id }) => id);
+}
+
 export async function leaderAmong(nodes: readonly Node[]): Promise<Node | undefined> {
   for (const master of nodes.filter(({ role }) => role === "master")) {
     const state = await ask<{ pid: string; leader?: string }>(master, "/master/state");

@@ -1,6 +1,6 @@
 // A user's git repository with one cluster, which is either a cluster file or a stack of their own program.
 import assert from "node:assert/strict";
-import { mkdirSync, symlinkSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import type { PreviewReport } from "../../../automation/preview/report";
 import { run } from "../../lab/run";
@@ -14,12 +14,13 @@ import type { Forecast } from "./judge";
 export type Tool = "mesos-matrix up" | "pulumi up";
 
 const program =
-  'const { Cluster, readStackSettings } = require("mesos-matrix");\nnew Cluster("mesos", readStackSettings());\n';
+  'const { Cluster, readStackSettings } = require("mesos-matrix");\nexports.master = new Cluster("mesos", readStackSettings()).leaderUrl;\n';
 
 export class Repository implements Disposable {
   readonly #folder = new Scratch();
   readonly #backend = new Scratch();
   readonly #file: string;
+  #tree = root;
 
   /** @param name the name of the stack, and of its cluster unless the settings give another */
   constructor(
@@ -29,16 +30,24 @@ export class Repository implements Disposable {
     this.#file = tool === "pulumi up" ? `Pulumi.${name}.yaml` : "cluster.yaml";
     this.#git("init", "--quiet");
     if (tool !== "pulumi up") return;
-    const modules = path.join(this.#folder.path, "node_modules");
-    mkdirSync(modules);
-    symlinkSync(root, path.join(modules, "mesos-matrix"));
-    symlinkSync(path.join(root, "node_modules", "@pulumi"), path.join(modules, "@pulumi"));
+    this.use();
     this.addFiles({
       ".gitignore": "node_modules\n",
       "package.json": '{ "main": "index.js" }',
       "Pulumi.yaml": "name: infra\nruntime: { name: nodejs, options: { typescript: false } }\n",
       "index.js": program,
     });
+  }
+
+  /** Runs the next commands with the mesos-matrix in another folder, or with this one again. */
+  use(tree = root): void {
+    this.#tree = tree;
+    if (this.tool !== "pulumi up") return;
+    const modules = path.join(this.#folder.path, "node_modules");
+    rmSync(modules, { recursive: true, force: true });
+    mkdirSync(modules);
+    symlinkSync(tree, path.join(modules, "mesos-matrix"));
+    symlinkSync(path.join(tree, "node_modules", "@pulumi"), path.join(modules, "@pulumi"));
   }
 
   addFiles(files: Readonly<Record<string, string>>): void {
@@ -72,8 +81,12 @@ export class Repository implements Disposable {
   }
 
   async previewAgainstDeployed(): Promise<Forecast> {
-    const subject = this.tool === "pulumi up" ? ["--stack", this.name] : [this.#file];
-    return { ...(await this.#preview(...subject)), isInspected: true };
+    return { ...(await this.#preview(...this.#subject())), isInspected: true };
+  }
+
+  /** Previews the deployed cluster as JSON, with an exit code that shows changes and dangers. */
+  detailedPreview(): Promise<Ended> {
+    return this.#cli("preview", ...this.#subject(), "--json", "--detailed-exitcode");
   }
 
   /** @param flags for `mesos-matrix up` */
@@ -81,6 +94,16 @@ export class Repository implements Disposable {
     return this.tool === "pulumi up"
       ? this.#pulumi("up", ...now)
       : this.#cli("up", this.#file, "--quiet", ...flags);
+  }
+
+  async upWithSavedPlan(): Promise<Ended> {
+    const file = path.join(this.#backend.path, "plan.json");
+    await succeeds(this.#pulumi("preview", "--save-plan", file));
+    return this.#pulumi("up", ...now, "--plan", file);
+  }
+
+  start(): Promise<Ended> {
+    return this.#cli("start", this.name);
   }
 
   destroy(): Promise<Ended> {
@@ -93,13 +116,11 @@ export class Repository implements Disposable {
   }
 
   async #preview(...args: string[]): Promise<Omit<Forecast, "isInspected">> {
-    const report = JSON.parse(await succeeds(this.#cli("preview", ...args, "--json"))) as PreviewReport;
-    assert.ok(report.cluster, "the preview is about a cluster");
-    const { changes } = report.cluster;
-    return {
-      losses: changes.flatMap(({ losses }) => losses),
-      kept: changes.flatMap(({ kept }) => kept),
-    };
+    return forecastOf(JSON.parse(await succeeds(this.#cli("preview", ...args, "--json"))) as PreviewReport);
+  }
+
+  #subject(): string[] {
+    return this.tool === "pulumi up" ? ["--stack", this.name] : [this.#file];
   }
 
   #cli(...args: string[]): Promise<Ended> {
@@ -110,9 +131,9 @@ export class Repository implements Disposable {
     return this.#run(["bin/pulumi", ...args, "--stack", this.name, "--non-interactive"]);
   }
 
-  #run(argv: readonly string[]): Promise<Ended> {
+  #run([program = "", ...args]: readonly string[]): Promise<Ended> {
     const env = { PULUMI_BACKEND_URL: `file://${this.#backend.path}`, PULUMI_CONFIG_PASSPHRASE: "test" };
-    return start(argv, {
+    return start([path.relative(root, path.join(this.#tree, program)), ...args], {
       cwd: this.#folder.path,
       env: { ...env, ...withCompose(), REGISTRY_PASSWORD: robot.password },
       seconds: 900,
@@ -122,4 +143,17 @@ export class Repository implements Disposable {
   #git(...args: string[]): void {
     run("git", "-C", this.#folder.path, "-c", "user.name=test", "-c", "user.email=test@localhost", ...args);
   }
+}
+
+export function forecastOf({ cluster }: PreviewReport): Omit<Forecast, "isInspected"> {
+  assert.ok(cluster, "the preview is about a cluster");
+  return {
+    losses: cluster.changes.flatMap(({ losses }) => losses),
+    kept: cluster.changes.flatMap(({ kept }) => kept),
+  };
+}
+
+/** Finds the warning about deleted data in the output of `pulumi up`. */
+export function dataWarningIn(output: string): string | undefined {
+  return /warning: (?:(?!warning: )[^])*?data-deleted[^]*?(?=\n\s*\n|warning: |$)/.exec(output)?.[0];
 }

@@ -8,7 +8,7 @@ import { type Chain, type Settings, type Step, stepsOf } from "./chain";
 import { fill } from "./contents";
 import { type Fate, fatesOf, type Forecast, label, type Thing, wrongAlarm, wrongPromises } from "./judge";
 import { observe } from "./observer";
-import { Repository } from "./repository";
+import { dataWarningIn, Repository } from "./repository";
 import { Site } from "./site";
 
 /** The external inputs of a chain of edits. */
@@ -105,7 +105,7 @@ class Trial {
     const output = first.stdout + first.stderr;
     if (this.chain.tool === "pulumi up") {
       assert.equal(first.code, 0, output);
-      return /warning: (?:(?!warning: )[^])*?data-deleted[^]*?(?=\n\s*\n|warning: |$)/.exec(output)?.[0];
+      return dataWarningIn(output);
     }
     if (first.code === 0) return undefined;
     assert.ok(first.code === 2 && first.stderr.includes("data-deleted"), output);

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { read } from "../../helpers/docs/pages";
 import { root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { succeeds } from "../../helpers/library-project";
-import { checkOut } from "./released-tree";
+import { checkOut } from "../../helpers/released-tree";
 
 const releases = [
   { release: "459712c7", tag: " @soak" },

@@ -7,7 +7,7 @@ import { docker } from "../../../core/engine/docker";
 import { type Ended, labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { mesos, now } from "../../helpers/team";
 import { succeeds } from "../../lab/workstation";
-import { checkOut } from "./released-tree";
+import { checkOut } from "../../helpers/released-tree";
 
 describe("two stacks with one name that 459712c7 has both tried to create", function () {
   this.timeout(1_200_000);

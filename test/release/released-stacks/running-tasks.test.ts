@@ -6,7 +6,7 @@ import { docker } from "../../../core/engine/docker";
 import { cli, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { addressOf } from "../../helpers/mesos";
 import { Framework, type Json } from "../../helpers/framework";
-import { checkOut } from "./released-tree";
+import { checkOut } from "../../helpers/released-tree";
 
 const release = "8f4ca927";
 

@@ -10,7 +10,7 @@ import { Lab } from "../../lab/lab";
 import { tracesOn, UserSsh } from "../../lab/user-ssh";
 import { succeeds, Workstation } from "../../lab/workstation";
 import { needsLab } from "../../helpers/needs";
-import { checkOut, withOwnState } from "./released-tree";
+import { checkOut, withOwnState } from "../../helpers/released-tree";
 
 const releases = [
   "51ae3a4",

@@ -10,7 +10,7 @@ import { labelled, root, Scratch, start, uniqueName } from "../../helpers/harnes
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { needsClusters, needsLab } from "../../helpers/needs";
-import { checkOut, withOwnState } from "./released-tree";
+import { checkOut, withOwnState } from "../../helpers/released-tree";
 
 const release = "24683eb";
 

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
 import { debian, exampleContainers } from "../../helpers/containers-example";
 import { root, Scratch, start, uniqueName } from "../../helpers/harness";
-import { checkOut } from "./released-tree";
+import { checkOut } from "../../helpers/released-tree";
 
 const release = "12696d20";
 

@@ -4,7 +4,7 @@ import type { CellResult, RunReport } from "../../../automation/report/run-repor
 import { labelled, patient, root, start } from "../../helpers/harness";
 import { succeeds } from "../../helpers/library-project";
 import { Project } from "../../helpers/warm-project";
-import { checkOut } from "./released-tree";
+import { checkOut } from "../../helpers/released-tree";
 
 describe("a warm cluster of 459712c7", () => {
   it("is reused after a reset by either release, and is removed once its image is out of date", async () => {

@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { launchScript } from "../../../core/system/launch";
-import { root, type Scratch } from "../../helpers/harness";
-import { withEnv } from "../../helpers/with-env";
+import { launchScript } from "../../core/system/launch";
+import { root, type Scratch } from "./harness";
+import { withEnv } from "./with-env";
 
 /** Unpacks a released commit into the scratch folder, with this checkout's packages, and returns its path. */
 export function checkOut(commit: string, scratch: Scratch): string {

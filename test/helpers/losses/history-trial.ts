@@ -1,0 +1,178 @@
+// Plays the rounds of history.ts on a real cluster, and holds each preview against what its update then does.
+import assert from "node:assert/strict";
+import type { PreviewReport } from "../../../automation/preview/report";
+import { finish } from "../../lab/run";
+import { succeeds } from "../../lab/workstation";
+import { type Ended, Scratch, uniqueName } from "../harness";
+import { checkOut } from "../released-tree";
+import type { Settings } from "./chain";
+import { addApps, addVolume, fill } from "./contents";
+import { describeRound, failing, filesOf, firstShape, type Round, settingsOf, type Shape } from "./history";
+import { fatesOf, label, type Thing, wrongAlarm, wrongPromises } from "./judge";
+import { ghostAgents, observe } from "./observer";
+import { dataWarningIn, forecastOf, Repository, type Tool } from "./repository";
+import { Site } from "./site";
+
+const lastRelease = "817ba83a";
+
+/** Plays rounds on one cluster, and fails at the first whose preview or update is wrong. */
+export async function playHistory(tool: Tool, rounds: readonly Round[]): Promise<void> {
+  await using history = new History(tool);
+  for (const [i, round] of rounds.entries()) {
+    const began = Date.now();
+    process.stdout.write(`      ${i + 1}. ${describeRound(round)}\n`);
+    await history.play(round);
+    if (process.env.SHOW_LOSSES !== undefined)
+      process.stdout.write(`took ${(Date.now() - began) / 1000} s\n`);
+  }
+}
+
+class History implements AsyncDisposable {
+  readonly #name = uniqueName("history");
+  readonly #site = new Site(this.#name);
+  readonly #scratch = new Scratch();
+  #repository: Repository | undefined;
+  #shape: Shape | undefined;
+  #released: string | undefined;
+
+  constructor(private readonly tool: Tool) {}
+
+  async play(round: Round): Promise<void> {
+    const repository = await this.#deployed(round);
+    const before = await this.#livePast(round, repository);
+    this.#write(repository, round.after);
+    const previewed = await this.#preview(repository);
+    const report = JSON.parse(previewed.stdout) as PreviewReport;
+    const { warning, output } = await this.#update(repository, round, previewed.code === 11);
+    this.#shape = round.after;
+
+    const updated = await observe(this.#site);
+    const ghosts = await ghostAgents(this.#site);
+    // A master keeps listing what an agent has forgotten, until it restarts.
+    await this.#restartMasters();
+    const restarted = await observe(this.#site);
+    const fates = fatesOf(
+      before,
+      fatesOf(updated, restarted).filter(({ isLost }) => !isLost),
+    );
+
+    const forecast = { ...forecastOf(report), isInspected: true };
+    const dangers = report.cluster?.dangers.map(({ id }) => id) ?? [];
+    const alarm = this.tool === "pulumi up" ? dataWarningIn(warning) : warning;
+    const faults = [
+      ...wrongPromises(forecast, fates),
+      ...wrongAlarm(warning.includes("data-deleted") ? alarm : undefined, forecast, fates),
+      ...dangers.filter((id) => !warning.includes(id)).map((id) => `only the preview has the danger ${id}`),
+      ...ghosts.map((id) => `the master still waits for the agent ${id}`),
+    ];
+    const facts = [
+      `lost: ${[...new Set(fates.filter(({ isLost }) => isLost).map(label))].join(", ")}`,
+      `announced: ${forecast.losses.map((loss) => `${label(loss)} (${loss.certainty})`).join(", ")}`,
+    ];
+    if (process.env.SHOW_LOSSES !== undefined) process.stdout.write(`${facts.join("\n")}\n`);
+    if (faults.length > 0) assert.fail([...faults, "", ...facts, output].join("\n"));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    using _scratch = this.#scratch;
+    using _site = this.#site;
+    await this.#destroy();
+  }
+
+  /** Creates the cluster anew, unless the previous round has left it as this one needs it. */
+  async #deployed({ before, past }: Round): Promise<Repository> {
+    if (this.#repository !== undefined && this.#shape === before && past.kind !== "released")
+      return this.#repository;
+    await this.#destroy();
+    const repository = new Repository(this.tool, this.#name);
+    this.#repository = repository;
+    if (past.kind === "released") repository.use((this.#released ??= checkOut(lastRelease, this.#scratch)));
+    this.#write(repository, before);
+    await repository.create();
+    repository.use();
+    return repository;
+  }
+
+  /** Returns what the cluster holds afterwards. */
+  async #livePast({ before, past }: Round, repository: Repository): Promise<readonly Thing[]> {
+    if (past.kind === "failed") {
+      this.#write(repository, past.attempted, failing);
+      const { code, stdout, stderr } = await repository.up("--yes");
+      assert.ok(code !== 0 && (stdout + stderr).includes("broken"), stdout + stderr);
+    }
+    if (past.kind === "rollback") {
+      // The newer Mesos must have written its own record of the volumes.
+      const shapes =
+        before.version === firstShape.version ? [] : [{ ...before, version: firstShape.version }];
+      for (const shape of [...shapes, past.to]) {
+        await fill(this.#site);
+        this.#write(repository, shape);
+        await succeeds(repository.up("--yes"));
+      }
+    }
+    if (past.kind === "by-hand" && before.marathon) await addApps(this.#site, ["/by-hand", "/shop/by-hand"]);
+    if (past.kind === "by-hand" || past.kind === "rollback") await addVolume(this.#site);
+    const things = await fill(this.#site);
+    if (past.kind !== "down") return things;
+    await succeeds(finish(["docker", "stop", "--time", "1", `${this.#name}-${past.node}`]));
+    if (past.restartsMasters) await this.#restartMasters();
+    return things.filter(({ what, node }) => node !== past.node || !what.startsWith("tasks"));
+  }
+
+  /** If the preview is refused, the update must be too. The nodes are then started, as it advises. */
+  async #preview(repository: Repository): Promise<Ended> {
+    const first = await repository.detailedPreview();
+    if ([0, 10, 11].includes(first.code ?? 1)) return first;
+    assert.match(first.stdout + first.stderr, /nothing changed/);
+    await this.#requireRefusal(() => repository.up("--yes"), /nothing changed/);
+    await succeeds(repository.start());
+    const second = await repository.detailedPreview();
+    assert.ok([0, 10, 11].includes(second.code ?? 1), second.stdout + second.stderr);
+    return second;
+  }
+
+  /** Returns the refusal of `mesos-matrix up`, or the output of `pulumi up` with its warnings. */
+  async #update(
+    repository: Repository,
+    { savesPlan }: Round,
+    isDangerous: boolean,
+  ): Promise<{ warning: string; output: string }> {
+    const isStack = this.tool === "pulumi up";
+    const refusal = isStack || !isDangerous ? "" : await this.#requireRefusal(() => repository.up(), /--yes/);
+    const { code, stdout, stderr } = await (isStack && savesPlan
+      ? repository.upWithSavedPlan()
+      : repository.up(...(isDangerous ? ["--yes"] : [])));
+    const output = refusal + stdout + stderr;
+    assert.equal(code, 0, output);
+    return { warning: isStack ? output : refusal, output };
+  }
+
+  async #requireRefusal(up: () => Promise<Ended>, reason: RegExp): Promise<string> {
+    const filter = `label=mesos-matrix.cluster=${this.#name}`;
+    const containers = (): Promise<string> =>
+      succeeds(finish(["docker", "ps", "--all", "--filter", filter, "--format", "{{.ID}} {{.Names}}"]));
+    const earlier = await containers();
+    const { code, stdout, stderr } = await up();
+    assert.notEqual(code, 0, `the update was not refused:\n${stdout}${stderr}`);
+    assert.match(stdout + stderr, reason);
+    assert.equal(await containers(), earlier);
+    return stdout + stderr;
+  }
+
+  async #restartMasters(): Promise<void> {
+    const masters = (await this.#site.nodes()).filter(({ role }) => role === "master");
+    const names = masters.map(({ key }) => `${this.#name}-${key}`);
+    await succeeds(finish(["docker", "restart", "--time", "1", ...names]));
+  }
+
+  #write(repository: Repository, shape: Shape, change = (settings: Settings): Settings => settings): void {
+    repository.addFiles(filesOf(shape));
+    repository.write(change(settingsOf(shape)));
+  }
+
+  async #destroy(): Promise<void> {
+    using repository = this.#repository;
+    this.#repository = undefined;
+    if (repository !== undefined) await succeeds(repository.destroy());
+  }
+}

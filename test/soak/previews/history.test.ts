@@ -1,0 +1,21 @@
+// SEED lists the histories to play, and ROUNDS picks some of their rounds, counted from 1. Both are separated by commas.
+import { randomInt } from "node:crypto";
+import { drawHistory, usualSeeds } from "../../helpers/losses/history";
+import { playHistory } from "../../helpers/losses/history-trial";
+
+const { SEED, ROUNDS } = process.env;
+const seeds = SEED === "new" ? [randomInt(2 ** 31)] : (SEED?.split(",").map(Number) ?? usualSeeds);
+const picked = ROUNDS?.split(",").map(Number);
+
+describe("the previews of a cluster with a history", function () {
+  this.timeout(3_600_000);
+
+  for (const seed of seeds) {
+    const tool = seed % 2 === 1 ? "pulumi up" : "mesos-matrix up";
+    it(`are true for each ${tool} of seed ${seed}`, () =>
+      playHistory(
+        tool,
+        drawHistory(seed).filter((_, i) => picked?.includes(i + 1) ?? true),
+      ));
+  }
+});
