@@ -102,6 +102,8 @@ async function hosts(job: HostsJob, context: JobContext): Promise<UpOutcome> {
   const { makeHostsStack } = await import("./clusters/machines/machines-stack.js");
   const onProgress = (text: string): void => progress("create", text);
   const up = await makeHostsStack(job, { signal, onProgress });
+  // Cells still run on the pool's other machines.
+  if (job.replacement !== undefined) return up;
   if (up.kind === "ready" || !removesAfter(up, false, signal.reason)) return up;
   const { left } = await remove(job.name, {}, context);
   if (left.length === 0) return up;

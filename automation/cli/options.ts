@@ -1,5 +1,6 @@
 import * as path from "node:path";
 import { InvalidArgumentError, Option } from "commander";
+import { projectRule } from "../../core/config/targets/gcp-rules";
 import { nameRule } from "../../core/config/fields/name";
 import { optionError } from "../../core/config/problems/problem";
 import type { Interruption } from "../terminal/interruption";
@@ -70,6 +71,12 @@ export function since(text: string): string {
 /** Parses a cluster's lifetime to seconds. */
 export function ttl(text: string): number {
   return seconds(text, ttlRule);
+}
+
+export function projectId(text: string): string {
+  const fault = projectRule(text);
+  if (fault !== undefined) throw new InvalidArgumentError(fault.message);
+  return text;
 }
 
 /** Validates a Pulumi backend URL, and makes a relative `file://` path absolute. */

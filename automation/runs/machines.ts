@@ -2,7 +2,12 @@ import * as path from "node:path";
 import type { CellSpec, SshTarget } from "../../core/config/spec";
 import { poolKey, type MachinePool } from "../../core/plan/hosts/pools";
 import { keepCluster } from "../../core/inventory/lease";
-import { newOwnership } from "../../core/inventory/ownership";
+import { newIdentity, newOwnership } from "../../core/inventory/ownership";
+import type { PoolOrder } from "../../core/hosts/gcp/hosts-order";
+import { projectOfEnvironment } from "../../core/hosts/gcp/refusals";
+import type { Ownership } from "../../core/plan/inputs";
+import { deletedMachines, keepInProject } from "../clusters/machines/project";
+import { tidyProject } from "./cloud-garbage";
 import { cellName } from "../../core/system/names";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 import { count } from "../../core/base/text";
@@ -15,6 +20,7 @@ export const hostsProgram = path.join(__dirname, "..", "..", "components", "host
 export interface Pool extends MachinePool {
   /** The name of the machines' stack. */
   readonly name: string;
+  readonly ownership: Ownership;
   /** Why the machines could not be created. Undefined on success. */
   readonly failure: string | undefined;
   /** Whether any machine may have been created, and so needs to be removed. */
@@ -31,6 +37,9 @@ export interface PoolOptions {
   readonly giveUp: AbortSignal;
 }
 
+/** A machine with fewer seconds to live would be deleted before it is of any use. */
+const shortestLife = 300;
+
 type CloseOptions = Pick<PoolOptions, "say" | "giveUp">;
 
 /**
@@ -40,15 +49,20 @@ type CloseOptions = Pick<PoolOptions, "say" | "giveUp">;
 export class CloudPools {
   /** The pools that may have machines. */
   readonly #pools = new Set<Pool>();
+  readonly #retired = new Set<Pool>();
   /** The last call for each `poolKey`. */
   readonly #calls = new Map<string, Promise<unknown>>();
+  /** The removal of what earlier runs have left, by project. */
+  readonly #tidied = new Map<string, Promise<void>>();
   #started = 0;
 
   /** Creates the pool, or returns an earlier one that has the same target and meets the needs. */
   ensure(wanted: MachinePool, options: PoolOptions): Promise<Pool> {
     return this.#inTurn(wanted, async () => {
-      const earlier = [...this.#pools].find((pool) => pool.failure === undefined && suffices(pool, wanted));
-      if (earlier !== undefined) return earlier;
+      const earlier = [...this.#pools].find((pool) => !this.#retired.has(pool) && suffices(pool, wanted));
+      if (earlier !== undefined && (await restorePool(earlier, options))) return earlier;
+      await this.#retire(wanted, options);
+      await this.#tidy(wanted, options);
       this.#started++;
       const pool = await makePool(wanted, this.#started === 1 ? "hosts" : `hosts ${this.#started}`, options);
       if (pool.made) this.#pools.add(pool);
@@ -61,8 +75,8 @@ export class CloudPools {
    * @param host the machine's name in the pool's `hosts` output
    * @returns undefined on success, or else the reason
    */
-  replace(pool: Pool, host: string, _options: PoolOptions): Promise<string | undefined> {
-    return this.#inTurn(pool, () => Promise.resolve(`${host} of ${pool.name} cannot be replaced`));
+  replace(pool: Pool, host: string, options: PoolOptions): Promise<string | undefined> {
+    return this.#inTurn(pool, () => replaceMachine(pool, host, options));
   }
 
   /**
@@ -74,6 +88,23 @@ export class CloudPools {
     const pools = [...this.#pools];
     this.#pools.clear();
     return (await Promise.all(pools.map((pool) => (kept ? keepPool : removePool)(pool, options)))).flat();
+  }
+
+  /** Removes an earlier pool of the target, which would only bill. If that fails, `close` tries again. */
+  async #retire({ target }: MachinePool, options: PoolOptions): Promise<void> {
+    for (const pool of [...this.#pools].filter((one) => poolKey(one.target) === poolKey(target))) {
+      this.#retired.add(pool);
+      if ((await removePool(pool, options)).length === 0) this.#pools.delete(pool);
+    }
+  }
+
+  /** This comes before the creation, because what a killed run has left counts against the project's quotas. */
+  async #tidy(wanted: MachinePool, options: PoolOptions): Promise<void> {
+    const project = projectOf(wanted, options);
+    if (project === undefined) return;
+    const tidied = this.#tidied.get(project) ?? tidyProject(project, { ...options, onProgress: options.say });
+    this.#tidied.set(project, tidied);
+    await tidied;
   }
 
   #inTurn<Result>({ target }: MachinePool, call: () => Promise<Result>): Promise<Result> {
@@ -98,8 +129,10 @@ export function onPool(cell: CellSpec, pools: readonly Pool[]): CellSpec | strin
   return { ...cell, cluster: { ...cell.cluster, target: poolTarget } };
 }
 
-function suffices(pool: MachinePool, { target, cgroupV1 }: MachinePool): boolean {
+function suffices(pool: Pool, { target, cgroupV1 }: MachinePool): boolean {
   return (
+    pool.failure === undefined &&
+    secondsLeft(pool) >= shortestLife &&
     poolKey(pool.target) === poolKey(target) &&
     pool.target.count >= target.count &&
     (pool.cgroupV1 || !cgroupV1)
@@ -108,6 +141,8 @@ function suffices(pool: MachinePool, { target, cgroupV1 }: MachinePool): boolean
 
 async function keepPool({ name }: Pool, { say }: CloseOptions): Promise<string[]> {
   await keepCluster(name, {});
+  const warning = await keepInProject(name);
+  if (warning !== undefined) say(warning);
   say(
     `the machines of ${name} are left running for the clusters that were kept\nremove both with: mesos-matrix down ${name}`,
   );
@@ -122,30 +157,55 @@ async function removePool({ name }: Pool, { say, giveUp }: CloseOptions): Promis
   return [...(await delegateRemoval(name, {}, { giveUp, working: say }, ifDied)).left];
 }
 
-async function makePool(
-  { target, cgroupV1 }: MachinePool,
-  words: string,
-  options: PoolOptions,
-): Promise<Pool> {
-  const { matrix, run, program, say, signal, giveUp } = options;
+async function makePool(wanted: MachinePool, words: string, options: PoolOptions): Promise<Pool> {
+  const { matrix, run, say } = options;
+  const { target, cgroupV1 } = wanted;
   const name = cellName(matrix, words, run);
   say(`creating ${count(target.count, "machine")} for the cells of this run: ${name}`);
-  const ownership = newOwnership(
-    { name, ttl: target.ttl, readyTimeout: 0 },
-    { kind: "process", run, cell: words },
-  );
-  const job = { kind: "hosts" as const, name, target, ownership, cgroupV1, program };
-  const worker = startWorker(job, ({ text }) => {
+  const ownership = {
+    ...newOwnership({ name, ttl: target.ttl, readyTimeout: 0 }, { kind: "process", run, cell: words }),
+    creator: newIdentity().creator,
+  };
+  const order = { name, target, cgroupV1, ownership, project: projectOf(wanted, options) };
+  return { ...order, ...(await runJob({ ...order, program: options.program }, options)) };
+}
+
+async function replaceMachine(pool: Pool, host: string, options: PoolOptions): Promise<string | undefined> {
+  const { name, target, cgroupV1, ownership } = pool;
+  // The new machine ends with the others, so that the run bills no longer than it has announced.
+  const ttl = secondsLeft(pool);
+  if (ttl < shortestLife) return `the ttl of its machines ends at ${ownership.expires ?? ""}`;
+  options.say(`replacing the machine ${host} of ${name}`);
+  const order = { name, target, cgroupV1, ownership, program: options.program, replacement: { host, ttl } };
+  return (await runJob(order, options)).failure;
+}
+
+/** Replaces the machines that Google has deleted since the pool was last used. Returns whether it is complete. */
+async function restorePool(pool: Pool, options: PoolOptions): Promise<boolean> {
+  for (const host of await deletedMachines(pool.name, pool.target))
+    if ((await replaceMachine(pool, host, options)) !== undefined) return false;
+  return true;
+}
+
+async function runJob(
+  order: PoolOrder,
+  { say, signal, giveUp }: PoolOptions,
+): Promise<Pick<Pool, "failure" | "made">> {
+  const worker = startWorker({ kind: "hosts", ...order }, ({ text }) => {
     if (text !== "") say(text);
   });
   const end = await withSignalForwarding(worker, { signal, giveUp });
-  if ("died" in end) return { name, target, cgroupV1, failure: end.died, made: true };
-  const ready = end.answer.kind === "ready";
-  return {
-    name,
-    target,
-    cgroupV1,
-    failure: ready || !("message" in end.answer) ? undefined : end.answer.message,
-    made: ready,
-  };
+  if ("died" in end) return { failure: end.died, made: true };
+  return end.answer.kind === "ready"
+    ? { failure: undefined, made: true }
+    : { failure: end.answer.message, made: false };
+}
+
+function secondsLeft({ ownership: { expires = "" } }: Pool): number {
+  return Math.floor((Date.parse(expires) - Date.now()) / 1000);
+}
+
+/** Undefined if the machines come from a test's program rather than from Google. */
+function projectOf({ target }: MachinePool, { program }: PoolOptions): string | undefined {
+  return program === hostsProgram ? (target.project ?? projectOfEnvironment()) : undefined;
 }

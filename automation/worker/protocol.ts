@@ -10,7 +10,7 @@ import type { StackOfCluster } from "../../core/inventory/find-stack";
 import type { Removal, RemoveOptions } from "../clusters/removal/remove-cluster";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
-import type { HostsOrder } from "../../core/hosts/gcp/hosts-order";
+import type { PoolOrder } from "../../core/hosts/gcp/hosts-order";
 import type { UpFailure, UpOutcome } from "../../core/pulumi/up-outcome";
 import type { Build, CellResult } from "../report/report-types.generated";
 import type { Warning } from "../report/warnings";
@@ -87,10 +87,8 @@ export interface UpJob {
 }
 
 /** A worker job that creates Google Cloud machines. To use them, a cluster sets `hostsFrom` to the job's stack. */
-export interface HostsJob extends HostsOrder {
+export interface HostsJob extends PoolOrder {
   readonly kind: "hosts";
-  /** The module that exports `makeHosts`, which declares the machines' resources. */
-  readonly program: string;
 }
 
 export interface DownJob extends RemoveOptions {

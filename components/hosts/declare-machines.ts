@@ -27,14 +27,15 @@ export interface MachineOptions {
  */
 export async function declareMachines(
   resource: string,
-  { name, target, ownership, cgroupV1 }: HostsOrder,
+  { name, target, ownership, cgroupV1, placements }: HostsOrder,
   { parent, adoptUnprefixed = true }: MachineOptions = {},
 ): Promise<GcpHosts> {
   if (target.project === undefined && parent?.getProvider("gcp:compute/instance:Instance") === undefined)
     requireProject();
   // Import Google's SDK lazily, because it is slow to load and most clusters do not need it.
   const { GcpHosts: Hosts } = await import("./gcp-hosts.js");
-  const plan = planGcp(name, target, await sshRanges(target), ownership, cgroupV1);
+  const usual = planGcp(name, target, await sshRanges(target), ownership, cgroupV1);
+  const plan = { ...usual, machines: usual.machines.map((one) => ({ ...one, ...placements?.[one.key] })) };
   await checkProject(plan, target, parent);
   // `prepareCluster` declares the machines without a parent, so add an alias for that URN. Otherwise, Pulumi would
   // replace the machines when a program switches from `prepareCluster` to passing settings directly.

@@ -90,8 +90,9 @@ export class GcpHosts extends pulumi.ComponentResource {
         project: projectOf(value),
         accountId: network.named(plan.account),
         displayName: `machines of ${plan.network}, without any role`,
+        description: network.stamp,
       },
-      names.options("account", { parent: this }),
+      names.options("account", { parent: this, ignoreChanges: ["description"] }),
     );
     this.privateKey = pulumi.secret(login.privateKeyOpenssh);
     this.hosts = plan.machines.map((machine) =>

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { nameOn, type GcpPlan } from "../../core/plan/hosts/gcp";
+import { stampOf, stampText } from "../../core/plan/hosts/gcp-stamp";
 import type { ChildNames } from "../child-names";
 import { type GcpValue, projectOf } from "./gcp-value";
 import { Firewall, Network, Subnetwork } from "../../core/hosts/gcp/google-sdk";
@@ -18,7 +19,15 @@ export interface GcpNetwork {
   readonly firewalls: readonly Firewall[];
   /** Maps a name in the plan to its name in Google Cloud. */
   readonly named: (planned: string) => pulumi.Output<string>;
+  /** The description that lets `gc` recognise a resource. Ignore its changes, because most would cause a replacement. */
+  readonly stamp: pulumi.Output<string | undefined>;
 }
+
+/**
+ * Docker gives every bridge an MTU of 1500. With Google's default of 1460, a container's large packets are dropped
+ * (moby/moby#22297). Machines learn the network's MTU by DHCP: https://docs.cloud.google.com/vpc/docs/mtu
+ */
+const mtu = 1500;
 
 /** Declares a dedicated network for the machines, with its firewall rules. Incoming traffic is denied by default. */
 export function gcpNetwork(
@@ -31,22 +40,33 @@ export function gcpNetwork(
   // existing network keeps its name, even if an earlier release created it without a suffix. All other resource names
   // are derived from the network's name.
   const unique = `${plan.network}-${randomBytes(3).toString("hex")}`;
+  const { ownership } = plan;
+  const stampFor = (name: string): string | undefined => ownership && stampText(stampOf(name, ownership));
   const network = new Network(
     names.name("network"),
-    { project, name: checked?.then(() => unique) ?? unique, autoCreateSubnetworks: false },
-    names.options("network", { parent, ignoreChanges: ["name"] }),
+    {
+      project,
+      name: checked?.then(() => unique) ?? unique,
+      description: stampFor(unique),
+      mtu,
+      autoCreateSubnetworks: false,
+    },
+    // A network of an earlier release keeps its MTU, which cannot change while machines run.
+    names.options("network", { parent, ignoreChanges: ["name", "description", "mtu"] }),
   );
+  const stamp = network.name.apply(stampFor);
   const named: GcpNetwork["named"] = (planned) => network.name.apply((name) => nameOn(name, plan, planned));
   const subnetwork = new Subnetwork(
     names.name("subnetwork"),
     {
       project,
       name: named(plan.subnetwork.name),
+      description: stamp,
       region: value(["region"], ({ region }) => region),
       network: network.id,
       ipCidrRange: plan.subnetwork.range,
     },
-    names.options("subnetwork", { parent }),
+    names.options("subnetwork", { parent, ignoreChanges: ["description"] }),
   );
   const firewalls = plan.firewalls.map(
     ({ key, name, description, sources, allow }) =>
@@ -55,7 +75,7 @@ export function gcpNetwork(
         {
           project,
           name: named(name),
-          description,
+          description: stamp.apply((text) => (text === undefined ? description : `${description}; ${text}`)),
           network: network.id,
           direction: "INGRESS",
           sourceRanges: (key === "ssh" ? sshFrom : undefined) ?? [...sources],
@@ -65,8 +85,8 @@ export function gcpNetwork(
             ...(ports === undefined ? {} : { ports: [...ports] }),
           })),
         },
-        names.options(`firewall-${key}`, { parent }),
+        names.options(`firewall-${key}`, { parent, ignoreChanges: ["description"] }),
       ),
   );
-  return { subnetwork, firewalls, named };
+  return { subnetwork, firewalls, named, stamp };
 }

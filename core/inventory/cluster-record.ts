@@ -26,6 +26,8 @@ export interface ClusterRecord {
    * records up to 0.3.
    */
   readonly engine?: string | undefined;
+  /** The Google Cloud project of a run's machines. Absent in records of earlier releases. */
+  readonly project?: string | undefined;
   /** The backend of the cluster's stack, from `pointerTo`. Absent in records up to 0.6. */
   readonly backend?: string | undefined;
   /** The stack's `organization/project/name`, once the stack has been seen. */
@@ -130,11 +132,12 @@ function withoutPassword({ address, login }: RegistrySpec): RegistrySpec {
 }
 
 /** Records machines that are about to be created for a run's clusters. */
-export function recordPool(name: string, ownership: Ownership): void {
+export function recordPool(name: string, ownership: Ownership, cloudProject?: string): void {
   write({
     schema: 1,
     name,
     target: "gcp",
+    project: cloudProject,
     backend: pointerTo(backendOf(name)),
     hasStack: false,
     mesos: "",
@@ -163,6 +166,12 @@ export function recordStack(name: string, ownership: Ownership, hasStack = true)
 /** Whether the record describes a pool of machines. */
 export function isPool(record: ClusterRecord | undefined): boolean {
   return record !== undefined && !("plan" in record);
+}
+
+/** Whether a cluster is on the cloud machines of a run, and so goes with them. */
+export function isOnRunPool(name: string): boolean {
+  const pool = readRecord(name)?.hostsFrom;
+  return pool !== undefined && isPool(readRecord(pool));
 }
 
 /** Updates a cluster's record. Does nothing if the record does not exist. */

@@ -1,4 +1,8 @@
 import { nameRule } from "../config/fields/name";
+import { list } from "../base/text";
+import type { CloudGroup } from "../plan/hosts/gcp-groups";
+import { isCreatedBy } from "../plan/hosts/gcp-stamp";
+import type { ClusterRecord } from "./cluster-record";
 import type { KnownCluster } from "./known-clusters";
 import { purposeText, type Holder } from "./holds/purpose";
 import type { Unknown } from "../pulumi/stack-state";
@@ -128,6 +132,48 @@ export function judgeConfirmed(
   if (!(judged.remove && isShared && owner === undefined && found.hasSilentHost)) return judged;
   const why = `no host answers, and a colleague may have extended it; to remove it: mesos-matrix down ${name}`;
   return { kind: "unknown", why };
+}
+
+/**
+ * Decides whether to remove resources in Google Cloud without their stack. A run's pool goes once its runner is dead or
+ * it has expired. A lasting cluster goes only once it has expired and has no machine, so that no data is lost.
+ * @param here this machine's record of the group, if any, and the creator that this process would write
+ */
+export function judgeStamped(
+  { name, stamp, resources, strangers }: CloudGroup,
+  here: { readonly record: ClusterRecord | undefined; readonly creator: string | undefined },
+  now: Date,
+  life: (process: string) => Liveness = livenessOf,
+): Decision & { readonly mayBeAbandoned?: true } {
+  const { owner, expires, creator = "an unknown user" } = stamp;
+  const { record } = here;
+  const stays = (why: string): Decision => ({ remove: false, why });
+  const expired = { remove: true, why: `it expired at ${expires ?? ""}` };
+  const isOver = expires !== undefined && Date.parse(expires) <= now.getTime();
+  if (strangers.length > 0)
+    return stays(`its network is also used by ${list(strangers)}, which we did not create`);
+  if (owner === undefined) {
+    if (stamp.isOfProgram === true)
+      return stays(
+        `it belongs to a Pulumi program${stamp.creator === undefined ? "" : ` of ${creator}`}; \`pulumi destroy\` removes it`,
+      );
+    const isEmpty = resources.every(({ kind }) => kind !== "machine");
+    if (isOver && isEmpty && record === undefined) return expired;
+    return stays(`it is a cluster of ${creator}; \`mesos-matrix down ${name}\` removes it, given its stack`);
+  }
+  // Machines that were cloned from one snapshot may share a boot id, and would take each other's processes for dead.
+  const lives = isCreatedBy(stamp, here.creator) ? life(owner) : "elsewhere";
+  const isKept = stamp.kept === true || record?.kept === true || record?.extended !== undefined;
+  if (lives === "lives" && !isKept) return stays(`its runner, process ${pidOf(owner)}, is alive`);
+  if (isOver) return expired;
+  if (isKept) return stays(`it is kept until ${expires ?? "it is removed"}`);
+  if (lives === "dead") return { remove: true, why: `its runner, process ${pidOf(owner)}, is dead` };
+  const remedy =
+    record === undefined ? "" : `; if that run is over, \`mesos-matrix down ${name}\` removes it`;
+  return {
+    ...stays(`a run of ${creator} may use it until ${expires ?? "it is removed"}${remedy}`),
+    mayBeAbandoned: true,
+  };
 }
 
 /** Explains that a cluster stays because a process holds it. */

@@ -52,7 +52,7 @@ function pulumiHome(): string {
 }
 
 /** Looks where Pulumi does: on PATH, and in a folder that has a `.partial` file next to it until it is complete. */
-function isInstalled(name: Plugin): boolean {
+export function isInstalled(name: Plugin): boolean {
   const has = (folder: string): boolean => existsSync(path.join(folder, `pulumi-resource-${name}`));
   const own = path.join(pulumiHome(), "plugins", `resource-${name}-v${pluginVersions[name]}`);
   if (has(own) && !existsSync(`${own}.partial`)) return true;

@@ -1,6 +1,7 @@
 // This module loads Pulumi's SDK, which is slow. Code that only sometimes needs Pulumi should
 // therefore load this module lazily, with `import()`.
 import * as path from "node:path";
+import { pathToFileURL } from "node:url";
 import {
   type EngineEvent,
   LocalWorkspace,
@@ -26,6 +27,7 @@ import { isService } from "./stack-name";
 import { inDefaultOrganization, readStack, requireKnown } from "./stack-state";
 import { concurrentChangeText } from "./up-outcome";
 import { project, type StackState } from "./state";
+import { guardedFolder } from "../system/temp-folders";
 import { addedVariables, environment } from "../engine/own-environment";
 
 /** The `run` method of PulumiCommand, which the SDK's type declarations omit. */
@@ -37,6 +39,9 @@ interface Runner {
 interface Read {
   readonly state: StackState | undefined;
 }
+
+/** No cluster can have this name. */
+const scratchStack = "Scratch";
 
 const commands = new Map<string | undefined, Promise<PulumiCommand>>();
 
@@ -64,7 +69,7 @@ function withShortErrors(found: PulumiCommand): PulumiCommand {
     const start = (): Promise<unknown> => run(args, cwd, env, ...rest);
     const name = path.basename(cwd);
     const cancel = (): Promise<unknown> => run(["cancel", "--yes", "--stack", nameInPulumi(name)], cwd, env);
-    const locks = /^(?:up|refresh|destroy|stack init)\b/.test(args.join(" "));
+    const locks = /^(?:up|refresh|destroy|stack init)\b/.test(args.join(" ")) && !args.includes(scratchStack);
     return (locks ? withStackLock(name, start, cancel) : start()).catch((error: unknown) => {
       throw takeRefusal(args) ?? shortened(error, args);
     });
@@ -162,6 +167,30 @@ export async function openProjectStack({ name, url }: Located, workDir: string):
     name,
     await LocalWorkspace.create({ workDir, pulumiCommand: await pulumiCommand(), envVars }),
   );
+}
+
+/** Calls a function that needs Pulumi's providers, in the preview of an empty stack that is then thrown away. */
+export async function inScratchProgram<Result>(work: () => Promise<Result>): Promise<Result> {
+  using folder = guardedFolder("stack");
+  let result: Promise<Result> | undefined;
+  const program = async (): Promise<void> => {
+    result = work();
+    await result.catch(() => undefined);
+  };
+  const workspace = await LocalWorkspace.create({
+    pulumiCommand: await pulumiCommand(),
+    workDir: folder.path,
+    projectSettings: { name: project, runtime: "nodejs" },
+    envVars: {
+      ...addedVariables(),
+      PULUMI_BACKEND_URL: pathToFileURL(folder.path).href,
+      PULUMI_CONFIG_PASSPHRASE: "the stack stores nothing",
+    },
+    program,
+  });
+  await (await Stack.create(scratchStack, workspace)).preview({ suppressOutputs: true });
+  if (result === undefined) throw new Error("Pulumi did not run the program");
+  return await result;
 }
 
 /** Reads the ownership labels, if any, from the config of a `pulumi up` stack. */

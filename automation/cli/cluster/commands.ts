@@ -10,6 +10,7 @@ import {
   json,
   positive,
   previewFormats,
+  projectId,
   refresh,
   since,
   ttl,
@@ -275,6 +276,11 @@ export function addClusterCommands(root: Command, act: Act): void {
     .description("remove expired clusters, and what crashed runs left behind; show what else takes space")
     .argument("[names...]", "only these clusters (default: all, and temporary folders)")
     .option("--run <id>", "only the clusters of this run")
+    .option(
+      "--project <id>",
+      "only what we created in this Google Cloud project, from any machine",
+      projectId,
+    )
     .option("--images [kinds...]", "instead, remove our unused images")
     .option("--old-runs", "instead, remove runs whose cells all have newer results")
     .option("--out <dir>", "folder of the runs", defaultOut)
@@ -286,6 +292,7 @@ export function addClusterCommands(root: Command, act: Act): void {
       if (options.images !== undefined || options.oldRuns === true) {
         if (names.length > 0 || options.run !== undefined)
           gc.error("error: --images and --old-runs remove no clusters, so give neither names nor --run");
+        if (options.project !== undefined) gc.error("error: --images and --old-runs take no --project");
         return act(async (i) => (await import("./gc-storage.js")).gcStorageCommand(options, i));
       }
       return act(async (i) => (await import("./gc.js")).gcCommand(names.map(checkedName), options, i));

@@ -2,6 +2,7 @@ import { failureMessage } from "../../../core/engine/failure";
 import { clearDrills } from "../../drills/clear";
 import { nameRule } from "../../../core/config/fields/name";
 import { abandonedEntries } from "../../drills/journal";
+import { readRecord } from "../../../core/inventory/cluster-record";
 import { holderReason, judgeGarbage, withoutHolders } from "../../../core/inventory/garbage";
 import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../../core/inventory/holds/hold";
 import { inventory, type KnownCluster, knownOf } from "../../../core/inventory/known-clusters";
@@ -9,6 +10,7 @@ import { removeUnusedLoginFiles } from "../../../core/inventory/login-files";
 import { requireOwnEngine } from "../../../core/inventory/own-engine";
 import { abandonedTempFolders, avoidFullTmpdir, removeTempFolder } from "../../../core/system/temp-folders";
 import { remove } from "./down";
+import { collectProjects } from "./gc-projects";
 import { showStorage, type StorageOptions } from "./gc-storage";
 import type { Interruption } from "../../terminal/interruption";
 import { print, say } from "../messages";
@@ -22,11 +24,13 @@ import type { Unknown } from "../../../core/pulumi/stack-state";
 export interface GcCommandOptions extends StorageOptions {
   /** Only consider the clusters of the run with this id. */
   readonly run?: string;
+  /** Only consider this Google Cloud project. */
+  readonly project?: string;
 }
 
 /** The result of garbage-collecting one cluster or folder. */
 interface Outcome {
-  readonly kind: "cluster" | "folder" | "drill";
+  readonly kind: "cluster" | "cloud" | "folder" | "drill";
   readonly name: string;
   readonly outcome:
     | "removed"
@@ -59,10 +63,21 @@ export async function gcCommand(
   };
   const dry = options.dryRun === true;
   const everything = names.length === 0 && options.run === undefined;
-  const selected = (await inventory()).filter(
-    ({ name, run }) => everything || names.includes(name) || run === options.run,
+  const includes = ({ name, run }: Pick<KnownCluster, "name" | "run">): boolean =>
+    everything || names.includes(name) || run === options.run;
+  const { project } = options;
+  const inCloud = await collectProjects(
+    { project, dryRun: dry, isEverything: everything, includes },
+    interruption,
   );
-  for (const name of names.filter((one) => !selected.some((cluster) => cluster.name === one))) {
+  // What is still recorded here gets its line below.
+  for (const { name, outcome, why } of inCloud)
+    if (project !== undefined || outcome === "could not be removed" || readRecord(name) === undefined)
+      tell({ kind: "cloud", name, outcome, why });
+  if (project !== undefined) return interruption.signal.aborted ? 130 : conclude(done, options);
+  const selected = (await inventory()).filter(includes);
+  const isListed = (name: string): boolean => [...selected, ...inCloud].some((one) => one.name === name);
+  for (const name of names.filter((one) => !isListed(one))) {
     const cluster = await findCluster(name);
     if (cluster.kind === "found") selected.push(knownOf(cluster));
     else if (cluster.kind === "absent") say(`there is no cluster ${name}`);
@@ -93,9 +108,15 @@ export async function gcCommand(
     if (!dry) removeTempFolder(name);
     tell({ kind: "folder", name, outcome: dry ? "would be removed" : "removed", why });
   }
-  if (options.json === true) process.stdout.write(`${JSON.stringify(done, null, 2)}\n`);
-  else if (done.length === 0) say("nothing has expired or was left behind");
+  const code = conclude(done, options);
   if (everything) await showStorage(options);
+  return code;
+}
+
+/** Prints what has not been printed yet, and returns the exit code. */
+function conclude(done: readonly Outcome[], { json }: GcCommandOptions): number {
+  if (json === true) process.stdout.write(`${JSON.stringify(done, null, 2)}\n`);
+  else if (done.length === 0) say("nothing has expired or was left behind");
   return done.some(({ outcome }) => outcome.startsWith("could not")) ? 1 : 0;
 }
 

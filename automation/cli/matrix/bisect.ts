@@ -8,7 +8,7 @@ import { CloudPools } from "../../runs/machines";
 import type { CellResult, RunReport } from "../../report/run-report";
 import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../../terminal/interruption";
-import { answer, say } from "../messages";
+import { answer, say, warn } from "../messages";
 import { widthOf } from "../../terminal/wrap";
 import { warmNote } from "./next-steps";
 import { runWithProgress } from "../../terminal/run-with-progress";
@@ -38,6 +38,7 @@ export async function bisectCommand(
   const isOwn = ({ matrix }: RunReport): boolean => [name, searchName(name)].includes(matrix);
   const cells: CellResult[] = [];
   const cloudPools = new CloudPools();
+  const left: string[] = [];
   const result = await bisect(readConfigText(file), file, {
     good,
     bad,
@@ -56,14 +57,14 @@ export async function bisectCommand(
       return report;
     },
   }).finally(async () => {
-    for (const text of await cloudPools.close(false, { say, giveUp: interruption.giveUp }))
-      say(`could not be removed: ${text}`);
+    left.push(...(await cloudPools.close(false, { say, giveUp: interruption.giveUp })));
+    for (const text of left) warn(`could not be removed: ${text}`);
   });
   // Print a blank line to separate the results table from the progress lines, which look similar.
   if (options.logFormat !== "json") say("");
   answer(options, result, `${bisectionText(result, widthOf(process.stdout))}\n`);
   warmNote(cells).forEach(say);
-  return result.exitCode;
+  return left.length > 0 && result.exitCode === 0 ? 1 : result.exitCode;
 }
 
 /**

@@ -1,63 +1,137 @@
-import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { errorMessage } from "../../../core/base/errors";
+import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
+import { errorMessage, PreconditionError } from "../../../core/base/errors";
+import { valueAt } from "../../../core/base/json";
 import type { MakeHosts } from "../../../components/hosts/declare-machines";
-import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
+import { noMachinesIn, refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
 import { recordPool, recordStack } from "../../../core/inventory/cluster-record";
 import { isPrecondition } from "../../../core/engine/failure";
 import { withoutDeadAgent } from "../../../core/pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../../../core/pulumi/stack";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";
-import type { HostsOrder } from "../../../core/hosts/gcp/hosts-order";
+import { exportState } from "../../../core/pulumi/stack-state";
+import type { StateResource } from "../../../core/pulumi/state";
+import type { PoolOrder } from "../../../core/hosts/gcp/hosts-order";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
-import { subjectOf, typeAndName } from "../../../core/plan/logical-names";
+import { exhaustedZone, placeMachines, type Placements } from "../../../core/plan/hosts/gcp-zones";
+import { scopedName, subjectOf, typeAndName } from "../../../core/plan/logical-names";
+import { refreshAndRepair } from "../removal/deleted-machines";
 
-/** Creates machines in a separate stack. */
-export async function makeHostsStack(
-  job: HostsOrder & { readonly program: string },
-  { signal, onProgress }: { signal: AbortSignal; onProgress: (text: string) => void },
-): Promise<UpOutcome> {
+interface Progress {
+  readonly signal: AbortSignal;
+  readonly onProgress: (text: string) => void;
+}
+
+const instanceType = "gcp:compute/instance:Instance";
+
+/** Creates a run's machines in a separate stack, or replaces one of them. If a zone has none left, it tries the next. */
+export async function makeHostsStack(job: PoolOrder, progress: Progress): Promise<UpOutcome> {
+  const { name, target, ownership, replacement } = job;
   const errors: string[] = [];
   try {
     const { makeHosts } = (await import(job.program)) as { makeHosts: MakeHosts };
-    recordPool(job.name, job.ownership);
-    const { stack } = await openStack(
-      job.name,
-      async () => ({ ...(await makeHosts(job)) }),
-      await withoutDeadAgent(),
-    );
-    recordStack(job.name, job.ownership);
+    let placements: Placements | undefined;
+    if (replacement === undefined) recordPool(name, ownership, job.project);
+    const program = async (): Promise<object> => ({ ...(await makeHosts({ ...job, placements })) });
+    const { stack } = await openStack(name, program, await withoutDeadAgent());
+    recordStack(name, ownership);
     skipOutputs(stack);
-    signal.throwIfAborted();
-    await stack.up({
-      signal,
-      suppressOutputs: true,
-      showSecrets: false,
-      onEvent: (event) => {
-        const text = errorText(event);
-        if (text !== undefined) errors.push(text);
-        const made = machineOf(event);
-        if (made !== undefined) onProgress(made);
-      },
-    });
-    return { kind: "ready" };
+    const lost = replacement && (await refreshMachine(name, replacement.host));
+    for (const exhausted: string[] = []; ;) {
+      const machines = replacement === undefined && exhausted.length === 0 ? [] : await machinesOf(name);
+      // Google may still have a machine that has stopped answering.
+      const hanging = machines.filter(
+        ({ urn, outputs }) => urn === lost?.urn && idOf(outputs) === idOf(lost.outputs),
+      );
+      const staying = placementsOf(machines.filter((one) => !hanging.includes(one)));
+      placements = placeMachines(target, staying, exhausted, replacement?.ttl ?? target.ttl);
+      if (placements === undefined) throw new PreconditionError(noMachinesIn(target, exhausted));
+      try {
+        await update(stack, hanging, errors, progress);
+        return { kind: "ready" };
+      } catch (error) {
+        const zones = [...new Set(errors.map(exhaustedZone))];
+        const further = zones
+          .filter((zone) => zone !== undefined)
+          .filter((zone) => !exhausted.includes(zone));
+        if (further.length === 0 || zones.includes(undefined)) throw error;
+        for (const zone of further) progress.onProgress(`${zone} has no ${target.machineType} machines left`);
+        exhausted.push(...further);
+        errors.length = 0;
+      }
+    }
   } catch (error) {
-    if (error instanceof StackLockedError)
-      return { kind: "locked", message: `another process is creating ${job.name}` };
-    const refusal = refusalOfUpdate(job.target, errors);
-    if (refusal !== undefined) return { kind: "precondition", message: refusal };
-    const thrownMessage = errorMessage(error);
-    const message =
-      errors.length > 0 && !isPrecondition(error) ? [...new Set(errors)].join("\n") : thrownMessage;
-    return { kind: isPrecondition(error) ? "precondition" : "error", message };
+    return failureOf(job, error, errors);
   }
+}
+
+async function update(
+  stack: Stack,
+  replaced: readonly StateResource[],
+  errors: string[],
+  { signal, onProgress }: Progress,
+): Promise<void> {
+  signal.throwIfAborted();
+  await stack.up({
+    signal,
+    replace: replaced.map(({ urn }) => urn),
+    suppressOutputs: true,
+    showSecrets: false,
+    onEvent: (event) => {
+      const text = errorText(event);
+      // "update canceled" is only a consequence of an earlier error.
+      if (text !== undefined && text !== "update canceled") errors.push(text);
+      const made = machineOf(event);
+      if (made !== undefined) onProgress(made);
+    },
+  });
+}
+
+/** Asks Google about one machine, and returns it if it still exists. Other lost machines wait for their own turn. */
+async function refreshMachine(name: string, host: string): Promise<StateResource | undefined> {
+  const { deployment: state } = await exportState(name);
+  await refreshAndRepair({ name, state }, `**:Instance::${scopedName("*", host)}`);
+  return (await machinesOf(name)).find(({ urn }) => typeAndName(urn)[1] === host);
+}
+
+async function machinesOf(name: string): Promise<StateResource[]> {
+  const { resources = [] } = (await exportState(name)).deployment;
+  return resources.filter(({ type }) => type === instanceType);
+}
+
+function idOf(outputs: StateResource["outputs"]): unknown {
+  return outputs?.instanceId;
+}
+
+function placementsOf(machines: readonly StateResource[]): Placements {
+  return Object.fromEntries(
+    machines.map(({ urn, inputs }) => [
+      typeAndName(urn)[1],
+      {
+        zone: String(inputs?.zone),
+        ttl: Number(valueAt(inputs, ["scheduling", "maxRunDuration", "seconds"])),
+      },
+    ]),
+  );
+}
+
+function failureOf({ name, target }: PoolOrder, error: unknown, errors: readonly string[]): UpOutcome {
+  if (error instanceof StackLockedError)
+    return { kind: "locked", message: `another process is creating ${name}` };
+  const refusal = refusalOfUpdate(target, errors);
+  if (refusal !== undefined) return { kind: "precondition", message: refusal };
+  if (isPrecondition(error)) return { kind: "precondition", message: error.message };
+  return {
+    kind: "error",
+    message: errors.length > 0 ? [...new Set(errors)].join("\n") : errorMessage(error),
+  };
 }
 
 /** Returns a progress message if a Pulumi event shows that a machine has been created or prepared. */
 function machineOf({ resOutputsEvent }: EngineEvent): string | undefined {
   const { urn = "", op = "" } = resOutputsEvent?.metadata ?? {};
   const [type, name] = typeAndName(urn);
-  if (op !== "create") return undefined;
-  if (type === "gcp:compute/instance:Instance") return `machine ${name} is created`;
+  if (op !== "create" && op !== "create-replacement") return undefined;
+  if (type === instanceType) return `machine ${name} is created`;
   const machine = subjectOf("machine", name);
   return machine === undefined ? undefined : `machine ${machine} is prepared`;
 }

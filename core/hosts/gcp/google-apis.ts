@@ -1,10 +1,20 @@
 import { download } from "../../images/proxy/download";
 
 /**
- * Calls a Google API method under the project's path. Uses POST if there is a body, and GET otherwise. Throws
- * Google's error message on failure.
+ * Calls a Google API method under the project's path. By default it uses POST if there is a body, and GET otherwise.
+ * @throws GoogleError
  */
-type Call = <Answer>(path: string, body?: object) => Promise<Answer>;
+type Call = <Answer>(path: string, body?: object, method?: "PATCH" | "DELETE") => Promise<Answer>;
+
+/** Google's answer to a request that failed. */
+export class GoogleError extends Error {
+  constructor(
+    message: string,
+    readonly status: number | undefined,
+  ) {
+    super(message);
+  }
+}
 
 export interface GoogleApis {
   readonly project: string;
@@ -22,7 +32,7 @@ const seconds = 15;
 export function googleApis(project: string, accessToken: string): GoogleApis {
   const api =
     (variable: string, usual: string): Call =>
-    async <Answer>(path: string, body?: object) => {
+    async <Answer>(path: string, body?: object, method?: string) => {
       const { [`GOOGLE_${variable}_CUSTOM_ENDPOINT`]: custom = "" } = process.env;
       const address = `${custom === "" ? usual : custom}projects/${project}${path}`;
       const answer = await download(
@@ -30,9 +40,11 @@ export function googleApis(project: string, accessToken: string): GoogleApis {
         `Bearer ${accessToken}`,
         AbortSignal.timeout(seconds * 1000),
         body,
+        method,
       );
       const parsed = JSON.parse(answer.body) as { error?: { message?: string } };
-      if (answer.status !== 200) throw new Error(parsed.error?.message ?? `HTTP ${answer.status}`);
+      if (answer.status !== 200)
+        throw new GoogleError(parsed.error?.message ?? `HTTP ${answer.status}`, answer.status);
       return parsed as Answer;
     };
   return {

@@ -1,4 +1,5 @@
 import type { GcpTargetSpec } from "../../config/spec";
+import type { Placements } from "../../plan/hosts/gcp-zones";
 import type { Ownership } from "../../plan/inputs";
 
 /** A request for machines. */
@@ -9,4 +10,16 @@ export interface HostsOrder {
   readonly ownership: Ownership;
   /** Whether a cluster on these machines needs cgroup v1. Defaults to true. */
   readonly cgroupV1?: boolean;
+  /** Default: the target's zones in turn, and its `ttl`. */
+  readonly placements?: Placements | undefined;
+}
+
+/** A request for the machines of a run. */
+export interface PoolOrder extends HostsOrder {
+  /** The module that exports `makeHosts`, which declares the machines' resources. */
+  readonly program: string;
+  /** The Google Cloud project, for the pool's record. */
+  readonly project?: string | undefined;
+  /** Set if the pool exists, and this machine is lost. `ttl` is the new machine's lifetime in seconds. */
+  readonly replacement?: { readonly host: string; readonly ttl: number };
 }

@@ -8,7 +8,15 @@ import { exceededQuotas, type Quota } from "../../plan/hosts/gcp-quotas";
 import { existingCount } from "../../inventory/resource-history";
 import { providerCredentials } from "./client-config";
 import { googleApis, type GoogleApis } from "./google-apis";
-import { constraints, forbiddenByPolicy, missingRole, overQuota, googleRefusalsIn, roles } from "./refusals";
+import {
+  constraints,
+  forbiddenByPolicy,
+  missingRole,
+  overQuota,
+  googleRefusalsIn,
+  refusalText,
+  roles,
+} from "./refusals";
 
 /**
  * The environment variable that disables the Google Cloud project check when set to `off`. This is useful if
@@ -53,7 +61,7 @@ export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?
 }
 
 function refuse(refusals: readonly string[]): void {
-  if (refusals.length > 0) throw new PreconditionError([...new Set(refusals)].join("\n"));
+  if (refusals.length > 0) throw new PreconditionError(refusalText(refusals));
 }
 
 async function quotaRefusals(

@@ -1,6 +1,8 @@
 // Error messages for requests that Google Cloud refuses. Each message is one sentence, followed by a command
 // that fixes the problem.
-import type { TargetSpec } from "../../config/spec";
+import { list } from "../../base/text";
+import type { GcpTargetSpec, TargetSpec } from "../../config/spec";
+import { exhaustedZone } from "../../plan/hosts/gcp-zones";
 
 const noCredentials =
   "Google Cloud has no valid credentials for you.\n  gcloud auth application-default login";
@@ -50,6 +52,21 @@ export function forbiddenByPolicy(project: string, constraint: string): string {
     `The organisation policy ${constraint} forbids ${constraints[constraint] ?? "these machines"} in project ${project}; a policy administrator can lift it.\n` +
     `  gcloud org-policies reset ${constraint} --project=${project}`
   );
+}
+
+/** Joins refusals into one message. Few users may lift a policy, so it also shows them the other way. */
+export function refusalText(refusals: readonly string[]): string {
+  const otherWay = refusals.some((text) => text.startsWith("The organisation policy"))
+    ? [
+        "If the policy must stay, create your own machines and pass them as ssh hosts: see examples/own-machines.",
+      ]
+    : [];
+  return [...new Set(refusals), ...otherWay].join("\n");
+}
+
+/** Builds the message for zones that are out of machines. */
+export function noMachinesIn({ machineType, spot }: GcpTargetSpec, zones: readonly string[]): string {
+  return `Google has no ${machineType}${spot ? " spot" : ""} machines left in ${list(zones)}.\n  try again later, or change zones:, region: or machineType:`;
 }
 
 /**
@@ -132,11 +149,12 @@ export function googleRefusalsIn(text: string, project: string): string[] {
 export function refusalOfUpdate(target: TargetSpec, errors: readonly string[]): string | undefined {
   if (target.kind !== "gcp") return undefined;
   const project = target.project ?? projectOfEnvironment() ?? "PROJECT";
-  const refusals = errors.map((error) => googleRefusalsIn(error, project));
+  const refusals = errors.map((error) => {
+    const zone = exhaustedZone(error);
+    return zone === undefined ? googleRefusalsIn(error, project) : [noMachinesIn(target, [zone])];
+  });
   const others = errors.filter((_, i) => refusals[i]?.length === 0);
-  return others.length === errors.length
-    ? undefined
-    : [...new Set([...refusals.flat(), ...others])].join("\n");
+  return others.length === errors.length ? undefined : refusalText([...refusals.flat(), ...others]);
 }
 
 /**

@@ -22,11 +22,18 @@ export async function download(
   authorization: string | undefined,
   signal: AbortSignal,
   json?: object,
+  method = json === undefined ? "GET" : "POST",
 ): Promise<Download> {
   const first = new URL(address);
   let url = first;
   for (let redirects = 0; ; redirects++) {
-    const answer = await request(url, url.origin === first.origin ? authorization : undefined, signal, json);
+    const answer = await request(
+      url,
+      url.origin === first.origin ? authorization : undefined,
+      signal,
+      json,
+      method,
+    );
     const { location } = answer.headers;
     if (Math.floor(answer.status / 100) !== 3 || location === undefined || redirects === maxRedirects)
       return answer;
@@ -39,6 +46,7 @@ async function request(
   authorization: string | undefined,
   signal: AbortSignal,
   json: object | undefined,
+  method: string,
 ): Promise<Download> {
   const client = url.protocol === "https:" ? https : http;
   const proxy = proxySettings(process.env);
@@ -50,7 +58,6 @@ async function request(
       ...(json === undefined ? {} : { "content-type": "application/json" }),
     };
     const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-      const method = json === undefined ? "GET" : "POST";
       client
         .request(url, { method, agent, headers, signal }, resolve)
         .on("error", reject)

@@ -23,6 +23,8 @@ export interface GcpPlan {
   /** The machines' network tag, which the firewall rules target. */
   readonly tag: string;
   readonly labels: Readonly<Record<string, string>>;
+  /** What the descriptions of the network, the rules and the account say about their owner. Default: nothing. */
+  readonly ownership?: Ownership;
   readonly machines: readonly GcpMachinePlan[];
   /** Whether new machines reboot once to switch to cgroup v1. Defaults to true. */
   readonly cgroupV1?: boolean;
@@ -52,6 +54,9 @@ export interface GcpMachinePlan {
   /** The machine's lifetime in seconds. */
   readonly ttl: number;
 }
+
+/** The keys of the firewall rules, which end their names. */
+export const firewallKeys = ["ssh", "inside"];
 
 /** The login user on the machines. */
 export const gcpUser = "mesos";
@@ -120,6 +125,7 @@ export function planGcp(
     account: accountId(prefix),
     tag: prefix,
     labels: { ...target.labels, ...ownLabels(name, ownership) },
+    ownership,
     machines: numbers(count).map((n) => ({
       key: `h${n}`,
       name: `${prefix}-h${n}`,
@@ -142,9 +148,15 @@ const namePrefix = "mesos-";
  * Derives a service account id by hashing the network's name. The name itself may be too long, because Google limits
  * the id to 30 characters.
  */
-function accountId(network: string): string {
+export function accountId(network: string): string {
   const hash = createHash("sha256").update(network.slice(namePrefix.length)).digest("hex");
   return `${namePrefix}${hash.slice(0, 16)}`;
+}
+
+/** Returns the name of the cluster or pool that a network was created for, if the network has our prefix and suffix. */
+export function ownerOfNetwork(network: string): string | undefined {
+  const name = /^(.+)-[\da-f]{6}$/.exec(network.slice(namePrefix.length))?.[1];
+  return network.startsWith(namePrefix) ? name : undefined;
 }
 
 /** Maps a name in the plan to its name in Google Cloud, given the actual name of the stack's network. */
@@ -171,7 +183,8 @@ export function machineDescription(target: GcpTargetSpec, n: number): string {
   return [`${ttl} s`, ...kind, ...place].join(", ");
 }
 
-function zoneOf({ zones }: GcpTargetSpec, n: number): string {
+/** Returns the usual zone of the nth machine, counting from 1. */
+export function zoneOf({ zones }: GcpTargetSpec, n: number): string {
   return zones[(n - 1) % zones.length] ?? "";
 }
 

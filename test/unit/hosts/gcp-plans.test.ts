@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
-import { googleRefusalsIn } from "../../../core/hosts/gcp/refusals";
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+import { googleRefusalsIn, refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
 import { asUser, script } from "../../../core/hosts/script";
 import { hostSetups } from "../../../core/plan/host-setups";
 import { billingNote, nameOn, planGcp } from "../../../core/plan/hosts/gcp";
 import { violates } from "../../../core/plan/hosts/gcp-policies";
 import { exceededQuotas } from "../../../core/plan/hosts/gcp-quotas";
 import { machinePools } from "../../../core/plan/hosts/pools";
-import { Scratch } from "../../helpers/harness";
+import { root, Scratch } from "../../helpers/harness";
 import { finish, run } from "../../lab/run";
 import { agentGroup, clusterSpec } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
@@ -171,6 +173,17 @@ describe("Google Cloud error translation", () => {
       assert.deepEqual(others, []);
     });
   }
+
+  it("points once to the example with own machines if policies forbid ours", () => {
+    const errors = ["requireOsLogin", "vmExternalIpAccess"].map(
+      (name) => `Constraint constraints/compute.${name} violated`,
+    );
+    const examples = (refusalOfUpdate(gcpTarget(), errors) ?? "").match(/examples\/[\w-]+/g) ?? [];
+    assert.deepEqual(
+      examples.map((folder) => existsSync(path.join(root, folder, "index.js"))),
+      [true],
+    );
+  });
 
   it("suggests nothing for a transient server error", () => {
     assert.deepEqual(googleRefusalsIn("Error 503: Internal error. Please try again", "p"), []);

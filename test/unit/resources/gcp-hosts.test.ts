@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { GcpHosts } from "../../../components/hosts/gcp-hosts";
 import { hostSchema } from "../../../core/config/targets/target-schema";
 import { planGcp } from "../../../core/plan/hosts/gcp";
+import { parseStamp } from "../../../core/plan/hosts/gcp-stamp";
 import { gcpTarget } from "../gcp-fixtures";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "../../helpers/resource-graph";
 
@@ -95,7 +96,23 @@ describe("GcpHosts", () => {
       names(graph).filter((name) => other.includes(name)),
       [],
     );
-    assert.deepEqual(custom(named("gcp:compute/network:Network", "network")).ignoreChanges, ["name"]);
+    assert.ok(custom(named("gcp:compute/network:Network", "network")).ignoreChanges?.includes("name"));
+  });
+
+  it("stamps what takes no label with its expiry, and leaves the descriptions of an existing stack alone", () => {
+    const unlabelled = graph.filter(({ type }) => type.startsWith("gcp:") && type !== instanceType);
+    const { name } = named("gcp:compute/network:Network", "network").inputs;
+    assert.equal(unlabelled.length, 5);
+    for (const resource of unlabelled) {
+      const { network, expires } = parseStamp(String(resource.inputs.description)) ?? {};
+      assert.deepEqual([network, expires], [name, ownership.expires]);
+      assert.ok(custom(resource).ignoreChanges?.includes("description"));
+    }
+  });
+
+  it("gives only a new network the MTU of Docker's bridges", () => {
+    const network = named("gcp:compute/network:Network", "network");
+    assert.deepEqual([network.inputs.mtu, custom(network).ignoreChanges?.includes("mtu")], [1500, true]);
   });
 
   it("distributes the machines evenly across the zones", () => {

@@ -1,0 +1,64 @@
+import { PreconditionError } from "../../../core/base/errors";
+import type { GcpTargetSpec } from "../../../core/config/spec";
+import { failureMessage } from "../../../core/engine/failure";
+import { type GoogleApis, googleApis } from "../../../core/hosts/gcp/google-apis";
+import { googleRefusalsIn } from "../../../core/hosts/gcp/refusals";
+import { listGroups, stampAsKept } from "../../../core/hosts/gcp/stamped-resources";
+import { readRecord } from "../../../core/inventory/cluster-record";
+import { gcpHosts } from "../../../core/plan/hosts/gcp";
+import type { CloudGroup } from "../../../core/plan/hosts/gcp-groups";
+
+/**
+ * Connects to a Google Cloud project. Pulumi's provider supplies the token, so that the credentials are those with which
+ * we create machines.
+ */
+export async function openProject(project: string): Promise<GoogleApis> {
+  const { inScratchProgram } = await import("../../../core/pulumi/stack.js");
+  const { providerCredentials } = await import("../../../core/hosts/gcp/client-config.js");
+  const { accessToken } = await inScratchProgram(() => providerCredentials());
+  if (accessToken === "")
+    throw new PreconditionError(
+      "Pulumi's Google provider gave no access token\n  gcloud auth application-default login",
+    );
+  return googleApis(project, accessToken);
+}
+
+/** Describes a failed request to Google, with the remedy if we know one. */
+export function googleFailure(error: unknown, project: string): string {
+  return googleRefusalsIn(failureMessage(error), project).join("\n") || failureMessage(error);
+}
+
+/**
+ * Protects a run's machines from a `gc` that lacks this machine's records. It does nothing for other clusters.
+ * @param name the pool, or a cluster on it
+ * @returns a warning if it fails
+ */
+export async function keepInProject(name: string): Promise<string | undefined> {
+  const pool = readRecord(name)?.hostsFrom ?? name;
+  try {
+    const found = await findPool(pool);
+    if (found?.group !== undefined) await stampAsKept(found.google, found.group);
+    return undefined;
+  } catch (error) {
+    const reason = googleFailure(error, readRecord(pool)?.project ?? "PROJECT");
+    return `${pool} could not be marked as kept in Google Cloud, so a gc with another state folder may remove it: ${reason}`;
+  }
+}
+
+/** Lists the keys of a pool's machines that Google has deleted. It is empty if Google cannot be asked. */
+export async function deletedMachines(pool: string, target: GcpTargetSpec): Promise<string[]> {
+  const { group } = (await findPool(pool).catch(() => undefined)) ?? {};
+  return gcpHosts(target)
+    .map(({ name }) => name)
+    .filter((key) => group?.resources.every(({ name }) => name !== `${group.stamp.network}-${key}`));
+}
+
+async function findPool(
+  name: string,
+): Promise<{ google: GoogleApis; group: CloudGroup | undefined } | undefined> {
+  const record = readRecord(name);
+  if (record?.project === undefined) return undefined;
+  const google = await openProject(record.project);
+  const groups = await listGroups(google);
+  return { google, group: groups.find((one) => one.name === name && one.stamp.run === record.ownership.run) };
+}
