@@ -48,7 +48,8 @@ runs:
         key: ${{ steps.plan.outputs.cache-prefix }}
         restore-keys: ${{ steps.plan.outputs.cache-prefix }}
 
-    - shell: bash
+    - id: run
+      shell: bash
       run: exec bash "$GITHUB_ACTION_PATH/packages/toolchain/action/start.sh" run
 
     - id: report
@@ -63,6 +64,11 @@ runs:
         path: ${{ steps.report.outputs.upload }}
         include-hidden-files: true
         overwrite: ${{ steps.plan.outputs.overwrite == 'true' }}
+
+    # The runner kills a cancelled step after ten seconds, which is too soon to delete cloud machines.
+    - if: always() && steps.plan.outcome == 'success' && steps.run.outcome != 'success'
+      shell: bash
+      run: exec bash "$GITHUB_ACTION_PATH/packages/toolchain/action/start.sh" clean
 
     - id: pack
       if: ${{ !cancelled() && steps.plan.outcome == 'success' }}

@@ -8,6 +8,7 @@ const { run } = require("../../../core/launch/run");
 const { savedContents } = require("../cache-archives");
 const { currentKey } = require("../cache-key");
 const { baseCommit } = require("./base");
+const { cleanUp } = require("./clean");
 const { combinePreviews, missingPreview } = require("./comment");
 const { addSummary, rebaseAnnotations, setOutputs, variable, withoutCommands } = require("./github");
 const { digest, planAction, planRefusedPreview, sharesArtifact } = require("./plan");
@@ -183,6 +184,17 @@ function uploadPreview(state) {
   setOutputs({ upload });
 }
 
+/** Removes what a cancelled or killed run has left. */
+async function cleanStep() {
+  const { plan, earlierRuns } = readState();
+  const folder = plan.command === "run" && runFolders(plan).find((one) => !earlierRuns.includes(one));
+  if (!folder) return;
+  const gc = [path.join(root, "bin", "mesos-matrix"), "gc", "--json", `--run=${path.basename(folder)}`];
+  const options = { ...programOptions, cwd: plan.folder };
+  const left = await withoutCommands(() => cleanUp(() => run(gc, options)));
+  if (left !== undefined) publish(describeFailure(left));
+}
+
 /** GitHub never replaces a cache. With the contents in its key, a later job can add what a failed job did not build. */
 async function packStep() {
   await withoutCommands(() => toolchain("cache.js", "save", cache));
@@ -225,8 +237,8 @@ function writeState(state) {
 }
 
 async function main(name = "") {
-  const step = { plan: planStep, run: runStep, report: reportStep, pack: packStep }[name];
-  if (step === undefined) throw new Error("usage: start.sh plan|run|report|pack");
+  const step = { plan: planStep, run: runStep, report: reportStep, clean: cleanStep, pack: packStep }[name];
+  if (step === undefined) throw new Error("usage: start.sh plan|run|report|clean|pack");
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => cancellation.abort());
   await step();
 }

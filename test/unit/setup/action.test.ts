@@ -21,6 +21,10 @@ const { rebaseAnnotations } = load("packages/toolchain/action/github.js") as {
   rebaseAnnotations: (lines: string, folder: string) => string;
 };
 
+const { cleanUp } = load("packages/toolchain/action/clean.js") as {
+  cleanUp: (gc: () => Promise<object>, limits: object) => Promise<string | undefined>;
+};
+
 const defaults = { command: "run", file: "matrix.yaml" };
 const plan = (inputs: Inputs, job: object = {}): ReturnType<typeof planAction> =>
   planAction(
@@ -117,6 +121,19 @@ describe("the GitHub Action", () => {
     for (const name of [":".repeat(100), "test.log"]) machine.write(`run/${name}`, "");
     copyForUpload(machine.make("run"), machine.make("upload"));
     assert.deepEqual(readdirSync(machine.make("upload")), ["test.log"]);
+  });
+
+  it("waits for a cancelled run that is still alive, and names what is left in the end", async () => {
+    const gc =
+      (...rounds: string[]) =>
+      () => {
+        const outcome = rounds.length > 1 ? rounds.shift() : rounds[0];
+        return Promise.resolve({ stdout: JSON.stringify([{ name: "hosts-1", outcome, why: "reason" }]) });
+      };
+    const limits = { seconds: 60, pauseSeconds: 0 };
+    assert.equal(await cleanUp(gc("stays", "stays", "removed"), limits), undefined);
+    assert.match((await cleanUp(gc("stays", "could not be removed"), limits)) ?? "", /hosts-1: reason/);
+    assert.match((await cleanUp(gc("stays"), { ...limits, seconds: 0 })) ?? "", /hosts-1: reason/);
   });
 
   it("reports a command that left no report, in a job with Node 18 and an earlier run", () => {
