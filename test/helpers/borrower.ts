@@ -50,12 +50,16 @@ export class Borrower implements Disposable {
 
   /** Kills the process and all of its descendants, including those in other process groups. */
   killTree(): void {
-    for (const pid of treeOf(this.child.pid!)) send(pid, "SIGKILL");
+    killTree(this.child.pid!);
   }
 
   [Symbol.dispose](): void {
     if (!this.child.stdout.closed) this.signalGroup("SIGKILL");
   }
+}
+
+export function killTree(top: number): void {
+  for (const pid of treeOf(top)) send(pid, "SIGKILL");
 }
 
 function send(pid: number, signal: NodeJS.Signals): void {

@@ -20,10 +20,10 @@ export class Machine {
   constructor(
     readonly name: string,
     readonly vpc: Vpc,
-    { internal, tags }: Pick<Port, "internal" | "tags">,
+    { internal, ...port }: Pick<Port, "internal" | "tags" | "isPrivate">,
   ) {
     const n = ++machines;
-    this.port = { device: `m${n}`, internal, external: `198.51.100.${n}`, tags };
+    this.port = { device: `m${n}`, internal, external: `198.51.100.${n}`, ...port };
     this.#namespace = `${vpc.router}-m${n}`;
     const network = {
       address: () => internal,
@@ -68,7 +68,8 @@ export class Machine {
     );
     ip("link", "set", "lo", "up");
     ip("addr", "add", `${this.port.internal}/32`, "dev", "ens4");
-    ip("link", "set", "ens4", "up");
+    // A real machine learns the MTU by DHCP.
+    ip("link", "set", "ens4", "mtu", String(this.vpc.mtu), "up");
     ip("route", "add", "default", "via", gateway, "dev", "ens4", "onlink");
     this.vpc.attach(this.port);
     return this.#namespace;

@@ -25,7 +25,7 @@ const refusals: Readonly<Record<string, readonly [Restrictions, RegExp]>> = {
   ],
   "an organisation policy": [
     { constraints: ["compute.vmExternalIpAccess"] },
-    /^The organisation policy compute\.vmExternalIpAccess forbids .*\n {2}gcloud org-policies reset compute\.vmExternalIpAccess /m,
+    /^The organisation policy compute\.vmExternalIpAccess forbids .*\n {2}gcloud org-policies reset compute\.vmExternalIpAccess .*\n.*examples\/own-machines/m,
   ],
 };
 

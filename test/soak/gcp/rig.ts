@@ -5,7 +5,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { type Ended, type Running, start } from "../../helpers/harness";
 import { deleteInstance, type Instance } from "./api/instances";
-import { projectId, region } from "./api/project";
+import { pathOf, projectId, region } from "./api/project";
 import { LocalApi } from "./api/server";
 import { serveGuests } from "./guest";
 import { pulumiEnvironment, tools } from "./tools";
@@ -71,7 +71,10 @@ export class Rig {
   }
 
   #guestAt(address: string): { name: string; attributes: Record<string, string> } | undefined {
-    const found = this.instances.find((one) => externalAddress(one) === address);
+    const { machines } = this.api.project;
+    const found = this.instances.find(
+      ({ selfLink }) => machines.get(pathOf(selfLink))?.port.external === address,
+    );
     const items = found?.metadata.items ?? [];
     return (
       found && {
@@ -129,7 +132,7 @@ export async function exits(expected: number, program: Promise<Ended>): Promise<
 }
 
 export const externalAddress = ({ networkInterfaces }: Instance): string =>
-  networkInterfaces[0]?.accessConfigs[0]?.natIP ?? "";
+  networkInterfaces[0]?.accessConfigs?.[0]?.natIP ?? "";
 
 /** Tries to connect, and returns whether the connection was accepted, refused, or dropped by a firewall. */
 export function probe(

@@ -17,6 +17,7 @@ export const gateway = "10.201.0.1";
 /** A firewall rule in the API's format. */
 export interface FirewallRule {
   readonly sourceRanges?: readonly string[];
+  readonly sourceTags?: readonly string[];
   readonly targetTags?: readonly string[];
   readonly allowed?: readonly { readonly IPProtocol: string; readonly ports?: readonly string[] }[];
 }
@@ -28,6 +29,8 @@ export interface Port {
   readonly internal: string;
   readonly external: string;
   readonly tags: readonly string[];
+  /** Whether `external` serves only the machine's own connections, as with Cloud NAT. */
+  readonly isPrivate?: boolean;
 }
 
 /**
@@ -60,7 +63,7 @@ export class Vpc {
   readonly #ports = new Set<Port>();
   #rules: readonly FirewallRule[] = [];
 
-  constructor() {
+  constructor(readonly mtu = 1460) {
     const [link, transit] = [`vpc${this.#n}`, `100.64.${this.#n}`];
     run("ip", "netns", "add", this.router);
     run("ip", "link", "add", link, "type", "veth", "peer", "name", "uplink", "netns", this.router);
@@ -79,7 +82,7 @@ export class Vpc {
   /** Adds routes to a machine whose network device is already in the router's namespace. */
   attach(port: Port): void {
     this.ip("addr", "add", `${gateway}/32`, "dev", port.device);
-    this.ip("link", "set", port.device, "up");
+    this.ip("link", "set", port.device, "mtu", String(this.mtu), "up");
     this.ip("route", "add", `${port.internal}/32`, "dev", port.device);
     run("ip", "route", "add", `${port.external}/32`, "via", `100.64.${this.#n}.2`, "src", addresses.user);
     this.#ports.add(port);
@@ -99,10 +102,10 @@ export class Vpc {
       ...["*filter", ":FORWARD DROP [0:0]"],
       "-A FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT",
       "-A FORWARD -o uplink -j ACCEPT",
-      ...ports.flatMap((port) => rules.flatMap((rule) => accepted(rule, port))),
+      ...ports.flatMap((port) => rules.flatMap((rule) => accepted(rule, port, ports))),
       ...["COMMIT", "*nat"],
-      ...ports.flatMap(({ internal, external }) => [
-        `-A PREROUTING -d ${external} -j DNAT --to-destination ${internal}`,
+      ...ports.flatMap(({ internal, external, isPrivate = false }) => [
+        ...(isPrivate ? [] : [`-A PREROUTING -d ${external} -j DNAT --to-destination ${internal}`]),
         `-A POSTROUTING -s ${internal} -o uplink -j SNAT --to-source ${external}`,
       ]),
       "COMMIT\n",
@@ -115,14 +118,16 @@ export class Vpc {
   }
 }
 
-function accepted({ sourceRanges = [], targetTags, allowed = [] }: FirewallRule, port: Port): string[] {
+function accepted(rule: FirewallRule, port: Port, all: readonly Port[]): string[] {
+  const { sourceRanges = [], sourceTags = [], targetTags, allowed = [] } = rule;
+  const tagged = all.filter(({ tags }) => tags.some((tag) => sourceTags.includes(tag)));
   if (targetTags?.some((tag) => port.tags.includes(tag)) === false) return [];
   const matches = allowed.flatMap(({ IPProtocol, ports = [] }) =>
     ports.length === 0
       ? [`-p ${IPProtocol}`]
       : ports.map((range) => `-p ${IPProtocol} --dport ${range.replace("-", ":")}`),
   );
-  return sourceRanges.flatMap((source) =>
+  return [...sourceRanges, ...tagged.map(({ internal }) => internal)].flatMap((source) =>
     matches.map((match) => `-A FORWARD -s ${source} -d ${port.internal} ${match} -j ACCEPT`),
   );
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../../core/base/collections";
 import { Vpc } from "../vpc";
 import { alreadyExists, ApiError, inUse, notFound, violated } from "./errors";
 import { cpusInUse, cpusOf, createInstance, deleteInstance, type Instance } from "./instances";
@@ -16,6 +17,17 @@ import {
 
 /** The page size is small so that every list has several pages. */
 const pageSize = 2;
+
+function page(
+  items: readonly Resource[],
+  query: URLSearchParams,
+): { items: Resource[]; nextPageToken?: string } {
+  const end = Number(query.get("pageToken") ?? 0) + pageSize;
+  return {
+    items: items.slice(end - pageSize, end),
+    ...(end < items.length ? { nextPageToken: String(end) } : {}),
+  };
+}
 
 /** Implements the Compute Engine methods that the provider and mesos-matrix call, keyed by method id. */
 export function computeHandlers(project: Project): Handlers {
@@ -90,14 +102,21 @@ export function computeHandlers(project: Project): Handlers {
   const get = ({ path }: Call): Resource => project.get(path);
   const list = ({ path, query }: Call): object => {
     const items = [...resources].filter(([one]) => parentOf(one) === path).map(([, one]) => one);
-    const end = Number(query.get("pageToken") ?? 0) + pageSize;
-    return {
-      items: items.slice(end - pageSize, end),
-      ...(end < items.length ? { nextPageToken: String(end) } : {}),
-    };
+    return page(items, query);
+  };
+
+  const aggregatedList = ({ path, query }: Call): object => {
+    const collection = nameOf(path);
+    const { items, ...more } = page(project.all(collection), query);
+    const scopes = groupBy(items, ({ selfLink }) => pathOf(selfLink).split("/").slice(2, 4).join("/"));
+    const empty = { "zones/us-east1-b": { warning: { code: "NO_RESULTS_ON_PAGE" } } };
+    const found = [...scopes].map(([scope, all]) => [scope, { [collection]: all }] as const);
+    return { items: { ...empty, ...Object.fromEntries(found) }, ...more };
   };
 
   return {
+    "compute.instances.aggregatedList": aggregatedList,
+    "compute.subnetworks.aggregatedList": aggregatedList,
     ...Object.fromEntries(
       ["networks", "subnetworks", "firewalls", "instances", "disks"].flatMap((collection) => [
         [`compute.${collection}.get`, get],
@@ -128,8 +147,9 @@ export function computeHandlers(project: Project): Handlers {
         : Promise.reject(notFound(path)),
 
     "compute.networks.insert": insert((path, body) => {
-      resources.set(path, { ...body, ...identity(path), routingConfig: { routingMode: "REGIONAL" } });
-      vpcs.set(path, new Vpc());
+      const mtu = Number(body.mtu ?? 1460);
+      resources.set(path, { ...body, ...identity(path), mtu, routingConfig: { routingMode: "REGIONAL" } });
+      vpcs.set(path, new Vpc(mtu));
     }),
     "compute.networks.delete": remove((path) => {
       vpcs.get(path)?.remove();

@@ -68,6 +68,13 @@ export const denied = (permission: string, path: string): ApiError =>
 export const quotaExceeded = (metric: string, limit: number, region: string): ApiError =>
   new ApiError(403, "QUOTA_EXCEEDED", `Quota '${metric}' exceeded.  Limit: ${limit}.0 in region ${region}.`);
 
+export const stockOut = (zone: string): ApiError =>
+  new ApiError(
+    503,
+    "ZONE_RESOURCE_POOL_EXHAUSTED",
+    `The zone '${zone}' does not have enough resources available to fulfill the request.  Try a different zone, or try again later.`,
+  );
+
 export const violated = (constraint: string, project: string): ApiError =>
   constraint.startsWith("iam.")
     ? new ApiError(400, "failedPrecondition", "Service account creation is not allowed on this project.", {

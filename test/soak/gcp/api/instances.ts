@@ -1,5 +1,5 @@
 import { Machine } from "../machine";
-import { quotaExceeded } from "./errors";
+import { quotaExceeded, stockOut } from "./errors";
 import { identity, linkTo, nameOf, parentOf, pathOf, type Project, region, type Resource } from "./project";
 
 /** The instance fields that the fake API uses. */
@@ -10,18 +10,18 @@ export interface Instance extends Resource {
   readonly machineType: string;
   readonly tags: { readonly items?: string[] };
   readonly metadata: { readonly items?: { key: string; value: string }[] };
-  readonly serviceAccounts: { email: string }[];
+  readonly serviceAccounts?: { email: string }[];
   readonly disks: {
-    initializeParams: { sourceImage: string; diskSizeGb: string; diskType: string; labels: object };
+    initializeParams: { sourceImage: string; diskSizeGb: string; diskType?: string; labels: object };
   }[];
   readonly networkInterfaces: {
     subnetwork: string;
-    networkIP: string;
-    accessConfigs: { natIP?: string }[];
+    networkIP?: string;
+    accessConfigs?: { natIP?: string }[];
   }[];
 }
 
-export const cpusOf = (machineType: string): number => Number(machineType.split("-").at(-1));
+export const cpusOf = (machineType: string): number => Number(machineType.split("-").at(-1)) || 2;
 
 export const cpusInUse = (project: Project): number =>
   (project.all("instances") as Instance[]).reduce((sum, { machineType }) => sum + cpusOf(machineType), 0);
@@ -29,20 +29,28 @@ export const cpusInUse = (project: Project): number =>
 /** Creates an instance with a boot disk, and starts the instance. */
 export async function createInstance(project: Project, path: string, asked: Instance): Promise<void> {
   await project.slowInstances;
-  const { cpuQuota = Infinity } = project.restrictions;
+  const { cpuQuota = Infinity, exhaustedZones = [] } = project.restrictions;
+  if (exhaustedZones.includes(nameOf(parentOf(parentOf(path))))) throw stockOut(parentOf(parentOf(path)));
   if (cpusInUse(project) + cpusOf(asked.machineType) > cpuQuota)
     throw quotaExceeded("CPUS", cpuQuota, region);
   const [[card], [boot]] = [asked.networkInterfaces, asked.disks];
-  for (const { email } of asked.serviceAccounts)
+  for (const { email } of asked.serviceAccounts ?? [])
     project.get(`${path.split("/zones/")[0] ?? ""}/serviceAccounts/${email}`);
   const { network } = project.get(card?.subnetwork ?? "");
   const vpc = project.vpcs.get(pathOf(network));
   if (card === undefined || boot === undefined || vpc === undefined) throw new Error(`${path} is incomplete`);
 
-  const machine = new Machine(asked.name, vpc, { internal: card.networkIP, tags: asked.tags.items ?? [] });
+  const { networkIP = `10.201.0.${100 + project.machines.size}`, accessConfigs = [] } = card;
+  const port = { internal: networkIP, tags: asked.tags.items ?? [], isPrivate: accessConfigs.length === 0 };
+  const machine = new Machine(asked.name, vpc, port);
   const [zone, disk] = [linkTo(parentOf(parentOf(path))), diskOf(path)];
   const { initializeParams, ...attached } = boot;
-  const { sourceImage, diskSizeGb, diskType, labels } = initializeParams;
+  const {
+    sourceImage,
+    diskSizeGb,
+    diskType = `${parentOf(parentOf(path))}/diskTypes/pd-standard`,
+    labels,
+  } = initializeParams;
   project.resources.set(disk, {
     ...{ ...identity(disk), zone, labels, sizeGb: diskSizeGb, type: linkTo(diskType) },
     sourceImage: linkTo(sourceImage.replace(/family\/(.*)/, "$1-bookworm-v20260101")),
@@ -58,8 +66,15 @@ export async function createInstance(project: Project, path: string, asked: Inst
     ],
     networkInterfaces: [
       {
-        ...{ ...card, name: "nic0", network, subnetwork: linkTo(card.subnetwork), stackType: "IPV4_ONLY" },
-        accessConfigs: card.accessConfigs.map((one) => ({
+        ...{
+          ...card,
+          networkIP,
+          name: "nic0",
+          network,
+          subnetwork: linkTo(card.subnetwork),
+          stackType: "IPV4_ONLY",
+        },
+        accessConfigs: accessConfigs.map((one) => ({
           ...one,
           natIP: machine.port.external,
           networkTier: "PREMIUM",

@@ -27,6 +27,7 @@ export interface Restrictions {
   readonly deniedPermissions?: readonly string[];
   readonly constraints?: readonly string[];
   readonly cpuQuota?: number;
+  readonly exhaustedZones?: readonly string[];
 }
 
 /** The state of the fake Google Cloud project. */
