@@ -19,6 +19,7 @@ import type { MachineOptions } from "./hosts/declare-machines";
 import { gcpConnections } from "./hosts/gcp-connections";
 import type { GcpHosts } from "./hosts/gcp-hosts";
 import { outputOf } from "./known-value";
+import { type MasterTurns, masterTurns } from "./nodes/master-turns";
 import { withKeyRemoval } from "./removal-commands";
 import type { ClusterInfrastructureArgs } from "./infrastructure";
 import type { ProgramUpdate } from "./update-start";
@@ -40,6 +41,8 @@ export interface MesosClusterArgs extends ClusterInfrastructureArgs {
 export interface ResourceArgs extends MesosClusterArgs {
   /** Whether a diff shows only a digest of the readiness check. Default: false. */
   readonly shortDiff?: boolean;
+  /** Set if this update replaces the masters one at a time. */
+  readonly masterTurns?: MasterTurns | undefined;
   /** The machines that were declared for `target: gcp`. */
   readonly machines?: GcpHosts | undefined;
 }
@@ -78,11 +81,12 @@ export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptio
     hosts: own !== undefined && leavesFiles ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
     delivery: { cluster: spec.name, registry: registryOf(spec.registry) },
     machines,
+    masterTurns: masterTurns(prepared),
   };
 }
 
 /** Reads the user's secrets and files, in the form that the cluster's containers get them. */
-export async function contentsFor(prepared: PreparedCluster): Promise<ReturnType<typeof readContents>> {
+async function contentsFor(prepared: PreparedCluster): Promise<ReturnType<typeof readContents>> {
   const { secrets, files } = readContents(contentsOf(prepared.spec));
   // A cell without secrets need not wait for its state.
   const remains = Object.keys(secrets).length === 0 ? undefined : await readRemains(prepared.spec.name);

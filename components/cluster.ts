@@ -177,7 +177,7 @@ export function declareCluster(
     { servers: withRole(plan, "zookeeper"), infrastructure },
     child("zookeeper"),
   );
-  const masters = nodes("master");
+  const masters = declareNodes("master", plan, infrastructure, parent, args.masterTurns);
   const agents = nodes("agent");
 
   // The services, and the user's own containers.

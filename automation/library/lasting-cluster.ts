@@ -8,6 +8,7 @@ import { ConfigError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/base/errors";
 import { type Danger, type DangerId, dangers as allDangers } from "../../core/mesos/dangers";
+import { unconfirmedDangers } from "../../core/plan/changes/dangers";
 import type { Change } from "../../core/plan/changes/types";
 import { type Endpoints, urlOf } from "../clusters/access/endpoints";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
@@ -145,11 +146,11 @@ export async function previewCluster(
   const file = typeof cluster === "string" ? cluster : spec.name;
   const refresh = options.refreshImages === true;
   const report = await previewInChild({ spec, file, refresh }, scriptCaller(options));
-  const { changes = [], dangers = [], tasksAtRisk = [] } = report.cluster ?? {};
+  const { changes = [] } = report.cluster ?? {};
   return {
     name: spec.name,
     changes,
-    dangers: unconfirmed(spec, dangers, tasksAtRisk),
+    dangers: unconfirmedDangers(spec, changes),
     doubts: report.doubts,
     text: textPreview(report),
     markdown: markdownPreview(report),
@@ -179,8 +180,7 @@ export async function upCluster(cluster: ClusterSource, options: UpOptions = {})
     caller,
   );
   const { change } = planned;
-  const dangers = unconfirmed(spec, change.dangers, change.tasksAtRisk);
-  if (dangers.length > 0) throw new DangerError(spec.name, dangers);
+  if (change.dangers.length > 0) throw new DangerError(spec.name, change.dangers);
   const { up, prepared } = await applyUp(planned, caller);
   if (up.kind === "ready") {
     const endpoints = await readyEndpoints(prepared, up.leader);
@@ -249,14 +249,4 @@ function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): 
   checkArgument(call, "options", options, upOptions);
   options.signal?.throwIfAborted();
   return { ...spec, confirm: [...spec.confirm, ...(options.confirm ?? [])] };
-}
-
-/** Tasks can be lost even if no agent is replaced. `mesos-matrix up` asks for `tasks-lost` then, too. */
-function unconfirmed(
-  { confirm }: ClusterSpec,
-  found: readonly Danger[],
-  tasksAtRisk: readonly string[],
-): Danger[] {
-  const ids = [...found.map(({ id }) => id), ...(tasksAtRisk.length > 0 ? ["tasks-lost"] : [])];
-  return allDangers().filter(({ id }) => ids.includes(id) && !confirm.includes(id));
 }

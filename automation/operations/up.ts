@@ -5,6 +5,8 @@ import type { ClusterChange, PreparedCluster } from "../../core/plan/cluster-cha
 import { engineFacts } from "../../core/checks/engine-review";
 import { pullOnHosts, restartOutdatedApps } from "../../core/change/app-images";
 import { planChange } from "../../core/change/change";
+import { acceptedLosses } from "../../core/change/danger-text";
+import { deletionsOf } from "../../core/plan/guards/deletions";
 import { prepareLibmesos } from "../../core/checks/libmesos";
 import type { StageOptions } from "../clusters/update/in-stages";
 import { proveAgain } from "../clusters/update/prove-again";
@@ -96,10 +98,12 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
   return { spec, request, change, keep, isTemporary, libmesos };
 }
 
-/** Applies the change, whatever its dangers, and waits until the cluster is ready. */
+/** Applies the change, whatever its dangers, and waits until the cluster is ready. It deletes nothing beyond its losses. */
 export async function applyUp(planned: PlannedUp, caller: Caller): Promise<AppliedUp> {
   const { signal, say, working } = caller;
-  const { spec, request, change, keep } = planned;
+  const { spec, request, keep } = planned;
+  const guarded = acceptLosses(planned.change, caller);
+  const change = guarded(planned.change);
   const existing = change.before?.ownership;
   await installPlugins([spec.target.kind], { say, signal });
   const hasAppsToRefresh = request.refreshImages === true && change.after.plan.apps.length > 0;
@@ -112,7 +116,7 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   // As in a cell, a new cluster's own containers start with the test.
   const deferred = isFresh && request.hasTest === true ? { startsContainers: true as const } : {};
   const apply: StageOptions["apply"] = (one, found) =>
-    bringUp({ kind: "up", change: one, found, keepFailed: keep, ...deferred }, caller);
+    bringUp({ kind: "up", change: guarded(one), found, keepFailed: keep, ...deferred }, caller);
   const up = skip
     ? await checkReady(change.after, caller)
     : await (request.isUpgrade === true ? upgrade(change, apply, caller) : apply(change));
@@ -120,6 +124,14 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const applied = { up, prepared, isFresh };
   await recordRequest(planned, applied, caller);
   return hasAppsToRefresh ? withRestartedApps(change, applied, caller) : applied;
+}
+
+/** Prints a change's losses, and returns a function that keeps the change, or a stage of it, from deleting more. */
+function acceptLosses(change: ClusterChange, { say }: Caller): (one: ClusterChange) => ClusterChange {
+  const losses = acceptedLosses(change);
+  if (losses !== undefined) say(losses);
+  const accepted = deletionsOf(change);
+  return (one) => ({ ...one, after: { ...one.after, accepted } });
 }
 
 /** Pulumi may refuse the update, so no app is restarted before it. */

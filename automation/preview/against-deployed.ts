@@ -2,7 +2,7 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import type { Review } from "../../core/config/compatibility/review";
 import { stackOfFile } from "../../core/config/load";
 import type { ClusterSpec } from "../../core/config/spec";
-import type { Change, Described, PlanChanges } from "../../core/plan/changes/types";
+import type { Change, PlanChanges } from "../../core/plan/changes/types";
 import { type Deployed, readdressedIn } from "../../core/plan/cluster-change";
 import type { Ownership } from "../../core/plan/inputs";
 import { logicalName } from "../../core/plan/logical-names";
@@ -10,19 +10,17 @@ import type { ClusterPlan, ContainerPlan, HostPlan } from "../../core/plan/types
 import { containerStates } from "../../core/engine/container-state";
 import { linkOf, withHosts } from "../../core/engine/hosts";
 import { clusterProgram } from "../clusters/update/program";
-import { changedApps } from "../../core/change/changed-apps";
 import { reviewForLocalEngine } from "../../core/checks/engine-review";
 import { inspectRemoval } from "../../core/checks/holdings";
 import { renamingInStack } from "../../core/plan/changes/removal";
 import { ttlNotes } from "../../core/plan/notes";
 import { planChange } from "../../core/change/change";
 import { refreshVariable } from "../../components/program/plan-in-program";
-import { readDeployed } from "../../core/inventory/deployed";
+import { readDeployed, readRemainsIn } from "../../core/inventory/deployed";
 import { newOwnership } from "../../core/inventory/ownership";
 import { followsConfig } from "../../core/inventory/planned-expiry";
 import { located } from "../../core/inventory/host-addresses";
 import { catchRefusal } from "../../core/pulumi/program-refusal";
-import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
 import { configuredOwnership, findStack } from "../../core/pulumi/stack";
 import { projectStack } from "../../core/inventory/project-stack";
 import { type Agreement, compareWithPulumi } from "./agreement";
@@ -80,7 +78,15 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
   // Without a stack, no program runs that would notice a namesake.
   const inProject =
     source === undefined ? { stored: { identity: undefined, proof: { identities: [] } } } : {};
-  const change = await planChange(spec, { ...asked, ...inProject, deployed, ownership, reportOnly: true });
+  const remains = own || stack === undefined ? undefined : await readRemainsIn(stack, spec.name);
+  const change = await planChange(spec, {
+    ...asked,
+    ...inProject,
+    deployed,
+    remains,
+    ownership,
+    reportOnly: true,
+  });
   const { changes, steps } = change.diff;
   const compared = { against: deployedLabel, steps, review: change.review };
   if (stack === undefined) {
@@ -93,12 +99,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
   // A refresh would log in to a host at the address that the stack has.
   const refresh = (!own || change.needsRefresh) && readdressedIn(change).length === 0;
   const pulumi = await pulumiPreview(stack, { refresh, signal: asked.signal });
-  const { more, disagreements } = await agreementOf(
-    change.diff,
-    pulumi,
-    deployed?.unknown ?? [],
-    change.after.plan,
-  );
+  const { more, disagreements } = await agreementOf(change.diff, pulumi, change.uncertain, change.after.plan);
   if (disagreements.length > 0) {
     throw new Error(
       `this preview and Pulumi's own disagree, which is a bug in mesos-matrix:\n${disagreements.map((line) => `  - ${line}`).join("\n")}`,
@@ -107,7 +108,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
   return {
     ...compared,
     doubts: deployed?.doubts ?? [],
-    changes: reconciled([...changes, ...more, ...(own ? await changedApps(change) : [])]),
+    changes: [...changes, ...more],
     remarks: [...change.tasksAtRisk, ...ttlNotes(change), ...crowdingNotes(change.after.plan)],
     tasksAtRisk: change.tasksAtRisk,
     pulumi,
@@ -137,36 +138,19 @@ export async function agreementOf(
   pulumi: readonly PulumiOperation[],
   unknown: readonly string[],
   plan: ClusterPlan,
-): Promise<Agreed> {
+): Promise<Agreement> {
   const after = plan.containers.map((container) => ({ ...container, key: logicalName(plan, container) }));
   // Skip machines that have not been created yet, because they have no address.
   const hosts = located(plan).hosts.filter((host) => host.kind === "local" || host.login.address !== "");
   const running = await statesOf(hosts, after);
   const hasPlannedChanges = changes.length > 0;
-  const found = compareWithPulumi(operations, pulumi, {
+  return compareWithPulumi([...operations, ...changes.flatMap(({ touched }) => touched)], pulumi, {
     after,
     unknown,
     running,
     hasPlannedChanges,
     vacatedHosts,
   });
-  return { ...found, more: found.more.map((change) => withOwnImpact(change, plan, running)) };
-}
-
-/** The changes that only Pulumi sees, with their losses. */
-export interface Agreed extends Pick<Agreement, "disagreements"> {
-  readonly more: readonly Change[];
-}
-
-/** A container that is down has lost its tasks already, and bringing it back needs no consent. */
-function withOwnImpact(change: Described, plan: ClusterPlan, running: ReadonlyMap<string, string>): Change {
-  const impact = impactOfOperations(plan, change.touched);
-  const isDown = change.touched.some(
-    ({ kind, key }) => kind === "container" && running.get(key) !== "running",
-  );
-  if (!isDown) return withImpact(change, impact);
-  const losses = impact.losses.filter(({ what }) => what !== "tasks" && what !== "tasks-without-checkpoints");
-  return withImpact(change, { ...impact, losses });
 }
 
 /** Returns the Docker state of every existing container, keyed by node. */

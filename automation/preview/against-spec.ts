@@ -9,10 +9,12 @@ import { same } from "../../core/base/same";
 import type { Change } from "../../core/plan/changes/types";
 import { hostsOf } from "../../core/plan/host-choice";
 import type { PlanInputs, RemoteHost } from "../../core/plan/inputs";
-import type { ClusterPlan, UploadPlan } from "../../core/plan/types";
+import type { ClusterPlan } from "../../core/plan/types";
 import { planCluster } from "../../core/plan/cluster";
 import { editedPlan } from "../../core/plan/edited-plan";
 import { unresolvedInputs } from "../../core/plan/sample-inputs";
+import { withEarlierUploads } from "../../core/plan/stored-contents";
+import { withRuleDangers } from "../../core/plan/changes/dangers";
 import { overlaps } from "../../core/plan/subnet-choice";
 import { ttlNote } from "../../core/plan/notes";
 import type { ClusterComparison } from "./against-deployed";
@@ -53,7 +55,7 @@ export function againstSpec(
       },
     );
   const plan = planCluster(after, inputs);
-  const old = deployed === undefined ? emptyPlan(plan) : withEarlierUploads(deployed, files);
+  const old = deployed === undefined ? emptyPlan(plan) : withEarlierFiles(deployed, files);
   const subnetRemarks =
     before === undefined || is === undefined || is === was
       ? []
@@ -68,6 +70,7 @@ export function againstSpec(
   const isRenamed = before !== undefined && before.name !== after.name;
   // A cluster with a new name is a new cluster, whatever else changes.
   const { changes, steps } = isRenamed ? changesBetween(emptyPlan(plan), plan) : changesBetween(old, next);
+  const review = reviewChange(before, after);
   const renamed =
     isRenamed && !isStack
       ? [
@@ -81,13 +84,13 @@ export function againstSpec(
           ...sshRuleChange(before, after),
           ...spreadChange(before, after),
           ...withUnknownPlaces(
-            withUnseenLosses(withFileChanges(changes, files), old, next, !isStack),
+            withUnseenLosses(withFileChanges(withRuleDangers(changes, review), files), old, next, !isStack),
             old,
             hosts,
           ),
         ],
     steps,
-    review: reviewChange(before, after),
+    review,
     pulumi: undefined,
     remarks: [
       ...renamed,
@@ -187,14 +190,9 @@ function earlierImages(
 }
 
 /** Renames the uploads whose contents changed, because a plan has only their names. */
-function withEarlierUploads(plan: ClusterPlan, files: readonly FileChange[]): ClusterPlan {
-  const changed = new Set(files.map(({ id }) => id));
-  const earlier = (upload: UploadPlan): UploadPlan => {
-    const name = "file" in upload ? upload.file : "secret" in upload ? upload.secret : undefined;
-    return name !== undefined && changed.has(name) ? { path: upload.path, file: `earlier ${name}` } : upload;
-  };
-  const containers = plan.containers.map((one) => ({ ...one, uploads: one.uploads.map(earlier) }));
-  return { ...plan, containers };
+function withEarlierFiles(plan: ClusterPlan, files: readonly FileChange[]): ClusterPlan {
+  const hasChanged = (name: string): boolean => files.some(({ id }) => id === name);
+  return { ...plan, containers: plan.containers.map((one) => withEarlierUploads(one, hasChanged)) };
 }
 
 /** Names the changed files among the reasons. A change inside a mount touches no container, so it may be a new entry. */

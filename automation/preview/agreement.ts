@@ -1,4 +1,5 @@
-import type { Described, ResourceOperation } from "../../core/plan/changes/types";
+import { withImpact } from "../../core/plan/changes/losses/impacts";
+import type { Change, ResourceOperation } from "../../core/plan/changes/types";
 import type { ContainerPlan } from "../../core/plan/types";
 import { onlyPathChanged, onlyTransportChanged } from "./harmless-updates";
 import type { PulumiOperation } from "./pulumi";
@@ -9,8 +10,8 @@ const machineType = "gcp:compute/instance:Instance";
 
 /** The result of comparing mesos-matrix's preview with Pulumi's preview. */
 export interface Agreement {
-  /** Changes that only Pulumi can see: file contents, and manual changes to containers. */
-  readonly more: readonly Described[];
+  /** The changes to what no plan describes, such as a connection. They end no container or volume, and have no danger. */
+  readonly more: readonly Change[];
   /** The operations on which mesos-matrix's preview and Pulumi's preview disagree. This should always be empty. */
   readonly disagreements: readonly string[];
 }
@@ -34,17 +35,20 @@ export function compareWithPulumi(
   pulumi: readonly PulumiOperation[],
   circumstances: LiveFacts,
 ): Agreement {
-  const { unknown } = circumstances;
-  const uncertain = new Set(unknown);
+  const { unknown, after, running } = circumstances;
   const theirs = new Map(pulumi.map((found) => [idOf(found.type, found.name), found]));
   const ours = new Map(explained.map((found) => [`${found.kind} ${found.key}`, found]));
-  const more: Described[] = [];
+  const more: Change[] = [];
   const disagreements: string[] = [];
-  // If any container is recreated, Pulumi reruns the readiness check even if the plan is unchanged. It may list the check
-  // first, because it deletes a container's dependents before the container.
-  const touched = pulumi.some(
-    (found) => found.kind === "container" && explanation(found, uncertain, circumstances) !== undefined,
-  );
+  // A container that keeps crashing may have been in another state when Pulumi looked, and it has nothing more to lose.
+  const isDown = ({ key, networkOf }: ContainerPlan): boolean =>
+    [key, ...(networkOf === undefined ? [] : [key.replace(/^[^@]+/, networkOf)])].some(
+      (one) => running.get(one) !== "running",
+    );
+  const down = after.filter(isDown).map(({ key }) => `container ${key}`);
+  const uncertain = new Set([...unknown, ...down]);
+  // If any container is recreated, Pulumi reruns the readiness check even if the plan is unchanged.
+  const hasFollowUps = unknown.length > 0 || pulumi.some(({ kind }) => kind === "container");
   for (const [id, found] of theirs) {
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
@@ -52,13 +56,15 @@ export function compareWithPulumi(
     if (circumstances.hasPlannedChanges === true && servesPlan(found, pulumi, ours, circumstances)) continue;
     // An agent that was created anew after an upgrade is cleaned up with another image. The update runs nothing.
     if (found.kind === "tasks" && found.operation === "update" && our === undefined) continue;
-    const change = explanation(found, uncertain, circumstances);
-    if (change !== undefined) more.push(change);
-    else if (!isFollowUp(found) || !(touched || unknown.length > 0)) {
+    const isUnannounced = ends(found) && !(our !== undefined && ends(our)) && !down.includes(id);
+    if (uncertain.has(id) && !isUnannounced) continue;
+    if (found.kind === undefined) more.push(unplannedChange(found));
+    else if (found.kind === "network" && found.operation === "create") more.push(missingNetwork(found));
+    else if (!isFollowUp(found) || !hasFollowUps) {
       disagreements.push(
         our === undefined
-          ? `Pulumi would ${found.operation} the ${found.kind ?? found.type} ${found.name}${because(found)}, and nothing explains it`
-          : `Pulumi would ${found.operation} the ${found.kind ?? found.type} ${found.name}, which was explained as ${our.operation}`,
+          ? `Pulumi would ${found.operation} the ${found.kind} ${found.name}${because(found)}, and nothing explains it`
+          : `Pulumi would ${found.operation} the ${found.kind} ${found.name}, which was explained as ${our.operation}`,
       );
     }
   }
@@ -101,77 +107,23 @@ function isFollowUp({ kind }: { readonly kind: PulumiOperation["kind"] }): boole
   return kind === "readiness" || kind === "retirement" || kind === "tasks";
 }
 
-function explanation(
-  found: PulumiOperation,
-  uncertain: ReadonlySet<string>,
-  { after, running }: LiveFacts,
-): Described | undefined {
-  const { kind, name, operation } = found;
-  if (kind === undefined) return unplannedChange(found);
-  const touched: ResourceOperation[] = [{ kind, key: name, operation }];
-  const about = { subject: name, touched, consequences: [], dangers: [] };
-  if (uncertain.has(`${kind} ${name}`)) {
-    return {
-      ...about,
-      reasons: [{ what: "its state is unknown after an unfinished `up`", key: "the stack's state" }],
-      consequences: [{ about: "order", text: `it is changed to match its plan (${operation})` }],
-      dangers: operation === "create" ? [] : ["tasks-lost"],
-    };
-  }
-  if (isFollowUp(found)) return undefined;
-  const container = after.find(({ key }) => key === name);
-  if (kind === "container" && container !== undefined) {
-    const opaque = container.uploads.some((upload) => !("content" in upload));
-    if (operation === "replace" && opaque && found.properties.every((property) => property === "uploads")) {
-      return {
-        ...about,
-        reasons: [{ what: "changed content of a secret or of a file", key: fileNames(container) }],
-      };
-    }
-    const state = running.get(name);
-    if (state !== "running") {
-      return {
-        ...about,
-        reasons: [
-          {
-            what: `it ${state === undefined ? "is gone from the engine" : `is ${state}`}`,
-            key: "nothing: done by hand, or it ended",
-          },
-        ],
-        consequences: [{ about: "order", text: "it is brought back as planned" }],
-      };
-    }
-    const owner = container.networkOf && name.replace(/^[^@]+/, container.networkOf);
-    if (operation === "replace" && owner !== undefined && running.get(owner) !== "running") {
-      return {
-        ...about,
-        reasons: [
-          {
-            what: `it uses the network of ${owner}, which is down`,
-            key: "nothing: done by hand, or it ended",
-          },
-        ],
-      };
-    }
-  }
-  if (kind === "app" && operation === "update" && found.properties.includes("environment")) {
-    return {
-      ...about,
-      reasons: [{ what: "changed content of a secret", key: "apps" }],
-    };
-  }
-  if ((kind === "volume" || kind === "network") && operation === "create") {
-    return {
-      ...about,
-      reasons: [{ what: `the ${kind} is gone from the engine`, key: "nothing: done by hand" }],
-      consequences: [{ about: "data", text: "it is recreated, empty" }],
-    };
-  }
-  return undefined;
+/** Whether an operation ends a container or a volume. */
+function ends({ kind, operation }: Pick<PulumiOperation, "kind" | "operation">): boolean {
+  return (kind === "container" || kind === "volume") && (operation === "replace" || operation === "delete");
+}
+
+function missingNetwork({ name, operation }: PulumiOperation): Change {
+  return withImpact({
+    subject: name,
+    reasons: [{ what: "the network is gone from the engine", key: "nothing: done by hand" }],
+    touched: [{ kind: "network", key: name, operation }],
+    consequences: [{ about: "order", text: "it is brought back as planned" }],
+    dangers: [],
+  });
 }
 
 /** Describes a resource that is not part of the plan: an engine connection, or host preparation. */
-function unplannedChange({ type, name, operation }: PulumiOperation): Described {
+function unplannedChange({ type, name, operation }: PulumiOperation): Change {
   const provider = type.startsWith("pulumi:providers:");
   return {
     subject: provider ? `connection ${name}` : name,
@@ -186,18 +138,17 @@ function unplannedChange({ type, name, operation }: PulumiOperation): Described 
     touched: [],
     consequences: [],
     dangers: [],
+    losses:
+      provider || type.startsWith("command:") || operation === "create" || operation === "update"
+        ? []
+        : [{ what: "anything", certainty: "possible", why: `it is not known what ${name} holds` }],
+    kept: [],
   };
 }
 
 function purposeOf(type: string, name: string): string {
   if (!type.startsWith("command:")) return type;
   return name.startsWith("image-") ? "the step that uploads an image" : "a step of the host's set-up";
-}
-
-function fileNames({ uploads }: ContainerPlan): string {
-  return uploads
-    .flatMap((upload) => ("content" in upload ? [] : ["secret" in upload ? upload.secret : upload.file]))
-    .join(", ");
 }
 
 function because({ properties }: PulumiOperation): string {

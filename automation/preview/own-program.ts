@@ -43,7 +43,7 @@ export async function previewProgram(
   const steps = found.steps.toSorted((a, b) => (a.urn < b.urn ? -1 : 1));
   const clusters = readNotes(folder.path).planned.map(async (note) => {
     const own = clusterSteps(note.plan.cluster, steps).map(({ operation }) => operation);
-    return { ...note, ...(await agreementOf(note.diff, own, [], note.plan)) };
+    return { ...note, ...(await agreementOf(note.diff, own, note.uncertain ?? [], note.plan)) };
   });
   const compared = await Promise.all(clusters);
   const names = compared.map(({ plan }) => plan.cluster);

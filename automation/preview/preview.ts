@@ -257,7 +257,7 @@ function clusterPreview(spec: ClusterSpec, compared: Compared, yes: boolean): Cl
     name: spec.name,
     changes,
     steps: compared.steps,
-    dangers: dangersOf(changes, review).map((danger) => ({
+    dangers: dangersOf(changes).map((danger) => ({
       ...danger,
       confirmed: yes || spec.confirm.includes(danger.id),
     })),

@@ -1,11 +1,10 @@
-import { dangers } from "../../core/mesos/dangers";
-import { dangersOf, namingLosses } from "../../core/plan/changes/dangers";
+import { dangersOf, unconfirmedDangers } from "../../core/plan/changes/dangers";
 import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
 import type { Impact } from "../../core/plan/changes/losses/types";
 import type { Change, ResourceOperation } from "../../core/plan/changes/types";
 import { count } from "../../core/base/text";
 import { ownerOf, resourceName } from "../../core/plan/logical-names";
-import type { Agreed } from "./against-deployed";
+import type { Agreement } from "./agreement";
 import type { PlannedNote } from "../../components/program/preview-notes";
 import { type PulumiStep, type PulumiSteps } from "./pulumi";
 import type { ClusterPreview } from "./report";
@@ -16,7 +15,7 @@ export interface ProgramPreview {
   readonly doubts: readonly string[];
 }
 
-type Compared = PlannedNote & Agreed;
+type Compared = PlannedNote & Agreement;
 
 /**
  * Combines what a program has planned with the rest of Pulumi's preview. Each line names its cluster.
@@ -42,12 +41,7 @@ export function combine(
     changes: reconciled(changesOf(one, clusterSteps(one.plan.cluster, steps))),
   }));
   // One cluster's `confirm` does not accept the same danger for another.
-  const risks = [
-    ...parts.flatMap(({ changes, review, confirm }) =>
-      dangersOf(changes, review).map(({ id }) => ({ id, confirmed: confirm.includes(id) })),
-    ),
-    ...rest.flatMap((change) => change.dangers.map((id) => ({ id, confirmed: false }))),
-  ];
+  const open = [...parts.flatMap((one) => unconfirmedDangers(one, one.changes)), ...dangersOf(rest)];
   const all = [
     ...parts.flatMap(({ plan, changes }) =>
       changes.map((change) => ({ ...change, subject: `${plan.cluster}: ${change.subject}` })),
@@ -70,12 +64,10 @@ export function combine(
       name: clusters.map(({ plan }) => plan.cluster).join(", "),
       changes: all,
       steps: named(({ diff }) => diff.steps),
-      dangers: dangers().flatMap((danger) => {
-        const found = risks.filter(({ id }) => id === danger.id);
-        return found.length === 0
-          ? []
-          : [{ ...namingLosses(danger, all), confirmed: yes || found.every(({ confirmed }) => confirmed) }];
-      }),
+      dangers: dangersOf(all).map((danger) => ({
+        ...danger,
+        confirmed: yes || open.every(({ id }) => id !== danger.id),
+      })),
       notes: clusters.flatMap(({ plan, review }) =>
         [...review.refused, ...review.warnings].map((note) => ({
           ...note,
@@ -100,12 +92,7 @@ function changesOf({ plan, diff, more }: Compared, steps: readonly PulumiStep[])
     changes
       .flatMap((change) => change.touched)
       .map(({ kind, key, operation }) => `${operation} ${kind} ${key}`);
-  // The program and Pulumi both notice a changed file or secret.
-  const known = new Set(touched(diff.changes));
-  const changes = [
-    ...diff.changes,
-    ...more.filter((change) => !touched([change]).some((id) => known.has(id))),
-  ];
+  const changes = [...diff.changes, ...more];
   const explained = new Set([
     ...touched(changes),
     ...diff.operations.map(({ kind, key, operation }) => `${operation} ${kind} ${key}`),

@@ -4,6 +4,7 @@ import type { ClusterPlan, ContainerPlan, Role } from "../../core/plan/types";
 import { declareContainer, imageDelivery, serviceUrl } from "../container";
 import { type ClusterInfrastructure, infrastructureOf, type OnInfrastructure } from "../infrastructure";
 import type { ZookeeperEnsemble } from "./zookeeper-ensemble";
+import type { MasterTurns } from "./master-turns";
 import { knownValue } from "../known-value";
 
 /** The Pulumi type token for each role. Do not change these, because they are part of the URNs in existing stacks. */
@@ -75,24 +76,33 @@ export interface KeyedNode {
   readonly node: MesosNode;
 }
 
-/** Declares all of a cluster's nodes that have one role. */
+/**
+ * Declares all of a cluster's nodes that have one role.
+ * @param turns set if they are masters that are replaced one at a time
+ */
 export function declareNodes(
   role: NodeRole,
   plan: ClusterPlan,
   infrastructure: ClusterInfrastructure,
   parent: pulumi.Resource,
+  turns?: MasterTurns,
 ): KeyedNode[] {
   const { names } = infrastructure;
-  return withRole(plan, role).map((own) => {
+  const idOf = (key: string): pulumi.Output<string> | undefined =>
+    nodes.find((one) => one.key === key)?.node.container.id;
+  const nodes = withRole(plan, role).map((own): KeyedNode => {
     const proxy = withRole(plan, "docker-proxy").find(({ key }) => key === own.networkOf);
+    const start = startOrder(role, plan, infrastructure);
+    const turn = turns && { dependsOn: Promise.resolve(start.dependsOn).then(() => turns(own.key, idOf)) };
     const node = new MesosNode(
       role,
       names.name(own.key),
       { plan: own, proxy, infrastructure },
-      { ...names.options(own.key, { parent }), ...startOrder(role, plan, infrastructure) },
+      { ...names.options(own.key, { parent }), ...start, ...turn },
     );
     return { key: own.key, proxyKey: proxy?.key, node };
   });
+  return nodes;
 }
 
 /** Lists a cluster's containers by key: ZooKeeper's, the agents' proxies, and then those of the nodes. */

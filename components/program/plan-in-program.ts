@@ -18,7 +18,7 @@ import { newIdentity } from "../../core/inventory/ownership";
 import { followsConfig, plannedExpiry } from "../../core/inventory/planned-expiry";
 import { recordProgramPlan, recordProgramRegistry } from "../../core/inventory/program-record";
 import { recordOwnPlace } from "../../core/inventory/program-stack";
-import { unconfirmedDangers, withContentChanges } from "../../core/plan/assessment";
+import { unconfirmedDangers } from "../../core/plan/changes/dangers";
 import { renamingInStack } from "../../core/plan/changes/removal";
 import type { ClusterChange, Deployed } from "../../core/plan/cluster-change";
 import { clusterInputs } from "../../core/plan/cluster-inputs";
@@ -28,11 +28,11 @@ import { recovered, recoveryRefusal } from "../../core/plan/lost-plan";
 import { billingNotes, buildNotes, ttlNotes } from "../../core/plan/notes";
 import type { Remains } from "../../core/plan/recovered-plan";
 import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
-import { contentsFor, resourceArgs, type ResourceArgs } from "../cluster-args";
+import { resourceArgs, type ResourceArgs } from "../cluster-args";
 import { ownStack } from "../hosts/connections";
 import type { ProgramUpdate } from "../update-start";
 import { displacedClusters, noteCluster } from "./declared-clusters";
-import { noteChange } from "./preview-notes";
+import { isObserved, noteChange } from "./preview-notes";
 import { programUpdate } from "./update-steps";
 
 /**
@@ -112,8 +112,12 @@ async function planFromStack(
   deployed: Deployed | undefined,
 ): Promise<ClusterChange> {
   const { run = `stack-${spec.name}`, cell = spec.name, expires } = owner;
+  const remains = await readRemains(spec.name);
   const options = {
     deployed,
+    remains,
+    // A program cannot tell whether Pulumi refreshes the stack, but `mesos-matrix preview` always does.
+    skipsRefresh: !isObserved(),
     ownership: { ...newIdentity(ownStack()), run, cell, expires },
     stored: await readIdentity(spec.name, deployed?.plan),
     refresh: wantsRefresh(),
@@ -124,11 +128,9 @@ async function planFromStack(
     ...options,
     onReview: ({ warnings }) => warnings.forEach((note) => void pulumi.log.warn(noteLine(note))),
   });
-  const remains = await readRemains(spec.name);
-  if (remains === undefined) return planned;
-  const change = deployed === undefined ? await planFromRemains(planned, remains, options) : planned;
-  const { secrets, files } = await contentsFor(change.after);
-  return withContentChanges(change, remains, { ...files, ...secrets });
+  return remains === undefined || deployed !== undefined
+    ? planned
+    : planFromRemains(planned, remains, options);
 }
 
 /** Plans a seemingly new cluster again, because the stack already has some of its resources. */
@@ -180,7 +182,7 @@ async function warnOfRenaming(change: ClusterChange, component: string): Promise
   );
   void Promise.all(displaced.map(({ isDeleted }) => isDeleted)).then(async (areDeleted) => {
     const changes = all.filter((_, i) => areDeleted[i]);
-    const dangers = unconfirmedDangers(spec, changes, change.review);
+    const dangers = unconfirmedDangers(spec, changes);
     const warning = dangerWarning({ ...change, diff: { ...change.diff, changes }, dangers });
     if (warning !== undefined) await pulumi.log.warn(warning);
   });

@@ -3,6 +3,8 @@ import { randomUUID } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Problem } from "../../core/config/problems/problem";
+import { withRuleDangers } from "../../core/plan/changes/dangers";
+import type { Change } from "../../core/plan/changes/types";
 import type { Impact } from "../../core/plan/changes/losses/types";
 import { type ClusterChange, readdressedIn } from "../../core/plan/cluster-change";
 import { billingNotes, buildNotes, ttlNotes } from "../../core/plan/notes";
@@ -18,6 +20,8 @@ export interface PlannedNote extends Pick<ClusterChange, "diff" | "review" | "ta
   readonly confirm: readonly string[];
   readonly remarks: readonly string[];
   readonly hasNewAddresses?: boolean;
+  /** Absent up to 0.9, whose changes also lack the dangers that follow from `review` and `tasksAtRisk`. */
+  readonly uncertain?: readonly string[];
 }
 
 interface Note {
@@ -25,7 +29,7 @@ interface Note {
   readonly problems?: readonly Problem[];
 }
 
-export function noteChange({ before, after, diff, review, tasksAtRisk }: ClusterChange): void {
+export function noteChange({ before, after, diff, review, tasksAtRisk, uncertain }: ClusterChange): void {
   const { spec, plan } = after;
   const remarks = [
     ...buildNotes(spec),
@@ -35,7 +39,14 @@ export function noteChange({ before, after, diff, review, tasksAtRisk }: Cluster
     ...crowdingNotes(plan),
   ];
   const hasNewAddresses = readdressedIn({ before, after }).length > 0;
-  write({ planned: { plan, diff, review, tasksAtRisk, confirm: spec.confirm, remarks, hasNewAddresses } });
+  write({
+    planned: { plan, diff, review, tasksAtRisk, confirm: spec.confirm, remarks, hasNewAddresses, uncertain },
+  });
+}
+
+/** Whether `mesos-matrix preview` runs this program. */
+export function isObserved(): boolean {
+  return (process.env[notesVariable] ?? "") !== "";
 }
 
 export function noteProblems(problems: readonly Problem[]): void {
@@ -62,7 +73,11 @@ export function readNotes(folder: string): { planned: PlannedNote[]; problems: P
 function withLosses(note: PlannedNote): PlannedNote {
   const why = "the program's release of mesos-matrix does not report losses";
   const unknown: Impact = { losses: [{ what: "anything", certainty: "possible", why }], kept: [] };
-  const changes = note.diff.changes.map((change) => ({ ...unknown, ...change }));
+  if (note.uncertain !== undefined) return note;
+  const changes = withRuleDangers(note.diff.changes, note.review).map((change): Change => {
+    const endsTasks = note.tasksAtRisk.length > 0 && change.subject.startsWith("agents");
+    return { ...unknown, ...change, dangers: endsTasks ? [...change.dangers, "tasks-lost"] : change.dangers };
+  });
   return { ...note, diff: { ...note.diff, changes } };
 }
 

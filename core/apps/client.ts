@@ -25,6 +25,8 @@ export class MarathonClient {
     private readonly nodes: readonly ReadinessNode[],
     private readonly links: HostLinks,
     private readonly cluster?: ReadinessPlan,
+    /** The ids of the only apps that may be deleted. Default: any. */
+    readonly deletable?: readonly string[],
   ) {}
 
   /** Sends a request to each Marathon instance in turn until one responds. Rejects if none does. */
@@ -65,11 +67,16 @@ export class MarathonClient {
 }
 
 /** Returns a client for the Marathons among a cluster's nodes. */
-export function marathonOf(plan: ReadinessPlan, links: HostLinks): MarathonClient {
+export function marathonOf(
+  plan: ReadinessPlan,
+  links: HostLinks,
+  deletable?: readonly string[],
+): MarathonClient {
   return new MarathonClient(
     plan.nodes.filter(({ role }) => role === "marathon"),
     links,
     plan,
+    deletable,
   );
 }
 

@@ -6,6 +6,8 @@ import { updateApps } from "./update";
 import { type AppSecrets, withSecrets } from "../plan/containers/app-secrets";
 import { type AppInput, type AppsInput, secretsVariable, type SentApps } from "./input";
 import { MarathonClient } from "./client";
+import { parseJson } from "../base/json";
+import { deletableVariable } from "./guard";
 import { deleteApp } from "./remove";
 import { AppError } from "./requests";
 
@@ -21,7 +23,8 @@ async function main(verb: string): Promise<number> {
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
   try {
     await withHosts(hosts, async (links) => {
-      const client = new MarathonClient(marathons, links);
+      const deletable = parseJson(process.env[deletableVariable] ?? "") as string[] | undefined;
+      const client = new MarathonClient(marathons, links, undefined, deletable);
       if (verb === "delete") return deleteApp(client, app, say);
       const secrets = JSON.parse(process.env[secretsVariable] ?? "{}") as AppSecrets;
       const printed = process.env[previousOutput] ?? "";

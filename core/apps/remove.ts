@@ -2,6 +2,7 @@ import { posix } from "node:path";
 import type { AppPlan } from "../plan/types";
 import { waitFor } from "../base/wait";
 import { appIds, groupIds } from "../config/services/app-definition";
+import { requireDeletable } from "./guard";
 import { AppError, pauseMilliseconds, refusalText, request, tryRequest, type AppClient } from "./requests";
 
 type Target = Pick<AppPlan, "id" | "kind">;
@@ -92,6 +93,7 @@ async function remove(
   timeoutSeconds: number,
   say: (line: string) => void,
 ): Promise<void> {
+  await requireDeletable(client, { id, kind });
   const answer = await request(client, "DELETE", `/v2/${kind}s${id}?force=true`);
   if (answer.status === 404) return;
   if (answer.status >= 300) throw new AppError(`Marathon did not remove ${id}: ${refusalText(answer)}`);

@@ -51,7 +51,9 @@ async function withApps(
   const secrets = await secretsOfApps(cluster);
   const apps = planned.map((app) => withSecrets(app, secrets));
   try {
-    await withHosts(readiness.hosts, (links) => work(marathonOf(readiness, links), apps));
+    await withHosts(readiness.hosts, (links) =>
+      work(marathonOf(readiness, links, cluster.accepted?.apps), apps),
+    );
     return undefined;
   } catch (error) {
     if (error instanceof AppError) return error.message;
@@ -80,7 +82,7 @@ export async function removeAbandonedApps({ before, after }: ClusterChange, say:
   const running = before && livingPlan(before);
   if (running === undefined || abandoned.length === 0) return;
   await withHosts(running.readiness.hosts, async (links) => {
-    const client = marathonOf(running.readiness, links);
+    const client = marathonOf(running.readiness, links, after.accepted?.apps);
     const answer = await tryRequest(client, "GET", "/v2/leader");
     if (answer instanceof Error || answer.status !== 200) return;
     try {

@@ -10,6 +10,7 @@ import { keepHosts } from "../inventory/host-record";
 import { vacateHosts } from "./vacate";
 import { removeAbandonedApps } from "./apps";
 import { endMarathon } from "./end-marathon";
+import { copyImageVolumes } from "./image-volumes";
 import { killForgottenProcesses } from "./forgotten-processes";
 import { hostId } from "../plan/logical-names";
 import { findVeteran, isAmong, type EnsembleMember, membersOf } from "../readiness/zookeeper-members";
@@ -25,6 +26,11 @@ import { plural } from "../base/text";
  * @throws PreconditionError if the change cannot begin
  */
 export async function readyToChange(change: ClusterChange, options: RetryOptions): Promise<void> {
+  await prepareNodes(change, options);
+  await copyImageVolumes(change, options);
+}
+
+async function prepareNodes(change: ClusterChange, options: RetryOptions): Promise<void> {
   const deployed = change.before;
   const after = change.after.plan;
   if (deployed === undefined) return;

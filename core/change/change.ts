@@ -7,7 +7,7 @@ import { prepareAccess } from "../checks/engine-access";
 import { engineFacts, reviewForLocalEngine, throwIfRefused } from "../checks/engine-review";
 import { unavailableRights } from "../checks/engine-rights";
 import { failingNodes } from "../checks/failing-nodes";
-import { inspectLosses, outgrownAgents } from "../checks/holdings";
+import { outgrownAgents } from "../checks/holdings";
 import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
 import { openFilesLimit } from "../checks/open-files";
 import { keyLogs } from "../checks/preloads";
@@ -23,11 +23,10 @@ import { forgottenHostWarnings } from "../hosts/forgotten-hosts";
 import { targetPlatform } from "../hosts/platform";
 import { hostsWithImages } from "../images/on-hosts";
 import { resolveImages } from "../images/resolve";
-import { isFullyRunning } from "../inventory/engine-labels";
 import { noteNewAddresses } from "../inventory/host-addresses";
 import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
 import { withoutIdResets } from "../plan/agent-identity";
-import { assessChange, diffWithStack, settledPlan } from "../plan/assessment";
+import { assessChange } from "../plan/assessment";
 import type { ClusterChange, PreparedCluster } from "../plan/cluster-change";
 import { logsKeys } from "../plan/containers/key-log";
 import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "../plan/draft";
@@ -38,11 +37,18 @@ import { keptNotes } from "../plan/kept/update";
 import { keptImages, lacksResolver } from "../plan/kept/withheld-features";
 import { LABEL } from "../plan/labels";
 import { changingPrograms } from "../plan/living-containers";
-import { type ChangeRequest, requestFor, type RequestOptions, requestRefusal } from "../plan/request";
+import {
+  type ChangeRequest,
+  requestFor,
+  type RequestOptions,
+  requestRefusal,
+  withStackContents,
+} from "../plan/request";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { requireOpenssl } from "../security/authority";
 import { withClusterPasswords } from "../security/passwords";
 import { checkCertificates } from "../system/certificates";
+import { inspectEffects, readInStack } from "./effects";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 
 export interface ChangeOptions extends RequestOptions, WorkOptions {
@@ -58,7 +64,7 @@ export interface ChangeOptions extends RequestOptions, WorkOptions {
 }
 
 /**
- * Plans the creation or update of a cluster. The caller decides what to do about the returned `dangers` and `tasksAtRisk`,
+ * Plans the creation or update of a cluster. The caller decides what to do about the returned `dangers`,
  * and then gives `after` to Pulumi.
  * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or another stack has its name
  */
@@ -70,9 +76,10 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
     return await withSharedLogins(async () => {
       const review = await checkRequest(request, options);
       const inputs = await gatherInputs(request, options);
-      const after = await decidePlan(request, inputs, options);
+      const inStack = await readInStack(request);
+      const after = await decidePlan(withStackContents(request, inStack), inputs, options);
       await checkHosts(request, after, options);
-      return assessChange(request, { after, review, ...(await inspectEffects(request, after)) });
+      return assessChange(request, { after, review, ...(await inspectEffects(request, after, inStack)) });
     });
   } catch (error) {
     throw await withWayPastDeadHosts(error, options.deployed);
@@ -169,19 +176,6 @@ async function checkHosts(
   await Promise.all([reachLeavingHosts(running, plan), requireCleanNewHosts(running, plan, proof)]);
   if (running.plan === undefined || running.hosts === undefined) return;
   for (const warning of await forgottenHostWarnings(running.plan, running.hosts, plan)) say(warning);
-}
-
-/** Lists what the plan changes, and asks the running cluster which of the possible losses are real. */
-async function inspectEffects(
-  request: ChangeRequest,
-  after: PreparedCluster,
-): Promise<Pick<ClusterChange, "diff" | "tasksAtRisk" | "needsRefresh">> {
-  const { deployed, running } = request;
-  const diff = diffWithStack(deployed, after);
-  const { changes, tasksAtRisk } = await inspectLosses(running, after.plan, diff.changes);
-  const settled = settledPlan(request);
-  const needsRefresh = settled === undefined || !(await isFullyRunning(settled));
-  return { diff: { ...diff, changes }, tasksAtRisk, needsRefresh };
 }
 
 /** Finds, pulls or builds the images of a cluster. */

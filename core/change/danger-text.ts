@@ -1,5 +1,4 @@
 import { count, printableLines } from "../base/text";
-import type { Danger } from "../mesos/dangers";
 import { keptLines, lossLines } from "../plan/changes/losses/text";
 import type { Change } from "../plan/changes/types";
 import type { ClusterChange } from "../plan/cluster-change";
@@ -11,11 +10,10 @@ type Risks = Pick<ClusterChange, "after" | "diff" | "dangers" | "tasksAtRisk">;
  * confirms every risk.
  */
 export function dangerRefusal(change: Risks): string | undefined {
+  if (change.dangers.length === 0) return undefined;
   const { lines, ids } = unconfirmed(change);
-  if (lines.length === 0) return undefined;
-  const what = change.dangers.length > 0 ? "is dangerous" : "ends tasks";
   return [
-    `this change to ${change.after.spec.name} ${what}, so nothing was changed:`,
+    `this change to ${change.after.spec.name} is dangerous, so nothing was changed:`,
     ...lines,
     ...lossLines(change.diff.changes.flatMap(({ losses }) => losses)).map((line) => `    ${line}`),
     `review it with mesos-matrix preview; to apply it, pass --yes or write confirm: [${ids}]`,
@@ -24,13 +22,22 @@ export function dangerRefusal(change: Risks): string | undefined {
     .join("\n");
 }
 
+/** Lists the losses with which `up` goes ahead, or returns undefined if there are none. */
+export function acceptedLosses({ after, diff }: Pick<ClusterChange, "after" | "diff">): string | undefined {
+  const lines = lossLines(diff.changes.flatMap(({ losses }) => losses));
+  if (lines.length === 0) return undefined;
+  return printableLines(
+    [`this update of ${after.spec.name}`, ...lines.map((line) => `  ${line}`)].join("\n"),
+  );
+}
+
 /**
  * Returns the warning that `pulumi preview` and `pulumi up` print for a dangerous change, or undefined if the
  * stack config has accepted every risk.
  */
 export function dangerWarning(change: Risks): string | undefined {
+  if (change.dangers.length === 0) return undefined;
   const { lines, ids } = unconfirmed(change);
-  if (lines.length === 0) return undefined;
   return [
     `this change to ${change.after.spec.name} is dangerous:`,
     ...lines,
@@ -73,13 +80,10 @@ function changeLines({ subject, reasons, consequences, losses, kept }: Change): 
  * Returns a message line for each risk that the config does not confirm, and the ids that the user must add
  * to `confirm`.
  */
-function unconfirmed({ after, dangers, tasksAtRisk }: Risks): { lines: string[]; ids: string } {
-  const tasks = after.spec.confirm.includes("tasks-lost") ? [] : tasksAtRisk;
-  const ids = new Set<Danger["id"]>(dangers.map(({ id }) => id));
-  if (tasks.length > 0) ids.add("tasks-lost");
-  const risks = [
-    ...dangers.map(({ id, title }) => `${title} (details: mesos-matrix explain ${id})`),
-    ...tasks,
-  ];
-  return { lines: risks.map((risk) => `  ! ${risk}`), ids: [...ids].join(", ") };
+function unconfirmed({ dangers, tasksAtRisk }: Risks): { lines: string[]; ids: string } {
+  const risks = dangers.flatMap(({ id, title }) => [
+    `${title} (details: mesos-matrix explain ${id})`,
+    ...(id === "tasks-lost" ? tasksAtRisk : []),
+  ]);
+  return { lines: risks.map((risk) => `  ! ${risk}`), ids: dangers.map(({ id }) => id).join(", ") };
 }

@@ -1,11 +1,10 @@
 import { firstEntry, hasWrittenFiles } from "../engine/container-files";
-import { expectedFailure } from "../engine/failure";
-import { linkOf, withHosts } from "../engine/hosts";
 import { offeredBy } from "../plan/agent-identity";
 import { disksOf } from "../plan/agent-resources";
 import { shownVolume } from "../plan/changes/losses/nodes";
 import type { Loss } from "../plan/changes/losses/types";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import { inEachContainer } from "./on-engines";
 
 /**
  * Returns the losses of volumes and files that have nothing to lose. Their containers need not run. One that cannot be
@@ -13,27 +12,13 @@ import type { ClusterPlan, ContainerPlan } from "../plan/types";
  */
 export async function emptyAmong(losses: readonly Loss[], plan: ClusterPlan): Promise<Loss[]> {
   const empty: Loss[] = [];
-  const onHosts = plan.hosts.map(async (host) => {
-    const own = plan.containers
-      .filter((container) => container.host === host.key)
-      .flatMap((container) =>
-        losses.filter(({ node }) => node === container.key).map((loss) => ({ container, loss })),
-      );
-    if (own.length === 0) return;
-    await withHosts([host], async (links) => {
-      const { engine } = linkOf(links, host.key);
-      // One at a time, because a large cluster would exceed what an engine and sshd accept at once.
-      for (const { container, loss } of own)
-        if (await isEmptyIn(container, loss, engine).catch(unlessUnexpected)) empty.push(loss);
-    }).catch(unlessUnexpected);
+  const inspected = plan.containers.flatMap((container) =>
+    losses.filter(({ node }) => node === container.key).map((loss) => ({ container, loss })),
+  );
+  await inEachContainer(plan, inspected, async ({ container, loss }, engine) => {
+    if (await isEmptyIn(container, loss, engine)) empty.push(loss);
   });
-  await Promise.all(onHosts);
   return empty;
-}
-
-function unlessUnexpected(error: unknown): false {
-  if (expectedFailure(error) === undefined) throw error;
-  return false;
 }
 
 async function isEmptyIn(container: ContainerPlan, loss: Loss, engine: string | undefined): Promise<boolean> {

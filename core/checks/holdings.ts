@@ -12,12 +12,13 @@ import { changesMesos } from "../plan/changes/owners";
 import type { Change } from "../plan/changes/types";
 import { count } from "../base/text";
 import type { Deployed } from "../plan/cluster-change";
-import { changingPrograms } from "../plan/living-containers";
 import type { ClusterPlan } from "../plan/types";
 import { shrinkingAgents } from "../plan/work-dirs";
 import { queryLeader } from "../readiness/ask";
 import { emptyAmong } from "./empty-volumes";
 import { requireNoHiddenReservations } from "./hidden-reservations";
+import { withImageVolumes } from "./image-volumes";
+import { whyOf } from "../plan/changes/losses/nodes";
 import { isPidOf } from "../readiness/operator-state";
 
 /** An agent in a master's `/slaves`. */
@@ -34,6 +35,9 @@ interface ListedFramework {
   readonly tasks?: readonly { readonly slave_id?: string }[];
 }
 
+const sharedRoot =
+  "agents of an earlier release share a cgroup root: each kills the others' tasks when it starts";
+
 /** The changes of an update, with what the running cluster showed. */
 export interface Inspected {
   readonly changes: readonly Change[];
@@ -49,12 +53,11 @@ export async function inspectLosses(
 ): Promise<Inspected> {
   const plan = deployed && livingPlan(deployed);
   if (deployed === undefined || plan === undefined) return { changes, tasksAtRisk: [] };
-  // The losses are those of the applied plan, whose nodes an unfinished update may have dropped from the newest.
+  // The losses are those of what exists, whose nodes an unfinished update may have dropped from the newest plan.
   const old = livingPlan({ ...deployed, plan: deployed.applied }) ?? plan;
   const losses = changes.flatMap((change) => change.losses);
   const loses = (what: Holding): boolean => losses.some((loss) => loss.what === what);
-  // After an unfinished update, an agent may be running either the old plan or the new one.
-  const restarts = [plan, old].some((one) => restartsAgents(one, after));
+  const restarts = losses.some(({ why }) => why === whyOf.restart);
   const [agents, frameworks] = await Promise.all([
     restarts || loses("persistent-volumes") ? agentsOf(old, plan) : new Map<string, ListedAgent>(),
     restarts ? frameworksOf(plan) : undefined,
@@ -67,10 +70,16 @@ export async function inspectLosses(
   };
   const found: Findings = {
     reserved,
-    unprotected: unprotectedOn(agents, frameworks),
+    ...tasksOn(agents, frameworks, after),
     empty: new Set(await emptyAmong(losses.filter(needsLook), old)),
   };
-  return { changes: withFindings(changes, old, found), tasksAtRisk: tasksAtRisk(frameworks, after) };
+  const settled = withFindings(await withImageVolumes(changes, old, after), old, found);
+  const endsTasks = settled.some((change) =>
+    change.losses.some(
+      ({ why, danger }) => danger === "tasks-lost" && [whyOf.restart, found.threat].includes(why),
+    ),
+  );
+  return { changes: settled, tasksAtRisk: endsTasks ? tasksAtRisk(frameworks, after) : [] };
 }
 
 /** Does the same for a change that deletes a whole cluster. */
@@ -79,7 +88,10 @@ export async function inspectRemoval(plan: ClusterPlan, change: Change): Promise
   return changes[0] ?? change;
 }
 
-/** Lists the agents whose reservations and persistent volumes would not fit in the resources that `after` gives them. */
+/**
+ * Lists the agents whose reservations and persistent volumes would not fit in the resources that `after` gives them.
+ * @throws PreconditionError if that cannot be found out, because Mesos would not start on such a work_dir
+ */
 export async function outgrownAgents(deployed: Deployed, after: ClusterPlan): Promise<string[]> {
   const plan = livingPlan(deployed);
   const shrinking = [plan, deployed.applied].flatMap((one) => (one ? shrinkingAgents(one, after) : []));
@@ -139,15 +151,22 @@ async function frameworksOf({ readiness }: ClusterPlan): Promise<Frameworks> {
   }
 }
 
-function unprotectedOn(
+function tasksOn(
   agents: ReadonlyMap<string, ListedAgent>,
   frameworks: Frameworks,
-): Findings["unprotected"] {
-  if (frameworks === undefined || "failure" in frameworks) return new Map();
-  const tasks = frameworks.flatMap(({ checkpoint, tasks: own = [] }) => (checkpoint === true ? [] : own));
-  return new Map(
-    [...agents].map(([key, { id }]) => [key, tasks.some(({ slave_id: agent }) => agent === id)]),
-  );
+  after: ClusterPlan,
+): Pick<Findings, "unprotected" | "hasUnplacedTasks" | "threat"> {
+  if (frameworks === undefined || "failure" in frameworks)
+    return { unprotected: new Map(), hasUnplacedTasks: frameworks !== undefined };
+  const busy = frameworks
+    .flatMap(({ checkpoint, tasks = [] }) => (checkpoint === true ? [] : tasks))
+    .map(({ slave_id: agent }) => agent);
+  const listed = [...agents.values()].map(({ id }) => id);
+  return {
+    unprotected: new Map([...agents].map(([key, { id }]) => [key, busy.includes(id)])),
+    hasUnplacedTasks: busy.some((id) => !listed.includes(id ?? "")),
+    threat: frameworks.length > 0 && shareCgroupRoot(after) ? sharedRoot : undefined,
+  };
 }
 
 /**
@@ -155,7 +174,6 @@ function unprotectedOn(
  * (apache/mesos docs/agent-recovery.md).
  */
 function tasksAtRisk(frameworks: Frameworks, after: ClusterPlan): string[] {
-  // A cluster without a leader is not protected, because the update may be what repairs it.
   if (frameworks === undefined) return [];
   if ("failure" in frameworks)
     return [
@@ -166,15 +184,5 @@ function tasksAtRisk(frameworks: Frameworks, after: ClusterPlan): string[] {
       ? []
       : `the framework ${name} did not enable checkpointing (checkpoint: true), so it loses ${count(tasks.length, "task")}`,
   );
-  return frameworks.length > 0 && shareCgroupRoot(after)
-    ? [
-        ...unprotected,
-        "agents of an earlier release share a cgroup root: each kills the others' tasks when it starts",
-      ]
-    : unprotected;
-}
-
-function restartsAgents(before: ClusterPlan, after: ClusterPlan): boolean {
-  const changing = changingPrograms(before, after);
-  return before.containers.some(({ key, role }) => role === "agent" && changing.has(key));
+  return frameworks.length > 0 && shareCgroupRoot(after) ? [...unprotected, sharedRoot] : unprotected;
 }

@@ -47,7 +47,7 @@ export async function firstEntry(
 const enginePaths = ["/sbin/docker-init", "/usr/sbin/docker-init", "/run/.containerenv", "/run/podman-init"];
 
 /**
- * Whether a container has written anything that would be removed with it.
+ * Whether a container has written anything outside its volumes.
  * @param ours the paths that were mounted or uploaded when it was created
  * @throws DockerError if the container cannot be read
  */
@@ -56,18 +56,22 @@ export async function hasWrittenFiles(
   ours: readonly string[],
   engine: string | undefined,
 ): Promise<boolean> {
-  const [diff, [inspected]] = await Promise.all([
-    docker(["diff", container], { engine }),
-    inspectContainers([container], { engine }),
-  ]);
+  const diff = await docker(["diff", container], { engine });
   const given = [...ours, ...enginePaths];
   const isOurs = (path: string): boolean => given.some((one) => `${one}/`.startsWith(`${path}/`));
   const changed = diff.split("\n").flatMap((line) => (line === "" ? [] : line.slice("A ".length)));
-  if (!changed.every(isOurs)) return true;
-  // A volume that only the image declares is removed with its container, and `docker diff` leaves it out.
-  const anonymous = (inspected?.Mounts ?? [])
-    .map(({ Destination }) => Destination)
-    .filter((path) => !given.includes(path));
-  const entries = await Promise.all(anonymous.map((path) => firstEntry(container, path, 1, engine)));
-  return entries.some((entry) => entry !== undefined);
+  return !changed.every(isOurs);
+}
+
+/** Returns the names of the volumes that a container has only because its image declares them, by path. */
+export async function anonymousVolumes(
+  container: string,
+  engine: string | undefined,
+): Promise<Map<string, string>> {
+  const [inspected] = await inspectContainers([container], { engine });
+  return new Map(
+    (inspected?.Mounts ?? []).flatMap(({ Destination, Name = "" }) =>
+      /^[0-9a-f]{64}$/.test(Name) ? [[Destination, Name]] : [],
+    ),
+  );
 }

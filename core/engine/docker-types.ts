@@ -50,6 +50,8 @@ export interface DockerContainer {
     readonly SecurityOpt?: readonly string[] | null;
   };
   readonly Mounts: readonly {
+    /** The name of a volume. */
+    readonly Name?: string;
     readonly Source?: string;
     readonly Destination: string;
     readonly Propagation?: string;
@@ -91,6 +93,8 @@ export interface DockerImage {
     readonly Cmd?: readonly string[] | null;
     readonly User?: string;
     readonly WorkingDir?: string;
+    /** The keys are the paths that the image declares as volumes. */
+    readonly Volumes?: Readonly<Record<string, unknown>> | null;
     readonly Labels?: Labels | null;
   } | null;
 }

@@ -37,7 +37,7 @@ import { hasFiles, pathOf, prefersTwin, type AnyImageSource } from "./sources/us
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../plan/containers/user-containers";
 import { nonEmpty } from "../base/json";
-import { imageFor } from "./sources/container-image";
+import { imageFor, withDeclaredVolumes } from "./sources/container-image";
 
 export interface ResolveOptions extends WorkOptions {
   /** The platform of the cluster's hosts (`targetPlatform`). Undefined for a cluster on the local engine. */
@@ -100,7 +100,9 @@ export async function resolveImages(
       const before = resolving.kept?.[request.owner];
       if (before?.asked === image.asked && before.id !== image.id)
         say(`${request.owner}: ${image.reference} is now ${image.id} (it was ${before.id})`);
-      images[request.owner] = image;
+      images[request.owner] = request.owner.startsWith(sectionOf(""))
+        ? await withDeclaredVolumes(image)
+        : image;
     }
     return images;
   };

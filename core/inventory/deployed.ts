@@ -23,6 +23,7 @@ import { requireRestorable } from "./damaged-state";
 import { located } from "./host-addresses";
 import { noteStoredHosts } from "./host-record";
 import { remainsIn } from "./remains";
+import { remainsInState } from "./stack-remains";
 import { hostsWithResources, isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
 import { storedIdentity, type StoredIdentity } from "./stored-identity";
 import {
@@ -94,6 +95,11 @@ async function inStack(name: string, stack: Stack): Promise<Stored> {
   noteStoredHosts(name, state.resources ?? []);
   const stored = reconcile(state, undefined);
   return { ...stored, ...storedIdentity(state.resources ?? [], name, stored.plan?.labels) };
+}
+
+/** Reads a cluster's resources in the stack of a Pulumi project. */
+export async function readRemainsIn(stack: Stack, name: string): Promise<Remains | undefined> {
+  return remainsInState(await exported(stack), name);
 }
 
 /** Reads the plans of all clusters in a stack. */

@@ -1,3 +1,6 @@
+import { secretsVariable } from "../apps/input";
+import { valueAt } from "../base/json";
+import type { AppSecrets } from "../plan/containers/app-secrets";
 import { LABEL } from "../plan/labels";
 import { COMMAND, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
 import type { Remains, StoredContainer } from "../plan/recovered-plan";
@@ -25,7 +28,12 @@ interface DockerOutputs {
     | readonly { file: string; content?: string | null; contentBase64?: string | null }[]
     | null;
   readonly volumes?:
-    | readonly { hostPath?: string | null; containerPath: string; readOnly?: boolean | null }[]
+    | readonly {
+        hostPath?: string | null;
+        volumeName?: string | null;
+        containerPath: string;
+        readOnly?: boolean | null;
+      }[]
     | null;
 }
 
@@ -59,8 +67,12 @@ export function remainsIn(resources: readonly Resource[], cluster: string): Rema
     ({ urn }) => [cluster, owner].includes(ownerOf(urn)) && urn.includes("mesos:cluster:"),
   );
   const check = own.find(({ urn }) => typeAndName(urn)[1] === COMMAND.readiness)?.outputs?.stdin;
+  const keyOf = (volume: string): string =>
+    volumes.find(([, { name }]) => name === volume)?.[0].replace(/@.*/, "") ??
+    volume.slice(cluster.length + 1);
   return {
-    containers: new Map(containers.map(([name, outputs]) => [name, storedContainer(outputs, own)])),
+    containers: new Map(containers.map(([name, outputs]) => [name, storedContainer(outputs, own, keyOf)])),
+    appSecrets: new Map(own.flatMap(appSecretsIn)),
     volumes: new Map(volumes.map(([name, outputs]) => [name, outputs.name ?? ""])),
     labels: Object.fromEntries(Object.entries(labelsOf(any[1])).filter(([name]) => ofCluster.includes(name))),
     readiness: typeof check === "string" ? (JSON.parse(check) as ReadinessPlan) : undefined,
@@ -71,7 +83,17 @@ export function remainsIn(resources: readonly Resource[], cluster: string): Rema
   };
 }
 
-function storedContainer(outputs: DockerOutputs, resources: readonly Resource[]): StoredContainer {
+function appSecretsIn({ urn, outputs }: Resource): [string, string][] {
+  const json = kindOf(...typeAndName(urn)) === "app" && valueAt(outputs, ["environment", secretsVariable]);
+  return typeof json === "string" ? Object.entries((JSON.parse(json) as AppSecrets).secrets) : [];
+}
+
+/** @param keyOf finds a volume's key by its name on the engine */
+function storedContainer(
+  outputs: DockerOutputs,
+  resources: readonly Resource[],
+  keyOf: (volume: string) => string,
+): StoredContainer {
   const labels = labelsOf(outputs);
   const { image = "" } = outputs;
   // A plan has an image's local id. The command that sent the image to a host printed its id there.
@@ -89,6 +111,9 @@ function storedContainer(outputs: DockerOutputs, resources: readonly Resource[])
     address: outputs.networksAdvanced?.[0]?.ipv4Address,
     extraHosts: Object.fromEntries((outputs.hosts ?? []).map(({ host, ip }) => [host, ip])),
     nameservers: outputs.dns ?? [],
+    mounts: (outputs.volumes ?? []).flatMap(({ volumeName, containerPath: path, readOnly }) =>
+      volumeName ? [{ volume: keyOf(volumeName), path, ...(readOnly === true && { readOnly }) }] : [],
+    ),
     hostMounts: (outputs.volumes ?? []).flatMap(({ hostPath, containerPath, readOnly }) =>
       hostPath ? [{ source: hostPath, path: containerPath, readOnly: readOnly === true }] : [],
     ),

@@ -63,12 +63,12 @@ const table: Readonly<Record<DangerId, Omit<Danger, "id">>> = {
   },
   "data-deleted": {
     title: "data is deleted",
-    fact: "an update deletes an agent's persistent volumes with its work_dir, a volume of yours that moves or is no longer mounted, and all volumes of a stack's cluster that gets a new name; forget-host deletes those on a former host; no other danger accepts that",
+    fact: "an update deletes an agent's persistent volumes with its work_dir, a volume of yours that moves or is no longer mounted, an app's persistent volumes with the app, an app that was added by hand to one of the file's groups, and all volumes of a stack's cluster that gets a new name; forget-host deletes those on a former host; no other danger accepts that",
     source: "mesos-matrix docs/previews.md",
   },
   "marathon-state-loss": {
-    title: "Marathon starts over, and its tasks end",
-    fact: "a Marathon refuses state that a later release wrote or that is too old, and the real and the simulated one cannot read each other's; the update ends the old one's tasks, erases its state, and sends the file's apps again",
+    title: "Marathon's state is erased, and its tasks end",
+    fact: "a Marathon refuses state that a later release wrote or that is too old, and the real and the simulated one cannot read each other's; an update that replaces such a Marathon, or removes Marathon, ends its tasks and erases its state, also of apps that the file does not list",
     source: "mesosphere/marathon src/main/scala/mesosphere/marathon/storage/migration/Migration.scala",
   },
 };

@@ -1,36 +1,27 @@
-// The last decisions of `planChange`: what a plan changes, and which of that the user must confirm.
+// The last decisions of `planChange`: what a plan changes, and which of that the user must confirm. The preview, its exit
+// code, the refusal of `up` and Pulumi's warning all read the changes that are assessed here, and add nothing to them.
 import { same } from "../base/same";
-import type { Review } from "../config/compatibility/review";
-import type { ClusterSpec } from "../config/spec";
-import type { Danger } from "../mesos/dangers";
 import { majorityOf } from "../mesos/majority";
-import { changesBetween, emptyPlan } from "./changes/changes";
-import { dangersOf } from "./changes/dangers";
+import { changesBetween } from "./changes/changes";
+import { unconfirmedDangers, withRuleDangers } from "./changes/dangers";
+import { reconciled, revised, withImpact } from "./changes/losses/impacts";
 import { stagesOf } from "./changes/stages";
-import type { Change, PlanChanges, ResourceOperation } from "./changes/types";
+import type { Change, PlanChanges } from "./changes/types";
 import type { ClusterChange, Deployed, PreparedCluster } from "./cluster-change";
 import { contentsOf } from "./contents";
+import { type Existing, existingCluster } from "./existing";
 import { portablePlan } from "./hosts/logins";
-import { onlyOn } from "./hosts/moves";
-import { hostId, logicalName } from "./logical-names";
 import type { ChangeRequest } from "./request";
-import type { ClusterPlan, UploadPlan } from "./types";
-import { impactOfOperations, reconciled, withImpact } from "./changes/losses/impacts";
-import type { Remains } from "./recovered-plan";
+import { outdatedSource } from "./stored-contents";
+import type { ClusterPlan } from "./types";
 
-/** Compares a plan with what the stack has. If no plan was ever applied, everything counts as created. */
-export function diffWithStack(deployed: Deployed | undefined, { plan, lost }: PreparedCluster): PlanChanges {
-  return changesBetween(portablePlan(stillInStack(deployed) ?? emptyPlan(plan)), portablePlan(plan), lost);
-}
-
-/** Returns the applied plan without what `forget-host` has dropped. Its nodes still show what the cluster should have. */
-function stillInStack(deployed: Deployed | undefined): ClusterPlan | undefined {
-  if (deployed?.applied === undefined) return undefined;
-  const { applied, hosts, untrackedApps = [] } = deployed;
-  const left = onlyOn(applied, (host) => hosts?.includes(hostId(host)) !== false);
-  if (left === applied) return applied;
-  const apps = applied.apps.filter(({ key }) => untrackedApps.every((app) => app.key !== key));
-  return { ...left, apps, readiness: applied.readiness };
+/** Compares a plan with what the stack has. */
+export function diffWithStack(
+  deployed: Deployed | undefined,
+  { plan, lost }: PreparedCluster,
+  existing: Existing = existingCluster(deployed, plan),
+): PlanChanges {
+  return changesBetween(portablePlan(existing.plan), portablePlan(plan), lost);
 }
 
 /**
@@ -43,51 +34,49 @@ export function settledPlan({ spec, deployed }: ChangeRequest): ClusterPlan | un
   return deployed.interrupted || deployed.attempted !== undefined ? undefined : deployed.plan;
 }
 
-/** Completes a change with the dangers that the user has not confirmed, and with whether there is anything to do. */
-export function assessChange(
-  request: ChangeRequest,
-  found: Pick<ClusterChange, "after" | "review" | "diff" | "tasksAtRisk" | "needsRefresh">,
-): ClusterChange {
-  const { spec, deployed, running, proof, refresh } = request;
+/** The facts about a change, once the running cluster has been inspected. */
+export type Inspection = Pick<ClusterChange, "after" | "review" | "diff" | "tasksAtRisk" | "needsRefresh"> & {
+  readonly existing: Existing;
+};
+
+/** Settles the dangers of each change, and whether there is anything to do. */
+export function assessChange(request: ChangeRequest, { existing, ...found }: Inspection): ClusterChange {
+  const { spec, deployed, proof, refresh } = request;
   const { after, review, diff, needsRefresh } = found;
-  const dangers = running?.applied === undefined ? [] : unconfirmedDangers(spec, diff.changes, review);
+  const hasNewContents = existing.plan.containers.some(({ uploads }) => uploads.some(outdatedSource));
+  const keepsQuorum = !hasNewContents && upgradesInStages(request, after.plan);
+  const changes = reconciled(withRuleDangers(diff.changes, review))
+    .map((change) => (keepsQuorum ? withoutDangers(change, (id) => id === "quorum-loss") : change))
+    .map((change) => atStake(change, request));
+  const { mastersInTurn } = diff;
   return {
     ...found,
     before: deployed,
+    after: { ...after, ...(mastersInTurn && { mastersInTurn }) },
+    diff: { ...diff, changes },
     proof,
-    dangers: dangers.filter(({ id }) => id !== "quorum-loss" || !keepsQuorum(request, after.plan)),
+    dangers: unconfirmedDangers(spec, changes),
+    uncertain: existing.uncertain,
+    ...(hasNewContents && { hasNewContents }),
     unchanged: refresh !== true && !needsRefresh && isApplied(deployed, after),
   };
 }
 
-/**
- * Adds the containers whose secrets or files have changed. Only a program sees the earlier contents, in its state.
- * @param contents the current secrets and files, by the names that the plan uses for them
- */
-export function withContentChanges(
-  change: ClusterChange,
-  remains: Remains,
-  contents: Readonly<Record<string, string>>,
-): ClusterChange {
-  const { before, after, diff, review } = change;
-  if (before?.applied === undefined) return change;
-  const changes = reconciled([
-    ...diff.changes,
-    ...contentChanges(after.plan, diff.operations, remains, contents),
+/** A cluster of which nothing is left loses nothing. One that was never ready serves no one, but may already hold data. */
+function atStake(change: Change, { deployed, running }: ChangeRequest): Change {
+  if (deployed?.plan !== undefined && running === undefined) return withImpact({ ...change, dangers: [] });
+  return running?.applied === undefined ? withoutDangers(change, (id) => id !== "data-deleted") : change;
+}
+
+function withoutDangers(change: Change, isVoid: (id: Change["dangers"][number]) => boolean): Change {
+  const others = { ...change, dangers: change.dangers.filter((id) => !isVoid(id)) };
+  return revised(others, ({ danger, ...loss }) => [
+    { ...loss, ...(danger && !isVoid(danger) && { danger }) },
   ]);
-  return { ...change, diff: { ...diff, changes }, dangers: unconfirmedDangers(after.spec, changes, review) };
 }
 
-export function unconfirmedDangers(
-  { confirm }: Pick<ClusterSpec, "confirm">,
-  changes: readonly Change[],
-  review: Review,
-): Danger[] {
-  return dangersOf(changes, review).filter(({ id }) => !confirm.includes(id));
-}
-
-/** Whether the masters are replaced one at a time, while a majority of them runs. */
-function keepsQuorum({ spec, running, inStages }: ChangeRequest, plan: ClusterPlan): boolean {
+/** Whether an upgrade replaces the masters one at a time, while a majority of them runs. */
+function upgradesInStages({ spec, running, inStages }: ChangeRequest, plan: ClusterPlan): boolean {
   return (
     inStages === true &&
     running?.applied !== undefined &&
@@ -97,43 +86,9 @@ function keepsQuorum({ spec, running, inStages }: ChangeRequest, plan: ClusterPl
 }
 
 /**
- * Whether the plan is already deployed. Always false if the plan includes secrets or files, because only Pulumi
- * can tell whether their contents have changed.
+ * Whether the plan is already deployed. Always false if the plan includes secrets or files, so that one which cannot be
+ * read is reported.
  */
 function isApplied(deployed: Deployed | undefined, { spec, plan }: PreparedCluster): boolean {
   return deployed?.doubts.length === 0 && same(deployed.applied, plan) && contentsOf(spec).length === 0;
-}
-
-/**
- * Describes the containers that are replaced only because the content of a secret or a file has changed, which no plan
- * shows. The description names the file, but not its content.
- * @param operations what the plans' difference already explains
- * @param contents the current secrets and files, by the names that the plan uses for them
- */
-export function contentChanges(
-  plan: ClusterPlan,
-  operations: readonly ResourceOperation[],
-  { containers }: Remains,
-  contents: Readonly<Record<string, string>>,
-): Change[] {
-  return plan.containers.flatMap((container): Change[] => {
-    const key = logicalName(plan, container);
-    if (operations.some((one) => one.kind === "container" && one.key === key)) return [];
-    const changed = container.uploads.filter((upload) => {
-      const [was, is] = [containers.get(key)?.uploads.get(upload.path), contents[sourceOf(upload)]];
-      return was !== undefined && is !== undefined && was !== is;
-    });
-    if (changed.length === 0) return [];
-    const reasons = changed
-      .map(sourceOf)
-      .map((source) => ({ what: `new content of ${source}`, key: source }));
-    const touched = [{ kind: "container", key, operation: "replace" } as const];
-    const change = { subject: container.key, reasons, touched, consequences: [], dangers: [] };
-    return [withImpact(change, impactOfOperations(plan, touched))];
-  });
-}
-
-function sourceOf(upload: UploadPlan): string {
-  if ("content" in upload) return "";
-  return "file" in upload ? upload.file : upload.secret;
 }

@@ -33,7 +33,7 @@ export interface Deployed {
   /** The apps that an earlier release has deployed, as long as the command that deploys all apps has no record of them. */
   readonly inheritedApps?: readonly AppPlan[];
   /** The ids of the hosts on which the stack has resources. A host of the plan that is missing here is gone. */
-  readonly hosts?: readonly string[];
+  readonly hosts?: readonly string[] | undefined;
   /** The id of the host of each container in the stack, by the container's id. */
   readonly containerHosts?: Readonly<Record<string, string>>;
   /** Reasons why this information may be incomplete, one sentence each. */
@@ -54,15 +54,16 @@ export interface ClusterChange {
   readonly after: PreparedCluster;
   /** The results of the compatibility checks, including the checks on this machine. */
   readonly review: Review;
-  /** The changes from the applied plan to the new one. If no plan was ever applied, everything counts as created. */
+  /** The changes from what exists to the new plan, with all their losses and dangers. */
   readonly diff: PlanChanges;
-  /** The risky changes that the user has not yet listed under `confirm`. Empty if the cluster never became ready. */
+  /** The dangers of `diff` that the user has not listed under `confirm`. */
   readonly dangers: readonly Danger[];
-  /**
-   * Warnings about running tasks that would be killed even though their agents' containers are not replaced. There is
-   * one sentence per framework.
-   */
+  /** Explains the loss of tasks on agents that only restart, with one sentence per framework. */
   readonly tasksAtRisk: readonly string[];
+  /** The resources, such as `container agent-1`, that an unfinished update has left different from the applied plan. */
+  readonly uncertain: readonly string[];
+  /** Set if a container is replaced because one of its secrets or files has changed. */
+  readonly hasNewContents?: true;
   /** Whether it is certain that a Pulumi update would change nothing. */
   readonly unchanged: boolean;
   /** Recognises the cluster's objects, before and after the change. */
@@ -90,10 +91,21 @@ export interface PreparedCluster {
   readonly plan: ClusterPlan;
   /** The keys of the existing cluster's nodes whose data is gone, with their host or its disk. Absent if there are none. */
   readonly lost?: readonly string[];
+  /** The keys of the masters that are replaced one at a time. Absent if there are none. */
+  readonly mastersInTurn?: readonly string[];
+  /** Set if the update must delete nothing else, as with `mesos-matrix up`. */
+  readonly accepted?: Deletions;
   /** Kept out of the plan, because these traits change no existing container. */
   readonly localEngine?: EngineTraits;
   /** The same for ssh hosts, by their IP address. */
   readonly hostEngines?: Readonly<Record<string, EngineTraits>>;
+}
+
+export interface Deletions {
+  /** The volumes' resource names. */
+  readonly volumes: readonly string[];
+  /** The apps' ids. */
+  readonly apps: readonly string[];
 }
 
 /** The properties of an engine that affect how containers are declared. */

@@ -38,6 +38,8 @@ export interface ResolvedImage {
   readonly madeFrom?: string;
   /** The image's entrypoint. Only looked up for a container that extends it. */
   readonly entrypoint?: readonly string[];
+  /** The paths that the image of one of the user's containers declares as volumes. Absent if there are none. */
+  readonly volumes?: readonly string[];
 }
 
 /** The information that planning needs besides the spec. It is gathered before planning starts. */

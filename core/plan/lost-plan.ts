@@ -15,8 +15,8 @@ const dangersByRole: Readonly<Partial<Record<Role, readonly DangerId[]>>> = {
 };
 
 /**
- * Describes a cluster whose plan is missing from the state. If it was never ready, it has no applied plan, and so
- * nothing to lose.
+ * Describes a cluster whose plan is missing from the state. If it was never ready, it has no applied plan. Its
+ * losses are then measured against its resources alone, also if this returns undefined.
  * @param wanted the plan for a new cluster with the current settings
  */
 export function recovered(wanted: ClusterPlan, remains: Remains): Deployed | undefined {

@@ -5,17 +5,15 @@ import type { ClusterPlan } from "./types";
 /** An update that ends Marathon's framework with its tasks, and erases its state. */
 export interface MarathonEnd {
   readonly why: string;
-  /** Whether another Marathon starts in its place. */
-  readonly hasSuccessor: boolean;
 }
 
 /** Decides whether an update ends Marathon: because it is removed, or its successor cannot take over its state. */
 export function marathonEnd(before: ClusterPlan, after: ClusterPlan): MarathonEnd | undefined {
   const [old, now] = [kindOf(before), kindOf(after)];
   if (old === undefined) return undefined;
-  if (now === undefined) return { why: "Marathon is removed", hasSuccessor: false };
+  if (now === undefined) return { why: "Marathon is removed" };
   const why = whyStateIsUnreadable(old, now);
-  return why === undefined ? undefined : { why, hasSuccessor: true };
+  return why === undefined ? undefined : { why };
 }
 
 function kindOf(plan: ClusterPlan): MarathonKind | undefined {

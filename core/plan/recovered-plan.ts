@@ -11,6 +11,8 @@ export interface Remains {
   readonly containers: ReadonlyMap<string, StoredContainer>;
   /** The volumes' names on the engine. */
   readonly volumes: ReadonlyMap<string, string>;
+  /** The values of the apps' secrets, by the names that the plan uses for them. */
+  readonly appSecrets: ReadonlyMap<string, string>;
   /** The labels of the network and the volumes. */
   readonly labels: Readonly<Record<string, string>>;
   /** What the last successful readiness check required. Pulumi deletes the check when it replaces a container. */
@@ -27,6 +29,7 @@ export interface StoredContainer extends Pick<
   | "argv"
   | "labels"
   | "env"
+  | "mounts"
   | "hostMounts"
   | "capabilities"
   | "hostProcesses"

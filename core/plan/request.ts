@@ -9,6 +9,8 @@ import { type Proof, proofWith, withIdentity } from "./identity";
 import type { Ownership } from "./inputs";
 import { composeMesosRefusal } from "./kept/compose-mesos";
 import { keepingWithoutLeader, keepingWithoutNames } from "./kept/withheld-features";
+import type { Remains } from "./recovered-plan";
+import { type InStack, withStoredContents } from "./stored-contents";
 import { pathChangeRefusal } from "./zookeeper-path";
 
 /** The choices of the caller that affect the plan. */
@@ -19,6 +21,10 @@ export interface RequestOptions {
   readonly ownership: Ownership;
   /** How the stack knows the cluster, if `deployed` does not say. */
   readonly stored?: Pick<Deployed, "identity" | "proof">;
+  /** The cluster's resources in the stack of a Pulumi program. `planChange` reads those of the CLI's stack itself. */
+  readonly remains?: Remains | undefined;
+  /** Whether Pulumi applies the change without a refresh, and so repairs nothing. Default: false. */
+  readonly skipsRefresh?: boolean;
   /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
   readonly refresh?: boolean;
   /**
@@ -56,6 +62,15 @@ export function requestFor(wanted: ClusterSpec, options: RequestOptions): Change
     ownership,
     proof: proofWith(proof, ownership),
   };
+}
+
+/** Lets the planner see which containers have outdated files, so that it does not plan to keep those. */
+export function withStackContents(request: ChangeRequest, inStack: InStack): ChangeRequest {
+  const { deployed, running } = request;
+  if (deployed?.plan === undefined) return request;
+  const { containers } = withStoredContents(deployed.plan, inStack);
+  const seen = { ...deployed, plan: { ...deployed.plan, containers } };
+  return { ...request, deployed: seen, running: running && seen };
 }
 
 /** Returns the reason why the running cluster cannot take the new settings, if it has one. */

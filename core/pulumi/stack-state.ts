@@ -149,6 +149,20 @@ export async function exportState(
 }
 
 /**
+ * Reads the state with its secrets in clear text, which must stay in this process.
+ * @throws PreconditionError if Pulumi cannot decrypt them
+ */
+export async function exportWithSecrets({ name, state }: KnownStack): Promise<StackState> {
+  const args = ["stack", "export", "--show-secrets", "--stack", nameInPulumi(name)];
+  try {
+    const exported = await ask(args, backendOf(name), prepareStackFolder(name, state));
+    return (exported as { readonly deployment?: StackState | null }).deployment ?? {};
+  } catch (error) {
+    throw new PreconditionError(failureMessage(error), { cause: error });
+  }
+}
+
+/**
  * Exports the state, and imports the result of `edit` unless that is undefined.
  * @returns whether it imported a state
  */

@@ -154,7 +154,7 @@ describe("the apps of a lasting cluster", function () {
     scene.env.TOKEN = "second-token-4712";
     assert.match(
       (await scene.cli("preview", path.join(scene.scratch.path, "cluster.yaml"))).stdout,
-      /changed content of a secret/,
+      /env\.\w+ changed/,
     );
     await succeeded(scene.up(cluster()));
     assert.match(await served(), /^second-token-4712 /);

@@ -27,8 +27,12 @@ export interface StageOptions {
 }
 
 /** Inspects the running cluster, and divides an upgrade that replaces nodes into stages. Empty for any other change. */
-export async function findStages({ before, after }: ClusterChange, signal: AbortSignal): Promise<Stage[]> {
-  if (before?.applied === undefined) return [];
+export async function findStages(
+  { before, after, hasNewContents }: ClusterChange,
+  signal: AbortSignal,
+): Promise<Stage[]> {
+  // A stage cannot hold back the new content of a file, because no plan has the old one.
+  if (before?.applied === undefined || hasNewContents === true) return [];
   const from = portablePlan(before.applied);
   const to = portablePlan(after.plan);
   if (stagesOf(from, to).length === 0) return [];

@@ -1,5 +1,5 @@
 import { isPrecondition } from "../../../core/engine/failure";
-import { PreconditionError } from "../../../core/base/errors";
+import { PreconditionError, refuseWith } from "../../../core/base/errors";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
 import type { ClusterChange, PreparedCluster } from "../../../core/plan/cluster-change";
 import { contentsOf } from "../../../core/plan/contents";
@@ -25,6 +25,8 @@ import { failure, unreachableHostsOutcome } from "./up-failure";
 import type { HostPlan } from "../../../core/plan/types";
 import { fromRecord, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
 import { reserveName, hasUniqueName, releaseName } from "../../../core/inventory/name-reservation";
+import { remainsInState } from "../../../core/inventory/stack-remains";
+import { deletionRefusal } from "../../../core/plan/guards/deletions";
 import { planDigest } from "../../../core/inventory/reconcile";
 import { open, reportFile, update, updateExisting } from "./update-stack";
 import { isSameHost } from "../../../core/plan/logical-names";
@@ -77,6 +79,9 @@ async function holdAndApply(change: ClusterChange, options: AttemptOptions): Pro
     else found = isNewCell ? fromRecord(name) : await unchangedStack(name, change.before);
     if (found === undefined) throw new PreconditionError(concurrentChangeText(name));
     if (found.record !== undefined) await requireOwnEngine(name);
+    const { plan, accepted } = change.after;
+    if (accepted !== undefined)
+      refuseWith(deletionRefusal(plan, accepted, remainsInState(found.state ?? {}, name)));
     if (!hasUniqueName(change.after)) reserved = await reserveName(change);
   } catch (error) {
     hold?.release();

@@ -2,6 +2,7 @@
 import { existsSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
+import { deletableVariable } from "../../../core/apps/guard";
 import { PreconditionError } from "../../../core/base/errors";
 import type { ClusterChange, PreparedCluster } from "../../../core/plan/cluster-change";
 import { sshHostsOf } from "../../../core/plan/hosts/moves";
@@ -74,6 +75,7 @@ export async function open(
     {
       ...(needsSsh ? await withoutDeadAgent() : {}),
       [reportVariable]: reportFile(spec.name),
+      ...(prepared.accepted && { [deletableVariable]: JSON.stringify(prepared.accepted.apps) }),
       [cellStartsVariable]: String(startsContainers === true),
       ...(isNew ? { [newClusterVariable]: plan.network?.name ?? "" } : {}),
       // Turn off Pulumi's checkpoints, which save the whole state twice per resource as protection against a

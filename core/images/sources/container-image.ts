@@ -8,6 +8,7 @@ import { referencesFor } from "../../config/images/references";
 import { PreconditionError } from "../../base/errors";
 import { buildPrefix } from "../build/docker-build";
 import { inspectImages } from "../../engine/docker-queries";
+import type { ResolvedImage } from "../../plan/inputs";
 import { sectionOf } from "../../plan/containers/user-containers";
 import { withContextFolder } from "../build/context";
 import { contentHash } from "../content-hash";
@@ -43,6 +44,13 @@ export async function imageFor(container: ContainerSpec, options: ImageOptions):
   if (extendsEntrypoint !== true) return image;
   const [inspected] = await inspectImages([image.id]);
   return { ...image, entrypoint: inspected?.Config?.Entrypoint ?? [] };
+}
+
+/** Adds the volumes that an image declares. One that only the hosts have stays as it was pinned. */
+export async function withDeclaredVolumes(image: ResolvedImage): Promise<ResolvedImage> {
+  const [inspected] = await inspectImages([image.id]);
+  const paths = Object.keys(inspected?.Config?.Volumes ?? {}).map((one) => path.posix.resolve("/", one));
+  return paths.length === 0 ? image : { ...image, volumes: [...new Set(paths)].sort() };
 }
 
 /** The context is often the whole project, and a change to a file that the image lacks must not replace the container. */

@@ -46,6 +46,7 @@ export function changesBetween(
       return changeOf(owner, operations, renewed, sideEffects, filter);
     }),
   );
+  const inTurn = owners.flatMap(({ takesTurns, replaced }) => (takesTurns ? replaced : []));
   const described = [
     ...ofNodes,
     ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
@@ -73,10 +74,12 @@ export function changesBetween(
         owners.flatMap(({ role, succession, moves }) =>
           role === "zookeeper" && succession.kind === "rolling" ? moves.map(({ key }) => key) : [],
         ),
+        inTurn,
       ),
     ],
     operations,
     vacatedHosts: vacatedHosts(before, after),
+    ...(inTurn.length > 0 && { mastersInTurn: inTurn.map((name) => name.replace(/@.*/, "")) }),
     ...(endsMarathon && { endsMarathon }),
   };
 }

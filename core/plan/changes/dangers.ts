@@ -7,23 +7,36 @@ import type { Change } from "./types";
 /** The compatibility rule that applies if the masters are older than the minimum version that Marathon requires. */
 const marathonRule = "marathon-master-too-old";
 
-/**
- * Lists the risks that require the user's confirmation, whether or not they are already confirmed. The order is the
- * same as in core/mesos/dangers.ts.
- * @param review the compatibility findings for the cluster after the changes
- */
-export function dangersOf(changes: readonly Change[], { refused, warnings }: Review): Danger[] {
+/** Lists the dangers of some changes, whether or not they are confirmed, in the order of core/mesos/dangers.ts. */
+export function dangersOf(changes: readonly Change[]): Danger[] {
   const found = new Set(changes.flatMap((change) => change.dangers));
-  const touched = changes.some(({ subject }) => subject === "masters" || subject === "marathon");
-  if (touched && [...refused, ...warnings].some(({ rule }) => rule === marathonRule))
-    found.add("marathon-below-minimum");
   return dangers()
     .filter(({ id }) => found.has(id))
     .map((danger) => namingLosses(danger, changes));
 }
 
+export function unconfirmedDangers(
+  { confirm }: { readonly confirm: readonly string[] },
+  changes: readonly Change[],
+): Danger[] {
+  return dangersOf(changes).filter(({ id }) => !confirm.includes(id));
+}
+
+/**
+ * Adds the dangers that the compatibility rules find to the changes that cause them.
+ * @param review the findings for the cluster after the changes
+ */
+export function withRuleDangers(changes: readonly Change[], { refused, warnings }: Review): Change[] {
+  const isBelowMinimum = [...refused, ...warnings].some(({ rule }) => rule === marathonRule);
+  return changes.map((change) =>
+    isBelowMinimum && (change.subject === "masters" || change.subject === "marathon")
+      ? { ...change, dangers: [...change.dangers, "marathon-below-minimum"] }
+      : change,
+  );
+}
+
 /** A danger about the user's own data says which. */
-export function namingLosses(danger: Danger, changes: readonly Change[]): Danger {
+function namingLosses(danger: Danger, changes: readonly Change[]): Danger {
   const own = changes.filter((change) => change.dangers.includes(danger.id));
   const names =
     danger.id === "container-data-loss"

@@ -2,6 +2,7 @@ import { changingPrograms } from "../living-containers";
 import { type Move, movesBetween, type Succession, successionOf } from "../hosts/moves";
 import { logicalName } from "../logical-names";
 import type { ClusterPlan, ContainerPlan, Role } from "../types";
+import { takesTurns } from "./master-turns";
 import { volumeName } from "./operations";
 import type { Operation, ResourceOperation } from "./types";
 import { membersProgram } from "../containers/zookeeper-members";
@@ -20,6 +21,8 @@ export interface Owner {
   readonly deleted: readonly string[];
   /** Containers that keep running while the Mesos process inside them is upgraded or reconfigured. */
   readonly keptRunning: readonly string[];
+  /** Whether the replaced containers are masters that go one at a time. */
+  readonly takesTurns: boolean;
   /** Agents and masters that get a new volume, and so start without state. */
   readonly emptied: readonly string[];
   /** The nodes that change hosts. Each is also among `deleted` and `created`. */
@@ -59,7 +62,8 @@ export function ownersOf(
     const owner = ownerOf(name, before, after, operations, changing);
     const { role } = owner;
     const votes = role === "zookeeper" || role === "master";
-    return { ...owner, succession: votes ? successionOf(role, before, after, lost) : { kind: "none" } };
+    const succession = votes ? successionOf(role, before, after, lost) : ({ kind: "none" } as const);
+    return { ...owner, succession, takesTurns: succession.kind === "none" && takesTurns(owner) };
   });
 }
 
@@ -69,7 +73,7 @@ function ownerOf(
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
   changing: ReadonlySet<string>,
-): Omit<Owner, "succession"> {
+): Omit<Owner, "succession" | "takesTurns"> {
   const own = (plan: ClusterPlan): ContainerPlan[] =>
     plan.containers
       .filter((container) => ownerName(container) === name)

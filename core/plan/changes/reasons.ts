@@ -8,6 +8,7 @@ import { certificateFile } from "../containers/tls-settings";
 import { pathOfUrl } from "../../config/fields/zookeeper-path";
 import { fastFlags } from "../containers/flags";
 import { isPatched } from "../containers/mesos-dns";
+import { outdatedSource } from "../stored-contents";
 import { howChanged } from "./changed-values";
 import { differences, type Difference } from "./differences";
 import type { Owner } from "./owners";
@@ -178,6 +179,9 @@ function isFast(name: string, value: string | undefined): boolean {
 
 function fileReason({ name, from, to }: Difference, owner: Owner): Reason {
   const file = name.split("/").at(-1) ?? name;
+  const outdated = owner.before.flatMap(({ uploads }) => uploads.filter(({ path }) => path === name));
+  const source = to === undefined ? undefined : outdated.map(outdatedSource).find(Boolean);
+  if (source !== undefined) return { what: `new content of ${source}`, key: source };
   const what =
     from === undefined
       ? `a file for ${file}`

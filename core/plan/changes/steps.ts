@@ -7,12 +7,14 @@ import { subjectOf } from "../logical-names";
  * Lists the operations in the order in which Pulumi applies them, with deletions last.
  * @param keptRunning the containers in which Mesos is upgraded or reconfigured in place, in their order
  * @param movedServers the ZooKeeper servers that leave the ensemble, and join it again from another host
+ * @param inTurn the masters that are replaced one at a time
  */
 export function stepsOf(
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
   keptRunning: readonly string[],
   movedServers: readonly string[] = [],
+  inTurn: readonly string[] = [],
 ): string[] {
   const members = after.readiness.nodes.some(({ member }) => member !== undefined) ? movedServers : [];
   const keys = (kind: ResourceKind, operation: Operation): string[] =>
@@ -22,7 +24,7 @@ export function stepsOf(
   const volumes = [...keys("volume", "create"), ...keys("volume", "replace")].map((name) =>
     privateNames.has(name.replace(/@.*$/, "")) ? "[secret]" : name,
   );
-  const replaced = keys("container", "replace");
+  const replaced = keys("container", "replace").filter((key) => !inTurn.includes(key));
   const created = keys("container", "create");
   const updated = keys("container", "update");
   const deleted = keys("container", "delete");
@@ -33,6 +35,7 @@ export function stepsOf(
     ...(network === undefined ? [] : [networkSteps[network]]),
     ...(volumes.length > 0 ? [`make ${count(volumes.length, "fresh volume")}: ${list(volumes)}`] : []),
     ...all(replaced, `remove, then recreate${replaced.length > 1 ? ", all at the same time" : ""}`),
+    ...all(inTurn, "remove, then recreate, one after another (the leader last)"),
     ...all(created, `create${created.length > 1 ? ", at the same time" : ""}`),
     ...all(updated, "change in place"),
     ...all(members, "take into the ZooKeeper ensemble"),

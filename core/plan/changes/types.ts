@@ -11,6 +11,8 @@ export interface PlanChanges {
   readonly operations: readonly ResourceOperation[];
   /** The keys of the hosts that lose their last container. */
   readonly vacatedHosts: readonly string[];
+  /** The keys of the masters that are replaced one at a time. Absent if there are none. */
+  readonly mastersInTurn?: readonly string[];
   /** Set if the update first ends Marathon's framework, and erases its state. */
   readonly endsMarathon?: true;
 }

@@ -40,6 +40,16 @@ export function secretNamesOf(app: AppPlan): string[] {
   return secretTexts(app).flatMap((text) => placeholder.exec(text)?.[1] ?? []);
 }
 
+/** Changes the names in an app's placeholders. */
+export function withRenamedSecrets(app: AppPlan, rename: (name: string) => string): AppPlan {
+  if (secretNamesOf(app).every((name) => rename(name) === name)) return app;
+  const definition = mapVariables(app.definition, ({ value }) => {
+    const name = typeof value === "string" ? placeholder.exec(value)?.[1] : undefined;
+    return name === undefined ? value : `<secret ${rename(name)}>`;
+  });
+  return { ...app, definition };
+}
+
 export function needsPassword(app: AppPlan): boolean {
   return secretTexts(app).some(hasPassword);
 }

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import { hasLeaderAddress } from "../../config/leader-address";
 import { hasPrivateValue } from "../../config/compose/private-values";
 import {
@@ -170,11 +171,14 @@ function planContainer(
     }),
     logging: own.logging ?? {},
     publish,
-    mounts: own.volumes.map((volume) => ({
-      volume: volumeKey(name, volume),
-      path: volume.target,
-      ...(volume.readOnly ? { readOnly: true } : {}),
-    })),
+    mounts: [
+      ...own.volumes.map((volume) => ({
+        volume: volumeKey(name, volume),
+        path: volume.target,
+        ...(volume.readOnly && { readOnly: true as const }),
+      })),
+      ...uncovered(image.volumes ?? [], own).map((path) => ({ volume: imageVolumeKey(name, path), path })),
+    ],
     hostMounts: avoidingVarRun(mounts, name, inputs),
     restart,
     ...(healthcheck === undefined
@@ -233,6 +237,18 @@ function filesOf(
 /** A volume without a name gets one, because only a volume that we create has our labels. */
 function volumeKey(container: string, { name, target }: ContainerSpec["volumes"][number]): string {
   return `volume-${name ?? volumeNameAt(container, target)}`;
+}
+
+/** The key of the volume that a container gets because its image declares one. It outlives the container, as in Compose. */
+export function imageVolumeKey(container: string, path: string): string {
+  return `volume-${volumeNameAt(container, path)}`;
+}
+
+/** Leaves out the paths at which the user mounts something else. */
+function uncovered(paths: readonly string[], { volumes, mounts = [], settings }: ContainerSpec): string[] {
+  const inMemory = [settings?.tmpfs ?? []].flat().map((entry) => entry.replace(/:.*/s, ""));
+  const taken = [...[...volumes, ...mounts].map(({ target }) => target), ...inMemory];
+  return paths.filter((path) => taken.every((other) => posix.relative(other, path) !== ""));
 }
 
 function userNode(

@@ -7,7 +7,8 @@ import { changesInPlace, differences } from "../changes/differences";
 import { asCreated, withLivingContainers } from "../living-containers";
 import { passesVarRun } from "../var-run";
 import { withPreviousCertificate } from "./certificate-names";
-import { withoutUnmountedDisks, withPreviousDisks } from "./disks";
+import { withoutUnmountedVolumes, withPreviousDisks } from "./disks";
+import { withPreviousImageVolumes } from "./image-volumes";
 import { lacksResolver, renewalRemedy } from "./withheld-features";
 
 type Renewals = Pick<PlanInputs, "renewAgents" | "renewCertificates">;
@@ -24,6 +25,8 @@ export function withEarlierSettings(
   const containers = plan.containers.map((container) => {
     const old = deployed.containers.find(({ key }) => key === container.key);
     if (old === undefined) return container;
+    if (container.role === "user")
+      return withPreviousDefaults(withPreviousImageVolumes(container, old, plan), old);
     const agent =
       renewAgents === true ? container : withPreviousCgroups(withPreviousWrapper(container, old), old);
     return withPreviousDefaults(
@@ -48,7 +51,7 @@ export function keepingEarlierSettings(
   const containers = plan.containers.map((container, i) =>
     staying.includes(container.key) ? (earlier.containers[i] ?? container) : container,
   );
-  return withoutUnmountedDisks({ ...plan, containers });
+  return withoutUnmountedVolumes({ ...plan, containers });
 }
 
 /** Warns about agents that have neither a proxy nor a wrapper between them and the engine, and says how to add one. */

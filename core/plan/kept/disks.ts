@@ -12,8 +12,13 @@ export function withPreviousDisks(container: ContainerPlan, old: ContainerPlan):
   return { ...container, mounts: container.mounts.filter(({ path }) => !without.includes(path)) };
 }
 
-/** Drops the volumes that `withPreviousDisks` has left out. */
-export function withoutUnmountedDisks(plan: ClusterPlan): ClusterPlan {
+/** Drops the volumes that `withPreviousDisks` and `withPreviousImageVolumes` have left out. */
+export function withoutUnmountedVolumes(plan: ClusterPlan): ClusterPlan {
   const mounted = new Set(plan.containers.flatMap(({ mounts }) => mounts.map(({ volume }) => volume)));
-  return { ...plan, volumes: plan.volumes.filter(({ key, disk }) => disk === undefined || mounted.has(key)) };
+  return {
+    ...plan,
+    volumes: plan.volumes.filter(
+      ({ key, disk, role }) => (disk === undefined && role !== "user") || mounted.has(key),
+    ),
+  };
 }

@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
-import { changeSummary, dangerRefusal, dangerWarning } from "../../../core/change/danger-text";
-import { reviewCluster } from "../../../core/config/compatibility/review";
+import {
+  acceptedLosses,
+  changeSummary,
+  dangerRefusal,
+  dangerWarning,
+} from "../../../core/change/danger-text";
 import { changesBetween } from "../../../core/plan/changes/changes";
-import { dangersOf } from "../../../core/plan/changes/dangers";
+import { unconfirmedDangers } from "../../../core/plan/changes/dangers";
 import type { Deployed } from "../../../core/plan/cluster-change";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { planCluster } from "../../../core/plan/cluster";
@@ -34,7 +38,7 @@ function changeTo(
   return {
     after,
     diff,
-    dangers: dangersOf(diff.changes, reviewCluster(spec)).filter(({ id }) => !spec.confirm.includes(id)),
+    dangers: unconfirmedDangers(spec, diff.changes),
     tasksAtRisk,
   };
 }
@@ -65,16 +69,26 @@ describe("the warning about a dangerous change", () => {
   it("mentions tasks that would be lost, unless the config file accepts their loss", () => {
     const tasks = ["the framework \u001b[2Jhasty loses 1 task"];
     for (const textOf of [dangerRefusal, dangerWarning]) {
-      const text = textOf(changeTo(of("a"), tasks)) ?? "";
-      assert.match(text, /^ {2}! the framework .*hasty loses 1 task\n.*confirm: \[tasks-lost\]/m);
+      const text = textOf(changeTo(of("b"), tasks)) ?? "";
+      assert.match(text, /^ {2}! the framework .*hasty loses 1 task\n[^]*confirm: \[tasks-lost\]/m);
       assert.ok(!text.includes("\u001b"), text);
-      assert.equal(textOf(changeTo(of("a", "\nconfirm: [tasks-lost]"), tasks)), undefined);
+      assert.equal(textOf(changeTo(of("b", "\nconfirm: [tasks-lost]"), tasks)), undefined);
     }
   });
 
   it("prints nothing for a harmless change", () => {
     const change = changeTo(of("a", "\nreadyTimeout: 5m"));
     assert.deepEqual([dangerRefusal(change), dangerWarning(change)], [undefined, undefined]);
+  });
+});
+
+describe("the losses with which `up` goes ahead", () => {
+  it("are listed also if the file confirms their dangers", () => {
+    assert.match(
+      acceptedLosses(changeTo(of("b", "\nconfirm: [tasks-lost]"))) ?? "",
+      /^this update of \S+\n {2}loses the tasks of agent-1: the container is recreated\n {2}loses the id/,
+    );
+    assert.equal(acceptedLosses(changeTo(of("a", "\nreadyTimeout: 5m"))), undefined);
   });
 });
 

@@ -2,93 +2,17 @@
 import assert from "node:assert/strict";
 import { PreconditionError } from "../../../core/base/errors";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
-import {
-  reachLeavingHosts,
-  requireCleanNewHosts,
-  withWayPastDeadHosts,
-} from "../../../core/change/leaving-hosts";
-import { keepsEngineSocket } from "../../../core/checks/direct-socket";
 import { dockerInputs } from "../../../core/checks/docker-client";
-import { prepareAccess } from "../../../core/checks/engine-access";
-import { engineFacts, reviewForLocalEngine } from "../../../core/checks/engine-review";
-import { unavailableRights } from "../../../core/checks/engine-rights";
-import { failingNodes } from "../../../core/checks/failing-nodes";
-import { inspectLosses, outgrownAgents } from "../../../core/checks/holdings";
-import { keepingLibmesos, libmesosForContainers } from "../../../core/checks/libmesos";
-import { openFilesLimit } from "../../../core/checks/open-files";
-import { chooseSubnet } from "../../../core/checks/subnet";
-import type { ClusterSpec } from "../../../core/config/spec";
 import { listContainers } from "../../../core/engine/docker-queries";
-import { forgottenHostWarnings } from "../../../core/hosts/forgotten-hosts";
-import { targetPlatform } from "../../../core/hosts/platform";
-import { prepareRemote } from "../../../core/hosts/prepare";
-import { resolveImages, type ResolveOptions } from "../../../core/images/resolve";
-import { isFullyRunning } from "../../../core/inventory/engine-labels";
-import { noteNewAddresses } from "../../../core/inventory/host-addresses";
-import { requireFreeName } from "../../../core/inventory/name-reservation";
-import type { Change } from "../../../core/plan/changes/types";
+import { type ResolveOptions } from "../../../core/images/resolve";
 import { changingPrograms } from "../../../core/plan/living-containers";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
-import { requireOpenssl } from "../../../core/security/authority";
-import { withClusterPasswords } from "../../../core/security/passwords";
-import { checkCertificates } from "../../../core/system/certificates";
+import type { ContainerPlan } from "../../../core/plan/types";
 import { restoreFunctions, standIn } from "../../helpers/stand-in";
 import { planOf, specOf } from "../plan/edits";
 import { deployedWith, onHosts, ownership } from "../plan/requests";
 import { keyLogs } from "../../../core/checks/preloads";
 import { gcpTarget } from "../gcp-fixtures";
-
-const healthy = {
-  refused: [] as readonly object[],
-  engine: { cgroup: "v1", logDriver: "journald" } as object,
-  failing: [] as readonly string[],
-  outgrown: [] as readonly string[],
-  running: [] as readonly string[],
-  isFullyRunning: true,
-  hasDirectSocket: false,
-  /** Overrides for the ssh hosts, by their place in the list. */
-  hosts: [] as readonly object[],
-};
-
-function machine(change: Partial<typeof healthy> = {}) {
-  const facts = { ...healthy, ...change };
-  const nothing = (): undefined => undefined;
-  for (const step of [dockerInputs, libmesosForContainers, targetPlatform]) standIn(step, nothing);
-  standIn(reviewForLocalEngine, () => ({ refused: facts.refused, warnings: [] }));
-  standIn(checkCertificates, () => ["a certificate expires"]);
-  standIn(engineFacts, () => facts.engine);
-  standIn(keepsEngineSocket, () => facts.hasDirectSocket);
-  standIn(chooseSubnet, () => "10.192.0.0/20");
-  standIn(openFilesLimit, () => 1024);
-  standIn(listContainers, () => facts.running.map((name) => ({ name })));
-  standIn(isFullyRunning, () => facts.isFullyRunning);
-  standIn(outgrownAgents, () => facts.outgrown);
-  standIn(failingNodes, (_, keys: Set<string>) => new Set(facts.failing.filter((key) => keys.has(key))));
-  standIn(forgottenHostWarnings, () => ["a host was forgotten"]);
-  standIn(withWayPastDeadHosts, (error: Error) => Object.assign(error, { wasExplained: true }));
-  standIn(inspectLosses, (running: unknown, _, changes: Change[]) =>
-    running === undefined
-      ? { changes, tasksAtRisk: [] }
-      : { changes: changes.filter(({ subject }) => subject !== "db"), tasksAtRisk: ["at risk"] },
-  );
-  standIn(prepareRemote, (spec: ClusterSpec, _, before: ClusterPlan) => {
-    const remote = unresolvedInputs(spec, undefined, before).remote!;
-    return { ...remote, hosts: remote.hosts.map((host, i) => ({ ...host, ...facts.hosts[i] })) };
-  });
-  return {
-    access: standIn(prepareAccess, nothing),
-    openssl: standIn(requireOpenssl, nothing),
-    names: standIn(requireFreeName, nothing),
-    leaving: standIn(reachLeavingHosts, nothing),
-    joining: standIn(requireCleanNewHosts, nothing),
-    addresses: standIn(noteNewAddresses, nothing),
-    rights: standIn(unavailableRights, () => []),
-    images: standIn(resolveImages, (spec: ClusterSpec) => unresolvedInputs(spec).images),
-    libmesos: standIn(keepingLibmesos, (_, plan: ClusterPlan) => plan),
-    passwords: standIn(withClusterPasswords, (cluster: unknown) => cluster),
-  };
-}
+import { machine } from "./planning-machine";
 
 describe("planChange", () => {
   let said: string[] = [];

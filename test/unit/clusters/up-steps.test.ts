@@ -73,6 +73,7 @@ async function up(request: Partial<UpRequest>, world: World = {}) {
   const planning = standIn(planChange, (spec: ClusterSpec, options: ChangeOptions) => ({
     before: options.deployed,
     after: { spec, plan },
+    diff: { changes: [], operations: [] },
     unchanged: world.unchanged === true,
   }));
   const jobs = step(startWorker);

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { appliedPlan, withReplacements } from "../../../core/plan/applied-plan";
 import { changesBetween } from "../../../core/plan/changes/changes";
-import { contentChanges } from "../../../core/plan/assessment";
 import { planCluster } from "../../../core/plan/cluster";
 import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
 import { recoveredPlan, type Remains, type StoredContainer } from "../../../core/plan/recovered-plan";
@@ -27,7 +26,7 @@ function remainsOf(plan: ClusterPlan, replaced: readonly ContainerPlan[] = []): 
       ...replaced.map((one) => [one.key, stored(one, "new")] as const),
     ]),
     volumes: new Map(plan.volumes.map(({ key, name }) => [key, name])),
-    ...{ labels: plan.labels, readiness: plan.readiness, wasReady: true },
+    ...{ labels: plan.labels, readiness: plan.readiness, wasReady: true, appSecrets: new Map() },
   };
 }
 
@@ -76,19 +75,6 @@ describe("the plan that a Pulumi program stores", () => {
         kind === "container" ? [key] : [],
       );
     assert.deepEqual([replaced(old), replaced(changed)], [["agent-1"], ["agent-2"]]);
-  });
-});
-
-describe("a change in the content of a secret", () => {
-  const plan = planOf("1.8.1", "{ count: 1, env: { MESOS_CREDENTIAL: { secret: { env: TOKEN } } } }");
-  const changes = (content: string) =>
-    contentChanges(plan, [], remainsOf(plan), { "agents[0].env.MESOS_CREDENTIAL": content });
-
-  it("ends the agent's tasks, and is described without the content", () => {
-    assert.deepEqual(changes("old"), []);
-    const [{ subject, dangers }] = changes("planted") as [ReturnType<typeof changes>[0]];
-    assert.deepEqual([subject, dangers], ["agent-1", ["tasks-lost"]]);
-    assert.doesNotMatch(JSON.stringify(changes("planted")), /planted/);
   });
 });
 

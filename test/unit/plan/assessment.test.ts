@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/config/spec";
-import { assessChange, diffWithStack, settledPlan, withContentChanges } from "../../../core/plan/assessment";
+import { assessChange, diffWithStack, settledPlan } from "../../../core/plan/assessment";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
-import type { Remains } from "../../../core/plan/recovered-plan";
+import { existingCluster } from "../../../core/plan/existing";
 import type { RequestOptions } from "../../../core/plan/request";
 import { planAfter, planOf, specOf } from "./edits";
 import { deployedWith, onHosts, ownership, requestOf } from "./requests";
@@ -25,6 +25,7 @@ function assessed(
     after,
     review: { refused: [], warnings: [] },
     diff,
+    existing: existingCluster(options.deployed, after.plan),
     tasksAtRisk: [],
     needsRefresh,
   });
@@ -162,61 +163,5 @@ describe("the difference from a stack", () => {
     assert.deepEqual(created({ hosts, untrackedApps }, "app"), ["app-b-applied"]);
     assert.deepEqual(created({ hosts }, "app"), []);
     assert.deepEqual(created({ untrackedApps }, "app"), []);
-  });
-});
-
-describe("a file whose content has changed", () => {
-  const settings = { agents: [{ count: 1, flags: { acls: { file: "acls.json" } } }] };
-  const plan = planOf(settings);
-  const upload = plan.containers.find(({ key }) => key === "agent-1")!.uploads.find((one) => "file" in one)!;
-  const remains = {
-    containers: new Map([["agent-1", { uploads: new Map([[upload.path, "old"]]) }]]),
-  } as unknown as Remains;
-  const deployed = deployedWith(plan);
-  const rows = [
-    ["endangers the tasks of its agent", assessed(settings, { deployed }), "new", true],
-    ["does not if it is the same", assessed(settings, { deployed }), "old", false],
-    [
-      "does not if that is confirmed",
-      assessed(settings, { deployed }, false, { confirm: ["tasks-lost"] }),
-      "new",
-      false,
-    ],
-    [
-      "does not if the cluster was never ready",
-      assessed(settings, { deployed: { ...deployed, applied: undefined } }),
-      "new",
-      false,
-    ],
-    ["does not in a new cluster", assessed(settings, {}), "new", false],
-  ] as const;
-  for (const [title, change, content, expected] of rows)
-    it(title, () =>
-      assert.equal(
-        ids(withContentChanges(change, remains, { [upload.file]: content })).includes("tasks-lost"),
-        expected,
-      ),
-    );
-
-  it("is listed beside the other changes", () => {
-    const change = assessed({ ...settings, masters: { count: 3 } }, { deployed });
-    const { diff } = withContentChanges(change, remains, { [upload.file]: "new" });
-    assert.deepEqual(
-      diff.changes.map(({ subject }) => subject),
-      [...change.diff.changes.map(({ subject }) => subject), "agent-1"],
-    );
-    assert.deepEqual(diff.operations, change.diff.operations);
-  });
-
-  it("names the file, unless its container is replaced anyway or does not have it yet", () => {
-    const reasons = (change: ClusterChange, known = remains): string[] =>
-      withContentChanges(change, known, { [upload.file]: "new" }).diff.changes.flatMap((one) =>
-        one.reasons.flatMap(({ what }) => (what.startsWith("new content") ? what : [])),
-      );
-    const replacing = { agents: [{ ...settings.agents[0], env: { GLOG_v: "1" } }] };
-    assert.deepEqual(reasons(assessed(settings, { deployed })), [`new content of ${upload.file}`]);
-    assert.deepEqual(reasons(assessed(replacing, { deployed })), []);
-    assert.deepEqual(reasons(assessed(settings, { deployed }), { ...remains, containers: new Map() }), []);
-    assert.deepEqual(reasons(assessed(settings, { deployed: { ...deployed, applied: undefined } })), []);
   });
 });

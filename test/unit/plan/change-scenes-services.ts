@@ -93,7 +93,7 @@ export const servicesScenes: readonly ChangeScene[] = [
     "removes Marathon together with its apps",
     (c) => ({ ...c, marathon: undefined, loadBalancer: undefined, apps: undefined }),
     [/marathon-1 is removed permanently/, /^loses the tasks and scaling of \/web: Marathon is removed/],
-    [],
+    ["marathon-state-loss"],
     { delete: ["marathon-1", "load-balancer"], replace: ["resolver.local"] },
   ),
 ];

@@ -1,6 +1,6 @@
 // Table tests of the losses that each edit causes in containers, volumes and replicated stores.
 import assert from "node:assert/strict";
-import { dangersOf, namingLosses } from "../../../core/plan/changes/dangers";
+import { dangersOf, withRuleDangers } from "../../../core/plan/changes/dangers";
 import {
   holdingKey,
   impactOfOperations,
@@ -667,7 +667,9 @@ describe("a change with its impact", () => {
     ["another rule applies", "masters", [{ rule: "other" }], [], []],
   ] as const)
     it(`needs ${expected.length} confirmations if ${what}`, () => {
-      const found = dangersOf([change("db", []), change(subject, [])], { refused, warnings } as never);
+      const found = dangersOf(
+        withRuleDangers([change("db", []), change(subject, [])], { refused, warnings } as never),
+      );
       assert.deepEqual(
         found.map(({ id }) => id),
         expected,
@@ -693,11 +695,9 @@ describe("a change with its impact", () => {
   ] as const)
     it(`names${names || " nothing"} in the danger ${id}`, () => {
       const danger = findDanger(id)!;
-      assert.deepEqual(namingLosses(danger, changes), { ...danger, title: `${danger.title}${names}` });
-      assert.ok(
-        dangersOf(changes, { refused: [], warnings: [] }).some(
-          ({ title }) => title === `${danger.title}${names}`,
-        ),
+      assert.deepEqual(
+        dangersOf(changes).find((one) => one.id === id),
+        { ...danger, title: `${danger.title}${names}` },
       );
     });
 });

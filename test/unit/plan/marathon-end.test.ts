@@ -62,7 +62,11 @@ describe("an edit of Marathon", () => {
   });
 
   it("ends the tasks if it removes Marathon", () => {
-    assert.deepEqual(outcome(withMarathon("1.7.216"), {}), { lost, dangers: [], apps: ["delete"] });
+    assert.deepEqual(outcome(withMarathon("1.7.216"), {}), {
+      lost,
+      dangers: ["marathon-state-loss"],
+      apps: ["delete"],
+    });
   });
 
   it("names the apps of a group, and replaces only the one that changes", () => {

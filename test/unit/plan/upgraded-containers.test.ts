@@ -21,10 +21,9 @@ const libraries = ({ containers }: ClusterPlan): string[] =>
     .filter(({ role }) => role === "user")
     .map(({ key, hostMounts }) => `${key} ${hostMounts[0]?.source}`);
 const dangers = (before: ClusterPlan, after: ClusterPlan): string[] =>
-  dangersOf(changesBetween(before, withLivingContainers(after, before)).changes, {
-    refused: [],
-    warnings: [],
-  }).map(({ id, title }) => `${id}: ${title}`);
+  dangersOf(changesBetween(before, withLivingContainers(after, before)).changes).map(
+    ({ id, title }) => `${id}: ${title}`,
+  );
 
 const db = { image: "pg" };
 const scheduler = { image: "scheduler:{version}" };

@@ -25,7 +25,7 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
     assert.match(disagreements.join(), /update the readiness ready for stdin, and nothing/);
   });
 
-  it("explains a stopped container, and the agent in its network, even if the readiness check comes first", () => {
+  it("accepts any operation on a container that is down, or uses the network of one", () => {
     const replaced = (kind: "readiness" | "container", name: string): PulumiOperation => {
       const type = kind === "container" ? "docker:index/container:Container" : "command:local:Command";
       return { kind, type, name, operation: "replace", properties: ["any"] };
@@ -38,13 +38,34 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
       replaced("readiness", "ready"),
       ...[...running.keys()].map((key) => replaced("container", key)),
     ];
-    const { more, disagreements } = compareWithPulumi([], found, { after, unknown: [], running });
-    assert.deepEqual(disagreements, []);
-    assert.deepEqual(
-      more.map(({ reasons }) => reasons[0]?.what),
-      ["it uses the network of agent-1-docker, which is down", "it is exited"],
-    );
+    assert.deepEqual(compareWithPulumi([], found, { after, unknown: [], running }), {
+      more: [],
+      disagreements: [],
+    });
   });
+
+  for (const [our, theirs, isAgreed] of [
+    ["create", "update", true],
+    ["replace", "delete", true],
+    ["create", "replace", false],
+    [undefined, "delete", false],
+  ] as const)
+    it(`${isAgreed ? "accepts" : "reports"} a volume in doubt that Pulumi would ${theirs}, if we expect ${our ?? "nothing"}`, () => {
+      const { disagreements } = compareWithPulumi(
+        our === undefined ? [] : [{ kind: "volume", key: "v", operation: our }],
+        [
+          {
+            kind: "volume",
+            type: "docker:index/volume:Volume",
+            name: "v",
+            operation: theirs,
+            properties: [],
+          },
+        ],
+        { after: [], unknown: ["volume v"], running: new Map() },
+      );
+      assert.equal(disagreements.length, isAgreed ? 0 : 1);
+    });
 
   it("ignores a setup script that becomes a local command, but not one that is removed", () => {
     const step = (type: string, name: string, operation: PulumiOperation["operation"]): PulumiOperation => ({

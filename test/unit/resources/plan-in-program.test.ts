@@ -1,7 +1,7 @@
 // Stand-ins answer for the stack, the engine and planChange. test/integration/library-updates.test.ts uses real ones.
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { resourceArgs, contentsFor } from "../../../components/cluster-args";
+import { resourceArgs } from "../../../components/cluster-args";
 import { displacedClusters, noteCluster } from "../../../components/program/declared-clusters";
 import { planInProgram, refreshVariable } from "../../../components/program/plan-in-program";
 import { programUpdate } from "../../../components/program/update-steps";
@@ -21,6 +21,7 @@ import { recordProgramPlan, recordProgramRegistry } from "../../../core/inventor
 import { recordOwnPlace } from "../../../core/inventory/program-stack";
 import { assessChange, diffWithStack } from "../../../core/plan/assessment";
 import type { Deployed } from "../../../core/plan/cluster-change";
+import { existingCluster } from "../../../core/plan/existing";
 import { LABEL } from "../../../core/plan/labels";
 import { recovered, recoveryRefusal } from "../../../core/plan/lost-plan";
 import { requestFor } from "../../../core/plan/request";
@@ -70,7 +71,6 @@ async function inProgram(
   standIn(plannedExpiry, ({ ttl }: ClusterSpec) => (ttl === undefined ? undefined : "from the ttl"));
   standIn(displacedClusters, () => stack.displaced ?? []);
   standIn(inspectRemoval, (_, change: unknown) => change);
-  standIn(contentsFor, () => ({ secrets: {}, files: {} }));
   standIn(programUpdate, () => ({
     isRetry: false,
     begin: stack.hasSteps === true ? () => undefined : undefined,
@@ -96,6 +96,7 @@ async function inProgram(
       after,
       review,
       diff: diffWithStack(options.deployed, after),
+      existing: existingCluster(options.deployed, after.plan),
       tasksAtRisk: [],
       needsRefresh: true,
     });

@@ -16,6 +16,7 @@ import type { Filters, QueryOptions } from "../../../core/engine/docker-queries"
 import { HostError } from "../../../core/engine/ssh/link";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import { recordProgramPlace } from "../../../core/inventory/program-record";
+import { whyOf } from "../../../core/plan/changes/losses/nodes";
 import type { Loss } from "../../../core/plan/changes/losses/types";
 import type { Change } from "../../../core/plan/changes/types";
 import type { Deployed } from "../../../core/plan/cluster-change";
@@ -152,6 +153,7 @@ describe("what a running cluster would lose", () => {
       argv: [...argv, "--quiet"],
       madeWith: { argv, image, entrypoint, labels },
     }));
+  const restartOf = (node: string): Loss => loss("tasks-without-checkpoints", { node, why: whyOf.restart });
   const changeWith = (...losses: Loss[]): Change => ({ losses, kept: [], dangers: [] }) as unknown as Change;
   const inspect = (losses: Loss[], after = plan, before = plan): Promise<Inspected> =>
     inspectLosses({ plan: before, applied: before }, after, [changeWith(...losses)]);
@@ -172,6 +174,7 @@ describe("what a running cluster would lose", () => {
       return leader[path] instanceof Error ? Promise.reject(leader[path]) : Promise.resolve(leader[path]);
     });
     stub("core/engine/container-files", "firstEntry", () => Promise.resolve(onDisk));
+    stub("core/engine/container-files", "anonymousVolumes", () => Promise.resolve(new Map()));
     stub("core/engine/container-files", "hasWrittenFiles", () => Promise.resolve(onDisk !== undefined));
   });
 
@@ -233,7 +236,7 @@ describe("what a running cluster would lose", () => {
   });
 
   it("includes the tasks without checkpoints on agents that restart", async () => {
-    const losses = ["agent-1", "agent-2"].map((node) => loss("tasks-without-checkpoints", { node }));
+    const losses = ["agent-1", "agent-2"].map((node) => restartOf(node));
     const tasks = (...agents: string[]): object[] => agents.map((id) => ({ slave_id: id }));
     leader["/slaves"] = { slaves: [agent("agent-1"), agent("agent-2")] };
     leader["/frameworks"] = {
@@ -244,23 +247,21 @@ describe("what a running cluster would lose", () => {
       ],
     };
     const inspected = await inspect(losses, restarting("agent"));
-    assert.equal(summary(inspected), "agent-2 certain");
+    assert.equal(summary(inspected), "agent-2 certain tasks-lost");
     assert.deepEqual(inspected.tasksAtRisk, [
       "the framework f did not enable checkpointing (checkpoint: true), so it loses 2 tasks",
     ]);
-    const unfinished = await inspectLosses(
-      { plan: restarting("agent"), applied: plan },
-      restarting("agent"),
-      [],
-    );
-    assert.equal(unfinished.tasksAtRisk.length, 1);
-    assert.deepEqual((await inspect(losses, restarting("master"))).tasksAtRisk, []);
+    assert.deepEqual((await inspect([], restarting("master"))).tasksAtRisk, []);
+    // Tasks on an agent that the leader does not list may be on any that restarts.
+    leader["/slaves"] = new Error("HTTP 500");
+    assert.equal(summary(await inspect(losses)), "agent-1 if-any tasks-lost,agent-2 if-any tasks-lost");
     for (const [failure, warnings] of [
       [new Error("HTTP 500"), 1],
       [new HostError("silent"), 0],
       [undefined, 0],
     ] as const) {
       leader["/frameworks"] = failure;
+      const danger = warnings === 0 ? "" : " tasks-lost";
       const unsure = await inspect(losses, restarting("agent"));
       assert.deepEqual(
         [
@@ -268,7 +269,7 @@ describe("what a running cluster would lose", () => {
           unsure.tasksAtRisk.filter((line) => line.includes("HTTP 500")).length,
           unsure.tasksAtRisk.length,
         ],
-        ["agent-1 if-any,agent-2 if-any", warnings, warnings],
+        [`agent-1 if-any${danger},agent-2 if-any${danger}`, warnings, warnings],
       );
     }
   });
@@ -276,12 +277,12 @@ describe("what a running cluster would lose", () => {
   it("includes checkpointed tasks too, if there are any, on agents that share a cgroup root", async () => {
     stub("core/plan/kept/agent-rights", "shareCgroupRoot", () => true);
     leader["/frameworks"] = { frameworks: [{ name: "idle" }] };
-    assert.deepEqual((await inspect([], restarting("agent"))).tasksAtRisk, []);
+    assert.deepEqual((await inspect([restartOf("agent-1")], restarting("agent"))).tasksAtRisk, []);
     leader["/frameworks"] = { frameworks: [{ name: "safe", checkpoint: true, tasks: [{}] }] };
-    assert.match(
-      (await inspect([], restarting("agent"))).tasksAtRisk.join(),
-      /^agents .* share a cgroup root/,
-    );
+    leader["/slaves"] = { slaves: [agent("agent-1")] };
+    const inspected = await inspect([restartOf("agent-1")], restarting("agent"));
+    assert.match(inspected.tasksAtRisk.join(), /^agents .* share a cgroup root/);
+    assert.equal(summary(inspected), "agent-1 possible tasks-lost");
   });
 
   it("counts as a container's files only those outside its mounts", async () => {

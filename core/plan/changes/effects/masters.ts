@@ -32,7 +32,7 @@ const otherPath: Effect = {
   dangers: ["registry-loss", "tasks-lost", "zookeeper-data-loss"],
 };
 
-function leadership({ after, replaced, deleted, created, keptRunning }: Owner): Effect {
+function leadership({ after, replaced, deleted, created, keptRunning, takesTurns }: Owner): Effect {
   const consequences: Consequence[] = [];
   if (keptRunning.length > 0) {
     consequences.push({
@@ -46,12 +46,13 @@ function leadership({ after, replaced, deleted, created, keptRunning }: Owner): 
   const dangers: DangerId[] = [];
   const is = majorityOf(after.length);
   if (replaced.length > 0) {
-    const staying = after.length - replaced.length - created.length;
+    const staying = after.length - (takesTurns ? 1 : replaced.length) - created.length;
+    const order = takesTurns && replaced.length > 1 ? " one after another, the leading one last," : "";
     const enough = staying >= is;
     consequences.push({
       about: "quorum",
       text: enough
-        ? `${list(replaced)} recreated while ${count(staying, "master")} of quorum ${is} stay: at most a new election`
+        ? `${list(replaced)} recreated${order} while ${count(staying, "master")} of quorum ${is} stay: at most a new election`
         : `${count(replaced.length, "master")} recreated at the same time: no leading master until ${is} of them are back`,
     });
     if (!enough) dangers.push("quorum-loss");

@@ -1,5 +1,8 @@
 // Marathon holds each app's scale, and keeps it in ZooKeeper. The app's tasks run for as long as Marathon wants them.
-import { appDefinitions, appIds } from "../../../config/services/app-definition";
+import { valueAt } from "../../../base/json";
+import { appDefinitions } from "../../../config/services/app-definition";
+import { objects } from "../../../config/services/app-json";
+import type { JsonObject, JsonValue } from "../../../config/spec";
 import { COMMAND } from "../../logical-names";
 import { marathonEnd } from "../../marathon-end";
 import type { AppPlan } from "../../types";
@@ -32,18 +35,16 @@ export function impactsOnApps(
   if (before.readiness.nodes.every(({ role }) => role !== "marathon")) return [];
   const everything: Held[] = [
     { what: "marathon-state" },
-    ...before.apps.flatMap(({ definition }) => appIds(definition)).flatMap(heldFor),
+    ...before.apps
+      .flatMap(({ definition }) => appDefinitions(definition))
+      .flatMap(([id, definition]) => [...heldFor(id), ...volumesOfApp(id, definition)]),
   ];
   const all = (subject: string, verdict: Verdict): (Impact & { subject: string })[] => [
     { subject, losses: everything.map((held) => ({ ...held, ...verdict })), kept: [] },
   ];
   const end = marathonEnd(before, after);
   if (end !== undefined)
-    return all("marathon", {
-      certainty: "certain",
-      why: end.why,
-      ...(end.hasSuccessor && { danger: "marathon-state-loss" }),
-    });
+    return all("marathon", { certainty: "certain", why: end.why, danger: "marathon-state-loss" });
   if (mayLoseState)
     return all("zookeeper", { certainty: "possible", why: "Marathon keeps its state in ZooKeeper" });
   const touched = new Set(operations.flatMap(({ kind, key }) => (kind === "app" ? key : [])));
@@ -59,11 +60,7 @@ export function impactsOnApps(
     },
     ...before.apps
       .filter(({ key }) => touched.has(COMMAND.app(key)))
-      .map((old) => {
-        const now = after.apps.find(({ id }) => id === old.id);
-        // Only a changed secret updates an app although the plan stays.
-        return { subject: `app ${old.id}`, losses: lossesOf(old, now, before === after), kept: [] };
-      }),
+      .map((old) => ({ subject: `app ${old.id}`, losses: lossesOf(old, after.apps), kept: [] })),
   ];
 }
 
@@ -74,22 +71,36 @@ function heldFor(id: string): [tasks: Held, scale: Held] {
   ];
 }
 
+/** An app has its volumes under `container`, and a pod at the top. */
+export function volumesOfApp(id: string, definition: JsonObject): Held[] {
+  const volumes = (valueAt(definition, ["container", "volumes"]) ?? definition.volumes) as
+    | JsonValue
+    | undefined;
+  return objects(volumes)
+    .filter(({ persistent }) => (persistent ?? undefined) !== undefined)
+    .map(({ containerPath, name }) => containerPath ?? name)
+    .map((volume) => ({ what: "app-volume", node: id, ...(typeof volume === "string" && { volume }) }));
+}
+
+/** Marathon destroys an app's persistent volumes with it. Source: mesosphere/marathon docs/docs/persistent-volumes.md. */
+export function lossesOfRemovedApp(id: string, definition: JsonObject): Loss[] {
+  return [
+    ...heldFor(id).map((held) => ({ ...held, ...removed })),
+    ...volumesOfApp(id, definition).map((held): Loss => ({ ...held, ...removed, danger: "data-deleted" })),
+  ];
+}
+
 /** Judges each app of an entry by itself, because Marathon leaves the unchanged apps of a group alone. */
-function lossesOf(old: AppPlan, now: AppPlan | undefined, hasNewSecret: boolean): Loss[] {
-  if (
-    now !== undefined &&
-    same(old.definition, now.definition) &&
-    old.revision === now.revision &&
-    !hasNewSecret
-  )
-    return [];
-  const successors = new Map(now === undefined ? [] : appDefinitions(now.definition));
+function lossesOf(old: AppPlan, entries: readonly AppPlan[]): Loss[] {
+  const now = entries.find(({ id }) => id === old.id);
+  if (now !== undefined && same(old.definition, now.definition) && old.revision === now.revision) return [];
+  // An app stays if it moves to another entry, such as a new group around it.
+  const successors = new Map(entries.flatMap(({ definition }) => appDefinitions(definition)));
   return appDefinitions(old.definition).flatMap(([id, definition]): Loss[] => {
-    const [successor, [tasks, scale]] = [successors.get(id), heldFor(id)];
-    if (successor === undefined) return [tasks, scale].map((held) => ({ ...held, ...removed }));
-    const usesNewSecret = hasNewSecret && old.kind === "app";
-    const isReplaced =
-      usesNewSecret || !same({ ...definition, instances: 0 }, { ...successor, instances: 0 });
+    const successor = successors.get(id);
+    if (successor === undefined) return lossesOfRemovedApp(id, definition);
+    const [tasks, scale] = heldFor(id);
+    const isReplaced = !same({ ...definition, instances: 0 }, { ...successor, instances: 0 });
     return [
       { ...tasks, ...(isReplaced ? replaced : rescaled) },
       { ...scale, ...rescaled },

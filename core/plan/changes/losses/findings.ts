@@ -12,6 +12,10 @@ export interface Findings {
   readonly reserved: ReadonlyMap<string, readonly Resource[]>;
   /** Whether each agent runs tasks of frameworks that do not checkpoint. */
   readonly unprotected: ReadonlyMap<string, boolean>;
+  /** Whether an agent that is missing from `unprotected` may run such tasks, although the cluster has a leader. */
+  readonly hasUnplacedTasks?: boolean;
+  /** Why an agent that restarts may also end the tasks with checkpoints, if it may. */
+  readonly threat?: string | undefined;
   /** The losses whose volume or container was seen to be empty. */
   readonly empty: ReadonlySet<Loss>;
 }
@@ -24,9 +28,8 @@ export function withFindings(changes: readonly Change[], plan: ClusterPlan, foun
 function settled(loss: Loss, plan: ClusterPlan, found: Findings): Loss[] {
   const { what, node = "", certainty } = loss;
   if (found.empty.has(loss)) return [];
-  const [reserved, isUnprotected] = [found.reserved.get(node), found.unprotected.get(node)];
-  if (what === "tasks-without-checkpoints" && certainty === "if-any" && isUnprotected !== undefined)
-    return isUnprotected ? [{ ...loss, certainty: "certain" }] : [];
+  const reserved = found.reserved.get(node);
+  if (what === "tasks-without-checkpoints" && certainty === "if-any") return onRestart(loss, found);
   if (what === "reservations" && reserved?.some(isDynamic) === false) return [];
   if (what !== "persistent-volumes") return [loss];
   // An agent that could not be inspected may have some.
@@ -41,4 +44,14 @@ function settled(loss: Loss, plan: ClusterPlan, found: Findings): Loss[] {
     const forgotten = loss.disk === undefined ? ", so Mesos forgets it" : "";
     return [{ ...named, why: `${loss.why}${forgotten}, but its files stay in the folder that you mounted` }];
   });
+}
+
+/** A cluster without a leader needs no consent, because the update may be what repairs it. */
+function onRestart(loss: Loss, { unprotected, hasUnplacedTasks, threat }: Findings): Loss[] {
+  const danger = "tasks-lost";
+  const others: Loss[] =
+    threat === undefined ? [] : [{ ...loss, what: "tasks", certainty: "possible", why: threat, danger }];
+  const isUnprotected = unprotected.get(loss.node ?? "");
+  if (isUnprotected === undefined) return [hasUnplacedTasks === true ? { ...loss, danger } : loss, ...others];
+  return isUnprotected ? [{ ...loss, certainty: "certain", danger }, ...others] : others;
 }

@@ -39,7 +39,7 @@ function afterRegistryLoss({ before }: Transition, { losses }: Impact): (Impact 
   ];
 }
 
-/** Returns the impact of operations that no setting explains, such as recreating a container for a changed secret. */
+/** Returns the impact of operations that no setting explains, such as recreating a container that has stopped. */
 export function impactOfOperations(plan: ClusterPlan, operations: readonly ResourceOperation[]): Impact {
   const transition = { before: plan, after: plan, operations, lost: [] };
   return together([...impactsOf(transition, ownersOf(plan, plan, operations)).values()]);
@@ -68,7 +68,10 @@ export function lossesOfRemoval(plan: ClusterPlan, why: string): Loss[] {
     }));
   return together([...impacts.values()]).losses.flatMap((loss): Loss[] => {
     const certainty = loss.certainty === "if-any" ? "if-any" : "certain";
-    return (loss.what === "zookeeper-data" ? ofServers : [loss]).map((held) => ({ ...held, certainty, why }));
+    // That consent covers Marathon's state, which is in ZooKeeper's data.
+    const { danger, ...rest } = loss;
+    const own = danger === "marathon-state-loss" ? rest : loss;
+    return (loss.what === "zookeeper-data" ? ofServers : [own]).map((held) => ({ ...held, certainty, why }));
   });
 }
 

@@ -8,6 +8,8 @@ const nouns: Readonly<Record<Holding, string>> = {
   anything: "tasks or data",
   volume: "volume",
   "persistent-volumes": "persistent volumes",
+  "app-volume": "persistent volume",
+  app: "definition",
   "zookeeper-data": "data in ZooKeeper",
   registry: "masters' registry with its quotas",
   "marathon-state": "state of Marathon with all its apps",
@@ -23,6 +25,7 @@ const nouns: Readonly<Record<Holding, string>> = {
 
 const volumeNouns: Readonly<Partial<Record<Holding, string>>> = {
   "persistent-volumes": "persistent volume",
+  "app-volume": "persistent volume",
   "zookeeper-data": "ZooKeeper volume",
 };
 

@@ -16,6 +16,10 @@ export type Holding =
   | "zookeeper-data"
   /** Marathon's framework, and the apps that are not in the file with their tasks. */
   | "marathon-state"
+  /** An app that no file lists, and so cannot be deployed again. */
+  | "app"
+  /** A persistent volume of an app's tasks. */
+  | "app-volume"
   /** The running tasks of one of Marathon's apps. */
   | "app-tasks"
   /** The number of instances to which an app was scaled in Marathon. */
@@ -34,7 +38,7 @@ export interface Held {
   readonly node?: string;
   /** The host's name or address in the spec, or `local`. Absent if two files do not show which it is. */
   readonly host?: string | undefined;
-  /** The name of a volume, or the id of a persistent volume if the cluster was inspected. */
+  /** The name of a volume, or the id of an agent's persistent volume if the cluster was inspected. */
   readonly volume?: string;
 }
 

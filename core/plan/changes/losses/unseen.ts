@@ -2,10 +2,8 @@
 import { appIds } from "../../../config/services/app-definition";
 import { isAdditive } from "../../agent-identity";
 import { movesBetween } from "../../hosts/moves";
-import { asCreated } from "../../living-containers";
 import type { AppPlan, ClusterPlan, ContainerPlan } from "../../types";
 import { shrinkingAgents } from "../../work-dirs";
-import { differences } from "../differences";
 import { ownerName } from "../owners";
 import type { Change } from "../types";
 import { heldIn, places, type StoragePlace } from "./holdings";
@@ -17,7 +15,6 @@ import type { RemoteHost } from "../../inputs";
 const outgrown =
   "an agent needs an empty work_dir if it has any reservations that no longer fit in its resources";
 const outdated = "the container is recreated if none of the masters or servers in its variables stays";
-const forgetful = "an agent that has got a new id before gets another if only the content of a file changes";
 const grown = "an agent that has grown under the additive policy needs a new id without it";
 const restored = "mesos-matrix up undoes the changes that were made to the app in Marathon";
 
@@ -56,10 +53,6 @@ export function withUnseenLosses(
           { ...held, certainty: "possible", why: grown },
         ]),
       ),
-    ...agentsWithNewContents(before, after).map((agent): [string, Loss] => [
-      ownerName(agent),
-      { ...heldBy("agent-id", agent, before), certainty: "possible", why: forgetful },
-    ]),
     ...(restoresApps ? before.apps : [])
       .flatMap(lossesOfRestoring)
       .map((loss): [string, Loss] => [`app ${loss.node ?? ""}`, loss]),
@@ -94,17 +87,6 @@ export function withPossibleLosses(
   return reconciled(
     changes.map((change) => ({ ...change, losses: [...change.losses, ...unseenIn(change)] })),
   );
-}
-
-function agentsWithNewContents(before: ClusterPlan, after: ClusterPlan): ContainerPlan[] {
-  const successors = new Map(after.containers.map((container) => [container.key, asCreated(container)]));
-  return before.containers.filter((old) => {
-    const found = old.role === "agent" ? differences(old, successors.get(old.key) ?? old) : [];
-    return (
-      found.length > 0 &&
-      found.every(({ aspect, from, to }) => aspect === "file" && from !== undefined && to !== undefined)
-    );
-  });
 }
 
 // A node stays on its host for as long as it can, so a file does not say where the nodes of an older cluster are.

@@ -1,0 +1,36 @@
+import * as pulumi from "@pulumi/pulumi";
+import { expectedFailure } from "../../core/engine/failure";
+import { located } from "../../core/inventory/host-addresses";
+import type { PreparedCluster } from "../../core/plan/cluster-change";
+import { refusal } from "../../core/pulumi/program-refusal";
+import { knownValue } from "../known-value";
+
+/**
+ * Returns a `dependsOn` that holds a master back until the one before it has been replaced, and votes again. Pulumi would
+ * replace all at once. No dependency is stored, because the order depends on who leads.
+ * @param idOf returns the id of a master's container, once all masters are declared
+ */
+export type MasterTurns = (
+  key: string,
+  idOf: (key: string) => pulumi.Output<string> | undefined,
+) => Promise<pulumi.Resource[]>;
+
+export function masterTurns({ plan, mastersInTurn }: PreparedCluster): MasterTurns | undefined {
+  if (mastersInTurn === undefined || pulumi.runtime.isDryRun()) return undefined;
+  const { readiness } = located(plan);
+  const checks = import("../../core/readiness/master-turns.js");
+  const order = checks.then(({ turnsOf }) => turnsOf(readiness, mastersInTurn));
+  const turn: MasterTurns = async (key, idOf) => {
+    const { down, voting } = await order;
+    if (!voting.includes(key)) return [];
+    const earlier = [...down, ...voting.slice(0, voting.indexOf(key))];
+    await Promise.all(earlier.flatMap((one) => idOf(one) ?? []).map(knownValue));
+    await (await checks).awaitOtherMasters(readiness, key);
+    return [];
+  };
+  return (key, idOf) =>
+    turn(key, idOf).catch((error: unknown) => {
+      const expected = expectedFailure(error);
+      throw expected === undefined ? error : refusal(expected.message);
+    });
+}

@@ -1,0 +1,93 @@
+// Finds out what exists of a cluster, so that `planChange` measures an update against that rather than against a plan.
+import { orUndefined } from "../base/errors";
+import { inspectEngines } from "../checks/on-engines";
+import { inspectLosses } from "../checks/holdings";
+import { livingPlan } from "../inventory/deployed";
+import { isFullyRunning } from "../inventory/engine-labels";
+import { remainsOfCli } from "../inventory/stack-remains";
+import { diffWithStack, type Inspection, settledPlan } from "../plan/assessment";
+import type { Change } from "../plan/changes/types";
+import { droppedSuccessors, repairs } from "../plan/changes/unplanned";
+import type { Deployed, PreparedCluster } from "../plan/cluster-change";
+import { contentsOf } from "../plan/contents";
+import { existingCluster, mayDiffer } from "../plan/existing";
+import { earlierCredentials } from "../plan/kept/credentials";
+import type { ChangeRequest } from "../plan/request";
+import type { InStack } from "../plan/stored-contents";
+import { readContents } from "../system/secrets";
+
+/** Reads the cluster's resources from its stack, and the present contents of its secrets and files. */
+export async function readInStack(request: ChangeRequest): Promise<InStack> {
+  const { spec, deployed } = request;
+  const sources = contentsOf(spec);
+  const remains = !isOfCli(request)
+    ? request.remains
+    : await remainsOfCli(spec.name, (found) => sources.length > 0 || mayDiffer(deployed, found));
+  if (remains === undefined) return { contents: {} };
+  // An update refuses to begin if one of them cannot be read.
+  const { secrets = {}, files = {} } = orUndefined(() => readContents(sources)) ?? {};
+  const plan = deployed?.plan;
+  return {
+    remains,
+    contents: { ...files, ...secrets, ...(plan && earlierCredentials({ spec, plan }, secrets, remains)) },
+  };
+}
+
+/** Lists what a plan changes, and asks the engines, Mesos and Marathon which of the possible losses are real. */
+export async function inspectEffects(
+  request: ChangeRequest,
+  after: PreparedCluster,
+  inStack: InStack,
+): Promise<Omit<Inspection, "after" | "review">> {
+  const { deployed, running } = request;
+  const existing = existingCluster(deployed, after.plan, inStack);
+  const diff = diffWithStack(deployed, after, existing);
+  const settled = settledPlan(request);
+  const needsRefresh = settled === undefined || !(await isFullyRunning(settled));
+  const exists = deployed?.plan === undefined ? inStack.remains !== undefined : running !== undefined;
+  if (!exists) return { existing, diff, tasksAtRisk: [], needsRefresh };
+
+  const found = { plan: deployed?.plan ?? existing.plan, applied: existing.plan, hosts: deployed?.hosts };
+  const repaired =
+    needsRefresh && request.skipsRefresh !== true
+      ? repairs(after.plan, diff.operations, await inspectEngines(after.plan, found.hosts), isOfCli(request))
+      : [];
+  const inspected = await inspectLosses(found, after.plan, [...diff.changes, ...repaired]);
+  const { successors } = existing;
+  const dropped =
+    successors &&
+    (await inspectLosses(
+      { ...found, applied: successors },
+      after.plan,
+      droppedSuccessors(successors, after.plan),
+    ));
+  const changes = [...inspected.changes, ...(dropped?.changes ?? [])];
+  const withApps = await inspectMarathon(request, after, found, { ...diff, changes });
+  return { existing, diff: { ...diff, changes: withApps }, tasksAtRisk: inspected.tasksAtRisk, needsRefresh };
+}
+
+async function inspectMarathon(
+  request: ChangeRequest,
+  after: PreparedCluster,
+  found: Pick<Deployed, "plan" | "applied" | "hosts">,
+  { changes, operations }: Inspection["diff"],
+): Promise<readonly Change[]> {
+  const { deployed } = request;
+  const running = livingPlan(found);
+  if (running?.readiness.nodes.some(({ role }) => role === "marathon") !== true) return changes;
+  // Most clusters have no Marathon, and an unchanged `up` spends most of its time loading modules.
+  const { inspectApps } = await import("./changed-apps.js");
+  const update = {
+    applied: found.applied?.apps ?? [],
+    attempted: [...(deployed?.attempted?.apps ?? []), ...(deployed?.untrackedApps ?? [])],
+    wanted: after.plan.apps,
+    operations: operations.filter(({ kind }) => kind === "app"),
+    restores: isOfCli(request),
+  };
+  return inspectApps(running, after, update, changes);
+}
+
+/** Only the stacks that the CLI manages have a backend of their own. */
+function isOfCli({ deployed }: ChangeRequest): boolean {
+  return deployed?.backend !== undefined;
+}

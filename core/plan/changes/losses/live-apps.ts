@@ -1,0 +1,162 @@
+// Marathon may have apps that no file lists, and may have changed those that it does. This settles the losses of apps with
+// what Marathon showed.
+import { appDefinitions, appIds, groupIds } from "../../../config/services/app-definition";
+import type { JsonObject } from "../../../config/spec";
+import { same } from "../../../base/same";
+import { COMMAND } from "../../logical-names";
+import type { AppPlan } from "../../types";
+import type { Change, ResourceOperation } from "../types";
+import { lossesOfRemovedApp, volumesOfApp } from "./apps";
+import { revised, withImpact } from "./impacts";
+import type { Loss } from "./types";
+import { lossesOfRestoring } from "./unseen";
+
+/** What an update does with Marathon's apps. */
+export interface AppUpdate {
+  /** The entries as the stack has them. */
+  readonly applied: readonly AppPlan[];
+  /** The entries of an update that did not finish, which Marathon may have got. */
+  readonly attempted: readonly AppPlan[];
+  readonly wanted: readonly AppPlan[];
+  readonly operations: readonly ResourceOperation[];
+  /** Whether the update also undoes what was changed in Marathon, as `mesos-matrix up` does. */
+  readonly restores: boolean;
+}
+
+/** How the first changed app of an entry differs from its definition. */
+export interface AppDrift {
+  readonly id: string;
+  readonly text: string;
+  /** The settings that differ. Empty if the app is missing. */
+  readonly changed: readonly string[];
+}
+
+export interface InMarathon {
+  /** The definitions of all apps and pods, by id. */
+  readonly apps: ReadonlyMap<string, JsonObject>;
+  /** By the id of the entry, for those of `entriesToCompare`. */
+  readonly drift: ReadonlyMap<string, AppDrift>;
+}
+
+const inMarathon = "nothing: done in Marathon";
+
+/** Lists the entries that the update sends again if Marathon has changed them, although the file has not. */
+export function entriesToCompare(update: AppUpdate): AppPlan[] {
+  return sentEntries(update).filter((app) =>
+    update.applied.some((old) => same(old.definition, app.definition)),
+  );
+}
+
+/** @param found undefined if Marathon does not answer */
+export function withLiveApps(
+  changes: readonly Change[],
+  update: AppUpdate,
+  found: InMarathon | undefined,
+): Change[] {
+  const listed = new Map(
+    [...update.applied, ...update.attempted].flatMap(({ definition }) => appDefinitions(definition)),
+  );
+  const apps = found?.apps ?? listed;
+  const heldBy = (id: string): Pick<Loss, "what" | "node" | "volume">[] => [
+    ...(listed.has(id) ? [] : [{ what: "app", node: id } as const]),
+    ...volumesOfApp(id, apps.get(id) ?? {}),
+  ];
+  const settled = changes.map((change) =>
+    revised(change, (loss) => {
+      const { what, node = "" } = loss;
+      if (what === "marathon-state") {
+        const others = [...apps.keys()].filter((id) => !listed.has(id));
+        return [loss, ...others.flatMap(heldBy).map((held) => ({ ...loss, ...held }))];
+      }
+      return what.startsWith("app") && found?.apps.has(node) === false ? [] : [loss];
+    }),
+  );
+  const losses = settled.flatMap((change) => change.losses);
+  if (losses.some(({ what, certainty }) => what === "marathon-state" && certainty === "certain"))
+    return settled;
+
+  const announced = (one: Loss): boolean =>
+    losses.some(({ what, node, volume }) => what === one.what && node === one.node && volume === one.volume);
+  const deleted = [...apps].flatMap(([id, definition]) => {
+    const why = whyDeleted(id, listed.has(id), update, found);
+    if (why === undefined) return [];
+    const own: Loss[] = [
+      // No file can bring back an app that only Marathon knows.
+      ...(listed.has(id)
+        ? []
+        : [{ what: "app", node: id, certainty: "certain", why, danger: "data-deleted" } as const]),
+      ...lossesOfRemovedApp(id, definition).map((loss) => ({ ...loss, why })),
+    ].filter((loss) => !announced(loss));
+    const reason = listed.has(id)
+      ? { what: `Marathon still has ${id}`, key: "apps" }
+      : { what: `${id} was added in Marathon`, key: inMarathon };
+    return own.length === 0 ? [] : [appChange(id, reason, own)];
+  });
+  return [...settled, ...deleted, ...(found === undefined ? unseen(update) : restored(update, found))];
+}
+
+/** Mirrors `deleteLeftApps` and `removeStrays` in core/apps/remove.ts. */
+function whyDeleted(
+  id: string,
+  isListed: boolean,
+  update: AppUpdate,
+  found: InMarathon | undefined,
+): string | undefined {
+  if (update.wanted.some(({ definition }) => appIds(definition).includes(id))) return undefined;
+  if (isListed) return "the app is removed";
+  const contains = (group: AppPlan): boolean => id.startsWith(`${group.id}/`);
+  const removed = removedGroups(update).find(contains);
+  if (removed !== undefined) return `the group ${removed.id} is removed with all that is in it`;
+  // Once any app is sent, so is every entry that Marathon lacks.
+  const isSent = (entry: AppPlan): boolean =>
+    sentEntries(update).includes(entry) ||
+    (update.operations.length > 0 && appIds(entry.definition).some((one) => found?.apps.has(one) === false));
+  const group = update.wanted.find((entry) => entry.kind === "group" && contains(entry) && isSent(entry));
+  return group && `the file's group ${group.id} does not list it`;
+}
+
+function removedGroups({ applied, attempted, wanted }: AppUpdate): AppPlan[] {
+  const staying = wanted.flatMap(({ definition }) => groupIds(definition));
+  return [...applied, ...attempted].filter(({ id, kind }) => kind === "group" && !staying.includes(id));
+}
+
+function sentEntries({ wanted, operations, restores }: AppUpdate): AppPlan[] {
+  return wanted.filter((app) => restores || operations.some(({ key }) => key === COMMAND.app(app.key)));
+}
+
+function restored(update: AppUpdate, { drift }: InMarathon): Change[] {
+  return entriesToCompare(update).flatMap((entry) => {
+    const { id, text, changed } = drift.get(entry.id) ?? {};
+    if (id === undefined || text === undefined || changed === undefined) return [];
+    const why = "the update restores the app as the file has it";
+    const isReplaced = changed.some((setting) => setting !== "instances");
+    const losses: Loss[] = [
+      ...(changed.includes("instances")
+        ? [{ what: "app-scale", node: id, certainty: "certain", why } as const]
+        : []),
+      ...(changed.length === 0
+        ? []
+        : [{ what: "app-tasks", node: id, certainty: isReplaced ? "certain" : "possible", why } as const]),
+      // The whole group is sent again, and its other apps were not compared.
+      ...lossesOfRestoring(entry).flatMap((loss) => (loss.node === id ? [] : { ...loss, why })),
+    ];
+    return appChange(id, { what: text, key: inMarathon }, losses);
+  });
+}
+
+/** `mesos-matrix up` deletes no app that it has not named, whereas `pulumi up` may. */
+function unseen(update: AppUpdate): Change[] {
+  const reason = { what: "Marathon does not answer, so the app cannot be compared", key: inMarathon };
+  if (update.restores)
+    return entriesToCompare(update).map((entry) => appChange(entry.id, reason, lossesOfRestoring(entry)));
+  const groups = [...removedGroups(update), ...sentEntries(update).filter(({ kind }) => kind === "group")];
+  const why = "apps that were added to this group in Marathon are deleted";
+  return [...new Set(groups.map(({ id }) => id))].map((id) =>
+    appChange(id, reason, [{ what: "anything", node: id, certainty: "possible", why }]),
+  );
+}
+
+function appChange(id: string, reason: Change["reasons"][number], losses: readonly Loss[]): Change {
+  const change = { subject: `app ${id}`, reasons: [reason], touched: [], consequences: [], dangers: [] };
+  return withImpact(change, { losses, kept: [] });
+}

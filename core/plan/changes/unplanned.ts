@@ -1,0 +1,117 @@
+// The changes that no edit explains: the update also repairs what was done on the engine, and clears up after a failed move.
+import { LABEL } from "../labels";
+import { logicalName } from "../logical-names";
+import type { ClusterPlan, ContainerPlan, VolumePlan } from "../types";
+import { impactOfOperations, withImpact } from "./losses/impacts";
+import { impactsOnNodes } from "./losses/nodes";
+import { operationsBetween } from "./operations";
+import type { Change, Operation, ResourceOperation } from "./types";
+
+/** What one host's engine has of a cluster, by name. */
+export interface OnEngine {
+  /** Docker's status of each container. */
+  readonly containers: ReadonlyMap<string, string>;
+  /** The labels of each volume. */
+  readonly volumes: ReadonlyMap<string, Readonly<Record<string, string>>>;
+}
+
+const byHand = "nothing: done by hand, or it ended";
+
+/**
+ * Describes what Pulumi does after a refresh to the containers and volumes that the update would otherwise leave alone.
+ * @param engines by the key of the host. One that did not answer is missing.
+ * @param startsStopped whether stopped nodes are started before the refresh, as by `mesos-matrix up`
+ */
+export function repairs(
+  plan: ClusterPlan,
+  planned: readonly ResourceOperation[],
+  engines: ReadonlyMap<string, OnEngine>,
+  startsStopped = false,
+): Change[] {
+  const isLeftAlone = (kind: string, thing: ContainerPlan | VolumePlan): boolean =>
+    engines.has(thing.host) &&
+    !planned.some(
+      (one) => one.kind === kind && one.key === logicalName(plan, thing) && one.operation !== "update",
+    );
+  const labelsOf = ({ host, name }: VolumePlan): Readonly<Record<string, string>> | undefined =>
+    engines.get(host)?.volumes.get(name);
+  const volumes = plan.volumes.filter((volume) => isLeftAlone("volume", volume));
+  const foreign = volumes.filter((one) => labelsOf(one) !== undefined && !labelsOf(one)?.[LABEL.cluster]);
+  const statusOf = ({ host, name }: ContainerPlan): string | undefined =>
+    engines.get(host)?.containers.get(name);
+  const repairOf = (container: ContainerPlan): [Operation, what: string] | undefined => {
+    const status = statusOf(container);
+    if (status === undefined) return ["create", "it is gone from the engine"];
+    const owner = plan.containers.find(({ key }) => key === container.networkOf);
+    if (owner !== undefined && (repairOf(owner)?.[0] ?? "update") !== "update")
+      return ["replace", `it uses the network of ${logicalName(plan, owner)}, which is down`];
+    if (foreign.some(({ key }) => container.mounts.some(({ volume }) => volume === key)))
+      return ["replace", "one of its volumes is recreated"];
+    // The readiness check starts the user's containers. The provider sees no ports on any other that has stopped.
+    if (container.role === "user" || isUp(status)) return undefined;
+    const stays = container.publish.length === 0 || (startsStopped && status !== "restarting");
+    return [stays ? "update" : "replace", `it is ${status}`];
+  };
+  return [
+    ...volumes.flatMap((volume) => {
+      const touch = (operation: Operation): ResourceOperation => ({
+        kind: "volume",
+        key: logicalName(plan, volume),
+        operation,
+      });
+      if (foreign.includes(volume)) return replacingVolume(plan, touch("replace"));
+      if (labelsOf(volume) !== undefined) return [];
+      const change = repair(touch("create"), "the volume is gone from the engine");
+      return withImpact({ ...change, consequences: [{ about: "data", text: "it is recreated, empty" }] });
+    }),
+    ...plan.containers.flatMap((container) => {
+      const [operation, what] = (isLeftAlone("container", container) ? repairOf(container) : undefined) ?? [];
+      if (operation === undefined || what === undefined) return [];
+      const change = repair({ kind: "container", key: logicalName(plan, container), operation }, what);
+      const { losses, kept } = impactOfOperations(plan, change.touched);
+      // A container that is down has lost its tasks already.
+      const hasTasks = isUp(statusOf(container));
+      return withImpact(change, {
+        losses: losses.filter((loss) => hasTasks || !loss.what.startsWith("tasks")),
+        kept,
+      });
+    }),
+  ];
+}
+
+function isUp(status: string | undefined): boolean {
+  return status === "running" || status === "paused";
+}
+
+function repair(touched: ResourceOperation, what: string): Change {
+  return withImpact({
+    subject: touched.key,
+    reasons: [{ what, key: byHand }],
+    touched: [touched],
+    consequences: [{ about: "order", text: "it is brought back as planned" }],
+    dangers: [],
+  });
+}
+
+/** Docker cannot add labels to a volume, so Pulumi replaces one that was created again by hand, as for a restore. */
+function replacingVolume(plan: ClusterPlan, touched: ResourceOperation): Change {
+  const { losses } = impactOfOperations(plan, [touched]);
+  const why = "it lacks the cluster's labels, so it is recreated";
+  return withImpact(repair(touched, "the volume was created again by hand"), {
+    losses: losses.map((loss) => ({ ...loss, why })),
+    kept: [],
+  });
+}
+
+/** Describes the containers and volumes that an unfinished move has created, and that the update does not keep. */
+export function droppedSuccessors(successors: ClusterPlan, after: ClusterPlan): Change[] {
+  const operations = operationsBetween(successors, after).filter(
+    ({ kind, operation }) => (kind === "container" || kind === "volume") && operation !== "create",
+  );
+  if (operations.length === 0) return [];
+  const impacts = impactsOnNodes({ before: successors, after, operations, lost: [] });
+  const losses = impacts.flatMap((one) => one.losses);
+  const reasons = [{ what: "an update that did not finish has created these", key: "the stack's state" }];
+  const change = { subject: "leftovers", reasons, touched: operations, consequences: [], dangers: [] };
+  return [withImpact(change, { losses, kept: [] })];
+}

@@ -1,0 +1,42 @@
+// The last guard of `mesos-matrix up`: it deletes no volume and no app that the user has not seen it plan to delete.
+import { list, plural } from "../../base/text";
+import { same } from "../../base/same";
+import type { ClusterChange, Deletions } from "../cluster-change";
+import { logicalName } from "../logical-names";
+import type { Remains } from "../recovered-plan";
+import type { ClusterPlan } from "../types";
+
+/** Lists what the user lets an update delete by going ahead with it. */
+export function deletionsOf({ diff }: Pick<ClusterChange, "diff">): Deletions {
+  const operations = [...diff.operations, ...diff.changes.flatMap(({ touched }) => touched)];
+  const volumes = operations.flatMap(({ kind, key, operation }) =>
+    kind === "volume" && (operation === "delete" || operation === "replace") ? key : [],
+  );
+  const apps = diff.changes
+    .flatMap(({ losses }) => losses)
+    .flatMap(({ what, node }) => (what.startsWith("app") ? (node ?? []) : []));
+  return { volumes: [...new Set(volumes)], apps: [...new Set(apps)] };
+}
+
+/**
+ * Returns the reason to refuse a plan that would delete another volume. It reads only the state and the plan, and so
+ * depends on none of the rules that found the losses.
+ * @param remains the stack's resources, read while the cluster is held
+ */
+export function deletionRefusal(
+  plan: ClusterPlan,
+  accepted: Deletions,
+  remains: Pick<Remains, "volumes" | "labels"> | undefined,
+): string | undefined {
+  const stays = (resource: string, name: string): boolean =>
+    same(remains?.labels, plan.labels) &&
+    plan.volumes.some((volume) => logicalName(plan, volume) === resource && volume.name === name);
+  const others = [...(remains?.volumes ?? [])].flatMap(([resource, name]) =>
+    stays(resource, name) || accepted.volumes.includes(resource) ? [] : name,
+  );
+  if (others.length === 0) return undefined;
+  return [
+    `nothing changed: the update would delete the ${plural(others.length, "volume", "volumes")} ${list(others)}, which its losses did not include`,
+    "review the update with mesos-matrix preview, and run it again",
+  ].join("\n");
+}

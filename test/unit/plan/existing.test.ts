@@ -1,0 +1,263 @@
+import assert from "node:assert/strict";
+import { idResetOf } from "../../../core/plan/agent-identity";
+import { type OnEngine, repairs } from "../../../core/plan/changes/unplanned";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { deletionRefusal, deletionsOf } from "../../../core/plan/guards/deletions";
+import { planAfter, planOf } from "./edits";
+import { assessedIn, dangerIds, remainsOf } from "./in-stack";
+import { deployedWith, onHosts } from "./requests";
+
+const lossesOf = ({ diff }: ClusterChange): string[] =>
+  diff.changes.flatMap(({ losses }) =>
+    losses.map(({ what, node, volume }) => [what, node, volume].filter(Boolean).join(" ")),
+  );
+const withDb = (db: object = {}): object => ({
+  containers: { db: { image: "postgres:16", volumes: ["rows:/data"], ...db } },
+});
+
+describe("the losses after a failed update", () => {
+  /** The CLI's record has the plan that failed. A program, or a colleague's machine, has only the state. */
+  function after(from: object, failed: object, to: object, hasRecord: boolean): ClusterChange {
+    const applied = planOf(from);
+    const attempted = planAfter(applied, failed);
+    const deployed = deployedWith(applied, hasRecord ? { plan: attempted, attempted } : {});
+    return assessedIn({ remains: remainsOf(applied, attempted), contents: {} }, deployed, to);
+  }
+
+  for (const hasRecord of [true, false])
+    describe(hasRecord ? "with its plan" : "with only its resources", () => {
+      it("include a volume that it created, if the edit is undone", () => {
+        const change = after({}, withDb(), {}, hasRecord);
+        assert.deepEqual(
+          [lossesOf(change), dangerIds(change)],
+          [["files db", "volume db rows"], ["data-deleted"]],
+        );
+        assert.deepEqual(change.uncertain, ["container db", "volume volume-rows"]);
+      });
+
+      it("include a volume that it added to a container", () => {
+        const change = after(withDb({ volumes: [] }), withDb(), withDb({ volumes: [] }), hasRecord);
+        assert.deepEqual(lossesOf(change), ["files db", "volume db rows"]);
+      });
+
+      it("are none if it is tried again", () => {
+        assert.deepEqual(lossesOf(after({}, withDb(), withDb(), hasRecord)), []);
+      });
+
+      it("include the tasks of an agent that it added, or replaced", () => {
+        assert.ok(lossesOf(after({}, { agents: [{ count: 2 }] }, {}, hasRecord)).includes("tasks agent-2"));
+        const replaced = after({}, { agents: [{ env: { GLOG_v: "1" } }] }, {}, hasRecord);
+        assert.deepEqual(dangerIds(replaced), ["tasks-lost"]);
+      });
+
+      it("include what it created on a new host, beside the nodes that were to move", () => {
+        const change = after(onHosts(1, 2, 3), onHosts(1, 2, 4), onHosts(1, 2, 3), hasRecord);
+        const { losses, touched } = change.diff.changes.find(({ subject }) => subject === "leftovers")!;
+        assert.ok(losses.some(({ what, host }) => what === "tasks" && host === "192.0.2.4"));
+        assert.ok(
+          touched.every(({ key, operation }) => key.endsWith("@192.0.2.4") && operation === "delete"),
+        );
+        assert.ok(deletionsOf(change).volumes.includes("agent-3-work@192.0.2.4"));
+      });
+    });
+
+  it("include the restart of an agent whose flags it may have changed in place", () => {
+    const flagged = { agents: [{ flags: { gc_delay: "1weeks" } }] };
+    for (const to of [{}, flagged])
+      assert.deepEqual(lossesOf(after({}, flagged, to, true)), ["tasks-without-checkpoints agent-1"]);
+  });
+
+  it("need consent only for data if the cluster was never ready", () => {
+    const attempted = planOf(withDb());
+    const inStack = { remains: remainsOf(attempted), contents: {} };
+    const edit = { masters: { env: { GLOG_v: "1" } }, agents: [{ env: { GLOG_v: "1" } }] };
+    for (const deployed of [deployedWith(attempted, { applied: undefined, attempted }), undefined]) {
+      const change = assessedIn(inStack, deployed, edit);
+      assert.deepEqual(dangerIds(change), ["data-deleted"]);
+      assert.ok(lossesOf(change).includes("tasks agent-1"));
+    }
+  });
+});
+
+describe("a file or secret whose content has changed", () => {
+  const acls = { flags: { acls: { file: "acls.json" } } };
+  const changed = (settings: object, contents: Record<string, string>, to = settings): ClusterChange => {
+    const plan = planOf(settings);
+    return assessedIn({ remains: remainsOf(plan), contents }, deployedWith(plan), to);
+  };
+
+  it("replaces its agent like any other setting, and is named without its content", () => {
+    const settings = { agents: [{ env: { MESOS_CREDENTIAL: { secret: { env: "TOKEN" } } } }] };
+    const name = "agents[0].env.MESOS_CREDENTIAL";
+    assert.deepEqual(changed(settings, { [name]: "old" }).diff.changes, []);
+    const change = changed(settings, { [name]: "planted" });
+    assert.deepEqual(dangerIds(change), ["tasks-lost"]);
+    assert.deepEqual(change.diff.changes[0]!.reasons, [{ what: `new content of ${name}`, key: name }]);
+    assert.doesNotMatch(JSON.stringify(change), /planted/);
+  });
+
+  it("ends the tasks of an agent that would otherwise only restart", () => {
+    const to = { agents: [{ flags: { ...acls.flags, gc_delay: "1weeks" } }] };
+    assert.deepEqual(dangerIds(changed({ agents: [acls] }, { "agents[0].flags.acls": "old" }, to)), []);
+    assert.deepEqual(dangerIds(changed({ agents: [acls] }, { "agents[0].flags.acls": "new" }, to)), [
+      "tasks-lost",
+    ]);
+  });
+
+  it("leaves an agent the id that an earlier edit gave it", () => {
+    const settings = { agents: [{ ...acls, attributes: { rack: "b" } }] };
+    const plan = planAfter(planOf({ agents: [{ ...acls, attributes: { rack: "a" } }] }), settings);
+    const contents = { "agents[0].flags.acls": "new" };
+    const change = assessedIn({ remains: remainsOf(plan), contents }, deployedWith(plan), settings);
+    assert.ok(plan.containers.some(idResetOf));
+    assert.ok(
+      !change.after.plan.containers.some(idResetOf) && !lossesOf(change).includes("agent-id agent-1"),
+    );
+  });
+
+  it("replaces the tasks of only those apps in a group that use it", () => {
+    const app = (id: string, env = {}): object => ({ id, cmd: "sleep 1", env });
+    const apps = [
+      { id: "/shop", apps: [app("/shop/a", { KEY: { secret: { env: "KEY" } } }), app("/shop/b")] },
+    ];
+    const settings = { marathon: "1.8.244", apps };
+    const plan = planOf(settings);
+    const name = "app /shop.apps[0].env.KEY";
+    const remains = { ...remainsOf(plan), appSecrets: new Map([[name, "old"]]) };
+    const { diff } = assessedIn({ remains, contents: { [name]: "new" } }, deployedWith(plan), settings);
+    const certain = diff.changes.flatMap(({ losses }) =>
+      losses.filter(({ certainty }) => certainty === "certain"),
+    );
+    assert.deepEqual(
+      certain.map(({ what, node }) => `${what} ${node}`),
+      ["app-tasks /shop/a"],
+    );
+  });
+
+  const three = { count: 3, ...acls };
+  for (const [title, from, to, takesTurns] of [
+    ["three masters", three, three, true],
+    [
+      "three masters that also get a flag",
+      three,
+      { count: 3, flags: { ...acls.flags, offer_timeout: "1mins" } },
+      true,
+    ],
+    ["a single master", acls, acls, false],
+    ["masters that also get a variable", three, { ...three, env: { GLOG_v: "1" } }, false],
+    ["masters whose number changes too", three, { ...three, count: 5 }, false],
+  ] as const)
+    it(`${takesTurns ? "goes one at a time to" : "costs the quorum of"} ${title}`, () => {
+      const contents = { "masters.flags.acls": "new" };
+      const change = changed({ masters: from }, contents, { masters: to });
+      assert.equal(dangerIds(change).includes("quorum-loss"), !takesTurns);
+      assert.deepEqual(
+        change.after.mastersInTurn,
+        takesTurns ? ["master-1", "master-2", "master-3"] : undefined,
+      );
+      assert.equal(
+        change.diff.steps.some((step) => step.includes("all at the same time")),
+        !takesTurns && "count" in from,
+      );
+    });
+
+  it("costs the quorum of masters that also get authentication", () => {
+    const change = changed({ masters: three }, {}, { masters: three, authentication: true });
+    assert.ok(dangerIds(change).includes("quorum-loss"));
+  });
+});
+
+describe("what an update repairs after a refresh", () => {
+  const plan = planOf({ ...withDb(), agents: [{ flags: { containerizers: "docker,mesos" } }] });
+  const found = (
+    states: Record<string, string | undefined>,
+    labels: Record<string, object | undefined> = {},
+  ) => {
+    const entries = <T>(
+      things: readonly { key: string; name: string }[],
+      own: Record<string, unknown>,
+      usual: T,
+    ) =>
+      new Map(
+        things.flatMap(({ key, name }) => {
+          const value = (key in own ? own[key] : usual) as T | undefined;
+          return value === undefined ? [] : [[name, value] as const];
+        }),
+      );
+    const engine: OnEngine = {
+      containers: entries(plan.containers, states, "running"),
+      volumes: entries(plan.volumes, labels, plan.labels),
+    };
+    return repairs(plan, [], new Map([["local", engine]])).map(({ touched: [one], dangers }) =>
+      [one!.operation, one!.key, ...dangers].join(" "),
+    );
+  };
+
+  for (const [title, states, labels, expected] of [
+    ["nothing if all is there", {}, {}, []],
+    ["a stopped master", { "master-1": "exited" }, {}, ["replace master-1"]],
+    ["no stopped container of the user's", { db: "exited" }, {}, []],
+    [
+      "a removed container and its volume",
+      { db: undefined },
+      { "volume-rows": undefined },
+      ["create volume-rows", "create db"],
+    ],
+    [
+      "a stopped proxy, at the cost of its agent's tasks",
+      { "agent-1-docker": "exited" },
+      {},
+      ["replace agent-1-docker", "replace agent-1 tasks-lost"],
+    ],
+    [
+      "an agent that is down, which has no tasks to lose",
+      { "agent-1-docker": "exited", "agent-1": "exited" },
+      {},
+      ["replace agent-1-docker", "replace agent-1"],
+    ],
+    [
+      "a volume without our labels, at the cost of its data",
+      {},
+      { "volume-rows": {} },
+      ["replace volume-rows data-deleted", "replace db"],
+    ],
+  ] as const)
+    it(`is ${title}`, () => assert.deepEqual(found(states, labels).sort(), [...expected].sort()));
+
+  it("is only a start, if `mesos-matrix up` starts the stopped nodes first", () => {
+    const containers = new Map(
+      plan.containers.map(({ name, role }) => [name, role === "master" ? "exited" : "running"]),
+    );
+    const volumes = new Map(plan.volumes.map(({ name }) => [name, plan.labels]));
+    const [change] = repairs(plan, [], new Map([["local", { containers, volumes }]]), true);
+    assert.deepEqual(change!.touched, [{ kind: "container", key: "master-1", operation: "update" }]);
+  });
+
+  it("is not guessed for a host that does not answer", () => {
+    assert.deepEqual(repairs(plan, [], new Map()), []);
+  });
+});
+
+describe("the last guard of the volumes", () => {
+  const plan = planOf(withDb());
+  const remains = remainsOf(plan);
+  const removal = assessedIn({ remains, contents: {} }, deployedWith(plan), {});
+  const none = { volumes: [], apps: [] };
+
+  it("lets an update delete what it has announced", () => {
+    assert.deepEqual(deletionsOf(removal), { volumes: ["volume-rows"], apps: [] });
+    assert.equal(deletionRefusal(removal.after.plan, deletionsOf(removal), remains), undefined);
+    assert.equal(deletionRefusal(plan, none, remains), undefined);
+    assert.equal(deletionRefusal(plan, none, undefined), undefined);
+  });
+
+  it("refuses to delete a volume that has appeared since, or to replace one", () => {
+    const renamed = { ...remains, volumes: new Map([["volume-rows", "earlier-name"]]) };
+    assert.match(
+      deletionRefusal(removal.after.plan, none, remains) ?? "",
+      /would delete the volume test-volume-rows,/,
+    );
+    assert.match(deletionRefusal(plan, none, renamed) ?? "", /the volume earlier-name,/);
+    assert.match(deletionRefusal(plan, none, { ...remains, labels: {} }) ?? "", /the volumes /);
+  });
+});

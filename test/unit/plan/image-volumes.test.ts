@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { planCluster } from "../../../core/plan/cluster";
+import type { PlanInputs } from "../../../core/plan/inputs";
+import { successorVolume } from "../../../core/plan/kept/image-volumes";
+import { planUpdate } from "../../../core/plan/kept/update";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { specOf } from "./edits";
+
+/** Plans a database whose image declares these volumes. */
+function planned(db: object, volumes: string[] | undefined, before?: ClusterPlan): ClusterPlan {
+  const spec = specOf({ containers: { db: { image: "postgres:16", ...db } } });
+  const { images, ...rest } = unresolvedInputs(spec);
+  const image = { ...images["containers.db"]!, ...(volumes && { volumes }) };
+  const inputs: PlanInputs = { ...rest, images: { ...images, "containers.db": image } };
+  return before === undefined ? planCluster(spec, inputs) : planUpdate(before, spec, inputs);
+}
+
+const dbOf = ({ containers }: ClusterPlan) => containers.find(({ key }) => key === "db")!;
+const paths = (plan: ClusterPlan): string[] => dbOf(plan).mounts.map(({ path }) => path);
+const debug = { environment: { LOG: "debug" } };
+
+describe("a volume that an image declares", () => {
+  it("becomes one of the cluster's, unless the user mounts something there", () => {
+    const db = { volumes: ["rows:/data/", "all:/srv"], tmpfs: "/run:size=1m" };
+    assert.deepEqual(paths(planned(db, ["/data", "/run", "/srv/log"])).slice(2), ["/srv/log"]);
+  });
+
+  it("survives its container, and is a danger once nothing mounts it", () => {
+    const before = planned({}, ["/data"]);
+    const [kept] = changesBetween(before, planned(debug, ["/data"], before)).changes;
+    assert.deepEqual([kept!.dangers, kept!.kept.map(({ what }) => what)], [[], ["volume"]]);
+    const [lost] = changesBetween(before, planned({ image: "postgres:18" }, ["/other"], before)).changes;
+    assert.deepEqual(lost!.dangers, ["data-deleted"]);
+  });
+
+  it("stays anonymous in a container of an earlier release, until that is replaced anyway", () => {
+    const released = planned({}, undefined);
+    const unchanged = planned({}, ["/data"], released);
+    assert.deepEqual(changesBetween(released, unchanged).operations, []);
+    const edited = planned(debug, ["/data"], unchanged);
+    assert.deepEqual(paths(edited), ["/data"]);
+    assert.equal(successorVolume(dbOf(released), "/data", released, edited), edited.volumes.at(-1));
+    assert.equal(successorVolume(dbOf(released), "/other", released, edited), undefined);
+  });
+});

@@ -1,0 +1,163 @@
+import assert from "node:assert/strict";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { dangersOf } from "../../../core/plan/changes/dangers";
+import { withLiveApps } from "../../../core/plan/changes/losses/live-apps";
+import type { JsonObject } from "../../../core/config/spec";
+import { deletionsOf } from "../../../core/plan/guards/deletions";
+import { edit, planAfter, planOf } from "./edits";
+
+const app = (id: string, more: object = {}): JsonObject => ({ id, cmd: "sleep 1", ...more });
+const stateful = {
+  container: { type: "MESOS", volumes: [{ containerPath: "pgdata", mode: "RW", persistent: { size: 100 } }] },
+};
+const marathon = {
+  version: "1.7.216",
+  flags: { mesos_role: "shop", mesos_authentication_principal: "shop" },
+};
+const withApps = (...apps: object[]): object => ({ marathon, apps });
+const shop = (...apps: object[]): object => ({ id: "/shop", apps });
+const cart = app("/shop/cart");
+
+describe("the losses of apps between two plans", () => {
+  it("include the persistent volumes of an app that is removed or renamed", () => {
+    const { losses, dangers } = edit(withApps(app("/db", stateful)), withApps(app("/shop/db", stateful)));
+    assert.deepEqual(dangers, ["data-deleted"]);
+    assert.ok(
+      losses.some(({ what, volume, node }) => `${what} ${volume} ${node}` === "app-volume pgdata /db"),
+    );
+  });
+
+  it("leave out those of an app that moves into a group", () => {
+    const db = app("/shop/db", stateful);
+    const { losses, dangers } = edit(withApps(db), withApps(shop(db)));
+    assert.deepEqual([dangers, losses.filter(({ certainty }) => certainty === "certain")], [[], []]);
+  });
+
+  it("are a danger if Marathon is removed", () => {
+    assert.deepEqual(edit(withApps(cart), {}).dangers, ["marathon-state-loss"]);
+  });
+});
+
+describe("the losses of the apps that Marathon has", () => {
+  interface Situation {
+    readonly from: object;
+    readonly to?: object;
+    /** Undefined if Marathon does not answer. */
+    readonly has: JsonObject[] | undefined;
+    readonly attempted?: object;
+    readonly restores?: boolean;
+  }
+
+  function assess({ from, to = from, has, attempted = from, restores = true }: Situation) {
+    const before = planOf(from);
+    const after = planAfter(before, to);
+    const diff = changesBetween(before, after);
+    const update = {
+      applied: before.apps,
+      attempted: planOf(attempted).apps,
+      wanted: after.apps,
+      operations: diff.operations.filter(({ kind }) => kind === "app"),
+      restores,
+    };
+    const apps = has && new Map(has.map((one) => [one.id as string, one]));
+    const changes = withLiveApps(diff.changes, update, apps && { apps, drift: new Map() });
+    const losses = changes.flatMap((change) => change.losses);
+    return {
+      lost: losses
+        .filter(
+          ({ what, certainty }) => what !== "app-scale" && (certainty === "certain" || what === "anything"),
+        )
+        .map(({ what, node }) => `${what} ${node ?? ""}`.trim()),
+      dangers: dangersOf(changes).map(({ id }) => id),
+      deletable: deletionsOf({ diff: { ...diff, changes } }).apps,
+    };
+  }
+
+  const db = app("/shop/db");
+  const byHand = ["app /shop/db", "app-tasks /shop/db"];
+  const rows: [title: string, Situation, lost: string[], dangers: string[]][] = [
+    [
+      "include one made by hand, if a new group surrounds it",
+      { from: withApps(cart), to: withApps(shop(cart)), has: [cart, db], restores: false },
+      byHand,
+      ["data-deleted"],
+    ],
+    [
+      "include one in a group that `up` restores",
+      { from: withApps(shop(cart)), has: [cart, db] },
+      byHand,
+      ["data-deleted"],
+    ],
+    [
+      "leave it out if `pulumi up` does not send that group",
+      { from: withApps(shop(cart)), has: [cart, db], restores: false },
+      [],
+      [],
+    ],
+    [
+      "include it if `pulumi up` sends the group because an app is missing",
+      { from: withApps(shop(cart)), to: withApps(shop(cart), app("/web")), has: [db], restores: false },
+      byHand,
+      ["data-deleted"],
+    ],
+    [
+      "include one in a group that is removed",
+      { from: withApps(shop(cart)), to: withApps(), has: [cart, db] },
+      ["app-tasks /shop/cart", ...byHand],
+      ["data-deleted"],
+    ],
+    [
+      "leave out one beside the file's apps",
+      { from: withApps(cart), to: withApps(), has: [cart, db, app("/shopping")] },
+      ["app-tasks /shop/cart"],
+      [],
+    ],
+    [
+      "leave out an app that is gone already",
+      { from: withApps(app("/db", stateful)), to: withApps(), has: [] },
+      [],
+      [],
+    ],
+    [
+      "include a volume that was added in Marathon",
+      { from: withApps(cart), to: withApps(), has: [app("/shop/cart", stateful)] },
+      ["app-tasks /shop/cart", "app-volume /shop/cart"],
+      ["data-deleted"],
+    ],
+    [
+      "include an app of a failed update",
+      { from: withApps(), attempted: withApps(app("/db", stateful)), has: [app("/db", stateful)] },
+      ["app-tasks /db", "app-volume /db"],
+      ["data-deleted"],
+    ],
+    [
+      "include that app if Marathon does not answer",
+      { from: withApps(), attempted: withApps(app("/db", stateful)), has: undefined },
+      ["app-tasks /db", "app-volume /db"],
+      ["data-deleted"],
+    ],
+    [
+      "are unknown for a group that `pulumi up` sends while Marathon does not answer",
+      { from: withApps(cart), to: withApps(shop(cart)), has: undefined, restores: false },
+      ["anything /shop"],
+      [],
+    ],
+    [
+      "name each app if Marathon is removed",
+      { from: withApps(), to: {}, has: [app("/db", stateful)] },
+      ["marathon-state", "app /db", "app-volume /db"],
+      ["marathon-state-loss"],
+    ],
+  ];
+  for (const [title, situation, lost, dangers] of rows)
+    it(title, () => {
+      const found = assess(situation);
+      assert.deepEqual([found.lost, found.dangers], [lost, dangers]);
+    });
+
+  it("are all that `up` may delete", () => {
+    const from = withApps(shop(cart));
+    assert.deepEqual(assess({ from, has: [cart, db] }).deletable, ["/shop/db"]);
+    assert.ok(!assess({ from, has: undefined }).deletable.includes("/shop/db"));
+  });
+});

@@ -1,0 +1,221 @@
+// Runs the preview, `mesos-matrix up` and a Pulumi program up to their verdicts, each through its own entry point.
+// Stand-ins answer for the stack, the engine, Mesos and Marathon.
+import assert from "node:assert/strict";
+import { mock } from "node:test";
+import * as pulumi from "@pulumi/pulumi";
+import fc from "fast-check";
+import { deployedUnlessAbandoned } from "../../../automation/operations/abandoned";
+import type { Caller } from "../../../automation/operations/caller";
+import { planUp } from "../../../automation/operations/up";
+import { compareWithPulumi } from "../../../automation/preview/agreement";
+import { previewDeployed } from "../../../automation/preview/preview";
+import { pulumiPreview } from "../../../automation/preview/pulumi";
+import { previewExitCode } from "../../../automation/preview/report";
+import { textPreview } from "../../../automation/preview/formats/text";
+import { resourceArgs } from "../../../components/cluster-args";
+import { ownStack } from "../../../components/hosts/connections";
+import { noteCluster } from "../../../components/program/declared-clusters";
+import { planInProgram } from "../../../components/program/plan-in-program";
+import { programUpdate } from "../../../components/program/update-steps";
+import { appDrift } from "../../../core/apps/apply";
+import { allApps } from "../../../core/apps/guard";
+import { tryRequest } from "../../../core/apps/requests";
+import { dangerRefusal } from "../../../core/change/danger-text";
+import { driftWarning } from "../../../core/change/drift";
+import { appDefinitions } from "../../../core/config/services/app-definition";
+import { anonymousVolumes, firstEntry, hasWrittenFiles } from "../../../core/engine/container-files";
+import { containerStates } from "../../../core/engine/container-state";
+import { readDeclarations } from "../../../core/inventory/declarations";
+import { readDeployed, readIdentity, readRemains } from "../../../core/inventory/deployed";
+import { requireHoldable } from "../../../core/inventory/holds/hold";
+import { remainsOfCli } from "../../../core/inventory/stack-remains";
+import { lossLines } from "../../../core/plan/changes/losses/text";
+import type { Content } from "../../../core/plan/contents";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { findStack } from "../../../core/pulumi/stack";
+import { queryLeader } from "../../../core/readiness/ask";
+import { readContents } from "../../../core/system/secrets";
+import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { machine } from "../clusters/planning-machine";
+import { planAfter, planOf, specOf } from "../plan/edits";
+import { remainsOf } from "../plan/in-stack";
+import { deployedWith, ownership } from "../plan/requests";
+
+const some = <T>(...values: T[]) => fc.constantFrom(...values);
+const acls = { acls: { file: "acls.json" } };
+const app = (id: string, more = {}): object => ({ id, cmd: "sleep 1", ...more });
+const stateful = { container: { volumes: [{ containerPath: "data", mode: "RW", persistent: { size: 1 } }] } };
+const marathon = {
+  version: "1.7.216",
+  flags: { mesos_role: "shop", mesos_authentication_principal: "shop" },
+};
+const parts = {
+  masters: fc.record({
+    count: some(1, 3),
+    flags: some<object>({}, acls, acls),
+    env: some<object>({}, {}, { GLOG_v: "1" }),
+  }),
+  agents: fc.tuple(
+    fc.record({
+      count: some(1, 2),
+      flags: some<object>({}, acls, { ...acls, gc_delay: "1weeks" }, { gc_delay: "1weeks" }),
+    }),
+  ),
+  containers: fc.dictionary(
+    some("db", "cache"),
+    fc.record({ image: some("postgres:16", "postgres:17"), volumes: fc.subarray(["rows:/data", "/cache"]) }),
+  ),
+  services: some<object>(
+    {},
+    { marathon },
+    { marathon, apps: [app("/shop/cart"), app("/db", stateful)] },
+    { marathon, apps: [app("/shop/cart")] },
+  ),
+};
+const settings = fc.record(parts);
+type Settings = typeof settings extends fc.Arbitrary<infer Drawn> ? Drawn : never;
+
+const edits = fc.tuple(settings, fc.subarray(["masters", "agents", "containers", "services"] as const));
+const situations = fc.record({
+  first: settings,
+  failed: fc.option(edits, { freq: 2 }),
+  edit: edits,
+  changedFiles: fc.subarray(["masters.flags.acls", "agents[0].flags.acls"]),
+  confirm: fc.oneof(
+    some([]),
+    fc.subarray(["tasks-lost", "data-deleted", "quorum-loss", "marathon-state-loss"]),
+  ),
+  leader: some("silent", "idle", "has tasks without checkpoints"),
+  hasData: fc.boolean(),
+});
+type Situation = typeof situations extends fc.Arbitrary<infer Drawn> ? Drawn : never;
+
+function edited(from: Settings, [other, keys]: Situation["edit"]): Settings {
+  return { ...from, ...Object.fromEntries(keys.map((key) => [key, other[key]])) };
+}
+
+function written({ services, ...rest }: Settings): object {
+  return { ...rest, ...services };
+}
+
+/** @returns a function that chooses whose stack the cluster is in */
+function setUp({ first, failed, changedFiles, leader, hasData }: Situation): (isCli: boolean) => void {
+  const applied = planOf(written(first));
+  const attempted = failed === null ? undefined : planAfter(applied, written(edited(first, failed)));
+  const remains = attempted === undefined ? remainsOf(applied) : remainsOf(applied, attempted);
+  const newest: ClusterPlan = attempted ?? applied;
+  let deployed = deployedWith(applied, { plan: newest, attempted });
+
+  machine({ inspects: true });
+  for (const read of [readDeployed, deployedUnlessAbandoned]) standIn(read, () => deployed);
+  for (const read of [readRemains, remainsOfCli]) standIn(read, () => remains);
+  standIn(readContents, (contents: Content[]) => ({
+    secrets: {},
+    files: Object.fromEntries(
+      contents.map(({ name }) => [name, changedFiles.includes(name) ? "new" : "old"]),
+    ),
+  }));
+  const slaves = newest.readiness.nodes
+    .filter(({ role }) => role === "agent")
+    .map(({ key, address, port }) => ({
+      id: key,
+      pid: `slave(1)@${address}:${port}`,
+      reserved_resources_full: {},
+    }));
+  const frameworks = leader === "idle" ? [] : [{ name: "hasty", tasks: [{ slave_id: "agent-1" }] }];
+  standIn(queryLeader, () => Promise.resolve(leader === "silent" ? undefined : { slaves, frameworks }));
+  standIn(firstEntry, () => Promise.resolve(hasData ? "data" : undefined));
+  standIn(hasWrittenFiles, () => hasData);
+  standIn(anonymousVolumes, () => new Map());
+  standIn(tryRequest, () => ({ status: 200 }));
+  standIn(appDrift, () => undefined);
+  const apps = [...applied.apps, ...newest.apps].flatMap(({ definition }) => appDefinitions(definition));
+  standIn(allApps, () => new Map([...apps, ["/by-hand", {}]]));
+
+  standIn(findStack, () => ({ workspace: {} }));
+  standIn(pulumiPreview, () => []);
+  standIn(containerStates, () => new Map());
+  standIn(compareWithPulumi, () => ({ more: [], disagreements: [] }));
+  standIn(ownStack, () => "org/project/dev");
+  standIn(readIdentity, () => ({ identity: {}, proof: { identities: [] } }));
+  for (const step of [readDeclarations, resourceArgs, programUpdate]) standIn(step, () => ({}));
+  for (const step of [requireHoldable, driftWarning, noteCluster]) standIn(step, () => undefined);
+  mock.method(pulumi.runtime, "isDryRun", () => true);
+  mock.method(pulumi.log, "info", () => Promise.resolve());
+  return (isCli) => {
+    const { backend: _, ...rest } = deployed;
+    deployed = isCli ? { ...rest, backend: "file://private" } : rest;
+  };
+}
+
+const toConfirm = (text: string | undefined): string => /confirm: \[(.*)\]/.exec(text ?? "")?.[1] ?? "";
+
+describe("the preview, its exit code, the refusal of `up` and Pulumi's warning", () => {
+  afterEach(restoreFunctions);
+
+  it("have the same dangers, for any plans, contents and leftovers", async () => {
+    const seen = new Set<string>();
+    const property = fc.asyncProperty(situations, async (situation) => {
+      restoreFunctions();
+      const choose = setUp(situation);
+      const { first, failed, edit, confirm, changedFiles } = situation;
+      const last = edited(first, edit);
+      const spec = specOf({ ...written(last), confirm });
+      const { signal } = new AbortController();
+      const quiet = (): void => undefined;
+
+      choose(true);
+      const report = await previewDeployed(spec, {
+        file: "test.yaml",
+        against: undefined,
+        yes: false,
+        say: quiet,
+        signal,
+      });
+      const caller = { say: quiet, working: quiet, signal } as unknown as Caller;
+      const refusal = dangerRefusal((await planUp(spec, { given: undefined }, caller)).change);
+      choose(false);
+      const warnings: string[] = [];
+      mock.method(pulumi.log, "warn", (line: string) => Promise.resolve(warnings.push(line)));
+      await planInProgram(spec, { run: ownership.run });
+
+      const shown = textPreview(report);
+      const ids = toConfirm(shown);
+      assert.equal(previewExitCode(report, true) === 11, ids !== "");
+      assert.equal(toConfirm(refusal), ids);
+      assert.equal(toConfirm(warnings.find((line) => line.includes("is dangerous"))), ids);
+      const losses = report.cluster!.changes.flatMap((change) => change.losses);
+      if (refusal !== undefined)
+        for (const line of lossLines(losses)) assert.ok(refusal.includes(line), line);
+
+      // They must also be right, which these two rules check without the product's.
+      const all: string[] = report.cluster!.dangers.map(({ id }) => id);
+      const stored = failed === null ? first : edited(first, failed);
+      const hasRows = ({ containers }: Settings): boolean => JSON.stringify(containers).includes("rows:");
+      if (situation.hasData && (hasRows(first) || hasRows(stored)) && !hasRows(last)) {
+        assert.ok(all.includes("data-deleted"));
+        seen.add(hasRows(first) ? "an applied volume" : "a leftover volume");
+      }
+      if (
+        changedFiles.includes("agents[0].flags.acls") &&
+        [stored, last].every(({ agents }) => "acls" in agents[0].flags)
+      ) {
+        assert.ok(all.includes("tasks-lost"));
+        seen.add("a changed file");
+      }
+      for (const one of [...all, ids === "" ? "no danger" : "a danger"]) seen.add(one);
+      if (report.cluster!.tasksAtRisk !== undefined) seen.add("a restart");
+    });
+    await fc.assert(property, { numRuns: 200 });
+    const kinds = [
+      "an applied volume",
+      "a leftover volume",
+      "a changed file",
+      "a restart",
+      "a danger",
+      "no danger",
+    ];
+    for (const kind of [...kinds, "quorum-loss", "marathon-state-loss"])
+      assert.ok(seen.has(kind), `no run had ${kind}`);
+  });
+});
