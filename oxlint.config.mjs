@@ -222,8 +222,9 @@ export default defineConfig({
     ...["core/inventory/login-files.ts", "legacy/data/locks.ts"].map((file) =>
       limit(file, allowing(locking)),
     ),
-    // These lock something other than a cluster: an image build, an upload, a run's folder, and the caretakers' slots.
+    // These lock something other than a cluster: an image build, an upload, a run's folder, ports, and the caretakers' slots.
     ...[
+      "core/system/reservation.ts",
       "core/pulumi/plugins.ts",
       "core/images/one-builder.ts",
       "core/images/upload/spool.ts",

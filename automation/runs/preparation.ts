@@ -5,14 +5,13 @@ import type { PlanInputs } from "../../core/plan/inputs";
 import type { TestLibmesos } from "../../core/plan/test-libmesos";
 import type { WorkOptions } from "../../core/engine/docker";
 import { impliedEnvironment } from "../../core/engine/container-environment";
-import { HostError } from "../../core/engine/ssh/link";
 import { LibmesosError, prepareLibmesos } from "../../core/checks/libmesos";
 import { keyLogs, type Preloads } from "../../core/checks/preloads";
 import type { Recorder } from "../observation/exchange/recording";
 import { type ImageAnswer, registryOf } from "../../core/images/registry/look-up";
 import { drillToolsImage } from "../../core/images/sources/helper-images";
 import { prepareRecorder } from "../observation/recorder/image";
-import { targetPlatform } from "../../core/hosts/platform";
+import { cellPlatform } from "../../core/hosts/platform";
 import { enginePlatform, x86 } from "../../core/images/platform";
 import { checkPlatform, resolveImages, type ResolveOptions } from "../../core/images/resolve";
 import { errorMessage, PreconditionError } from "../../core/base/errors";
@@ -148,9 +147,9 @@ async function platformOf(
   { signal }: WorkOptions,
 ): Promise<string | undefined> {
   if (first === undefined) return undefined;
-  return targetPlatform(first, signal).catch((error: unknown) => {
-    // Each cell reports an unreachable host when it starts, and an interrupted run starts none.
-    if (error instanceof HostError || signal?.aborted === true) return undefined;
+  return cellPlatform(first, signal).catch((error: unknown) => {
+    // An interrupted run starts no cell.
+    if (signal?.aborted === true) return undefined;
     throw error;
   });
 }

@@ -19,6 +19,7 @@ import { buildTest } from "./test/test-build";
 import { WarmClusters } from "../clusters/warm/warm-clusters";
 import { SharedClusters, type Family } from "../clusters/warm/shared-clusters";
 import { removeInWorker } from "./attempt/removal";
+import { TargetHosts } from "./attempt/target-hosts";
 import { sharingFamilies } from "./scheduling/sharing";
 
 /** A run whose first cell can start. Its `cells` have been read again after the build, and checked against the engine. */
@@ -33,6 +34,8 @@ export interface PreparedRun extends Run {
   readonly cloud: CloudPools;
   /** The cloud machines that the cells share. */
   readonly pools: readonly Pool[];
+  /** The hosts over which `cluster.target` spreads the cells. */
+  readonly targetHosts: TargetHosts;
   readonly room: Room;
 }
 
@@ -111,6 +114,7 @@ export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
     shared,
     cloud,
     pools,
+    targetHosts: new TargetHosts(),
     room,
     [Symbol.dispose]: () => warm?.close(),
   };

@@ -6,6 +6,7 @@ import { type HostLinks, withHosts } from "../engine/hosts";
 import type { NodeObservation } from "../readiness/observation";
 import type { VisibleDeployment } from "../inventory/deployed";
 import { waitForNames } from "./app-names";
+import { unboundServicePorts } from "./app-ports";
 
 interface AwaitOptions {
   readonly signal: AbortSignal;
@@ -64,6 +65,9 @@ export async function awaitApps(
       .map(([, definition]) => ({ ...entry, definition })),
   );
   const left = given === undefined ? undefined : given - seconds;
-  await waitForNames({ ...plan, apps: unchanged }, { say: working, signal, timeoutSeconds: left });
+  const rest = { say: working, signal, timeoutSeconds: left };
+  const unbound = await unboundServicePorts({ ...plan, apps: unchanged }, rest);
+  if (unbound !== undefined) return `${cluster} is not ready: ${unbound}`;
+  await waitForNames({ ...plan, apps: unchanged }, rest);
   return undefined;
 }

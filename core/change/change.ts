@@ -21,6 +21,7 @@ import type { WorkOptions } from "../engine/docker";
 import { withSharedLogins } from "../engine/ssh/link";
 import { forgottenHostWarnings } from "../hosts/forgotten-hosts";
 import { targetPlatform } from "../hosts/platform";
+import type { PortOptions } from "../hosts/reserve-ports";
 import { hostsWithImages } from "../images/on-hosts";
 import { resolveImages } from "../images/resolve";
 import { noteNewAddresses } from "../inventory/host-addresses";
@@ -51,7 +52,7 @@ import { checkCertificates } from "../system/certificates";
 import { inspectEffects, readInStack } from "./effects";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 
-export interface ChangeOptions extends RequestOptions, WorkOptions {
+export interface ChangeOptions extends RequestOptions, WorkOptions, Pick<PortOptions, "refusesHeldPorts"> {
   /** Images that the caller has already resolved, as a matrix run does for its cells. */
   readonly images?: PlanInputs["images"];
   /**
@@ -199,7 +200,7 @@ async function findImages(
 async function findAddresses(
   { spec, running }: ChangeRequest,
   before: ClusterPlan | undefined,
-  work: WorkOptions,
+  work: ChangeOptions,
 ): Promise<Pick<PlanInputs, "subnet" | "remote">> {
   switch (spec.target.kind) {
     case "local":

@@ -348,7 +348,7 @@ export interface LocalTarget {
 export interface SshTarget {
   readonly kind: "ssh";
   readonly hosts: readonly SshHostSpec[];
-  /** The name of another stack whose machines this cluster uses. If undefined, the machines are listed in `hosts`. */
+  /** The name of another stack whose machines this cluster uses. `hosts` is then empty, until a cell chooses among them. */
   readonly hostsFrom: string | undefined;
   /** Whether to install missing prerequisites on a host, rather than just report them. */
   readonly prepare: boolean;

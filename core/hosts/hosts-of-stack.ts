@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { SshHostSpec } from "../config/spec";
+import type { SshHostSpec, SshTarget } from "../config/spec";
 import { buildHost } from "../config/targets/target";
 import { hostSchema } from "../config/targets/target-schema";
 import { writeLoginFile } from "../inventory/login-files";
@@ -10,6 +10,11 @@ import { requireKnown } from "../pulumi/stack-state";
 
 /** The schema of a stack's `hosts` output. Each host may include the private key that the stack generated. */
 const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loose()).min(1);
+
+/** Returns a target's hosts. Those of a pool are read from its stack, unless a cell has already chosen among them. */
+export async function listedHosts({ hosts, hostsFrom }: SshTarget): Promise<readonly SshHostSpec[]> {
+  return hostsFrom === undefined || hosts.length > 0 ? hosts : poolHosts(hostsFrom);
+}
 
 /**
  * Reads the hosts that another stack created. Its `hosts` output is a list of mappings in the format of

@@ -2,9 +2,9 @@ import type { ClusterSpec } from "../config/spec";
 import { withOpenedLinks } from "../engine/hosts";
 import { PreconditionError } from "../base/errors";
 import { engineProblem, forwardingProblem } from "../engine/ssh/forwarding";
-import type { SshLink } from "../engine/ssh/link";
+import { HostError, type SshLink } from "../engine/ssh/link";
 import { processorOf, x86 } from "../images/platform";
-import { poolHosts } from "./hosts-of-stack";
+import { listedHosts } from "./hosts-of-stack";
 import { logIn } from "./log-in";
 
 /** Docker's names for the machine names of `uname -m`, if they differ. */
@@ -28,9 +28,9 @@ export async function targetPlatform(
   if (target.kind === "local") return undefined;
   // The rule for machineType refuses Google's Arm machines.
   if (target.kind === "gcp") return x86;
-  const hosts = target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom);
+  const hosts = await listedHosts(target);
   const { masterPort, prepareRemote } = await import("./prepare.js");
-  const quiet = { say: () => undefined, signal };
+  const quiet = { say: () => undefined, signal, reportOnly: true };
   const isBlocked = async (link: SshLink): Promise<boolean> =>
     (await forwardingProblem(link, "127.0.0.1", masterPort)) !== undefined ||
     (!target.prepare && (await engineProblem(link)) !== undefined);
@@ -39,11 +39,28 @@ export async function targetPlatform(
     async (links) => {
       // Leave the refusal to the full inspection, which lists every problem with its remedy.
       if ((await Promise.all(links.map(isBlocked))).includes(true)) await prepareRemote(spec, quiet);
-      // Ask the kernel rather than the engine, because Docker may not be installed yet.
-      return Promise.all(links.map(async (link) => [link.host.key, await link.run("uname", "-m")] as const));
+      return machinesOf(links);
     },
   );
   return commonPlatform(Object.fromEntries(machines));
+}
+
+/** Like `targetPlatform`, for the cells of a matrix. They leave out a host that does not answer, and report it themselves. */
+export async function cellPlatform(
+  spec: ClusterSpec,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const { target } = spec;
+  if (target.kind !== "ssh") return targetPlatform(spec, signal);
+  const machines = (await listedHosts(target)).map((host) =>
+    withOpenedLinks([logIn(host, spec, { say: () => undefined, signal })], machinesOf).catch(
+      (error: unknown) => {
+        if (!(error instanceof HostError)) throw error;
+        return [];
+      },
+    ),
+  );
+  return commonPlatform(Object.fromEntries((await Promise.all(machines)).flat()));
 }
 
 /**
@@ -60,4 +77,9 @@ export function commonPlatform(machines: Readonly<Record<string, string>>): stri
   throw new PreconditionError(
     `host ${first.host} is ${processorOf(first.platform)}, but host ${other.host} is ${processorOf(other.platform)}\nuse hosts of one architecture`,
   );
+}
+
+/** Asks the kernel rather than the engine, because Docker may not be installed yet. */
+function machinesOf(links: readonly SshLink[]): Promise<(readonly [host: string, machine: string])[]> {
+  return Promise.all(links.map(async (link) => [link.host.key, await link.run("uname", "-m")] as const));
 }

@@ -1,35 +1,28 @@
-import { LABEL } from "../plan/labels";
 import type { ClusterSpec, SshHostSpec } from "../config/spec";
 import { wantedPorts } from "../plan/addresses-and-ports";
-import type { PortsOf, RemoteHost, RemoteInputs } from "../plan/inputs";
+import type { RemoteInputs } from "../plan/inputs";
 import { hostNeeds } from "../plan/hosts/needs";
 import { sshHostsOf } from "../plan/hosts/moves";
 import { asDeployed, placeNodes } from "../plan/hosts/placement";
 import type { ClusterPlan } from "../plan/types";
 import { trafficOf } from "../plan/hosts/traffic";
-import {
-  choosePorts,
-  covers,
-  deployedPorts,
-  portsFrom,
-  type PortTaken,
-  type TakenPorts,
-} from "../plan/ports";
-import { defaultLogDriver, listContainers, listVolumes } from "../engine/docker-queries";
+import { defaultLogDriver, listVolumes } from "../engine/docker-queries";
 import { throwCombined, withOpenedLinks } from "../engine/hosts";
 import { engineProblem, forwardingProblem } from "../engine/ssh/forwarding";
 import { HostError, type SshLink } from "../engine/ssh/link";
 import { where } from "../engine/ssh/login";
 import { ownAddress } from "../engine/ssh/own-address";
-import { reserve, reservedByOther, type ReservedKind } from "../system/reservation";
 import type { WorkOptions } from "../engine/docker";
 import { checkPortsBetweenHosts } from "./between-hosts";
 import { checkHost, type HostCheck } from "./check";
 import { mountProblems } from "./mounts";
 import { hostAddress } from "./host-address";
 import { logIn } from "./log-in";
-import { poolHosts } from "./hosts-of-stack";
-import { addressProblems, survey, type Survey } from "./survey";
+import { listedHosts } from "./hosts-of-stack";
+import { hostedNodes } from "./neighbours";
+import { announcedPorts } from "./port-notices";
+import { type HostPorts, type PortOptions, reservePorts } from "./reserve-ports";
+import { addressProblems, portsInUse, survey, type Survey } from "./survey";
 import { isSameHost } from "../plan/logical-names";
 import { identifyHosts } from "./new-addresses";
 import type { SeenHost } from "../plan/hosts/recognition";
@@ -39,21 +32,11 @@ import type { Deployed } from "../plan/cluster-change";
 export const masterPort = 5050;
 
 /** The result of inspecting a reachable host. */
-interface InspectedHost {
+interface InspectedHost extends HostPorts {
   readonly link: SshLink;
   readonly listed: SshHostSpec;
-  readonly host: RemoteHost;
   readonly survey: Survey;
   readonly check: HostCheck;
-  readonly containers: readonly Existing[];
-}
-
-/** An existing mesos-matrix container on a host. */
-interface Existing {
-  readonly id: string;
-  readonly cluster: string;
-  readonly key: string;
-  readonly ports: PortsOf;
 }
 
 /**
@@ -64,17 +47,14 @@ interface Existing {
  */
 export async function prepareRemote(
   spec: ClusterSpec,
-  work: WorkOptions,
+  work: WorkOptions & PortOptions,
   deployed?: ClusterPlan,
   running?: Deployed,
 ): Promise<RemoteInputs> {
   const { say } = work;
   const { target } = spec;
   if (target.kind !== "ssh") throw new Error("a target on this machine has no hosts");
-  const hosts = asDeployed(
-    target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom),
-    deployed,
-  );
+  const hosts = asDeployed(await listedHosts(target), deployed);
   const listed = {
     hosts: hosts.map((host) => ({ ...host, ip: knownAddress(host.name, deployed) })),
     callerIp: "",
@@ -119,7 +99,8 @@ export async function prepareRemote(
         const value = caller.address === "" ? "is empty" : `(${caller.address}) may not work`;
         say(`the hosts cannot connect to this machine, so MESOS_MATRIX_HOST_IP ${value}`);
       }
-      const inputs = reservePorts(spec, seen, caller.address, deployed);
+      const machines = { hosts: seen.map(({ host }) => host), callerIp: caller.address };
+      const inputs = reservePorts(spec, placeNodes(spec, machines, deployed), seen, deployed, work);
       // Do not test connections to hosts that are already part of the cluster, because their firewalls do not yet
       // accept traffic from newly added hosts.
       const alreadyRunning = seen.filter(
@@ -168,62 +149,6 @@ function duplicates(seen: readonly InspectedHost[]): HostError[] {
   });
 }
 
-/** Chooses ports and reserves them, so that clusters created at the same time do not pick the same ports. */
-function reservePorts(
-  spec: ClusterSpec,
-  seen: readonly InspectedHost[],
-  callerIp: string,
-  deployed: ClusterPlan | undefined,
-): RemoteInputs {
-  const machines = placeNodes(spec, { hosts: seen.map(({ host }) => host), callerIp }, deployed);
-  const containers = wantedPorts(spec, machines);
-  const of = (key: string): InspectedHost => {
-    const found = seen.find(({ host }) => host.name === key);
-    if (found === undefined) throw new Error(`nothing is known of host ${key}`);
-    return found;
-  };
-  for (;;) {
-    const { ports, taken } = choosePorts(
-      containers,
-      (key) => takenPortsOn(of(key), spec.name),
-      (host, key) =>
-        of(host).containers.find((one) => one.cluster === spec.name && one.key === key)?.ports ??
-        deployedPorts(deployed, key, of(host).host),
-    );
-    throwCombined(taken.map((one) => portTaken(one, of(one.host))));
-    // If another process has already reserved one of these ports, the loop runs again and picks different ports.
-    const won = containers.map(({ key, host }) => {
-      const chosen = ports[key];
-      const folder = reservations(of(host).host.ip);
-      return (
-        chosen === undefined ||
-        [...chosen.listen, ...(chosen.tasks ?? [])].every((port) => reserve(folder, String(port), spec.name))
-      );
-    });
-    if (won.every(Boolean)) return { ...machines, ports };
-  }
-}
-
-function takenPortsOn({ host, survey: found, containers }: InspectedHost, cluster: string): TakenPorts {
-  const others = containers.filter((one) => one.cluster !== cluster);
-  const folder = reservations(host.ip);
-  return {
-    ours: (port) =>
-      others.some(({ ports }) => covers(ports, port)) || reservedByOther(folder, String(port), cluster),
-    foreign: (port) => found.listening.has(port) && !containers.some(({ ports }) => covers(ports, port)),
-  };
-}
-
-function reservations(ip: string): ReservedKind {
-  return `ports-${ip}`;
-}
-
-function portTaken({ container, port }: PortTaken, { link }: InspectedHost): HostError {
-  return new HostError(
-    `${where(link.host)}: port ${port}, which ${container} needs, is already in use\n  stop the process that listens on it, or run ${container} on another host (roles:)`,
-  );
-}
-
 async function inspectHost(
   link: SshLink,
   spec: ClusterSpec,
@@ -253,23 +178,17 @@ async function inspectHost(
     if (hostIsReady) throw error;
   };
   const [containers = [], volumes] = await Promise.all([
-    existing(link.engine).catch(unlessReady),
+    hostedNodes(link.engine, spec.name).catch(unlessReady),
     // Docker itself recreates a missing volume without its labels.
     listVolumes({ name: [spec.name] }, { engine: link.engine }).catch(unlessReady),
   ]);
+  // In any other order, a cluster that is being created or removed could pass for another program.
+  const listening = await portsInUse(link);
+  const announced = await announcedPorts(link, spec.name);
   // If the cluster needs cgroup v1, treat the host as a cgroup v1 host. This is safe, because a cgroup v2 host will
   // either be rebooted with cgroup v1 or be rejected.
   const cgroupV2 = found.cgroupV2 && !hostNeeds(spec).cgroupV1;
   const host = { name, roles, ip, login: link.host.login, cgroupV2, logDriver, hostsFile: found.hostsFile };
   const kept = volumes && { volumes: volumes.map(({ Name }) => Name) };
-  return { link, listed, host: { ...host, ...kept }, survey: found, check, containers };
-}
-
-async function existing(engine: string): Promise<Existing[]> {
-  const containers = await listContainers({ label: [LABEL.ports] }, { engine });
-  return containers.flatMap(({ id, labels }) => {
-    const { [LABEL.cluster]: cluster = "", [LABEL.node]: key = "", [LABEL.ports]: text = "" } = labels;
-    const ports = portsFrom(text);
-    return ports === undefined ? [] : [{ id, cluster, key, ports }];
-  });
+  return { link, listed, host: { ...host, ...kept }, survey: found, check, containers, listening, announced };
 }

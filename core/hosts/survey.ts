@@ -6,8 +6,6 @@ import { where } from "../engine/ssh/login";
 export interface Survey {
   /** The host's IPv4 addresses. */
   readonly addresses: readonly string[];
-  /** The TCP and UDP ports in use. */
-  readonly listening: ReadonlySet<number>;
   /** The host's own IPv4 address at which the ssh connection arrived, if any. */
   readonly called: string | undefined;
   /** Whether the host has cgroup v2 and no v1 hierarchy. */
@@ -18,8 +16,7 @@ export interface Survey {
 
 /** Gathers facts about a host. The host needs only a shell for this. */
 export async function survey(link: SshLink): Promise<Survey> {
-  const [sockets, routes, mounts, hosts, connection] = await Promise.all([
-    link.try("cat", "/proc/net/tcp", "/proc/net/tcp6", "/proc/net/udp", "/proc/net/udp6"),
+  const [routes, mounts, hosts, connection] = await Promise.all([
     link.try("cat", "/proc/net/fib_trie"),
     link.try("cat", "/proc/mounts"),
     link.try("cat", "/etc/hosts"),
@@ -27,7 +24,6 @@ export async function survey(link: SshLink): Promise<Survey> {
   ]);
   return {
     addresses: localAddresses(routes.stdout),
-    listening: listeningPorts(sockets.stdout),
     hostsFile: hostsEntries(hosts.stdout),
     called: connection
       .split(" ")
@@ -69,6 +65,12 @@ export function addressProblems(link: SshLink, ip: string, { addresses }: Survey
       `${where(link.host)}: ${ip} is not one of its own addresses (${addresses.join(", ")}), so Mesos cannot listen there\n  set privateAddress: to the address that the other hosts use to reach it`,
     ),
   ];
+}
+
+/** Lists the TCP and UDP ports in use on a host. */
+export async function portsInUse(link: SshLink): Promise<ReadonlySet<number>> {
+  const tables = await link.try("cat", "/proc/net/tcp", "/proc/net/tcp6", "/proc/net/udp", "/proc/net/udp6");
+  return listeningPorts(tables.stdout);
 }
 
 /** Our resolvers (169.254.x.x) and systemd's (127.0.0.53 and 54) listen on addresses that no node uses. */

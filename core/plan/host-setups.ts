@@ -3,7 +3,7 @@ import { portRanges, type Range } from "../config/compatibility/port-ranges";
 import { agentSetting } from "../config/compatibility/settings";
 import type { ClusterSpec } from "../config/spec";
 import { type BarredHost, chainOf } from "./hosts/firewall";
-import { strictPorts } from "./hosts/service-ports";
+import { servicePortRanges } from "./hosts/service-ports";
 import { portsFrom } from "./ports";
 import { hostNeeds } from "./hosts/needs";
 import type { ClusterPlan, ContainerPlan, HostPlan, HostSetupPlan } from "./types";
@@ -42,7 +42,7 @@ export function hostSetups(
           chain: chainOf(hostTag(spec.name, id)),
           peers: remote.map(({ ip }) => ip),
           ports: [...containers.filter(({ host }) => host === key).flatMap(portsOf), ...offered],
-          ...(target.strictFirewall && key === balancer?.host && { servicePorts: strictPorts(spec) }),
+          ...(target.strictFirewall && key === balancer?.host && { servicePorts: servicePortRanges(spec) }),
           ...(barred.length > 0 && { barred }),
         }
       : undefined,

@@ -19,7 +19,7 @@ export function masterFlag(plan: Nodes, flag: string): string | undefined {
   return master && flagOf(master, flag);
 }
 
-export function marathonFlag({ argv }: ContainerPlan, flag: string): string | undefined {
+export function marathonFlag({ argv }: Pick<ContainerPlan, "argv">, flag: string): string | undefined {
   return argv.find((_, i) => argv[i - 1] === `--${flag}`);
 }
 

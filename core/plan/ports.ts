@@ -1,8 +1,10 @@
 import type { ClusterSpec } from "../config/spec";
-import { wantedPorts, type WantedPorts } from "./addresses-and-ports";
+import { numbers } from "../base/collections";
+import { overlap, type Range } from "../config/compatibility/port-ranges";
 import type { PortsOf, RemoteHost, RemoteInputs } from "./inputs";
 import { hostIdOf } from "./hosts/moves";
 import { asDeployed, placeNodes } from "./hosts/placement";
+import { type ClaimingNode, claimingNodes } from "./hosts/port-claims";
 import { LABEL } from "./labels";
 import type { ClusterPlan, ContainerPlan } from "./types";
 import { hostId } from "./logical-names";
@@ -11,7 +13,7 @@ import { hostId } from "./logical-names";
 export interface TakenPorts {
   /** Whether a port is reserved by another mesos-matrix cluster, even if that cluster is not running. */
   readonly ours: (port: number) => boolean;
-  /** Whether an unrelated program is listening on a port. */
+  /** Whether a program that is not part of this cluster is listening on a port. */
   readonly foreign: (port: number) => boolean;
 }
 
@@ -35,10 +37,10 @@ const taskBlocks = [...blocks(31_000, 32_700), ...blocks(21_000, 30_900)];
 /**
  * Chooses ports for containers that use host networking. Existing containers keep their ports. New containers get the
  * default ports, or higher ones if another of our clusters uses the defaults. If an unrelated program uses a port, the
- * function reports the conflict instead of choosing another port.
+ * function reports the conflict instead of choosing another port. So it does for a port that cannot move.
  */
 export function choosePorts(
-  containers: readonly WantedPorts[],
+  containers: readonly ClaimingNode[],
   takenOn: (host: string) => TakenPorts,
   keptOn: (host: string, container: string) => PortsOf | undefined,
 ): ChosenPorts {
@@ -52,16 +54,24 @@ export function choosePorts(
     const own = keptOn(host, key);
     if (own !== undefined) use(host, own);
   }
-  for (const { key, host, role, listen } of containers) {
+  for (const { key, host, role, listen, claims, isPinned = false } of containers) {
     const { ours, foreign } = takenOn(host);
     const mine = (port: number): boolean => ours(port) || used.has(`${host} ${port}`);
+    // An agent with claims does not offer its block, so that block may overlap them.
+    const neighbours = claims === undefined ? containers.filter((one) => one.host === host) : [];
+    const claimed = neighbours.flatMap((one) => one.claims ?? []);
+    const isFree = (block: Range): boolean =>
+      overlap([block], claimed) === undefined && !numbers(step).some((n) => mine(block[0] + n - 1));
     // The ports of the user's containers are forwarded, so any free ones will do.
     const isForwarded = role === "user";
     const earlier = keptOn(host, key);
     const kept = isForwarded && earlier?.listen.length !== listen.length ? undefined : earlier;
     const chosen = kept ?? {
-      listen: shifted(listen, (port, shift) => mine(port) || ((shift > 0 || isForwarded) && foreign(port))),
-      tasks: role === "agent" ? taskBlocks.find(([from, to]) => !mine(from) && !mine(to)) : undefined,
+      listen: shifted(
+        listen,
+        (port, shift) => !isPinned && (mine(port) || ((shift > 0 || isForwarded) && foreign(port))),
+      ),
+      tasks: role === "agent" ? taskBlocks.find(isFree) : undefined,
     };
     if (kept === undefined)
       for (const port of chosen.listen.filter(foreign)) taken.push({ host, container: key, port });
@@ -82,7 +92,7 @@ export function onEmptyHosts(
   const machines = placeNodes(spec, { ...listed, hosts }, deployed);
   const free = { ours: () => false, foreign: () => false };
   const { ports } = choosePorts(
-    wantedPorts(spec, machines),
+    claimingNodes(spec, machines),
     () => free,
     (host, key) =>
       deployedPorts(

@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { waitForLock } from "./lock-file";
 import { stateDir } from "./paths";
 import { namesIn, tryReadText } from "./try-read";
 
@@ -33,17 +34,28 @@ export function blockResource(kind: ReservedKind, thing: string): void {
 /** Releases everything that a removed cluster has reserved. */
 export function releaseAll(cluster: string): void {
   // A full disk has no room for a new folder.
-  for (const kind of namesIn(stateDir()).filter((name) => /^(subnets$|ports-)/.test(name))) {
-    const folder = freshFolder(kind as ReservedKind);
-    for (const thing of readdirSync(folder)) {
-      if (tryReadText(path.join(folder, thing)) === cluster)
-        rmSync(path.join(folder, thing), { force: true });
-    }
+  const kinds = namesIn(stateDir()).filter((name) => /^(subnets$|ports-)/.test(name)) as ReservedKind[];
+  for (const kind of kinds) {
+    for (const [thing, holder] of reservationsOf(kind))
+      if (holder === cluster) rmSync(path.join(stateDir(), kind, thing), { force: true });
   }
 }
 
-export function reservedByOther(kind: ReservedKind, thing: string, cluster: string): boolean {
-  return (tryReadText(path.join(freshFolder(kind), thing)) ?? cluster) !== cluster;
+/** Returns the cluster that has reserved each resource of a kind. */
+export function reservationsOf(kind: ReservedKind): Map<string, string> {
+  const folder = freshFolder(kind);
+  return new Map(
+    readdirSync(folder).flatMap((thing) => {
+      const cluster = tryReadText(path.join(folder, thing));
+      return cluster === undefined ? [] : [[thing, cluster]];
+    }),
+  );
+}
+
+/** Keeps other processes from reserving, for a caller whose resources can overlap, or are needed all together. */
+export function lockReservations(): Disposable {
+  // No cluster's name contains an underscore.
+  return waitForLock(path.join(stateDir(), "locks", "port_reservations.gate"), "reserving ports");
 }
 
 /** Returns the folder for `kind`, after deleting expired reservations. */

@@ -21,7 +21,9 @@ const engines = [
   "current",
 ];
 const hosts = [
-  named("host healthy-cluster ssh- shared-logins login-keys prepared-hosts replaced-machine"),
+  named(
+    "host spread-hosts port-notices healthy-cluster ssh- shared-logins login-keys prepared-hosts replaced-machine",
+  ),
   "gcp",
 ];
 const uploads = [named("delivery upload"), "docker-29", "gcp"];
@@ -93,6 +95,7 @@ const subjects = {
   "automation/preview/": [named("preview true-previews ci-preview own-program"), "previews"],
   "automation/report/": [named("report"), "api", "pairs"],
   "automation/runs/": [named("run\\. pairs"), "pairs"],
+  "automation/runs/attempt/": [named("spread-hosts pool")],
   "automation/runs/baselines/": [named("message-drills"), "sweeps", "framework-drills"],
   "automation/runs/bisect/": [named("bisect")],
   "automation/runs/cell/": [named("verdicts early-verdict interruption")],

@@ -22,6 +22,7 @@ export const localEngine = "tcp://local.invalid";
 /** An object on a fake engine. */
 export interface FakeObject extends Pick<ClusterObject, "kind" | "id" | "name" | "labels"> {
   readonly state?: string;
+  readonly argv?: readonly string[];
   /** The host paths that a container mounts. */
   readonly mounts?: readonly string[];
   /** The error with which the engine refuses to remove it. */
@@ -218,14 +219,22 @@ function matches({ name, labels }: FakeObject, filter: string): boolean {
   return value === undefined ? key in labels : labels[key] === value;
 }
 
-function inspected({ kind, id, name, labels, state = "running", mounts = [] }: FakeObject): object {
+function inspected({
+  kind,
+  id,
+  name,
+  labels,
+  state = "running",
+  argv = [],
+  mounts = [],
+}: FakeObject): object {
   const common = { Id: id, Created: "2026-01-31T12:00:00Z" };
   if (kind !== "container") return { ...common, Name: name, Labels: labels };
   return {
     ...common,
     Name: `/${name}`,
     State: { Status: state, ExitCode: 0 },
-    Config: { Labels: labels },
+    Config: { Labels: labels, Cmd: argv },
     HostConfig: {},
     NetworkSettings: { Ports: {}, Networks: {} },
     Mounts: mounts.map((Source) => ({ Source })),

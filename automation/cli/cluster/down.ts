@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from "commander";
+import { orUndefined } from "../../../core/base/errors";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { down, type RemoveOptions } from "../../clusters/removal/remove-cluster";
 import { delegateRemoval } from "../../worker/delegate-removal";
@@ -57,8 +58,11 @@ async function specOf(
   if (file === undefined) return undefined;
   if (withoutState !== true)
     throw new InvalidArgumentError("--file needs --without-state, because a stack knows its hosts");
-  const { loadClusterFile, loadStackConfig, stackKey, stackOfFile } =
+  const { loadClusterFile, loadMatrixFile, loadStackConfig, stackKey, stackOfFile } =
     await import("../../../core/config/load.js");
+  // All cells of a matrix have the same hosts.
+  const ofCell = orUndefined(() => loadMatrixFile(file))?.cells[0]?.cluster;
+  if (ofCell !== undefined) return { ...ofCell, name };
   return stackOfFile(file) === undefined
     ? loadClusterFile(file, { name })
     : loadStackConfig({ file, projectKey: stackKey, decrypted: undefined, name });

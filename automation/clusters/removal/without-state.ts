@@ -3,7 +3,7 @@ import type { ClusterSpec } from "../../../core/config/spec";
 import { withOpenedLinks } from "../../../core/engine/hosts";
 import { hostTag, identityOf } from "../../../core/plan/identity";
 import type { SshHostPlan } from "../../../core/plan/types";
-import { poolHosts } from "../../../core/hosts/hosts-of-stack";
+import { listedHosts } from "../../../core/hosts/hosts-of-stack";
 import { logIn } from "../../../core/hosts/log-in";
 import { readRecord } from "../../../core/inventory/cluster-record";
 import { findStackOf, hasCluster, hasMachines } from "../../../core/inventory/find-stack";
@@ -84,7 +84,7 @@ async function hostsOf(
 ): Promise<SshHostPlan[]> {
   const { target } = spec;
   if (target.kind !== "ssh") return [];
-  const hosts = target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom);
+  const hosts = await listedHosts(target);
   return withOpenedLinks(
     hosts
       .filter(({ name }) => !skipped.includes(name))

@@ -3,6 +3,7 @@ import { type NotReady, proveReady, proveUserContainers } from "../../../core/re
 import { located } from "../../../core/inventory/host-addresses";
 import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";
 import { waitForNames } from "../../../core/change/app-names";
+import { unboundServicePorts } from "../../../core/change/app-ports";
 import { deployApps, keepApps } from "../../../core/change/apps";
 import { withHosts } from "../../../core/engine/hosts";
 import type { ClusterPlan } from "../../../core/plan/types";
@@ -29,7 +30,11 @@ export async function readyWithApps(
 ): Promise<UpOutcome> {
   if (prepared.plan.apps.length === 0) return { kind: "ready", leader };
   const say = (line: string): void => onProgress("ready", line);
-  await waitForNames(located(prepared.plan), { say, signal });
+  const plan = located(prepared.plan);
+  const problem = await unboundServicePorts(plan, { say, signal });
+  if (problem !== undefined)
+    return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
+  await waitForNames(plan, { say, signal });
   return { kind: "ready" };
 }
 

@@ -63,6 +63,7 @@ async function planAndRun(attempt: Attempt): Promise<Ended> {
     return { outcome: notStarted(attempt, error), checkout: undefined, images: [] };
   }
   const { change, checkout } = cluster;
+  await using _stay = cluster.stay;
   // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
   // because a warm cluster is labelled with a different run id.
   const label = `${LABEL.cluster}=${change.after.spec.name}`;

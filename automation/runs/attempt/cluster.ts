@@ -1,3 +1,4 @@
+import type { ClusterSpec } from "../../../core/config/spec";
 import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
 import type { Ownership, PlanInputs } from "../../../core/plan/inputs";
 import { planChange } from "../../../core/change/change";
@@ -14,6 +15,8 @@ export interface AttemptCluster {
   readonly change: ClusterChange;
   /** Set for a warm or shared cluster, which the attempt must give back. */
   readonly checkout: Checkout | undefined;
+  /** Set for a cluster on the hosts of `cluster.target`. The attempt must dispose of it once the cluster is removed. */
+  readonly stay?: AsyncDisposable;
 }
 
 /**
@@ -27,14 +30,22 @@ export async function planOrCheckOut(
   const { run, cell, about, signal } = attempt;
   const say = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
   const keyLogs = run.images.keyLogs.get(attempt.source);
+  const options = { images, keyLogs, say, signal, refusesHeldPorts: true };
+  const plan = (spec: ClusterSpec, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
+    planChange(spec, { ...options, deployed, ownership });
   const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
-    planChange({ ...cell.cluster, name }, { deployed, ownership, images, keyLogs, say, signal });
+    plan({ ...cell.cluster, name }, ownership, deployed);
 
   const checkout = await checkOut(attempt, planAs);
   if (checkout !== undefined) return { change: checkout.change, checkout };
   // A cell's name is unique to its run, so any existing cluster of that name is from an earlier attempt.
   const deployed = readRecord(about.name) === undefined ? undefined : await readDeployed(about.name);
-  return { change: await planAs(about.name, ownershipOf(attempt), deployed), checkout };
+  const planOwn = (spec: ClusterSpec): Promise<ClusterChange> =>
+    plan({ ...spec, name: about.name }, ownershipOf(attempt), deployed);
+  const { target } = cell.cluster;
+  if (target.kind !== "ssh") return { change: await planOwn(cell.cluster), checkout };
+  const { planSpread } = await import("./spread.js");
+  return { ...(await planSpread(attempt, target, planOwn, deployed?.plan)), checkout };
 }
 
 /** Returns undefined if the cell gets a cluster of its own. */

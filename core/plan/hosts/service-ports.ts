@@ -2,9 +2,10 @@
 import type { Range } from "../../config/compatibility/port-ranges";
 import { placedApps } from "../../config/compatibility/placed-apps";
 import { isMapping, type Mapping, valueAt } from "../../base/json";
+import { appDefinitions } from "../../config/services/app-definition";
 import type { ClusterSpec } from "../../config/spec";
 import { list } from "../../base/text";
-import type { ClusterPlan, SshHostPlan } from "../types";
+import type { ClusterPlan, ContainerPlan, SshHostPlan } from "../types";
 import { anyPorts } from "./firewall";
 import { balancerGroups } from "../node-settings";
 
@@ -26,16 +27,30 @@ export interface ExposedBalancer {
 /** The defaults of Marathon's `local_port_min` and `local_port_max`. Source: mesosphere/marathon MarathonConf.scala. */
 const chosenByMarathon: Range = [10_000, 20_000];
 
-/** Lists what `firewall: strict` closes: the range that Marathon chooses from, and the ports that the file's apps name. */
-export function strictPorts(spec: ClusterSpec): Range[] {
+/** Returns the range from which Marathon chooses service ports. */
+export function chosenServicePorts(flag: (name: string) => unknown): Range {
+  return [
+    Number(flag("local_port_min") ?? chosenByMarathon[0]),
+    Number(flag("local_port_max") ?? chosenByMarathon[1]),
+  ];
+}
+
+/** Lists the load balancer's service ports: the range that Marathon chooses from, and the ports that the file's apps name. */
+export function servicePortRanges(spec: ClusterSpec): Range[] {
   const { marathon, loadBalancer } = spec;
-  const flag = (name: string, usual: number): number => Number(marathon?.flags[name] ?? usual);
   const groups = loadBalancer?.command === undefined ? (loadBalancer?.groups ?? []) : ["*"];
   const named = placedApps(spec).flatMap(({ id, app }) => servicePorts({ ...app, id }, groups));
   return [
-    [flag("local_port_min", chosenByMarathon[0]), flag("local_port_max", chosenByMarathon[1])],
+    chosenServicePorts((name) => marathon?.flags[name]),
     ...named.flatMap(({ port }): Range[] => (port === 0 ? [] : [[port, port]])),
   ];
+}
+
+/** Lists the service ports of a plan's apps that its load balancer serves. */
+export function plannedServicePorts({ apps }: ClusterPlan, balancer: ContainerPlan): ServicePort[] {
+  return apps
+    .flatMap(({ definition }) => appDefinitions(definition))
+    .flatMap(([id, app]) => servicePorts({ ...app, id }, balancerGroups(balancer)));
 }
 
 /** Finds the load balancer, unless it is local, behind Google's firewall, or on a host whose firewall is unmanaged. */
