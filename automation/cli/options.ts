@@ -120,3 +120,8 @@ function seconds(text: string, rule: Rule<string>): number {
   if (fault === undefined) return parseDuration(text) ?? 0;
   throw new InvalidArgumentError(`${fault.message}\n${fault.cure}`);
 }
+
+export const on = new Option(
+  "--on <machines>",
+  "run the cells on ssh hosts such as lab1,lab2, on local, or on a value of runOn (default: the file's runOn)",
+);

@@ -8,6 +8,7 @@ import { lastingName } from "./lasting-cluster";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSource } from "./spec-from-argument";
+import { onMachineOf } from "../../core/hosts/machines/of-cluster";
 
 /** A way into a lasting cluster. Its tunnels keep this process running until `close`. */
 export interface ClusterConnection {
@@ -43,9 +44,12 @@ export async function connectCluster(
   const caller = scriptCaller(options);
   caller.signal.throwIfAborted();
   setPulumiEnvironment();
-  const plan = await visiblePlan(name);
-  const test = { ...manualTest(plan, caller), onLost: caller.warn };
-  const { value, close } = await keepOpen<ClusterAccess>((use) => withAccess(plan, test, use));
+  const { value, close } = await keepOpen<ClusterAccess>((use) =>
+    onMachineOf(name, async () => {
+      const plan = await visiblePlan(name);
+      return withAccess(plan, { ...manualTest(plan, caller), onLost: caller.warn }, use);
+    }),
+  );
   const { endpoints, env } = value;
   return { leaderUrl: urlOf(endpoints.leader), endpoints, env, close, [Symbol.asyncDispose]: close };
 }

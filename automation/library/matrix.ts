@@ -14,6 +14,7 @@ import { argumentProblem, checkArgument, inSeconds, text } from "../../core/syst
 import type { RunMatrixSettings } from "./matrix-settings";
 import { type RunMatrixOptions, type RunOptions, runOptions } from "./run-options";
 import { isMatrixSpec, matrixFrom, type MatrixSource } from "./spec-from-argument";
+import { parseRunOn } from "../../core/config/targets/run-on";
 
 /**
  * Runs the test against a cluster for each cell of a matrix. Every run writes `junit.xml` and `report.json` in the
@@ -41,6 +42,10 @@ export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions 
   const work: RunnerOptions = {
     confirm: "runMatrix(matrix, { retries: 1 })",
     ...options,
+    runOn:
+      options.runOn === undefined
+        ? undefined
+        : parseRunOn(JSON.stringify(options.runOn), "runMatrix", "options.runOn"),
     idleTimeout: inSeconds(options.idleTimeout),
     onEvent: (event) => {
       const released = asReleased(event);

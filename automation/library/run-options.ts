@@ -16,6 +16,7 @@ import {
   text,
 } from "../../core/system/argument-checks";
 import { isMapping } from "../../core/base/json";
+import type { MatrixSettings } from "./matrix-settings.generated";
 
 /** The options of {@link runMatrix}. */
 export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> {
@@ -24,6 +25,11 @@ export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> 
    * @default 30 minutes
    */
   readonly idleTimeout?: number | string | undefined;
+  /**
+   * The machines that run the cells, such as `{ kind: "ssh", hosts: ["lab1", "lab2"] }`. `"local"` is this machine.
+   * @default the matrix's `runOn`
+   */
+  readonly runOn?: MatrixSettings["runOn"];
   /**
    * With `terminal`, the run behaves like `mesos-matrix run`: it prints progress to stderr and a summary to stdout. On
    * Ctrl-C it cleans up, and resolves with `exitCode` 130. `verbose` adds the tests' output. Whatever the reporter,
@@ -72,6 +78,10 @@ export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
     concurrency: {
       wanted: 'a whole number from 1, or "auto"',
       accepts: (value) => value === "auto" || (typeof value === "number" && value > 0),
+    },
+    runOn: {
+      wanted: '"local", or a target such as { kind: "ssh", hosts: ["lab1"] }',
+      accepts: (value) => typeof value === "string" || isMapping(value),
     },
     lookAhead: choice(["auto", "always", "never"]),
     timings: {

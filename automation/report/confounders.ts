@@ -2,14 +2,28 @@ import { list, plural } from "../../core/base/text";
 import type { CellResult } from "./run-report";
 import { isInside } from "../../core/base/paths";
 
-type Compared = Pick<CellResult, "coordinates" | "simulated" | "setup">;
+type Compared = Pick<CellResult, "coordinates" | "simulated" | "setup" | "machine"> &
+  Partial<Pick<CellResult, "attempts">>;
 
 /**
  * Lists what we know of that could explain why one cell failed and another passed, apart from what they were meant to
  * compare. Each entry has its remedy on further lines.
  */
 export function confoundersOf(failed: Compared, passed: Compared): string[] {
-  return [...sharedFiles(failed, passed), ...otherSettings(failed, passed)];
+  return [...sharedFiles(failed, passed), ...otherSettings(failed, passed), ...otherMachine(failed, passed)];
+}
+
+/** A failure on two machines, or on the one where the other cell passed, rules the machine out. */
+function otherMachine({ machine, attempts = [] }: Compared, passed: Compared): string[] {
+  const failedOn = new Set([
+    machine,
+    ...attempts.flatMap((one) => (one.verdict === "failed" ? [one.machine] : [])),
+  ]);
+  if (failedOn.size > 1 || failedOn.has(passed.machine)) return [];
+  const [here, there] = [machine, passed.machine].map((name) => name ?? "this machine");
+  return [
+    `this cell ran on ${here}, and the one that passed on ${there}\n  to rule out the machine, run both on one, or pass --retry 1 to try another`,
+  ];
 }
 
 function sharedFiles(failed: Compared, passed: Compared): string[] {

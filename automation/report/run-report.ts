@@ -181,6 +181,7 @@ const attempt = z.strictObject({
   testTail: lines.describe("The last lines of the test's output."),
   contact: contact.describe("Whether a new framework contacted Mesos. Absent if that was not observed."),
   tests: tests.optional().describe("The results in the attempt's JUnit files."),
+  machine: verbatim.optional().describe("The machine or hosts that ran the attempt's cluster."),
 });
 
 const claim = z.strictObject({
@@ -363,6 +364,9 @@ const cell = z.strictObject({
     .optional()
     .describe("The cluster's name if it differs from `name`, as with `reuse` or in a sweep."),
   reused: z.boolean().optional().describe("With `reuse`, whether the cluster existed before the cell began."),
+  machine: verbatim
+    .optional()
+    .describe("The machine or hosts that ran the cluster. Absent for this machine."),
   attempts: z.array(attempt).describe("The attempts before the last one."),
   started: time.nullable().describe("When the cell began. Null if it never did."),
   seconds: seconds.describe("The length of all phases except `turn`."),

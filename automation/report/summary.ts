@@ -56,9 +56,14 @@ export function overall({ exitCode, cells }: RunReport): readonly ["good" | "dou
   return doubt === undefined ? ["good", marks.passed] : ["doubtful", marks[doubt]];
 }
 
-/** Returns the note that is shown after a cell's duration if the cell reused an existing cluster. */
-export function reuseMark({ reused }: Pick<CellResult, "reused">): string {
-  return reused === true ? " (reused)" : "";
+/** Returns the note that follows a cell's duration: its machine, and whether it reused an existing cluster. */
+export function clusterMark(cell: Pick<CellResult, "reused" | "machine">): string {
+  return onMachineText(cell) + (cell.reused === true ? " (reused)" : "");
+}
+
+/** Returns ` on lab1`, or nothing for this machine. It keeps only what a host's name can have, so every format can show it. */
+export function onMachineText({ machine }: Pick<CellResult, "machine">): string {
+  return machine === undefined ? "" : ` on ${machine.replaceAll(/[^\w.:, -]/g, "?")}`;
 }
 
 /** Counts each verdict that occurred, in the order of `marks`. */

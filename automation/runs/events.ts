@@ -43,11 +43,13 @@ export type ReleasedEvent =
       readonly output?: LineBatch;
       /** Marks the first part of the phase `test`, in which the user's containers start. */
       readonly startsContainers?: boolean;
+      /** The machine that runs the cell, if the run has `runOn`. */
+      readonly machine?: string;
     }
   | { readonly kind: "finished"; readonly result: CellResult };
 
 /** The part of a cell's result that its line on the terminal shows. */
-export type ShownVerdict = Judged & Pick<CellResult, "displayName" | "seconds" | "reused">;
+export type ShownVerdict = Judged & Pick<CellResult, "displayName" | "seconds" | "reused" | "machine">;
 
 /** The events that a run reports to its observers. */
 export type RunEvent =
@@ -56,8 +58,15 @@ export type RunEvent =
   | { readonly kind: "images"; readonly text: string }
   /** A cell's last attempt has its verdict. `finished` follows, and has the last word. */
   | { readonly kind: "judged"; readonly result: ShownVerdict }
+  /** A cell has lost its machine, and will start again. That attempt does not count. */
+  | { readonly kind: "lost"; readonly cell: string; readonly machine: string }
   /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
   | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean };
+
+/** Says that a cell starts again because of its machine. */
+export function lostLine({ cell, machine }: RunEvent & { kind: "lost" }): string {
+  return `${cell}: lost with ${machine}, and will start again`;
+}
 
 /** Displays a run on standard error. */
 export interface RunView {

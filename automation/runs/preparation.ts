@@ -21,6 +21,9 @@ import { maxPreparations } from "./scheduling/next-step";
 import type { ChosenCell } from "./selection";
 import { prepareTest } from "./test/test-program";
 import { contentsOf, secretVariables } from "../../core/plan/contents";
+import { selectedMachine } from "../../core/engine/remote/selection";
+import { shareLocalImages } from "../../core/images/from-this-machine";
+import { sendTestFiles, type TestCopies } from "./test/test-copies";
 
 /** A cell's images, or a message saying why they are unavailable. */
 export type Prepared = PlanInputs["images"] | string;
@@ -31,6 +34,8 @@ export interface Preparation {
   readonly images: ReadonlyMap<number, Prepared>;
   /** The id of the image that the test runs in. Undefined if it runs directly on this machine. */
   readonly testImage: string | undefined;
+  /** Set if that image runs on another machine. */
+  readonly testCopies?: TestCopies | undefined;
   /** Each cell's libmesos, keyed by cell index. */
   readonly libmesos: ReadonlyMap<number, TestLibmesos | undefined>;
   /** The libraries with which each cell's nodes log their TLS keys, keyed by cell index. Empty without a recorder. */
@@ -89,10 +94,9 @@ export async function prepareCells(
   // Build this alongside the cells' images, which take much longer on a first run.
   const recorder =
     test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
-  if (given.refresh === true && clusters[0]?.target.kind === "local") {
-    const { appImages, pullAgain } = await import("../../core/change/app-images.js");
-    await pullAgain(clusters[0], [...new Set(clusters.flatMap(appImages))], options);
-  }
+  await prepareAppImages(clusters, options);
+  const isRemote = selectedMachine() !== undefined;
+  const testCopies = isRemote && testImage !== undefined ? await sendTestFiles(test, options) : undefined;
   const libmesosOf = libmesosOnce(test, testImage, options);
   const stopped = (): boolean => signal.aborted;
   const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {
@@ -136,9 +140,29 @@ export async function prepareCells(
     });
     return images.get(cell.index);
   };
-  const prepared = { ...found, testImage, recorder: await recorder, prepare: prepareLater, close };
+  const prepared = {
+    ...found,
+    testImage,
+    testCopies,
+    recorder: await recorder,
+    prepare: prepareLater,
+    close,
+  };
   for (const end of ends) if (end.status === "rejected") throw end.reason;
   return prepared;
+}
+
+/** Mesos pulls the images of Docker apps itself, unless the engine has one under that name. */
+async function prepareAppImages(
+  clusters: readonly ClusterSpec[],
+  options: WorkOptions & Pick<ResolveOptions, "refresh">,
+): Promise<void> {
+  const [first] = clusters;
+  if (first?.target.kind !== "local" || (options.refresh !== true && selectedMachine() === undefined)) return;
+  const { appImages, pullAgain } = await import("../../core/change/app-images.js");
+  const names = [...new Set(clusters.flatMap(appImages))];
+  await shareLocalImages(names, { ...options, registry: registryOf(first.registry) });
+  if (options.refresh === true) await pullAgain(first, names, options);
 }
 
 /** Returns the platform of the cells' hosts. All cells have the same target. */
@@ -168,6 +192,9 @@ function libmesosOnce(
   return async (cluster) => {
     // A service gets the library as every container does.
     if (cluster.libmesos === undefined || test.service !== undefined) return undefined;
+    // The library is then meant for the user's containers, since no master could call back a test on this machine.
+    if (selectedMachine() !== undefined && image === undefined && !("LIBPROCESS_IP" in test.env))
+      return undefined;
     const prepared = known.get(cluster.libmesos) ?? prepare(cluster);
     known.set(cluster.libmesos, prepared);
     return prepared;

@@ -1,38 +1,36 @@
 import { availableParallelism } from "node:os";
-import type { ClusterSpec, MatrixSpec, TestSpec } from "../../core/config/spec";
-import { runNotes } from "../../core/plan/notes";
+import type { ClusterSpec, MatrixSpec, RunOnSpec, TestSpec } from "../../core/config/spec";
+import { runOnNotes } from "../../core/config/targets/run-on";
+import { runNotes, withoutSharedFolders } from "../../core/plan/notes";
 import { requireOpenssl } from "../../core/security/authority";
 import { reviewCellsForLocalEngine } from "../../core/checks/engine-review";
-import { subnetCapacity } from "../../core/checks/subnet";
 import { installPlugins } from "../../core/pulumi/plugins";
 import { inspectCertificates } from "../../core/system/certificates";
-import { type Capacity, machineCapacity, runCapacity } from "../../core/checks/capacity";
+import { type Capacity, localCapacity, machineCapacity } from "../../core/checks/capacity";
+import type { WorkOptions } from "../../core/engine/docker";
 import { machinePools } from "../../core/plan/hosts/pools";
-import { CloudPools, hostsProgram, type Pool } from "./machines";
-import { longestFirst } from "./scheduling/order";
-import { overlapOf } from "./scheduling/overlap";
-import { prepareCells, type Preparation } from "./preparation";
+import { hostsProgram, type Pool, type PoolOptions } from "./machines";
+import { prepareEngine, type PreparedEngine } from "./prepare-engine";
 import type { Run } from "./run-context";
+import type { RemoteMachines } from "./run-on/remote-machines";
 import { testSlots } from "./scheduling/schedule";
-import type { ChosenCell } from "./selection";
+import { type ChosenCell, clustersOf } from "./selection";
 import { buildTest } from "./test/test-build";
-import { WarmClusters } from "../clusters/warm/warm-clusters";
-import { SharedClusters, type Family } from "../clusters/warm/shared-clusters";
+import type { Family } from "../clusters/warm/shared-clusters";
 import { removeInWorker } from "./attempt/removal";
-import { TargetHosts } from "./attempt/target-hosts";
 import { sharingFamilies } from "./scheduling/sharing";
+import { TargetHosts } from "./attempt/target-hosts";
 
-/** A run whose first cell can start. Its `cells` have been read again after the build, and checked against the engine. */
+/** A run whose first cell can start. Its `cells` have been read again after the build. */
 export interface PreparedRun extends Run {
   readonly test: TestSpec;
-  /** The images and libraries of the cells, by their index in `cells`. */
-  readonly images: Preparation;
-  readonly warm: WarmClusters | undefined;
-  /** The families of the cells that take turns on the `shared` clusters, by their index in `cells`. */
+  /** The families of the cells that take turns on shared clusters, by their index in `cells`. */
   readonly families: ReadonlyMap<number, Family>;
-  readonly shared: SharedClusters;
-  readonly cloud: CloudPools;
-  /** The cloud machines that the cells share. */
+  /** This machine's engine, which also has the images for the hosts of a `target`. Undefined with `runOn`. */
+  readonly local: PreparedEngine | undefined;
+  /** The machines of `runOn`. */
+  readonly remote: RemoteMachines | undefined;
+  /** The cloud machines over which the cells are spread. */
   readonly pools: readonly Pool[];
   /** The hosts over which `cluster.target` spreads the cells. */
   readonly targetHosts: TargetHosts;
@@ -40,104 +38,126 @@ export interface PreparedRun extends Run {
 }
 
 interface Room extends Capacity {
-  /** How many clusters fit into `target.subnet`. */
-  readonly clusters: number;
-  /** How many tests could run at once if only the machine limited them. */
+  /** How many tests could run at once if only the machines limited them. */
   readonly machineSlots: number;
-  /** How many processors the engine has, if that is known. */
+  /** How many processors the local engine has, if that is known. */
   readonly processors?: number | undefined;
 }
 
-/**
- * Builds the test, checks the prerequisites, and prepares what the first cell needs. It creates no cluster. Disposing of
- * the result starts the resets of the warm clusters, which must not happen beside a drill.
- */
-export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
-  const { id, matrix, options, record, filter, note } = run;
-  const { signal, giveUp } = options;
-  const say = (text: string): void => run.emit({ kind: "images", text });
-  const how = { say, signal, refresh: options.refreshImages };
+type Place = Pick<PreparedRun, "cells" | "local" | "remote" | "pools" | "room">;
+
+/** Builds the test, checks the prerequisites, and prepares what the first cell needs. It creates no cluster. */
+export async function prepareRun(run: Run): Promise<PreparedRun> {
+  const { matrix, options, record, filter, note, runOn } = run;
   for (const text of matrix.notes ?? []) note(text);
   if (options.reuse) run.workers.startAhead(firstCells(run));
   await requireOpenssl(clustersOf(run.cells));
-  await buildTest(matrix.test, record.out, { ...how, filter });
+  await buildTest(matrix.test, record.out, { ...workOf(run), filter });
   if (matrix.test.build !== undefined) await options.onBuilt?.();
   const { test, chosen } = afterBuild(matrix, run.cells);
-  const cells = await reviewCellsForLocalEngine(chosen);
-  for (const text of runNotes(cells.map(({ cell }) => cell))) note(text);
+  const cells = runOn === undefined ? await reviewCellsForLocalEngine(chosen) : chosen;
+  const specs = cells.map(({ cell }) => cell);
+  for (const text of runOn === undefined ? runNotes(specs) : withoutSharedFolders(runNotes(specs), specs))
+    note(text);
   for (const text of inspectCertificates(clustersOf(cells)).warnings) note(text);
-
-  // Take the target from the first cell that will run, because all cells have the same target.
-  const target = clustersOf(cells)[0]?.target;
-  const warm = await openWarmClusters(run, test, target);
-  const clusters = await subnetCapacity(target, warm?.idleSubnets());
-  const named = cells.map((one) => ({ ...one, displayName: one.cell.displayName }));
-  const inOrder = longestFirst(named, options.timings, options.first);
-  // A build cannot be paused, so it must be over before a cell starts that allows no work ahead of time.
-  const onlyFirst = cells.every(({ cell }) => overlapOf(cell, options.lookAhead) === "ahead");
-  const images = await prepareCells({ run: id, test, cells: inOrder, onlyFirst }, how);
-  // Another program for the machines does not need Google's plugins.
-  if (target !== undefined)
-    await installPlugins(options.hostsProgram === undefined ? [target.kind] : [], how);
-  record.imagesReady();
-
-  const startable = inOrder.flatMap(({ cell, index }) =>
-    cell.refused.length > 0 || typeof images.images.get(index) === "string" ? [] : cell,
-  );
-  const machine = await runCapacity(options.concurrency, startable[0]?.cluster.target);
-  const slots = Math.min(machine.slots, clusters, testSlots(test));
-  const memory = warm?.memory ?? machine.memory;
-  const room = { ...machine, memory, slots, clusters, machineSlots: machine.slots };
-  const program = options.hostsProgram ?? hostsProgram;
-  const cloud = options.cloudPools ?? new CloudPools();
-  const forPools = { matrix: matrix.name, run: id, program, say, signal, giveUp };
-  const pools = await Promise.all(machinePools(startable).map((pool) => cloud.ensure(pool, forPools)));
-  const families = sharingFamilies(cells, options);
-  const recorder = images.recorder && "image" in images.recorder ? images.recorder.image.id : undefined;
-  if (warm !== undefined) warm.recorder = recorder;
-  const shared = new SharedClusters({
-    recorder,
-    run: id,
-    matrix: matrix.name,
-    testSeconds: test.timeout,
-    // The error of a failed reset quotes a container's log.
-    onNote: (text) => note(filter.sentence(text)),
-    remove: (name) => removeInWorker(run, name),
-  });
+  const place =
+    runOn === undefined || clustersOf(cells).length === 0
+      ? await prepareHere({ ...run, cells }, test)
+      : await prepareMachines({ ...run, cells }, test, runOn);
   return {
     ...run,
-    cells,
+    ...place,
     test,
-    images,
-    warm,
-    families,
-    shared,
-    cloud,
-    pools,
+    families: sharingFamilies(cells, options),
     targetHosts: new TargetHosts(),
-    room,
-    [Symbol.dispose]: () => warm?.close(),
   };
 }
 
-async function openWarmClusters(
-  { matrix, cells, options, note }: Run,
-  test: TestSpec,
-  target: ClusterSpec["target"] | undefined,
-): Promise<WarmClusters | undefined> {
-  if (!options.reuse || target === undefined) return undefined;
-  if (target.kind !== "local") {
-    note("only clusters on this machine can be reused; every cell gets a new one");
-    return undefined;
-  }
-  return WarmClusters.open({
-    matrix: matrix.name,
+/** The engines that a run has prepared, including those that it has lost. */
+export function enginesOf({
+  local,
+  remote,
+}: Pick<PreparedRun, "local" | "remote">): readonly PreparedEngine[] {
+  return local === undefined ? (remote?.all ?? []) : [local];
+}
+
+/** Prepares for cells that run on this machine's engine, or are spread over the hosts of their `target`. */
+async function prepareHere(run: Run, test: TestSpec): Promise<Place> {
+  const { cells, options, record, note } = run;
+  const target = clustersOf(cells)[0]?.target;
+  const isSpread = target !== undefined && target.kind !== "local";
+  if (options.reuse && isSpread)
+    note("a cluster that spans hosts cannot be reused; every cell gets a new one");
+  const remove = (name: string): Promise<readonly string[]> => removeInWorker(run, name);
+  const local = await prepareEngine(run, cells, {
+    ...workOf(run),
     test,
-    idleTimeout: options.idleTimeout,
-    freeMemory: machineCapacity("auto").memory,
-    onNote: note,
-    defersResets: cells.some(({ cell }) => cell.drill !== undefined),
+    reuse: options.reuse && !isSpread,
+    remove,
   });
+  if (target !== undefined) await installPluginsFor(run, target.kind);
+  record.imagesReady();
+
+  const startable = cells.filter(
+    ({ cell, index }) => cell.refused.length === 0 && typeof local.images.images.get(index) !== "string",
+  );
+  const wanted = machinePools(startable.map(({ cell }) => cell));
+  const pools = await Promise.all(wanted.map((pool) => run.cloud.ensure(pool, poolOptions(run))));
+  const machine = await capacityFor(run, clustersOf(startable));
+  const { clusters } = local;
+  const slots = Math.min(machine.slots, clusters, testSlots(test));
+  const room = {
+    ...machine,
+    memory: local.warm?.memory ?? machine.memory,
+    slots,
+    clusters,
+    machineSlots: machine.slots,
+  };
+  return { cells, local, remote: undefined, pools, room };
+}
+
+async function capacityFor(
+  { options }: Run,
+  clusters: readonly ClusterSpec[],
+): Promise<Omit<Room, "machineSlots">> {
+  const { concurrency, signal } = options;
+  if (clusters[0] === undefined) return machineCapacity(concurrency);
+  if (clusters[0].target.kind === "local") return localCapacity(concurrency);
+  const { measureHosts, spreadCapacity } = await import("./run-on/capacity.js");
+  return spreadCapacity(concurrency, clusters, await measureHosts(clusters, signal));
+}
+
+/** Prepares for cells of which each runs on one of the machines of `runOn`. */
+async function prepareMachines(run: Run, test: TestSpec, runOn: RunOnSpec): Promise<Place> {
+  const { cells, options, record, note } = run;
+  for (const text of runOnNotes({ cells: cells.map(({ cell }) => cell), test })) note(text);
+  await installPluginsFor(run, runOn.kind === "gcp" ? "gcp" : "local");
+  const { RemoteMachines } = await import("./run-on/remote-machines.js");
+  const remote = await RemoteMachines.open(run, test, runOn, poolOptions(run));
+  record.imagesReady();
+  const { concurrency } = options;
+  const machineSlots = concurrency === "auto" ? Infinity : concurrency;
+  const room = {
+    memory: machineCapacity(concurrency).memory,
+    slots: Math.min(machineSlots, testSlots(test)),
+    machineSlots,
+  };
+  return { cells, local: undefined, remote, pools: [], room };
+}
+
+function installPluginsFor(run: Run, kind: "local" | "ssh" | "gcp"): Promise<void> {
+  // Another program for the machines does not need Google's plugins.
+  return installPlugins(run.options.hostsProgram === undefined ? [kind] : [], workOf(run));
+}
+
+function workOf({ emit, options }: Run): WorkOptions & { readonly signal: AbortSignal } {
+  return { say: (text) => emit({ kind: "images", text }), signal: options.signal };
+}
+
+/** The options with which a run creates or replaces cloud machines. */
+export function poolOptions(run: Run): PoolOptions {
+  const { hostsProgram: program = hostsProgram, giveUp } = run.options;
+  return { ...workOf(run), matrix: run.matrix.name, run: run.id, program, giveUp };
 }
 
 /** Estimates how many cells will start at once, before the engine has been queried. */
@@ -148,10 +168,6 @@ function firstCells({ matrix, cells, options }: Run): number {
     clustersOf(cells).length,
     availableParallelism(),
   );
-}
-
-function clustersOf(cells: readonly ChosenCell[]): ClusterSpec[] {
-  return cells.flatMap(({ cell }) => (cell.refused.length === 0 ? [cell.cluster] : []));
 }
 
 /** Reads the files of the test and the chosen cells again, because the build may have created or changed them. */

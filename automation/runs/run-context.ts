@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import * as path from "node:path";
-import type { MatrixSpec } from "../../core/config/spec";
+import type { MatrixSpec, RunOnSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/base/errors";
 import { keyedFilter, newRedactionKey } from "../../core/engine/redact";
 import type { SecretFilter } from "../../core/plan/hidden/filter";
@@ -18,12 +18,17 @@ import { hadFramework } from "./results/verdicts";
 import { withDefaults, type RunnerOptions, type RunSettings } from "./run-options";
 import { chooseCells, type ChosenCell } from "./selection";
 import { runProgram } from "../../core/engine/program";
+import { machinesOf } from "../../core/config/targets/run-on";
+import { CloudPools } from "./machines";
 
 /** The context that every phase of a run gets. */
 export interface Run {
   readonly id: string;
   readonly matrix: MatrixSpec;
   readonly options: RunSettings;
+  /** The machines that run the cells. Undefined for this one. */
+  readonly runOn: RunOnSpec | undefined;
+  readonly cloud: CloudPools;
   /** The commit of the project under test. */
   readonly project: CellResult["project"];
   /** The cells of this shard. A sweep is still one cell. */
@@ -47,13 +52,14 @@ export interface Run {
 
 /**
  * Creates a run's folder, with a first report. Disposing of the run ends its workers and unlocks the output folder.
- * @throws ConfigError if no cell is selected; the folder is then not created
+ * @throws ConfigError if no cell is selected, or the cells cannot run on `runOn`; the folder is then not created
  * @throws PreconditionError if the output folder is in use or not writable
  */
 export async function openRun(matrix: MatrixSpec, given: RunnerOptions): Promise<Run & AsyncDisposable> {
   setPulumiEnvironment();
   const options = withDefaults(given);
   const { cells, total } = chooseCells(matrix, options.select);
+  const runOn = machinesOf({ ...matrix, cells: cells.map(({ cell }) => cell) }, options.runOn);
   const id = newRunId();
   // Look at the project before `test.build` can change it.
   const project = await projectCommit(process.cwd());
@@ -79,6 +85,8 @@ export async function openRun(matrix: MatrixSpec, given: RunnerOptions): Promise
   if (options.earlier.some(hadFramework)) frameworkSeen.abort();
   return {
     ...{ id, matrix, options, project, cells, record, records: [record], key, workers, frameworkSeen },
+    runOn,
+    cloud: options.cloudPools ?? new CloudPools(),
     baselineFacts: new Map(),
     filter: keyedFilter(key, matrix.test.show),
     emit: options.onEvent,

@@ -7,11 +7,14 @@ import type { Timings } from "./scheduling/order";
 import type { LookAhead } from "./scheduling/overlap";
 import type { Selection } from "./selection";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
+import type { TargetSpec } from "../../core/config/spec";
 
 export interface RunnerOptions extends PublicRunOptions, InternalRunOptions {
   readonly onEvent?: (event: RunEvent) => void;
   /** The cloud machines of a command that runs several matrices. The caller closes them. */
   readonly cloudPools?: CloudPools;
+  /** Overrides the matrix's `runOn`. */
+  readonly runOn?: TargetSpec | undefined;
 }
 
 /** The options that the library offers to scripts. */
@@ -22,7 +25,7 @@ export interface PublicRunOptions {
    */
   readonly select?: Selection;
   /**
-   * How many tests run at once. `auto` runs one per CPU. Fewer run if there is not enough free memory.
+   * How many tests run at once. `auto` runs one per CPU of the machines. Fewer run if there is not enough free memory.
    * @default "auto"
    */
   readonly concurrency?: number | "auto";
@@ -48,7 +51,7 @@ export interface PublicRunOptions {
    */
   readonly keep?: "never" | "on-failure" | "always";
   /**
-   * Whether to reset each cell's cluster and keep it for the next run of that cell. Only for local clusters.
+   * Whether to reset each cell's cluster and keep it for the next run of that cell. Not for clusters that span hosts.
    * @default false
    */
   readonly reuse?: boolean;
@@ -112,7 +115,7 @@ export interface InternalRunOptions {
   readonly giveUp?: AbortSignal;
 }
 
-type WithoutDefault = "cloudPools" | "confirm" | "hostsProgram" | "onFolder" | "onBuilt";
+type WithoutDefault = "cloudPools" | "runOn" | "confirm" | "hostsProgram" | "onFolder" | "onBuilt";
 
 /** A run's options, with their defaults. */
 export type RunSettings = Pick<RunnerOptions, WithoutDefault> & {

@@ -6,16 +6,16 @@ import type { MatrixSpec } from "../../core/config/spec";
 import { errorMessage } from "../../core/base/errors";
 import { isPrecondition } from "../../core/engine/failure";
 import { LABEL } from "../../core/plan/labels";
-import { listenToEngine } from "../observation/evidence/engine-events";
+import { type Listening, listenToEngine } from "../observation/evidence/engine-events";
 import type { CellResult, RunReport } from "../report/run-report";
 import { attemptCell } from "./attempt/attempt";
 import { watchLoad } from "./scheduling/load";
 import { soonestReady } from "./scheduling/order";
-import { prepareRun, type PreparedRun } from "./prepare-run";
+import { enginesOf, prepareRun, type PreparedRun } from "./prepare-run";
 import { judgeImages, queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
 import { steadyClock } from "./results/timeline";
 import type { PlannedCells } from "./planned-cells";
-import { openRun } from "./run-context";
+import { openRun, type Run } from "./run-context";
 import type { RunnerOptions } from "./run-options";
 import { scheduleCells, testSlots, type SchedulerWork } from "./scheduling/schedule";
 import { forBaselines, readBaselines, withBaseline } from "./baselines/baseline-runs";
@@ -23,6 +23,14 @@ import { baselineCells, planCells, type Baselines } from "./baselines/cells";
 import { coverageNote } from "./baselines/coverage";
 import { hideInRun } from "./hide-secrets";
 import { endFinishedDaemons } from "./finished-daemons";
+import { sum } from "../../core/base/collections";
+import { allWhenSettled } from "../../core/base/wait";
+import { onMachine } from "../../core/engine/remote/selection";
+import { onEngine, type RunOnEngine } from "./attempt/context";
+import { judgeRefused } from "./results/verdicts";
+import type { PreparedEngine } from "./prepare-engine";
+import type { PreparedMachine } from "./run-on/prepare-machine";
+import type { Judged } from "../worker/protocol";
 
 /**
  * Runs the cells of a matrix, each on a new or reset cluster. A worker process runs one cell at a time. Reports are always
@@ -33,20 +41,24 @@ import { endFinishedDaemons } from "./finished-daemons";
 export async function runMatrixSpec(matrix: MatrixSpec, options: RunnerOptions = {}): Promise<RunReport> {
   await using opened = await openRun(matrix, options);
   try {
-    using run = await prepareRun(opened);
-    try {
-      const baselines = await runBaselines(run);
-      await runCells(run, cellsToRun(run, baselines));
-      noteIgnoredKeys(run);
-    } finally {
-      await tidyUp(run);
-    }
+    await prepareAndRun(opened).finally(() => removePools(opened));
     // This writes the reports.
-    return run.record.end();
+    return opened.record.end();
   } catch (error) {
     const exitCode = isPrecondition(error) ? 3 : error instanceof ConfigError ? 2 : 1;
     opened.record.abandon(`not started: ${errorMessage(error)}`, exitCode);
     throw error;
+  }
+}
+
+async function prepareAndRun(opened: Run): Promise<void> {
+  const run = await prepareRun(opened);
+  try {
+    const baselines = await runBaselines(run);
+    await runCells(run, cellsToRun(run, baselines));
+    noteIgnoredKeys(run);
+  } finally {
+    await tidyUp(run).finally(() => run.remote?.close());
   }
 }
 
@@ -72,7 +84,7 @@ function cellsToRun({ matrix, cells, options, record }: PreparedRun, baselines: 
 
 /** Gives every cell a result, and adds it to the run's record. */
 async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> {
-  const { record, images, shared, room, options } = run;
+  const { record, room, options, remote } = run;
   const cells = queueCells(run, planned);
   record.expect(
     cells.map(({ about }) => about),
@@ -82,22 +94,36 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
   new Set(cells.flatMap(({ cell }) => [...coverageNote(cell), ...(cell.omittedSteps ?? [])])).forEach(
     (text) => run.note(run.filter.sentence(text)),
   );
-  run.emit({ kind: "started", run: run.id, total: cells.length, slots: room.slots });
+  run.emit({ kind: "started", run: run.id, total: cells.length, slots: slotsNow(run) });
   const noteUntested = (untested: readonly CellResult[]): void => {
     for (const { displayName } of untested)
       run.note(`${displayName} may not have been tested: no framework contacted Mesos`);
   };
   using _framework = addAbortListener(run.frameworkSeen.signal, () => noteUntested(record.sawFramework()));
   let preparing = 0;
-  const work: SchedulerWork<QueuedMatrixCell> = {
-    prepare: async ({ cell, source }) => {
+  const listeners = new Map<PreparedEngine, Listening>();
+  const work: SchedulerWork<QueuedMatrixCell, PreparedMachine> = {
+    machines: remote,
+    homeOf: ({ cell }) =>
+      remote?.available.find(({ warm }) => warm?.waits().has(cell.family ?? cell.displayName)),
+    prepare: async (queued, machine) => {
       preparing++;
-      const found = await images.prepare({ cell, index: source }).finally(() => preparing--);
-      if (found !== undefined) record.imagesReady();
+      const decided = await prepareCell(onEngine(run, machine), queued).finally(() => preparing--);
       if (preparing === 0) run.emit({ kind: "prepared" });
-      return judgeImages(found);
+      return decided;
     },
-    attempt: (cell, number, turn) => attemptCell(run, cell, number, turn),
+    attempt: (cell, number, turn, machine) =>
+      onMachine(machine?.connection.machine, () => {
+        const here = onEngine(run, machine);
+        const engine = machine ?? run.local;
+        if (engine !== undefined && !listeners.has(engine))
+          listeners.set(
+            engine,
+            listenToEngine(`${LABEL.run}=${run.id}`, record.out, (name) => here.shared.cellOf(name)),
+          );
+        return attemptCell(here, cell, number, turn);
+      }),
+    onLost: ({ displayName }, machine) => run.emit({ kind: "lost", cell: displayName, machine }),
     onVerdict: (result) => run.emit({ kind: "judged", result }),
     onResult: (result, { cell }) => {
       const { judged, untested } = record.add(withBaseline(result, cell, run));
@@ -106,42 +132,72 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
       noteUntested(untested);
     },
     failedSince: () => record.results().find(({ verdict }) => verdict === "failed")?.displayName,
-    choose: chooserOf(run),
+    choose: (waiting, machine) => chooseNext(onEngine(run, machine), waiting),
     watchLoad: (onLoad) => watchLoad(options.lookAhead, room.processors, onLoad),
     clock: steadyClock,
   };
-  const engine = listenToEngine(`${LABEL.run}=${run.id}`, record.out, (name) => shared.cellOf(name));
-  await scheduleCells(cells, { ...options, room }, work).finally(() => engine.stop());
+  await scheduleCells(cells, { ...options, room }, work).finally(() =>
+    listeners.forEach((one) => one.stop()),
+  );
+}
+
+/** Finds a cell's images on one engine, and returns the cell's verdict if it cannot run there. */
+async function prepareCell(run: RunOnEngine, { source }: QueuedMatrixCell): Promise<Judged | undefined> {
+  const { images, machine } = run;
+  const chosen = run.cells.find(({ index }) => index === source);
+  if (chosen === undefined) throw new Error(`the run has no cell ${source}`);
+  if (chosen.cell.refused.length > 0) return judgeRefused(chosen.cell.refused, run.options.strict);
+  const found =
+    images.images.get(source) ?? (await onMachine(machine?.connection.machine, () => images.prepare(chosen)));
+  if (found !== undefined) run.record.imagesReady();
+  if (typeof found !== "string" || machine === undefined) return judgeImages(found);
+  // The scheduler ignores this verdict if the machine turns out to be lost.
+  await machine.connection.answers();
+  return judgeImages(`${machine.name}: ${found}`);
+}
+
+/** How many tests run at once on the machines that are ready. */
+function slotsNow({ room, remote }: PreparedRun): number {
+  if (remote === undefined) return room.slots;
+  return Math.max(1, Math.min(room.slots, sum(remote.available.map((machine) => machine.room.slots))));
 }
 
 /** Prefers the cells that would get a cluster soonest, if the run has warm or shared ones. */
-function chooserOf({
-  warm,
-  shared,
-  families,
-  options,
-}: PreparedRun): SchedulerWork<QueuedMatrixCell>["choose"] {
-  if (warm !== undefined) return (waiting) => soonestReady(waiting, warm.waits(), options.first);
-  if (families.size === 0) return undefined;
-  return (waiting) => {
-    const ranks = new Map(waiting.map((one) => [one.displayName, shared.rank(families.get(one.source))]));
-    return soonestReady(waiting, ranks, options.first);
-  };
+function chooseNext(
+  { warm, shared, families, options }: RunOnEngine,
+  waiting: readonly QueuedMatrixCell[],
+): number {
+  if (warm !== undefined) return soonestReady(waiting, warm.waits(), options.first);
+  if (families.size === 0) return 0;
+  const ranks = new Map(waiting.map((one) => [one.displayName, shared.rank(families.get(one.source))]));
+  return soonestReady(waiting, ranks, options.first);
 }
 
-/** Removes the run's shared clusters and machines, and filters all files again for secrets that only later cells revealed. */
+/**
+ * Removes the run's shared clusters, and filters all files again for secrets that only later cells revealed. It also starts
+ * the resets of the warm clusters, which must not happen beside a drill.
+ */
 async function tidyUp(run: PreparedRun): Promise<void> {
-  run.record.leave(await run.shared.close());
-  await run.images.close();
+  await run.remote?.stopJoining();
+  const closing = enginesOf(run).map(async ({ shared, images, warm }) => {
+    run.record.leave(await shared.close());
+    await images.close();
+    warm?.close();
+  });
+  await allWhenSettled(closing);
   const hadBaselines = run.records.length > 1;
   for (const record of run.records) {
     for (const changed of hideInRun(record.out, record.results(), run.filter, run.test.junit, hadBaselines))
       record.add(changed);
     if (record !== run.record) record.end();
   }
-  if (run.options.cloudPools !== undefined) return;
-  const kept = run.record.results().some((result) => result.kept);
-  run.record.leave(await run.cloud.close(kept, { say: run.note, giveUp: run.options.giveUp }));
+}
+
+/** Removes the cloud machines, unless they are the caller's. A run may have created them even if it could not start. */
+async function removePools({ cloud, record, options, note }: Run): Promise<void> {
+  if (options.cloudPools !== undefined) return;
+  const kept = record.results().some((result) => result.kept);
+  record.leave(await cloud.close(kept, { say: note, giveUp: options.giveUp }));
 }
 
 /** A key that we ignore, such as a host port, may be why a cell did not pass. */
@@ -153,6 +209,6 @@ function noteIgnoredKeys({ cells, record, note }: PreparedRun): void {
 function noteLimits({ test, room, note }: PreparedRun, cells: number): void {
   const possible = Math.min(room.machineSlots, cells);
   if (testSlots(test) < possible) note("the cells take turns, because test.parallel is false");
-  if (room.clusters < possible)
-    note(`target.subnet has room for only ${room.clusters} of the cells at a time`);
+  const { clusters = Infinity } = room;
+  if (clusters < possible) note(`target.subnet has room for only ${clusters} of the cells at a time`);
 }

@@ -1,7 +1,7 @@
 import { stepAxis, withoutStep } from "../../core/config/axes/axis-names";
 import { nearest } from "../../core/config/problems/nearest";
 import { ConfigError, optionError } from "../../core/config/problems/problem";
-import type { CellSpec, MatrixSpec } from "../../core/config/spec";
+import type { ClusterSpec, CellSpec, MatrixSpec } from "../../core/config/spec";
 import { show } from "../../core/config/problems/fault";
 import { oneOf } from "../../core/base/text";
 import type { RunReport } from "../report/report-types.generated";
@@ -158,4 +158,9 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
     );
   }
   return optionError("--only", `${show(name)} is not an axis of this matrix`, cure);
+}
+
+/** The clusters of the cells that no rule refuses. */
+export function clustersOf(cells: readonly ChosenCell[]): ClusterSpec[] {
+  return cells.flatMap(({ cell }) => (cell.refused.length === 0 ? [cell.cluster] : []));
 }

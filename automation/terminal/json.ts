@@ -16,7 +16,8 @@ export function jsonView(write: (text: string) => void, now: () => string, verbo
 function fields(event: ReleasedEvent | undefined, verbose: boolean): object | undefined {
   if (event === undefined || event.kind === "prepared") return undefined;
   if (event.kind === "finished") {
-    const { displayName, name, verdict, exitCode, seconds, reason, untested, unverified } = event.result;
+    const { displayName, name, verdict, exitCode, seconds, reason, untested, unverified, machine } =
+      event.result;
     return {
       event: event.kind,
       cell: displayName,
@@ -27,12 +28,13 @@ function fields(event: ReleasedEvent | undefined, verbose: boolean): object | un
       reason,
       untested,
       unverified,
+      machine,
     };
   }
   if (event.kind === "phase") {
-    const { cell, phase, text, output } = event;
+    const { cell, phase, text, output, machine } = event;
     if (output !== undefined && !verbose) return undefined;
-    return { event: event.kind, cell, phase, text, ...(output === undefined ? {} : { output }) };
+    return { event: event.kind, cell, phase, text, machine, ...(output === undefined ? {} : { output }) };
   }
   const { kind, ...rest } = event;
   return { event: kind, ...rest };

@@ -1,14 +1,14 @@
 import type { Phase } from "../worker/protocol";
 import type { RunEvent, ShownVerdict } from "../runs/events";
 import { printable } from "../../core/base/text";
-import { marks, reuseMark, standingOf } from "../report/summary";
+import { marks, clusterMark, standingOf } from "../report/summary";
 
 /** Formats a finished cell, such as `✓ mesos=1.7.1  41 s`. */
 export function finishedLine(result: ShownVerdict, colours = false): string {
   const { displayName, seconds } = result;
   const standing = standingOf(result);
   const word = standing === "passed" ? "" : `  ${standing}`;
-  return `${markOf(result, colours)} ${printable(`${displayName}${word}`)}  ${seconds.toFixed(0)} s${reuseMark(result)}`;
+  return `${markOf(result, colours)} ${printable(`${displayName}${word}`)}  ${seconds.toFixed(0)} s${clusterMark(result)}`;
 }
 
 /** The verdicts that a view has shown, by display name. */

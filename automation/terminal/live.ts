@@ -1,8 +1,8 @@
 import { joinRemedy, printable, printableLines } from "../../core/base/text";
 import { withoutPreamble } from "../report/explanation";
-import { needsReason, reuseMark, standingOf } from "../report/summary";
+import { needsReason, onMachineText, clusterMark, standingOf } from "../report/summary";
 import { duration, oneLine, readableLine } from "../report/text";
-import type { RunEvent, ShownVerdict, RunView } from "../runs/events";
+import { lostLine, type RunEvent, type ShownVerdict, type RunView } from "../runs/events";
 import { Footer, type Terminal } from "./foot";
 import { finishedLine, markOf, retryLine, shownPhase, type ShownPhase, ShownVerdicts } from "./lines";
 import { clock, secondsSince } from "./status-line";
@@ -10,6 +10,7 @@ import { sum } from "../../core/base/collections";
 
 interface Running {
   readonly since: number;
+  readonly machine: string | undefined;
   phase: ShownPhase;
   phaseSince: number;
   text: string;
@@ -123,6 +124,11 @@ export function liveView(terminal: Terminal, colours = false, options: LiveOptio
           retries.set(event.cell, printable(retryLine(event)));
           draw(summaryFollows ? "" : `${printable(retryLine(event))}\n`);
           return;
+        case "lost":
+          running.delete(event.cell);
+          verdicts.delete(event.cell);
+          draw(`${printable(lostLine(event))}\n`);
+          return;
         case "phase":
           running.set(event.cell, after(running.get(event.cell), event));
           return;
@@ -153,6 +159,7 @@ function after(before: Running | undefined, event: RunEvent & { kind: "phase" })
   const waited = before?.phase === "turn" && same === undefined ? now - before.phaseSince : 0;
   return {
     since: (before?.since ?? now) + waited,
+    machine: event.machine,
     phase,
     phaseSince: same?.phaseSince ?? now,
     text: line === "" ? (same?.text ?? "") : line,
@@ -169,15 +176,15 @@ function tableRow(
     return cell === undefined ? `·  ${printable(name)}  queued` : `›  ${runningLine(name, cell)}`;
   const { seconds, reason } = result;
   const note = oneLine(joinRemedy(withoutPreamble(reason)), 500);
-  return `${markOf(result, colours)}  ${printable(name)}  ${standingOf(result).padEnd(7)} ${duration(seconds)}${reuseMark(result)}  ${note}`.trimEnd();
+  return `${markOf(result, colours)}  ${printable(name)}  ${standingOf(result).padEnd(7)} ${duration(seconds)}${clusterMark(result)}  ${note}`.trimEnd();
 }
 
 /** Formats a running cell, such as `mesos=1.7.1  test 00:41  last line`. */
-function runningLine(name: string, { phase, phaseSince, text }: Running): string {
+function runningLine(name: string, { machine, phase, phaseSince, text }: Running): string {
   // Show the "ready" phase as "wait", because the cluster is not ready until that phase ends.
   const word = phase === "ready" || phase === "turn" ? "wait" : phase;
   const what = phase === "turn" && text === "" ? "for its turn" : text;
-  return `${printable(name)}  ${word.padEnd(7)} ${clock(phaseSince)}  ${what}`;
+  return `${printable(name)}  ${word.padEnd(7)} ${clock(phaseSince)}${onMachineText({ machine })}  ${what}`;
 }
 
 /**

@@ -1,7 +1,8 @@
 import { readableLine } from "../report/text";
 import { count, joinRemedy, printable, printableLines } from "../../core/base/text";
-import type { RunEvent, RunView } from "../runs/events";
+import { lostLine, type RunEvent, type RunView } from "../runs/events";
 import { finishedLine, retryLine, shownPhase, type ShownPhase, ShownVerdicts } from "./lines";
+import { onMachineText } from "../report/summary";
 
 /**
  * The display label of each phase. The `ready` phase is not labelled "ready", because the cluster only becomes
@@ -59,6 +60,11 @@ export function plainView(write: (text: string) => void, verbose = false): RunVi
           verdicts.delete(event.cell);
           write(`${printable(retryLine(event))}\n`);
           return;
+        case "lost":
+          running.delete(event.cell);
+          verdicts.delete(event.cell);
+          write(`${printable(lostLine(event))}\n`);
+          return;
         case "phase": {
           const { cell, text } = event;
           const phase = shownPhase(event);
@@ -66,7 +72,7 @@ export function plainView(write: (text: string) => void, verbose = false): RunVi
           // Print a line only when the phase changes, because the status text within a phase changes too
           // often.
           const samePhase = before?.phase === phase;
-          if (!samePhase) write(`${printable(cell)}: ${words[phase]}\n`);
+          if (!samePhase) write(`${printable(`${cell}: ${words[phase]}${onMachineText(event)}`)}\n`);
           running.set(cell, { phase, text, since: samePhase ? before.since : performance.now() });
           if (verbose) write(details(event, phase));
           return;

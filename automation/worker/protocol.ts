@@ -14,6 +14,8 @@ import type { PoolOrder } from "../../core/hosts/gcp/hosts-order";
 import type { UpFailure, UpOutcome } from "../../core/pulumi/up-outcome";
 import type { Build, CellResult } from "../report/report-types.generated";
 import type { Warning } from "../report/warnings";
+import type { ConnectedMachine } from "../../core/engine/remote/selection";
+import type { Copy } from "../../core/images/copies/volumes";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
 export interface CellJob {
@@ -22,6 +24,8 @@ export interface CellJob {
   readonly test: TestSpec;
   /** The id of the image that the test runs in. Undefined if it runs directly on this machine. */
   readonly testImage: string | undefined;
+  /** Set if that image runs on another machine: the copies of the project and of `test.mounts`, by their source. */
+  readonly testCopies?: Readonly<Record<string, Copy>> | undefined;
   /** The libmesos that the test uses. Undefined if the cluster config does not set `libmesos`. */
   readonly libmesos?: TestLibmesos | undefined;
   /** The recorder of the test's exchange with Mesos. Undefined if `test.record` is false. */
@@ -247,6 +251,8 @@ export interface Assignment {
   readonly job: Job;
   /** The id of the process that started the worker. */
   readonly parent: string;
+  /** The machine whose engine the job uses, if that is not this one. */
+  readonly machine?: ConnectedMachine | undefined;
   /** Set for a worker of a pool: the file that the output of the worker and of Pulumi is appended to. */
   readonly log?: string;
 }

@@ -20,6 +20,7 @@ import {
   stackNameOf,
   type ToWorker,
 } from "./protocol";
+import { selectForProcess } from "../../core/engine/remote/selection";
 
 export interface JobContext {
   /** The id of the process that started the worker. */
@@ -73,9 +74,10 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
   const endTurn: JobContext["endTurn"] = (attempt) => send({ kind: "turn-end", attempt });
 
   /** Returns whether the worker can take another job. */
-  const serve = async ({ job, parent, log }: Assignment, signal: AbortSignal): Promise<boolean> => {
+  const serve = async ({ job, parent, machine, log }: Assignment, signal: AbortSignal): Promise<boolean> => {
     // Nothing may open a file while the output is being redirected.
     await preloaded;
+    using _machine = selectForProcess(machine);
     const before = footprint();
     if (log !== undefined) {
       redirectOutput(log);

@@ -22,6 +22,7 @@ import {
 } from "./protocol";
 import { stateDir } from "../../core/system/paths";
 import { stateVariable } from "../../core/system/child-process";
+import { onThisMachine, selectedMachine } from "../../core/engine/remote/selection";
 
 /** How long a worker may take to exit, or to become idle, after sending its result. */
 const exitSeconds = 10;
@@ -91,13 +92,16 @@ export class WorkerProcess {
       program,
       ...(cluster === undefined ? [roomForTitle] : []),
     ];
-    const { child } = startProgram(process.execPath, args, {
-      // Use a separate process group, so that Ctrl-C in the terminal reaches only this process. Otherwise
-      // Pulumi would be interrupted twice.
-      detached: true,
-      stdio: ["ignore", output, output, "ipc"],
-      env: { [workerVariable]: cluster, [stateVariable]: stateDir() },
-    });
+    const start = (): StartedProgram =>
+      startProgram(process.execPath, args, {
+        // Use a separate process group, so that Ctrl-C in the terminal reaches only this process. Otherwise
+        // Pulumi would be interrupted twice.
+        detached: true,
+        stdio: ["ignore", output, output, "ipc"],
+        env: { [workerVariable]: cluster, [stateVariable]: stateDir() },
+      });
+    // Each job names its own machine.
+    const { child } = onThisMachine(start);
     this.#child = child;
     this.exited = new Promise((resolve) => {
       child.on("error", (error) => resolve(error.message));
@@ -162,7 +166,8 @@ export class WorkerProcess {
     this.#state = "offered";
     this.#keepParentAlive(true);
     this.#child.on("message", onMessage);
-    this.#send({ kind: "job", job, parent: ownProcess(), ...(log === undefined ? {} : { log }) });
+    const machine = selectedMachine();
+    this.#send({ kind: "job", job, parent: ownProcess(), machine, ...(log === undefined ? {} : { log }) });
     const onFramework =
       link && addAbortListener(link.frameworkSeen.signal, () => this.#send({ kind: "framework-seen" }));
     const onTurn = link && addAbortListener(link.turn, () => this.#send({ kind: "turn" }));

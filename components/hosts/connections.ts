@@ -9,6 +9,8 @@ import type { PreparedCluster } from "../../core/plan/cluster-change";
 import type { HostLogin, SshHostPlan } from "../../core/plan/types";
 import { earlierFiles } from "../../core/inventory/resource-history";
 import { engineUrl, openBridges, providerOptions } from "../../core/hosts/provider-connections";
+import { readRecord } from "../../core/inventory/cluster-record";
+import { linkedEngine } from "../../core/pulumi/stack-folder";
 
 /** The full name of the running program's stack. */
 export function ownStack(): string {
@@ -22,7 +24,11 @@ export async function connections({
   hostEngines = {},
 }: PreparedCluster): Promise<Record<string, HostConnection>> {
   const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
-  if (remote.length === 0) return { [localHost]: { engine: await engineAddress(), ...localEngine } };
+  if (remote.length === 0) {
+    // A user's own program has no link in its folder, even if it is a cell's test.
+    const isOfRun = readRecord(plan.cluster)?.machine !== undefined;
+    return { [localHost]: { engine: isOfRun ? linkedEngine : await engineAddress(), ...localEngine } };
+  }
   const { cluster } = plan;
   if (!pulumi.runtime.isDryRun()) openBridges(cluster, remote);
   const entries = await Promise.all(

@@ -51,6 +51,7 @@ import { withClusterPasswords } from "../security/passwords";
 import { checkCertificates } from "../system/certificates";
 import { inspectEffects, readInStack } from "./effects";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
+import { selectedMachine } from "../engine/remote/selection";
 
 export interface ChangeOptions extends RequestOptions, WorkOptions, Pick<PortOptions, "refusesHeldPorts"> {
   /** Images that the caller has already resolved, as a matrix run does for its cells. */
@@ -78,7 +79,8 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
       const review = await checkRequest(request, options);
       const inputs = await gatherInputs(request, options);
       const inStack = await readInStack(request);
-      const after = await decidePlan(withStackContents(request, inStack), inputs, options);
+      const onEngine = await withEnginePaths(withStackContents(request, inStack), options);
+      const after = { ...(await decidePlan(onEngine, inputs, options)), spec: request.spec };
       await checkHosts(request, after, options);
       return assessChange(request, { after, review, ...(await inspectEffects(request, after, inStack)) });
     });
@@ -131,6 +133,14 @@ async function gatherInputs(request: ChangeRequest, options: ChangeOptions): Pro
     unavailableRights: unavailable,
     barred: barredHosts(before, running?.hosts, addresses),
   };
+}
+
+/** A local cluster on another machine's engine mounts copies of this machine's files. */
+async function withEnginePaths(request: ChangeRequest, { say, signal }: WorkOptions): Promise<ChangeRequest> {
+  const { spec, ownership } = request;
+  if (selectedMachine() === undefined || spec.target.kind !== "local") return request;
+  const { withCopiedMounts } = await import("../images/copies/mounts.js");
+  return { ...request, spec: await withCopiedMounts(spec, ownership, { say, signal }) };
 }
 
 /** Drafts the plan, asks the running cluster whether it can keep what the draft keeps, and drafts again if not. */

@@ -7,6 +7,7 @@ import { wantsDockerProxy } from "../plan/containers/docker-tasks";
 import type { Role } from "../plan/types";
 import { engineFacts } from "./engine-review";
 import { availableMemory } from "../system/available-memory";
+import { sum } from "../base/collections";
 
 /** The resources that a cell needs while it has a cluster. */
 export interface Needs {
@@ -24,10 +25,13 @@ export interface Capacity extends Needs {
   readonly clusters?: number;
 }
 
+/** The part of a capacity that an engine's own machine decides. */
+export type EngineCapacity = Omit<Capacity, "memory">;
+
 const mebibyte = 1024 * 1024;
 
 /** The peak memory of a cell's own processes: its worker, the Pulumi CLI and its plugins. */
-const processes = 700 * mebibyte;
+export const cellProcesses = 700 * mebibyte;
 
 /** The memory that the engine's machine needs for its kernel, the engine and its page cache. */
 const engineReserve = 400 * mebibyte;
@@ -51,13 +55,17 @@ const containers: Readonly<Record<Role, number>> = {
 
 /** A cell's peak memory on this machine, in bytes. Containers on other hosts do not count. */
 export function cellMemory(spec: ClusterSpec): number {
-  return processes + containerMemory(spec);
+  return cellProcesses + containerMemory(spec);
 }
 
 /** The memory of a cell's containers, which a warm cluster keeps using after the cell has ended. */
 export function containerMemory(spec: ClusterSpec): number {
-  const { target, zookeeper, masters, agents, marathon, mesosDns, loadBalancer } = spec;
-  if (target.kind !== "local") return 0;
+  return spec.target.kind === "local" ? clusterMemory(spec) : 0;
+}
+
+/** The memory of a cluster's containers, wherever they run. */
+export function clusterMemory(spec: ClusterSpec): number {
+  const { zookeeper, masters, agents, marathon, mesosDns, loadBalancer } = spec;
   const counts: Readonly<Record<Role, number>> = {
     zookeeper: zookeeper.count,
     master: masters.count,
@@ -103,17 +111,24 @@ export function measureIdleProcessors(): () => number {
 }
 
 /**
- * Returns the capacity for cells on a target. The local engine may have fewer processors and less memory than this
- * machine, if it is in a virtual machine or remote. `processors` are the engine's.
+ * Returns the capacity for local clusters. The engine may have fewer processors and less memory than this machine, if it
+ * is in a virtual machine or remote. `processors` are the engine's.
  */
-export async function runCapacity(
+export async function localCapacity(
   concurrency: number | "auto",
-  target: ClusterSpec["target"] | undefined,
 ): Promise<Capacity & { readonly processors?: number | undefined }> {
-  const machine = machineCapacity(concurrency);
-  if (target?.kind !== "local") return machine;
   const engine = await engineSize();
-  return { ...withinEngine(machine, concurrency, engine), processors: engine.cpus };
+  return { ...withinEngine(machineCapacity(concurrency), concurrency, engine), processors: engine.cpus };
+}
+
+/** Other machines take a cell for each processor, as far as their memory holds the smallest of the clusters. */
+export function capacityOfMachines(
+  sizes: readonly Pick<HostFacts, "cpus" | "memory">[],
+  clusters: readonly ClusterSpec[],
+): Required<Pick<Capacity, "slots" | "engineMemory">> {
+  const engineMemory = sum(sizes.map(memoryForContainers));
+  const fitting = Math.floor(engineMemory / Math.min(...clusters.map(clusterMemory)));
+  return { slots: Math.max(1, Math.min(sum(sizes.map(({ cpus = 1 }) => cpus)), fitting || 1)), engineMemory };
 }
 
 /** Limits this machine's capacity by the engine's. A concurrency that the user chose is kept. */

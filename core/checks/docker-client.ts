@@ -14,6 +14,7 @@ import { dockerProxyImage } from "../images/sources/helper-images";
 import { cgroupViews } from "./preloads";
 import { engineFacts } from "./engine-review";
 import { findEngineSocket } from "./engine-socket";
+import { perEngine } from "../engine/remote/selection";
 
 /** The docker client's path on ssh hosts. */
 const defaultClientPath = "/usr/bin/docker";
@@ -125,7 +126,7 @@ function hasBundledClient({ image, version }: AgentGroupSpec): boolean {
  * Remembers which images passed the docker client check. The content behind an image id never changes, so each
  * image needs to be checked only once.
  */
-const succeeded = new Set<string>();
+const succeeded = perEngine(() => new Set<string>());
 
 /** Tries to run the docker client in a container of the image. Returns the error, or undefined on success. */
 async function probeClient(
@@ -134,10 +135,10 @@ async function probeClient(
   mounts: readonly string[],
 ): Promise<string | undefined> {
   const words = ["run", "--rm", "--network", "none", ...mounts, "--entrypoint", client, image, "--version"];
-  if (succeeded.has(words.join(" "))) return undefined;
+  if (succeeded().has(words.join(" "))) return undefined;
   try {
     await docker(words, { timeout: 60 });
-    succeeded.add(words.join(" "));
+    succeeded().add(words.join(" "));
     return undefined;
   } catch (error) {
     if (error instanceof DockerError) return error.message;

@@ -12,6 +12,7 @@ import { registryOf } from "../images/registry/look-up";
 import type { PullOptions } from "../images/registry/pull";
 import { provideRelayImage } from "../images/sources/helper-images";
 import { engineFacts } from "./engine-review";
+import { selectedMachine } from "../engine/remote/selection";
 
 /** Caches the mount sources that have already been verified as accessible to the engine. */
 const visible = new Set<string>();
@@ -27,6 +28,8 @@ export async function prepareAccess(
   spec: Pick<ClusterSpec, "registry" | "masters" | "agents">,
   work: WorkOptions,
 ): Promise<void> {
+  // Its login reaches the containers, and it gets copies of the mounts.
+  if (selectedMachine() !== undefined) return;
   const remote = /^(tcp|ssh):/.test((await engineAddress()) ?? process.env.DOCKER_HOST ?? "");
   const routed = await isDefaultBridgeRouted(spec, work);
   // Skip the relay container only if the engine is both local and reachable. Reachability alone is not enough: a
@@ -78,6 +81,7 @@ export async function isDefaultBridgeRouted(
   { registry }: Pick<ClusterSpec, "registry">,
   { say, signal }: WorkOptions,
 ): Promise<boolean> {
+  if (selectedMachine() !== undefined) return false;
   const { podman, rootless } = await engineFacts();
   if (podman === undefined) return hasRouteToBridge();
   // A rootless Podman has its own network namespace, so a bridge that we can reach would be that of root's Podman.

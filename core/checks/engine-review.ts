@@ -14,23 +14,25 @@ import { PreconditionError } from "../base/errors";
 import { cgroupFolder } from "../mesos/host-needs";
 import { rememberPlatform } from "../images/platform";
 import { coveringRoute } from "./subnet";
+import { perEngine, selectedMachine } from "../engine/remote/selection";
 
 /** The timeout for the engine's first answer. A healthy engine responds in well under a second, even under load. */
 export const firstAnswerSeconds = 8;
 
-let known: Promise<HostFacts> | undefined;
+const cache = perEngine((): { facts?: Promise<HostFacts> | undefined } => ({}));
 
 /**
- * Returns facts about the local engine, queried once per process.
+ * Returns facts about the selected engine, queried once per process.
  * @throws PreconditionError if the engine does not respond, or the docker command is Podman's
  */
 export function engineFacts(): Promise<HostFacts> {
-  known ??= queryEngine().catch((error: unknown) => {
+  const known = cache();
+  known.facts ??= queryEngine().catch((error: unknown) => {
     // Do not cache a failure: in watch mode, the user may start the engine and try again.
-    known = undefined;
+    known.facts = undefined;
     throw error;
   });
-  return known;
+  return known.facts;
 }
 
 async function queryEngine(): Promise<HostFacts> {
@@ -66,6 +68,7 @@ async function queryEngine(): Promise<HostFacts> {
     // The engine reports such a host as v1. Our own mounts say more, unless the engine runs on another kernel.
     hybridCgroups:
       about.CgroupVersion === "1" &&
+      selectedMachine() === undefined &&
       about.KernelVersion === release() &&
       existsSync(`${cgroupFolder}/unified/cgroup.procs`),
     withoutCgroups:

@@ -5,6 +5,7 @@ import { neededRights } from "../plan/containers/agent-rights";
 import { imageOf, type PlanInputs } from "../plan/inputs";
 import type { ContainerPlan } from "../plan/types";
 import { engineFacts } from "./engine-review";
+import { perEngine } from "../engine/remote/selection";
 
 /** A test container that checks whether the engine can grant a privilege. */
 interface Trial {
@@ -51,7 +52,7 @@ const trials: readonly Trial[] = [
 ];
 
 /** Caches which privileges the engine grants. All cells of a run share the result. */
-const granted = new Map<Right, boolean>();
+const granted = perEngine(() => new Map<Right, boolean>());
 
 /**
  * Tests whether the local engine can grant the privileges that the agents need, and warns about those it
@@ -73,15 +74,15 @@ export async function unavailableRights(
       const run = ["run", "--rm", "--network", "none", ...options(dataFolder)];
       const image = imageOf(images, `agents[${group}]`).id;
       try {
-        if (!granted.has(right)) {
+        if (!granted().has(right)) {
           await docker([...run, "--entrypoint", "true", image], { signal, timeout: 60 });
-          granted.set(right, true);
+          granted().set(right, true);
         }
       } catch (error) {
         if (!(error instanceof DockerError)) throw error;
-        if (refusal.test(error.message)) granted.set(right, false);
+        if (refusal.test(error.message)) granted().set(right, false);
       }
-      if (granted.get(right) !== false) return [];
+      if (granted().get(right) !== false) return [];
       say(`warning: ${warning}`);
       return [right];
     }),

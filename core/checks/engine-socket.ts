@@ -5,9 +5,10 @@ import { clientSocket, defaultSocket } from "../engine/docker-address";
 import { PreconditionError } from "../base/errors";
 import { packageRoot } from "../system/paths";
 import { engineFacts } from "./engine-review";
+import { perEngine } from "../engine/remote/selection";
 
 /** Caches the socket path, because the engine does not change while this process runs. */
-let known: string | undefined;
+const cache = perEngine((): { socket?: string } => ({}));
 
 /**
  * Finds the path of the Docker socket on the engine's machine, which is the path that a bind mount needs. The
@@ -17,7 +18,8 @@ let known: string | undefined;
  * @throws PreconditionError if containers cannot reach the engine through any socket
  */
 export async function findEngineSocket(nodeImage: string, signal?: AbortSignal): Promise<string> {
-  if (known !== undefined) return known;
+  const known = cache();
+  if (known.socket !== undefined) return known.socket;
   const run = (args: readonly string[]): Promise<string | undefined> => outputOf(args, signal);
   const tried = new Set<string>();
   // Try the standard path first. Running clusters already mount it, and switching to another path would
@@ -28,7 +30,7 @@ export async function findEngineSocket(nodeImage: string, signal?: AbortSignal):
     for (const socket of await candidates()) {
       if (tried.has(socket)) continue;
       tried.add(socket);
-      if ((await run(checkArguments(socket, nodeImage))) !== undefined) return (known = socket);
+      if ((await run(checkArguments(socket, nodeImage))) !== undefined) return (known.socket = socket);
     }
   }
   throw new PreconditionError(

@@ -5,13 +5,14 @@ import type { WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { loadErrorHere, loadErrorIn, portableMount } from "../images/libmesos/load-check";
 import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";
-import { registryOf } from "../images/registry/look-up";
+import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { same } from "../base/same";
 import { list } from "../base/text";
 import { withEarlierLibmesos } from "../plan/kept/libmesos";
 import type { TestLibmesos } from "../plan/test-libmesos";
 import type { ClusterPlan } from "../plan/types";
 import { isDefaultBridgeRouted } from "./engine-access";
+import { selectedMachine } from "../engine/remote/selection";
 
 type Environment = Readonly<Record<string, unknown>>;
 
@@ -58,7 +59,7 @@ export async function prepareLibmesos(
   }
   if (image === undefined) requirePlatform(process.platform, process.arch);
   const options = { say, signal, refresh: false, registry: registryOf(cluster.registry) };
-  const folder = await portableCopy(version, options);
+  const folder = await (image === undefined ? portableCopy : copyForEngine)(version, options);
   const error = await (image === undefined
     ? loadErrorHere(folder, signal)
     : loadErrorIn(image, folder, signal));
@@ -81,8 +82,14 @@ export async function libmesosForContainers(
 ): Promise<MountSpec | undefined> {
   if (libmesos === undefined || containers === undefined || target.kind !== "local") return undefined;
   return portableMount(
-    await portableCopy(libmesos, { say, signal, refresh: false, registry: registryOf(registry) }),
+    await copyForEngine(libmesos, { say, signal, refresh: false, registry: registryOf(registry) }),
   );
+}
+
+/** Returns a folder with libmesos that the selected engine can mount. */
+async function copyForEngine(version: string, options: ImageOptions): Promise<string> {
+  if (selectedMachine() === undefined) return portableCopy(version, options);
+  return (await import("../images/copies/mounts.js")).libmesosCopy(version, options);
 }
 
 /** With `libmesos: true`, an upgrade replaces none of the user's containers for the sake of the library. */
@@ -104,6 +111,8 @@ export function keepingLibmesos(
 
 /** Keeps a cached library from being deleted as unused. Returns false if it is gone. */
 function markUsed(folder: string): boolean {
+  // Another machine keeps its copy while a container mounts it.
+  if (selectedMachine() !== undefined) return true;
   try {
     utimesSync(folder, new Date(), new Date());
     return true;
@@ -147,16 +156,20 @@ export function relayOnlyError(): LibmesosError {
   );
 }
 
+/** Builds the error for a test that needs libmesos, on a cluster that spans other machines. */
+export function tunnelsOnlyError(kind: string): LibmesosError {
+  return new LibmesosError(
+    `tests reach a cluster of target ${kind} through tunnels, so masters cannot connect back to a libmesos scheduler\n` +
+      "use target: local, or set LIBPROCESS_IP yourself if the hosts and this machine can reach each other directly\n" +
+      "a matrix can also name the machines under runOn, and set test.image",
+  );
+}
+
 async function requireRouteToScheduler(
   { target, registry }: LibmesosCluster,
   image: string | undefined,
   work: WorkOptions,
 ): Promise<void> {
-  if (target.kind !== "local") {
-    throw new LibmesosError(
-      `tests reach a cluster of target ${target.kind} through tunnels, so masters cannot connect back to a libmesos scheduler\n` +
-        "use target: local, or set LIBPROCESS_IP yourself if the hosts and this machine can reach each other directly",
-    );
-  }
+  if (target.kind !== "local") throw tunnelsOnlyError(target.kind);
   if (image === undefined && !(await isDefaultBridgeRouted({ registry }, work))) throw relayOnlyError();
 }

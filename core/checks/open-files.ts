@@ -1,9 +1,10 @@
 import type { ClusterSpec } from "../config/spec";
 import { docker, DockerError } from "../engine/docker";
 import { engineFacts } from "./engine-review";
+import { perEngine } from "../engine/remote/selection";
 
 /** All cells of a run share the answer. */
-let known: number | undefined;
+const cache = perEngine((): { limit?: number } => ({}));
 
 /**
  * Finds out how many files a container may open on a rootless engine, which cannot grant more than its own limit.
@@ -17,11 +18,12 @@ export async function openFilesLimit(
 ): Promise<number | undefined> {
   if (target.kind !== "local" || (await engineFacts()).rootless !== true) return undefined;
   const trial = ["run", "--rm", "--network", "none", "--entrypoint", "sh", image, "-c", "ulimit -Hn"];
+  const known = cache();
   try {
-    known ??= Number(await docker(trial, { signal, timeout: 60 }));
+    known.limit ??= Number(await docker(trial, { signal, timeout: 60 }));
   } catch (error) {
     // If the image cannot run, its own container reports why.
     if (!(error instanceof DockerError)) throw error;
   }
-  return known !== undefined && known > 0 ? known : undefined;
+  return known.limit !== undefined && known.limit > 0 ? known.limit : undefined;
 }

@@ -6,6 +6,8 @@ import { listNetworks } from "../engine/docker-queries";
 import { PreconditionError } from "../base/errors";
 import { blockResource, reserve } from "../system/reservation";
 import { machineRanges } from "../system/routes";
+import { lastingAddress, selectedMachine } from "../engine/remote/selection";
+import { shortDigest } from "../base/short-digest";
 
 const reservations = "subnets";
 const maxNamed = 3;
@@ -45,7 +47,9 @@ export function avoidSubnet(subnet: string): void {
 }
 
 function fileName(subnet: string): string {
-  return subnet.replace("/", "_");
+  const machine = selectedMachine();
+  const suffix = machine === undefined ? "" : `-${shortDigest(lastingAddress(machine))}`;
+  return subnet.replace("/", "_") + suffix;
 }
 
 /**

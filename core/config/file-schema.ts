@@ -13,6 +13,7 @@ import { apiVersionRule, processTextRule } from "./fields/field-rules";
 import { buildSchema } from "./containers/container-schema";
 import { isMapping } from "../base/json";
 import { fixedPart } from "./test-service";
+import { targetSchema } from "./targets/target-schema";
 
 const anyMapping = z.record(z.string(), z.unknown());
 
@@ -242,6 +243,12 @@ const matrixParts = {
     about: "Cells to drop. A pattern drops every cell that it matches.",
     otherwise: "none",
     type: "readonly CellPattern[]",
+  }),
+  runOn: optional(targetSchema, {
+    about: "Matrix only: the machines that run the cells. Each cell gets a whole cluster on one of them.",
+    default: "local",
+    see: "machines.md",
+    type: 'ClusterSettings["target"]',
   }),
   test: required(testSchema, {
     about: "Matrix only: each cell's test.",

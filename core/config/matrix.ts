@@ -43,6 +43,7 @@ import type { WithCompose } from "./compose/request";
 import { composeOnDisk } from "./compose/run";
 import { testServiceFaults, serviceSettings, withTestService } from "./test-service";
 import { refusalsOfEveryCell } from "./partial-review";
+import { buildRunOn, runOnFaults } from "./targets/run-on";
 
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
@@ -74,7 +75,13 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
   const { axes, faults: axisFaults, notes } = readAxes(written, cluster.value);
   const { cells, faults: cellFaults } = readCells(axes, axisFaults.length === 0, source);
   const name = frame.output?.name ?? nearestName(stemOf(file));
-  const faults = [...source.faults, ...frame.faults, ...axisFaults, ...cellFaults];
+  const faults = [
+    ...source.faults,
+    ...frame.faults,
+    ...axisFaults,
+    ...cellFaults,
+    ...runOnFaults(viewAt(source, ["runOn"])),
+  ];
   const specs: CellSpec[] = [];
   const inCells: Fault[] = [];
   const images: ImageUse[] = [];
@@ -125,8 +132,10 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
   }
   const settings = testSpec(frame.output.test);
   const { command, build = [] } = settings;
+  const runOn = buildRunOn(frame.output.runOn ?? "local");
   return {
     name,
+    ...(runOn.kind !== "local" && { runOn }),
     cells: specs.map((spec) => withTestService(spec, settings)),
     test: settings,
     notes: [

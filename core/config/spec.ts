@@ -334,6 +334,9 @@ export type Placement = "zookeeper" | "master" | "agent" | "marathon" | "mesos-d
 /** Where the containers run. */
 export type TargetSpec = LocalTarget | SshTarget | GcpTargetSpec;
 
+/** The machines of which each runs whole cells of a matrix. On Google Cloud, a `count` of 0 leaves their number to the run. */
+export type RunOnSpec = SshTarget | GcpTargetSpec;
+
 /** A target that runs the cluster locally, on the Docker engine that the docker client is configured to use. */
 export interface LocalTarget {
   readonly kind: "local";
@@ -496,6 +499,8 @@ export interface CellSpec {
 
 export interface MatrixSpec {
   readonly name: string;
+  /** The machines on which the cells run. Absent for this machine. */
+  readonly runOn?: RunOnSpec;
   readonly cells: readonly CellSpec[];
   readonly test: TestSpec;
   /** Notes about versions that were skipped because they have no image. There is one note per version range. */

@@ -1,4 +1,4 @@
-import { defaultSocket } from "./docker-address";
+import { defaultSocket, hostVariable } from "./docker-address";
 import { inspectImages } from "./docker-queries";
 import { readClientConfig } from "./client-config";
 
@@ -17,9 +17,8 @@ export async function impliedEnvironment(image: string): Promise<Record<string, 
  * on. Source: docker/cli cli/config/configfile/file.go.
  */
 async function clientProxies(): Promise<Record<string, string>> {
-  const { DOCKER_HOST = `unix://${defaultSocket}` } = process.env;
   const { proxies } = await readClientConfig();
-  const settings = proxies?.[DOCKER_HOST] ?? proxies?.default ?? {};
+  const settings = proxies?.[hostVariable() ?? `unix://${defaultSocket}`] ?? proxies?.default ?? {};
   return Object.fromEntries(
     Object.entries(settings).flatMap(([key, value]) => {
       const name = key.replace(/Proxy$/, "_proxy");

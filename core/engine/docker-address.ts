@@ -3,6 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { docker } from "./docker";
 import { PreconditionError } from "../base/errors";
+import { forwardedAddress, selectedMachine } from "./remote/selection";
 
 /** The Docker engine's default socket. */
 export const defaultSocket = "/var/run/docker.sock";
@@ -22,7 +23,7 @@ const contexts = new Map<string, Promise<DockerContext | undefined>>();
  * client uses DOCKER_HOST or the default context.
  */
 export async function currentContext(): Promise<DockerContext | undefined> {
-  if ((process.env.DOCKER_HOST ?? "") !== "") return undefined;
+  if (hostVariable() !== undefined) return undefined;
   const name = contextName();
   if (name === "default") return undefined;
   const key = JSON.stringify([clientConfigFolder(), name]);
@@ -35,9 +36,15 @@ export async function currentContext(): Promise<DockerContext | undefined> {
 
 /** The address that the docker client connects to. */
 export async function clientAddress(): Promise<string> {
+  return hostVariable() ?? (await currentContext())?.Endpoints.docker?.Host ?? `unix://${defaultSocket}`;
+}
+
+/** The DOCKER_HOST that the docker client gets, if any. */
+export function hostVariable(): string | undefined {
+  const machine = selectedMachine();
   const { DOCKER_HOST = "" } = process.env;
-  if (DOCKER_HOST !== "") return DOCKER_HOST;
-  return (await currentContext())?.Endpoints.docker?.Host ?? `unix://${defaultSocket}`;
+  if (machine !== undefined) return forwardedAddress(machine);
+  return DOCKER_HOST === "" ? undefined : DOCKER_HOST;
 }
 
 /**

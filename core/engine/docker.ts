@@ -2,6 +2,7 @@ import { collectOutput, type ProgramEnd, runProgram, startProgram } from "./prog
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import type { MountSpec } from "../config/spec";
+import { perEngine } from "./remote/selection";
 
 /** Thrown if a docker command fails. The message includes the client's error output. */
 export class DockerError extends Error {
@@ -42,8 +43,8 @@ export const attachFailed = "unable to upgrade to tcp, received 500";
  * The DOCKER_API_VERSION to use for each engine that rejected the client's default API version, keyed by engine
  * address.
  */
-const pinnedApis = new Map<string | undefined, string>();
-const checkedEngines = new Map<string | undefined, Promise<unknown>>();
+const pinnedApis = perEngine(() => new Map<string | undefined, string>());
+const checkedEngines = perEngine(() => new Map<string | undefined, Promise<unknown>>());
 
 export interface DockerOptions {
   /** The engine's address. By default the client uses DOCKER_HOST, its current context or the default socket. */
@@ -69,14 +70,14 @@ export interface DockerOptions {
  */
 export async function docker(args: readonly string[], options: DockerOptions = {}): Promise<string> {
   const { engine, signal, timeout = 30, detached = false } = options;
-  const pinned = pinnedApis.has(engine);
+  const pinned = pinnedApis().has(engine);
   const env = { ...apiVariable(engine), ...options.env };
   const result = await runProgram("docker", dockerArgs(args, options), { timeout, signal, env, detached });
   const { code, stdout, stderr } = result;
   // `docker info --format` exits with 0 even if the engine rejects the API version, so always check its stderr.
   const refused = code !== 0 || args[0] === "info" ? otherApi.exec(stderr) : null;
   if (refused !== null && !pinned) {
-    pinnedApis.set(engine, refused[1] ?? refused[2] ?? "");
+    pinnedApis().set(engine, refused[1] ?? refused[2] ?? "");
     return docker(args, options);
   }
   if (code !== 0 && options.ignoreError?.test(stderr) !== true) throw dockerFailure(args, result, timeout);
@@ -88,7 +89,7 @@ export async function docker(args: readonly string[], options: DockerOptions = {
  * clears the user's DOCKER_DEFAULT_PLATFORM, with which the client refuses to run our images of any other platform.
  */
 export function apiVariable(engine?: string): Readonly<Record<string, string>> {
-  const version = pinnedApis.get(engine);
+  const version = pinnedApis().get(engine);
   return {
     ...(version === undefined ? {} : { DOCKER_API_VERSION: version }),
     ...(process.env.DOCKER_DEFAULT_PLATFORM === undefined ? {} : { DOCKER_DEFAULT_PLATFORM: "" }),
@@ -102,8 +103,8 @@ export function apiVariable(engine?: string): Readonly<Record<string, string>> {
 export async function checkedApiVariable(engine?: string): Promise<ReturnType<typeof apiVariable>> {
   // Ignore other failures here. The caller's own command will run into them and report them.
   const checked =
-    checkedEngines.get(engine) ?? docker(["version"], { engine, timeout: 10 }).catch(() => undefined);
-  checkedEngines.set(engine, checked);
+    checkedEngines().get(engine) ?? docker(["version"], { engine, timeout: 10 }).catch(() => undefined);
+  checkedEngines().set(engine, checked);
   await checked;
   return apiVariable(engine);
 }

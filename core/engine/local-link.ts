@@ -6,6 +6,8 @@ import { RelayTunnels } from "./relay/tunnels";
 import { isRouted } from "./routed";
 import type { SendDatagram } from "./ssh/datagrams";
 import { within } from "../base/wait";
+import { MachineDialer } from "./remote/dialer";
+import { selectedMachine } from "./remote/selection";
 
 /**
  * The connection to the local Docker engine. Containers are reached at their published ports. If this process cannot
@@ -72,6 +74,8 @@ async function relayIfNeeded(
   network: ClusterNetwork,
   patience: AbortSignal,
 ): Promise<RelayTunnels | undefined> {
+  const machine = selectedMachine();
+  if (machine !== undefined) return new RelayTunnels(new MachineDialer(machine));
   if (await isRouted(address, network.gateway)) return undefined;
   // Fall back to the published ports if there is no relay image. The image is missing if the cluster was created on
   // Docker Desktop by an earlier mesos-matrix release.

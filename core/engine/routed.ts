@@ -1,4 +1,5 @@
 import { createSocket } from "node:dgram";
+import { selectedMachine } from "./remote/selection";
 
 const discardPort = 9;
 
@@ -12,6 +13,8 @@ const discardPort = 9;
  * fails.
  */
 export function isRouted(address: string, gateway: string): Promise<boolean> {
+  // A network of this machine may have the same addresses.
+  if (selectedMachine() !== undefined) return Promise.resolve(false);
   const socket = createSocket("udp4");
   return new Promise<boolean>((resolve) => {
     socket.once("error", () => resolve(false));

@@ -9,7 +9,7 @@ import { writeLoginFile } from "../inventory/login-files";
  * Makes an ssh login usable from any process on this machine, by making its paths absolute and writing its
  * pinned host key to a file.
  */
-export function usableLogin({ login }: SshHostSpec): SshLogin {
+export function usableLogin({ login }: Pick<SshHostSpec, "login"> & Partial<SshHostSpec>): SshLogin {
   const { hostKey, identity, knownHosts } = login;
   return {
     ...login,

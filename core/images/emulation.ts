@@ -1,12 +1,13 @@
 import { docker, DockerError, NoEngineError } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { architectureOf, enginePlatform, processorOf, samePlatform } from "./platform";
+import { perEngine } from "../engine/remote/selection";
 
 /** The kernel's errors if no emulator is registered, or if containers cannot see the emulator's file. */
 const noEmulator = /exec format error|exec (?:\/bin\/sh|user process caused): no such file/;
 
 /** The images that have been seen to run. Failures are not cached, because the user may fix them in watch mode. */
-const proven = new Set<string>();
+const proven = perEngine(() => new Set<string>());
 
 /** Thrown if the engine cannot run programs for another processor. */
 export class NoEmulationError extends PreconditionError {}
@@ -22,12 +23,12 @@ export async function requireRunnable(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const native = await enginePlatform();
-  if (samePlatform(platform, native) || proven.has(id)) return;
+  if (samePlatform(platform, native) || proven().has(id)) return;
   const args = ["run", "--rm", "--network", "none", "--entrypoint", "/bin/sh", id, "-c", ":"];
   try {
     // An image without a shell proves nothing either way.
     await docker(args, { timeout: 120, signal, ignoreError: /stat \/bin\/sh: no such file/ });
-    proven.add(id);
+    proven().add(id);
   } catch (error) {
     if (!(error instanceof DockerError) || error instanceof NoEngineError || !noEmulator.test(error.message))
       throw error;

@@ -10,6 +10,7 @@ import { withBuildLock } from "./one-builder";
 import { architectureOf, enginePlatform } from "./platform";
 import { unavailable } from "./registry/failures";
 import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "./registry/look-up";
+import { onThisMachine } from "../engine/remote/selection";
 
 const officialNode = "node:24-bookworm-slim";
 
@@ -55,7 +56,8 @@ async function contextOf(image: NodeImage, options: ImageOptions): Promise<Build
     if (base?.platform === platform && (await isBuilt(onBase(image, base.id)))) return onBase(image, base.id);
   }
   try {
-    await withBuildLock("an image with Node", options, () => launchScript("pinned-node").fetchNode(options));
+    const fetchNode = (): Promise<unknown> => launchScript("pinned-node").fetchNode(options);
+    await onThisMachine(() => withBuildLock("an image with Node", options, fetchNode));
     return context;
   } catch (error) {
     options.signal?.throwIfAborted();

@@ -6,6 +6,7 @@ import type { WorkOptions } from "../engine/docker";
 import { LockedError, lockHolderOf, takeLock, type Lock, type LockFileHolder } from "../system/lock-file";
 import { stateDir } from "../system/paths";
 import { livenessOf } from "../system/process-name";
+import { lastingAddress, selectedMachine } from "../engine/remote/selection";
 
 /** Milliseconds between attempts to take a lock. */
 const retryDelay = 300;
@@ -42,7 +43,10 @@ function buildLocks(): string {
  * then build the same image, which is harmless.
  */
 async function waitForLock(reference: string, { say, signal }: WorkOptions): Promise<Lock | undefined> {
-  const name = createHash("sha256").update(reference).digest("hex").slice(0, 16);
+  const machine = selectedMachine();
+  // Several machines build the same image at once.
+  const key = machine === undefined ? reference : `${reference} ${lastingAddress(machine)}`;
+  const name = createHash("sha256").update(key).digest("hex").slice(0, 16);
   const file = path.join(buildLocks(), `${name}.lock`);
   for (let reported = false; ; reported = true) {
     signal?.throwIfAborted();

@@ -12,6 +12,7 @@ import { backendOf, nameInPulumi, pointerTo } from "../pulumi/backend-choice";
 import { fullName } from "../pulumi/stack-name";
 import { project } from "../pulumi/state";
 import { tryReadJson } from "../system/try-read";
+import { machineToRecord, type RemoteMachine } from "../engine/remote/selection";
 
 /**
  * The local record of a cluster that was created from this machine. Reading it needs neither Docker nor
@@ -28,6 +29,8 @@ export interface ClusterRecord {
   readonly engine?: string | undefined;
   /** The Google Cloud project of a run's machines. Absent in records of earlier releases. */
   readonly project?: string | undefined;
+  /** The machine of that engine, if a run with `runOn` has created the cluster. */
+  readonly machine?: RemoteMachine | undefined;
   /** The backend of the cluster's stack, from `pointerTo`. Absent in records up to 0.6. */
   readonly backend?: string | undefined;
   /** The stack's `organization/project/name`, once the stack has been seen. */
@@ -103,11 +106,13 @@ export function recordCluster(
 ): void {
   const earlier = read(spec.name);
   const before = earlier?.ownership.id === ownership.id ? earlier : undefined;
+  const machine = spec.target.kind === "local" ? (machineToRecord() ?? before?.machine) : undefined;
   write({
     schema: 1,
     name: spec.name,
     target: spec.target.kind,
     engine: spec.target.kind === "local" ? (engine ?? before?.engine) : undefined,
+    machine,
     backend: pointerTo(backendOf(spec.name)),
     hasStack: before === undefined ? false : before.hasStack,
     mesos: spec.masters.version,
@@ -121,7 +126,7 @@ export function recordCluster(
     plan,
     applied: false,
     base,
-    hostsFrom: spec.target.kind === "ssh" ? spec.target.hostsFrom : undefined,
+    hostsFrom: spec.target.kind === "ssh" ? spec.target.hostsFrom : machine?.pool,
     given: before?.given,
     registry: spec.registry && withoutPassword(spec.registry),
   });

@@ -32,7 +32,7 @@ export function judgeGarbage(
   const { name, expires, owner, kept, extended, run, stack, warm, otherEngine } = cluster;
   const worker = cluster.worker ?? warm?.claim;
   if (worker !== undefined) return { remove: false, why: holderReason(worker, life) };
-  if (otherEngine !== undefined)
+  if (otherEngine !== undefined && cluster.machine === undefined)
     return { remove: false, why: `it is on another Docker engine, ${otherEngine}` };
   if (cluster.mayRunElsewhere === true)
     return {

@@ -11,6 +11,8 @@ import type { Identity } from "../plan/inputs";
 import { groupBy } from "../base/collections";
 import type { Holder } from "./holds/purpose";
 import { warmStatus, type WarmStatus } from "./warm-record";
+import { NoEngineError } from "../engine/docker";
+import { selectedMachine } from "../engine/remote/selection";
 
 /** Everything that is known about a cluster from the Docker engine and the local records, without querying Pulumi. */
 export interface KnownCluster extends Identity {
@@ -43,6 +45,8 @@ export interface KnownCluster extends Identity {
   readonly stack: boolean;
   /** The address of the cluster's Docker engine, if another one is selected. */
   readonly otherEngine?: string | undefined;
+  /** The name of the machine on which a run with `runOn` has created the cluster. */
+  readonly machine?: string | undefined;
   /** Set if the selected engine has nothing of a local cluster, and its record names no engine. */
   readonly mayRunElsewhere?: true;
   /** The process that has held the cluster for longest. */
@@ -53,7 +57,7 @@ export interface KnownCluster extends Identity {
 
 /** Lists every cluster that has objects on the local engine or was created from this machine. Of two with one name, this machine's comes first. */
 export async function inventory(): Promise<KnownCluster[]> {
-  const labelled = groupBy(await labelledClusters(), ({ name }) => name);
+  const labelled = groupBy(await labelledClusters().catch(unlessOnlyRemote), ({ name }) => name);
   const stacks = stackNames();
   const names = [...new Set([...labelled.keys(), ...stacks])].sort();
   const engine = await selectedEngine();
@@ -74,6 +78,20 @@ export async function inventory(): Promise<KnownCluster[]> {
         .map((one) => ({ ...known(name, one, undefined, false), warm: undefined })),
     ];
   });
+}
+
+/** A machine that only drives cells on other machines needs no engine of its own. */
+function unlessOnlyRemote(error: unknown): [] {
+  const records = stackNames().flatMap((name) => readRecord(name) ?? []);
+  const isRemote = (record: ClusterRecord): boolean => record.machine !== undefined || isPool(record);
+  if (
+    error instanceof NoEngineError &&
+    selectedMachine() === undefined &&
+    records.length > 0 &&
+    records.every(isRemote)
+  )
+    return [];
+  throw error;
 }
 
 /** Describes a cluster by its stack and all of its engines, which know more than this machine's record. */
@@ -112,6 +130,7 @@ function known(
     run: seen?.run ?? record?.ownership.run ?? "",
     cell: seen?.cell ?? record?.ownership.cell ?? "",
     folder: record?.folder,
+    ...(record?.machine && { machine: record.machine.name }),
     mesos: record?.mesos ?? "",
     kind: seen?.kind ?? (plan === undefined ? undefined : mesosKind(plan.containers)),
     owner: seen?.owner ?? record?.ownership.owner,

@@ -14,6 +14,7 @@ import { findCluster, type FoundCluster } from "./find-cluster";
 import { inventory, type KnownCluster, knownOf } from "./known-clusters";
 import { programClusterNames } from "./program-record";
 import { inBatches } from "../base/collections";
+import { localPlan } from "./deployed";
 
 export interface Listed extends Omit<KnownCluster, "running"> {
   /** Undefined if a host did not answer. */
@@ -36,6 +37,13 @@ export async function listClusters(): Promise<{ readonly clusters: Listed[]; rea
   const describe = async (name: string): Promise<Listed[]> => {
     const local = known.filter((one) => one.name === name);
     const visible = local.filter(({ here, pool, worker }) => here || pool || worker !== undefined);
+    // Asking would take a login for each, and `status` does that.
+    if (local[0]?.machine !== undefined && local[0].otherEngine !== undefined)
+      return local.map((one) => ({
+        ...one,
+        containers: localPlan(name)?.containers.length ?? 0,
+        running: undefined,
+      }));
     if (nameRule(name) !== undefined || local[0]?.otherEngine !== undefined) return visible;
     const backend = readRecord(name)?.backend ?? pointerTo(backends.get(name) ?? localBackend());
     const cluster = await findCluster(name, { backend, inPrograms: ofPrograms.includes(name) });

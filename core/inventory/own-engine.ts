@@ -8,10 +8,17 @@ import { leftoversOf } from "./engine-labels";
 import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { readWarm } from "./warm-record";
 import { identityOf } from "../plan/identity";
+import { lastingAddress, type RemoteMachine, selectedMachine } from "../engine/remote/selection";
 
 /** The address of the selected Docker engine, as a cluster's record stores it. */
 export async function selectedEngine(): Promise<string> {
-  return resolved(await clientAddress());
+  const machine = selectedMachine();
+  return machine === undefined ? resolved(await clientAddress()) : lastingAddress(machine);
+}
+
+/** The machine on which a run with `runOn` has created a cluster. */
+export function recordedMachine(name: string): RemoteMachine | undefined {
+  return readRecord(name)?.machine ?? readWarm(name)?.machine;
 }
 
 /**

@@ -8,6 +8,8 @@ import { holdersOf } from "./holds/hold";
 import type { Holder } from "./holds/purpose";
 import { namesIn, tryReadJson } from "../system/try-read";
 import { nameRule } from "../config/fields/name";
+import { lastingAddress, type RemoteMachine, selectedMachine } from "../engine/remote/selection";
+import { clientAddress } from "../engine/docker-address";
 
 /**
  * The lifecycle state of a warm (reusable) cluster. It is `in-use` during a test, and then moves through
@@ -21,6 +23,8 @@ export interface WarmRecord {
   readonly name: string;
   /** The address of the cluster's Docker engine. */
   readonly engine: string;
+  /** The machine of that engine, if the run had `runOn`. */
+  readonly machine?: RemoteMachine | undefined;
   /** The working directory of the run that created the cluster. */
   readonly folder: string;
   readonly matrix: string;
@@ -61,6 +65,12 @@ export function readWarm(name: string): WarmRecord | undefined {
   if (nameRule(name) !== undefined) return undefined;
   const record = tryReadJson(fileOf(name)) as WarmRecord | undefined;
   return record?.name === name && (record.schema as number) === 1 ? record : undefined;
+}
+
+/** The address of the selected engine, as a warm cluster's record stores it. */
+export async function warmEngine(): Promise<string> {
+  const machine = selectedMachine();
+  return machine === undefined ? clientAddress() : lastingAddress(machine);
 }
 
 export function allWarm(): WarmRecord[] {

@@ -303,7 +303,7 @@ function identity(group: AgentGroupSpec, flags: UserFlags["values"], place: Node
   return shortDigest(text);
 }
 
-function ownershipLabels(cluster: string, ownership: Ownership): Labels {
+export function ownershipLabels(cluster: string, ownership: Ownership): Labels {
   return {
     [LABEL.run]: ownership.run,
     [LABEL.cluster]: cluster,

@@ -25,3 +25,6 @@ export const LABEL = {
   /** The ports that the container uses on the host's network. */
   ports: "mesos-matrix.ports",
 } as const;
+
+/** The role of a volume in which a cluster on another machine has its own copy of a mounted file or folder. */
+export const copyRole = "copy";

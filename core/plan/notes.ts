@@ -52,6 +52,12 @@ export function runNotes(cells: readonly CellSpec[]): string[] {
   return cellNotes(cells, containerRemarks);
 }
 
+/** Drops the warnings about writable mounts from a matrix's notes. On the machines of `runOn`, each cell has its own copy. */
+export function withoutSharedFolders(notes: readonly string[], cells: readonly CellSpec[]): string[] {
+  const moot = sharedFolderWarnings(cells);
+  return notes.filter((text) => !moot.includes(text));
+}
+
 /** Lists the distinct notes for these cells. A note that applies to only some cells says how many are affected. */
 export function cellNotes(cells: readonly CellSpec[], ofContainers = containerNotes): string[] {
   const counts = new Map<string, number>();

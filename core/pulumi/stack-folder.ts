@@ -1,6 +1,6 @@
 // The Pulumi project in which the CLI runs a stack: a folder in our state folder.
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { nameRule } from "../config/fields/name";
 import { helperVariables } from "../engine/helper-command";
@@ -15,6 +15,7 @@ import { withoutPassword } from "./backend-url";
 import { project, type StackState } from "./state";
 import { environment } from "../engine/own-environment";
 import { namesIn } from "../system/try-read";
+import { machineFile, selectedMachine } from "../engine/remote/selection";
 
 /** A stack of a user's own Pulumi project. */
 export interface ProgramStack {
@@ -51,7 +52,22 @@ export function prepareStackFolder(name: string, state: StackState | undefined):
   const file = path.join(folder, `Pulumi.${name}.yaml`);
   if (state === undefined) rmSync(file, { force: true });
   else if (!existsSync(file) || readFileSync(file, "utf8") !== text) replaceFile(file, text);
+  linkToEngine(folder);
   return folder;
+}
+
+/**
+ * The engine's address in the stack of a cluster on another machine. The state stores it, and each login has another
+ * socket. So this names a link in the stack's folder, which is where Pulumi runs its providers.
+ */
+export const linkedEngine = "unix://engine.sock";
+
+function linkToEngine(folder: string): void {
+  const machine = selectedMachine();
+  if (machine === undefined) return;
+  const link = path.join(folder, linkedEngine.replace("unix://", ""));
+  rmSync(link, { force: true });
+  symlinkSync(machineFile(machine, "engine"), link);
 }
 
 function withProject(folder: string): string {

@@ -1,13 +1,16 @@
 import { getServers } from "node:dns";
 import { isIPv4 } from "node:net";
 import type { UsedRange } from "../plan/subnet-choice";
-import { tryReadText } from "./try-read";
+import { tryReadJson, tryReadText } from "./try-read";
+import { machineFile, selectedMachine } from "../engine/remote/selection";
 
 /**
- * Lists this machine's IPv4 routes (from all routing tables) and the addresses of its name servers. A cluster's
+ * Lists the IPv4 routes (from all routing tables) and the name servers of this machine, or of the selected one. A cluster's
  * subnet must not overlap any of them.
  */
 export function machineRanges(): UsedRange[] {
+  const machine = selectedMachine();
+  if (machine !== undefined) return (tryReadJson(machineFile(machine, "ranges")) ?? []) as UsedRange[];
   const servers = getServers().filter((address) => isIPv4(address));
   return [
     ...routesOf(routingTables()),

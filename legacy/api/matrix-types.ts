@@ -5,7 +5,7 @@ import type { CellSpec, MatrixSpec } from "../../core/config/spec";
 import type { ExpectedOutcome } from "../../automation/observation/claims/outcome/claim";
 import type { Footprint } from "../../automation/observation/claims/outcome/footprint";
 import type { Launch } from "../../automation/observation/claims/outcome/launches";
-import type { ReleasedEvent, RunEvent } from "../../automation/runs/events";
+import { lostLine, type ReleasedEvent, type RunEvent } from "../../automation/runs/events";
 import type { RunCell } from "../../automation/runs/planned-cells";
 
 /** Counts of tasks at the end of a test, by their name without its numbers and ids. */
@@ -57,6 +57,7 @@ export function asReleasedMatrix(matrix: MatrixSpec): ReleasedMatrix {
 /** Programs get one final result for each cell, and no early verdict. */
 export function asReleased(event: RunEvent): ReleasedEvent | undefined {
   if (event.kind === "judged") return undefined;
+  if (event.kind === "lost") return { kind: "note", text: lostLine(event) };
   if (event.kind !== "baseline") return event;
   const { text, cell, isOver = false } = event;
   return { kind: "images", text, ...(cell === undefined ? {} : { rehearsal: { cell, isOver } }) };

@@ -3,7 +3,7 @@ import { chmodSync, readFileSync } from "node:fs";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../core/images/debian-base";
 import { readDeployed } from "../../core/inventory/deployed";
-import { createTestContainer, removeTestContainer } from "../../automation/runs/test/test-container";
+import { createTestContainer } from "../../automation/runs/test/test-container";
 import { docker } from "../../core/engine/docker";
 import { Addresses } from "../../core/plan/subnet";
 import type { ClusterPlan } from "../../core/plan/types";
@@ -44,9 +44,7 @@ describe("a local cluster with Mesos-DNS on 1.11.0, seen from inside", () => {
       { ...container, env: {}, secret: [], mounts: [] },
       new AbortController().signal,
     );
-    const printed = await docker(["start", "--attach", made.name]).finally(() =>
-      removeTestContainer(made.name),
-    );
+    const printed = await docker(["start", "--attach", made.name]).finally(() => made.remove());
     return printed.trim().split("\n");
   };
 

@@ -43,6 +43,12 @@ const agents = new Option("--agents <n>", "without a file: how many agents (defa
 
 /** Adds the commands that manage clusters. */
 export function addClusterCommands(root: Command, act: Act): void {
+  /** Like `act`, for a command on a cluster that a run may have left on another machine. */
+  const actOn = (name: string, work: Parameters<Act>[0]): ReturnType<Act> =>
+    act(async (i) => {
+      const { onMachineOf } = await import("../../../core/hosts/machines/of-cluster.js");
+      return onMachineOf(checkedName(name), () => work(i));
+    });
   root
     .command("preview")
     .description(
@@ -128,7 +134,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--file <file>", "the cluster's file (default: the one used by the last up)")
     .option("--yes", "do it even if that is dangerous")
     .action((name: string, options: UpgradeCommandOptions) =>
-      act(async (i) => (await import("./upgrade.js")).upgradeCommand(checkedName(name), options, i)),
+      actOn(name, async (i) => (await import("./upgrade.js")).upgradeCommand(checkedName(name), options, i)),
     );
   root
     .command("forget-host")
@@ -173,7 +179,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--open", "start a browser that reaches the cluster's pages; BROWSER chooses which")
     .action((name: string, command: string[], { open = false }: { open?: boolean }, connect: Command) => {
       if (open && command.length > 0) connect.error("error: give either --open or a command, not both");
-      return act(async (i) =>
+      return actOn(name, async (i) =>
         (await import("./connect.js")).connectCommand(checkedName(name), { command, open }, i),
       );
     });
@@ -183,7 +189,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .argument("<name>", "name of the cluster")
     .addOption(json)
     .action((name: string, options: { json?: boolean }) =>
-      act(async () => (await import("./env.js")).envCommand(checkedName(name), options)),
+      actOn(name, async () => (await import("./env.js")).envCommand(checkedName(name), options)),
     );
   root
     .command("logs")
@@ -195,7 +201,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--since <time>", "only newer lines: 10m (ten minutes), or 2026-01-31T12:00:00Z", since)
     .addOption(json)
     .action((name: string, node: string | undefined, options: LogsCommandOptions) =>
-      act(async (i) => (await import("./logs.js")).logsCommand(checkedName(name), node, options, i)),
+      actOn(name, async (i) => (await import("./logs.js")).logsCommand(checkedName(name), node, options, i)),
     );
   root
     .command("status")
@@ -204,7 +210,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--task", "also run a tiny task on every agent, in a framework that is removed afterwards")
     .addOption(json)
     .action((name: string, options: StatusCommandOptions) =>
-      act(async (i) => (await import("./status.js")).statusCommand(checkedName(name), options, i)),
+      actOn(name, async (i) => (await import("./status.js")).statusCommand(checkedName(name), options, i)),
     );
   root
     .command("wait")
@@ -217,7 +223,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     )
     .addOption(json)
     .action((name: string, options: { timeout?: number; json?: boolean }) =>
-      act(async (i) => (await import("./status.js")).waitCommand(checkedName(name), options, i)),
+      actOn(name, async (i) => (await import("./status.js")).waitCommand(checkedName(name), options, i)),
     );
   root
     .command("kill")
@@ -229,7 +235,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--when-task-runs", "first wait until a task runs; during a test, one that it started")
     .addOption(json)
     .action((name: string, node: string, options: KillCommandOptions) =>
-      act(async (i) => (await import("./kill.js")).killCommand(checkedName(name), node, options, i)),
+      actOn(name, async (i) => (await import("./kill.js")).killCommand(checkedName(name), node, options, i)),
     );
   root
     .command("drill")
@@ -251,7 +257,9 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--strict", "fail if a claim could not be checked")
     .addOption(json)
     .action((name: string, drill: string, options: DrillCommandOptions) =>
-      act(async (i) => (await import("./drill.js")).drillCommand(checkedName(name), drill, options, i)),
+      actOn(name, async (i) =>
+        (await import("./drill.js")).drillCommand(checkedName(name), drill, options, i),
+      ),
     );
   root
     .command("start")
@@ -260,7 +268,9 @@ export function addClusterCommands(root: Command, act: Act): void {
     .argument("[node]", "a node such as agent-1 (default: all that are down)")
     .addOption(json)
     .action((name: string, node: string | undefined, options: { json?: boolean }) =>
-      act(async (i) => (await import("./start.js")).startCommand(checkedName(name), node, options, i)),
+      actOn(name, async (i) =>
+        (await import("./start.js")).startCommand(checkedName(name), node, options, i),
+      ),
     );
   root
     .command("extend")
@@ -269,7 +279,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .requiredOption("--ttl <time>", "how long, such as 90m or 8h", ttl)
     .addOption(json)
     .action((name: string, options: { ttl: number; json?: boolean }) =>
-      act(async () => (await import("./extend.js")).extendCommand(checkedName(name), options)),
+      actOn(name, async () => (await import("./extend.js")).extendCommand(checkedName(name), options)),
     );
   root
     .command("gc")

@@ -26,7 +26,7 @@ export async function lsCommand(options: { json?: boolean }): Promise<number> {
       `${cluster.running ?? "?"}/${cluster.containers}`,
       cluster.created === "" ? "-" : span(now - Date.parse(cluster.created)),
       expiry(cluster, now),
-      cluster.target,
+      cluster.machine ?? cluster.target,
       state(cluster),
     ]),
   ];

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { noteLine, refusedCell, reviewCluster } from "../../../core/config/compatibility/review";
 import { loadAnyFile } from "../../../core/config/load";
-import type { ClusterSpec, MatrixSpec, TestSpec } from "../../../core/config/spec";
+import type { ClusterSpec, MatrixSpec, TargetSpec, TestSpec } from "../../../core/config/spec";
 import { count, printableLines } from "../../../core/base/text";
 import { withKeys } from "../../../core/config/compose/overrides";
 import { isMapping, nonEmpty } from "../../../core/base/json";
@@ -9,21 +9,35 @@ import { yamlLines } from "../../../core/config/yaml/flow-text";
 import { answer, print, warn } from "../messages";
 import { checkCertificates } from "../../../core/system/certificates";
 import { readContents } from "../../../core/system/secrets";
-import { buildNotes, clusterNotes, matrixNotes, notesOfCell } from "../../../core/plan/notes";
+import {
+  buildNotes,
+  clusterNotes,
+  matrixNotes,
+  notesOfCell,
+  withoutSharedFolders,
+} from "../../../core/plan/notes";
 import { type Content, contentsOf, secretVariables } from "../../../core/plan/contents";
 import { sum } from "../../../core/base/collections";
 import * as path from "node:path";
 import { PreconditionError } from "../../../core/base/errors";
 import { imageSources } from "../../../core/images/resolve";
 import { hasFiles, pathOf } from "../../../core/images/sources/user-image";
+import { machinesOf, parseOnOption, runOnNotes } from "../../../core/config/targets/run-on";
+import { setByUser, tunnelsOnlyError } from "../../../core/checks/libmesos";
+import { ConfigError } from "../../../core/config/problems/problem";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with
  * 2 if there are problems, or if the compatibility rules reject every cell. It starts nothing, and contacts
  * neither Docker nor a registry.
  */
-export function checkCommand(file: string, options: { readonly json?: boolean }): number {
+export function checkCommand(
+  file: string,
+  options: { readonly json?: boolean; readonly on?: string },
+): number {
   const found = loadAnyFile(file);
+  const placeNotes =
+    found.kind === "Matrix" ? checkPlace(found.matrix, parseOnOption(options.on)) : undefined;
   // Also read the files that Mesos flags refer to, because `up` and `run` would fail if one were unreadable.
   const clusters =
     found.kind === "Cluster" ? [found.cluster] : found.matrix.cells.map((cell) => cell.cluster);
@@ -43,7 +57,7 @@ export function checkCommand(file: string, options: { readonly json?: boolean })
   const [value, lines] =
     found.kind === "Cluster"
       ? [clusterJson(found.cluster), clusterLines(found.cluster)]
-      : [matrixJson(found.matrix), matrixLines(found.matrix)];
+      : [matrixJson(found.matrix), matrixLines(found.matrix, placeNotes)];
   const containers = addressFixes(clusters);
   answer(options, { ...value, ...nonEmpty({ containers }) }, `${printableLines(lines.join("\n"))}\n`);
   if (options.json !== true && Object.keys(containers).length > 0) {
@@ -54,6 +68,25 @@ export function checkCommand(file: string, options: { readonly json?: boolean })
     process.stdout.write(`${yamlLines(containers, "    ").join("\n")}\n`);
   }
   return found.kind === "Matrix" && found.matrix.cells.every(({ refused }) => refused.length > 0) ? 2 : 0;
+}
+
+/**
+ * Checks that a matrix can run where it is meant to.
+ * @returns the notes about the machines of `runOn`, or undefined if it has none
+ * @throws ConfigError
+ */
+function checkPlace(matrix: MatrixSpec, on: TargetSpec | undefined): string[] | undefined {
+  const { name, cells, test } = matrix;
+  const runOn = machinesOf(matrix, on);
+  if (runOn !== undefined) return runOnNotes(matrix);
+  const spread = cells.find(
+    ({ cluster }) => cluster.libmesos !== undefined && cluster.target.kind !== "local",
+  );
+  const hasAddress = setByUser({ ...(test.image === undefined && process.env), ...test.env }).address;
+  if (spread === undefined || hasAddress || test.service !== undefined) return undefined;
+  const [message = "", ...remedy] = tunnelsOnlyError(spread.cluster.target.kind).message.split("\n");
+  const place = { file: name, line: 0, column: 0 };
+  throw new ConfigError([{ place, path: "cluster.libmesos", message, cure: remedy.join("; ") }]);
 }
 
 /** Combines the entries that the cells need. Those for TLS or for hosts come last, because they work in every cell. */
@@ -78,14 +111,17 @@ function clusterLines(cluster: ClusterSpec): string[] {
   return [`cluster ${cluster.name}: ${parts.join(", ")}`, ...clusterNotes(cluster)];
 }
 
-function matrixLines(matrix: MatrixSpec): string[] {
+/** @param placeNotes undefined unless the cells run on the machines of `runOn` */
+function matrixLines(matrix: MatrixSpec, placeNotes: readonly string[] | undefined): string[] {
   const { name, cells } = matrix;
   const refused = cells.filter((cell) => cell.refused.length > 0);
   return [
     `${name === "matrix" ? name : `matrix ${name}`}: ${count(cells.length, "cell")}${refused.length === 0 ? "" : `, ${refused.length} of them refused`}`,
     ...cells.filter((cell) => cell.refused.length === 0).map((cell) => `  ${cell.displayName}`),
     ...refused.map((cell) => refusedCell(cell.displayName, cell.refused.map(noteLine))),
-    ...matrixNotes(matrix),
+    ...(placeNotes === undefined
+      ? matrixNotes(matrix)
+      : [...withoutSharedFolders(matrixNotes(matrix), cells), ...placeNotes]),
   ];
 }
 

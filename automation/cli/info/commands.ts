@@ -1,5 +1,5 @@
 import { Argument, type Command, Option } from "commander";
-import { type Act, collect, json, schemaNames } from "../options";
+import { type Act, collect, json, on, schemaNames } from "../options";
 import { completion, shells, type Shell } from "./completion";
 import type { InitCommandOptions } from "./init";
 import type { SchemaName } from "./schema";
@@ -15,8 +15,9 @@ export function addInfoCommands(root: Command, act: Act): void {
     .command("check")
     .description("show every error in a file, or what it describes; nothing is started")
     .argument("<file>", "matrix file, cluster file or Pulumi.<stack>.yaml")
+    .addOption(on)
     .addOption(json)
-    .action((file: string, options: Json) =>
+    .action((file: string, options: Json & { on?: string }) =>
       act(async () => (await import("./check.js")).checkCommand(file, options)),
     );
   root

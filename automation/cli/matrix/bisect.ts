@@ -12,10 +12,12 @@ import { answer, say, warn } from "../messages";
 import { widthOf } from "../../terminal/wrap";
 import { warmNote } from "./next-steps";
 import { runWithProgress } from "../../terminal/run-with-progress";
+import { parseOnOption } from "../../../core/config/targets/run-on";
 
 export interface BisectCommandOptions extends ViewOptions {
   readonly good: string;
   readonly bad: string;
+  readonly on?: string;
   readonly only?: readonly string[];
   readonly retry: number;
   readonly reuse?: boolean;
@@ -37,6 +39,7 @@ export async function bisectCommand(
   const { good, bad, only, retry, fresh, reuse = false, idleTimeout } = options;
   const isOwn = ({ matrix }: RunReport): boolean => [name, searchName(name)].includes(matrix);
   const cells: CellResult[] = [];
+  const runOn = parseOnOption(options.on);
   const cloudPools = new CloudPools();
   const left: string[] = [];
   const result = await bisect(readConfigText(file), file, {
@@ -49,7 +52,7 @@ export async function bisectCommand(
     run: async (matrix) => {
       const report = await runWithProgress(
         matrix,
-        { retries: retry, out, reuse, idleTimeout, earlier: cells, cloudPools },
+        { retries: retry, out, reuse, idleTimeout, earlier: cells, cloudPools, runOn },
         options,
         interruption,
       );

@@ -7,6 +7,7 @@ import {
   countOption,
   durationOption,
   json,
+  on,
   positive,
   refresh,
   reportFormats,
@@ -43,9 +44,10 @@ export function addMatrixCommands(root: Command, act: Act): void {
     .command("run")
     .description("create a cluster for each cell of a matrix, run the test against it, and remove it again")
     .argument("<file>", "matrix file")
+    .addOption(on)
     .option(
       "--concurrency <n>",
-      "how many tests run at once; auto: one for each processor; fewer if memory is short",
+      "how many tests run at once; auto: one for each processor of the machines; fewer if memory is short",
       concurrency,
       "auto" as const,
     )
@@ -90,7 +92,7 @@ export function addMatrixCommands(root: Command, act: Act): void {
       "--strict",
       "a cell that is flaky, untested, unverified, refused by a rule or has failed test cases makes the run fail",
     )
-    .option("--dry-run", "show which cells would run, in which order; nothing is started")
+    .option("--dry-run", "show which cells would run, where and in which order; nothing is started")
     .addOption(out)
     .addOption(json)
     .action((file: string, options: RunCommandOptions) =>
@@ -107,6 +109,7 @@ export function addMatrixCommands(root: Command, act: Act): void {
     .requiredOption("--good <version>", "a version on which the test passes, older or newer than the other")
     .requiredOption("--bad <version>", "one on which it fails; the search is between the two")
     .option("--only <cells>", "which value of the other axes, such as 'timings=fast'", collect)
+    .addOption(on)
     .addOption(retry)
     .addOption(reuse)
     .addOption(idleTimeout)

@@ -14,6 +14,7 @@ import { currentCommandLine } from "../typed";
 import { plural } from "../../../core/base/text";
 
 interface FinishedRun extends Pick<RunnerOptions, "keep"> {
+  readonly on?: string;
   readonly file: string;
   /** The cells of the run that `--rerun` selected from. */
   readonly earlier?: readonly CellResult[];
@@ -29,7 +30,7 @@ export function suggestedCommand(
   run: FinishedRun,
   given = process.argv.slice(2),
 ): string[] {
-  const { file, earlier = [], rerun, keep, shard, out } = run;
+  const { file, earlier = [], rerun, keep, shard, out, on } = run;
   const failed = cells.filter(({ verdict }) => verdict === "failed" || verdict === "not-ready");
   // The summary already ends with the command that confirms a lead.
   if (failed.length === 0 || cells.some(hasLead)) return [];
@@ -47,7 +48,7 @@ export function suggestedCommand(
   const isConfounded = failed.some(({ confounders }) => confounders !== undefined);
   return [
     ...compareStep(cells, earlier, run),
-    ...(failed.every(namesRelease) || isConfounded ? [] : bisectStep(file, cells, out)),
+    ...(failed.every(namesRelease) || isConfounded ? [] : bisectStep(file, cells, out, on)),
     ...(isExplained ? [...repeat, ...inspect] : [...inspect, ...repeat]),
   ].slice(0, 1);
 }
@@ -75,6 +76,7 @@ export function bisectStep(
   file: string,
   cells: readonly Pick<CellResult, "coordinates" | "verdict" | "untested" | "unverified">[],
   out = defaultOut,
+  on?: string,
 ): string[] {
   if (cells.some(({ coordinates }) => Object.keys(coordinates).join() !== "mesos")) return [];
   const names = cells.flatMap(({ coordinates }) => coordinates.mesos ?? []);
@@ -93,7 +95,11 @@ export function bisectStep(
   const [older = "", newer = ""] = pair.map(({ mesos }) => mesos);
   if (seriesBetween(older, newer, names).length <= 2) return [];
   const ends = pair.flatMap(({ verdict, mesos }) => [verdict === "passed" ? "--good" : "--bad", mesos]);
-  const words = [...ends, ...(out === defaultOut ? [] : ["--out", out])];
+  const words = [
+    ...ends,
+    ...(on === undefined ? [] : ["--on", on]),
+    ...(out === defaultOut ? [] : ["--out", out]),
+  ];
   return [
     `to find the version that changed the result: ${currentCommandLine("bisect", words, ["bisect", file])}`,
   ];

@@ -13,10 +13,12 @@ import { answer, say, warn } from "../messages";
 import { confirmCommand, suggestedCommand, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "../../terminal/run-with-progress";
+import { parseOnOption } from "../../../core/config/targets/run-on";
 
 export interface RunCommandOptions extends ViewOptions {
   readonly concurrency: number | "auto";
   readonly lookAhead: RunnerOptions["lookAhead"];
+  readonly on?: string;
   readonly only?: readonly string[];
   readonly rerun?: "failed";
   readonly previous?: string;
@@ -52,6 +54,7 @@ export async function runCommand(
       ...(options.shard === undefined ? {} : { shard: options.shard }),
     },
     ...(options.timings === undefined ? {} : { timings: timingsOf(readResults(options.timings)) }),
+    runOn: parseOnOption(options.on),
     concurrency: options.concurrency,
     lookAhead: options.lookAhead,
     retries: options.retry,
@@ -65,7 +68,7 @@ export async function runCommand(
     out,
   };
   if (options.dryRun === true) {
-    const scheme = plannedRun(matrix, work);
+    const scheme = await plannedRun(matrix, { ...work, signal: interruption.signal });
     answer(options, scheme, plannedRunText(scheme));
     return 0;
   }

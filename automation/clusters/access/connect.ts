@@ -12,6 +12,8 @@ import { withoutLeader } from "../../../core/checks/stopped-nodes";
 import type { TunnelOpener } from "../../../core/engine/tunnel-opener";
 import { serviceAddress, zookeeperUrlAt } from "../../../core/plan/cluster";
 import { zookeeperPathIn } from "../../../core/plan/node-settings";
+import { MachineDialer } from "../../../core/engine/remote/dialer";
+import { selectedMachine } from "../../../core/engine/remote/selection";
 
 /** A cluster's endpoints as seen from this process. */
 export interface Reached {
@@ -32,7 +34,7 @@ export interface ReachOptions {
 
 /**
  * Finds a cluster's endpoints and runs `work` with them. If this process cannot reach the cluster directly,
- * tunnels stay open until `work` is done: over ssh for remote hosts, or through a relay container for the
+ * tunnels stay open until `work` is done: over ssh for other machines, or through a relay container for the
  * local engine.
  */
 export async function reachCluster<T>(
@@ -58,18 +60,31 @@ export async function reachCluster<T>(
     };
     return withLinks(remote, overLinks, signal);
   }
-  const image = own.unrouted === true ? await relayImageFor(own, signal) : undefined;
-  if (image === undefined || plan.network === undefined) return work({ endpoints: own, own });
-  // An engine that needs a long `readyTimeout` is just as slow to start the relay.
-  const seconds = Math.max(startSeconds, plan.readiness.timeoutSeconds);
-  const network = { ...plan.network, cluster: plan.cluster };
-  const tunnels = new RelayTunnels(await Relay.open(network, image, seconds, signal));
+  const machine = selectedMachine();
+  const dialer = machine === undefined ? await relayInto(plan, own, signal) : new MachineDialer(machine);
+  if (dialer === undefined) return work({ endpoints: own, own });
+  const tunnels = new RelayTunnels(dialer);
   try {
-    const lost = tunnels.relay.ended.then(() => "the relay");
-    return await workThrough(await throughTunnels(plan, own, () => tunnels), lost);
+    const lost = dialer.ended.then(() => machine?.name ?? "the relay");
+    const endpoints = await throughTunnels(plan, own, () => tunnels);
+    // The network's gateway is the other machine, and not this one.
+    return await workThrough(machine === undefined ? endpoints : { ...endpoints, hostIp: "" }, lost);
   } finally {
     await tunnels.close();
   }
+}
+
+/** Starts a relay if this process cannot reach a local cluster directly. */
+async function relayInto(
+  plan: ClusterPlan,
+  own: Endpoints,
+  signal: AbortSignal | undefined,
+): Promise<Relay | undefined> {
+  const image = own.unrouted === true ? await relayImageFor(own, signal) : undefined;
+  if (image === undefined || plan.network === undefined) return undefined;
+  // An engine that needs a long `readyTimeout` is just as slow to start the relay.
+  const seconds = Math.max(startSeconds, plan.readiness.timeoutSeconds);
+  return Relay.open({ ...plan.network, cluster: plan.cluster }, image, seconds, signal);
 }
 
 /** Finds a cluster's endpoints without opening tunnels. Throws unless exactly one master is the leader. */

@@ -10,6 +10,7 @@ import { leadingMarathon } from "../../../core/readiness/marathon";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import { observe } from "../../../core/readiness/observe";
 import { containerEndpoints, type ContainerEndpoints } from "./container-endpoints";
+import { selectedMachine } from "../../../core/engine/remote/selection";
 
 /** The addresses of one master or agent. */
 export interface NodeEndpoint {
@@ -140,7 +141,8 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
   const unrouted = { ...endpoints, connectCommand, unrouted: true as const };
   // Check whether the published ports work. Docker Desktop forwards them to this machine, but they are
   // unreachable from a CI job's container.
-  return (await isMaster(leader, endpoints.leader)) ? unrouted : republished(unrouted, () => undefined);
+  const arePublishedHere = selectedMachine() === undefined && (await isMaster(leader, endpoints.leader));
+  return arePublishedHere ? unrouted : republished(unrouted, () => undefined);
 }
 
 /** Returns the URL at which this machine reaches a node or a service. */

@@ -68,6 +68,8 @@ import {
   type RemovalStep,
   removesAll,
 } from "./plan-removal";
+import { type ConnectedMachine, onMachine } from "../../../core/engine/remote/selection";
+import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
 
 export interface RemoveOptions extends Pick<RemovalRequest, "identity" | "isTemporary" | "forget"> {
   /** Whether to also remove the user's containers that are attached to the cluster's network. */
@@ -110,7 +112,21 @@ export interface DownOutcome extends Pick<Removal, "left"> {
  * @param inWorker runs `removeCluster` in another process, where Ctrl-C cannot interrupt Pulumi
  * @throws PreconditionError if the removal is refused
  */
-export async function down(
+export function down(
+  name: string,
+  options: DownOptions,
+  inWorker: (options: RemoveOptions) => Promise<Removal>,
+): Promise<DownOutcome> {
+  const remove = (): Promise<DownOutcome> => downOnEngine(name, options, inWorker);
+  return onMachineOf(name, remove).catch((error: unknown) => {
+    // The cluster is then out of the selected engine's reach, and is given up.
+    if (error instanceof UnreachableMachineError && options.forgetHosts?.includes(localHost) === true)
+      return remove();
+    throw error;
+  });
+}
+
+async function downOnEngine(
   name: string,
   options: DownOptions,
   inWorker: (options: RemoveOptions) => Promise<Removal>,
@@ -423,13 +439,34 @@ function forgetClusterName(name: string): void {
 /** Deletes the stacks and records of the clusters that ran on a deleted machine pool. */
 async function forgetGuests(pool: string): Promise<string[]> {
   const left: string[] = [];
-  for (const name of stackNames().filter((guest) => readRecord(guest)?.hostsFrom === pool)) {
-    endLeftoverProcesses(name);
-    const found = await findStackOf(name, { backend: readRecord(name)?.backend });
-    if (found.kind === "read" && found.record !== undefined)
-      await forgetCluster(name, found).catch((error: unknown) =>
-        left.push(`the stack ${name} (${failureMessage(error)})`),
-      );
-  }
+  for (const name of stackNames().filter((guest) => readRecord(guest)?.hostsFrom === pool))
+    left.push(...(await forgetLostCluster(name)));
   return left;
+}
+
+/**
+ * Deletes the stack and the record of a cluster whose machine is gone.
+ * @returns a description of what could not be deleted
+ */
+export async function forgetLostCluster(name: string): Promise<string[]> {
+  endLeftoverProcesses(name);
+  const found = await findStackOf(name, { backend: readRecord(name)?.backend });
+  if (found.kind !== "read") return [];
+  try {
+    if (found.record === undefined) forgetHere(name);
+    else await forgetCluster(name, found);
+    removeStaleHolds(name);
+    return [];
+  } catch (error) {
+    return [`the stack ${name} (${failureMessage(error)})`];
+  }
+}
+
+/** Removes a run's forgotten clusters from a machine that has come back. Returns whether nothing is left. */
+export async function removeForgottenClusters(
+  names: readonly string[],
+  machine: ConnectedMachine,
+): Promise<boolean> {
+  const left = await onMachine(machine, () => Promise.all(names.map((name) => removeLeftovers(name))));
+  return left.flat().length === 0;
 }

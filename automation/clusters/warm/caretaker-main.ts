@@ -11,6 +11,7 @@ import { dueMaintenance, secondsUntilCheck } from "./policy";
 import { removeWarm } from "./remove-warm";
 import { resetCluster } from "./reset";
 import { caretakerSlot } from "./slots";
+import { onMachineOf } from "../../../core/hosts/machines/of-cluster";
 
 const retryMilliseconds = 250;
 
@@ -51,19 +52,14 @@ function pendingMaintenance(name: string): ReturnType<typeof dueMaintenance> {
 async function runDueMaintenance(name: string): Promise<void> {
   const chore = pendingMaintenance(name);
   if (chore === undefined || holdersOf(name).length > 0) return;
-  const slot = caretakerSlot();
+  const slot = caretakerSlot(readWarm(name)?.machine);
   if (slot === undefined) return;
   try {
     using _hold = holdCluster(name, chore, { work: "in the background" });
     // Check again that the reset or removal is still due, because a run may have used the cluster before this
     // process held it.
     if (pendingMaintenance(name) !== chore) return;
-    if (chore === "reset") {
-      await resetCluster(name, { onProgress: () => undefined, signsAtOnce: true });
-      return;
-    }
-    const left = await removeWarm(name);
-    if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
+    await onMachineOf(name, () => maintain(name, chore));
   } catch (error) {
     if (error instanceof ClusterHeldError) return;
     const record = readWarm(name);
@@ -72,6 +68,15 @@ async function runDueMaintenance(name: string): Promise<void> {
   } finally {
     slot.release();
   }
+}
+
+async function maintain(name: string, chore: "reset" | "removal"): Promise<void> {
+  if (chore === "reset") {
+    await resetCluster(name, { onProgress: () => undefined, signsAtOnce: true });
+    return;
+  }
+  const left = await removeWarm(name);
+  if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
 }
 
 void main(process.argv[2] ?? "");

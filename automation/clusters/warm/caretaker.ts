@@ -13,11 +13,12 @@ import { warmFolder } from "../../../core/system/paths";
  * Starts the warm cluster's caretaker (the background process that resets and removes it), unless one is
  * already running.
  */
-export function ensureCaretaker({ name, engine }: WarmRecord): void {
+export function ensureCaretaker({ name, engine, machine }: WarmRecord): void {
   if (lockHolderOf(caretakerLock(name)) !== undefined) return;
   const args = ["--max-semi-space-size=1", path.join(__dirname, "caretaker-main.js"), name];
   // Pin the engine's address, because the user may switch Docker contexts while the background process waits.
-  const pinned = { DOCKER_HOST: engine, DOCKER_CONTEXT: undefined };
+  // It logs in to another machine itself, because this process's login may end first.
+  const pinned = { DOCKER_HOST: machine === undefined ? engine : undefined, DOCKER_CONTEXT: undefined };
   // If a cell's test borrowed the cluster, keep the caretaker from being killed with that test's leftover processes.
   const env = { ...pinned, [workerVariable]: undefined };
   startProgram(process.execPath, args, { env, detached: true, stdio: "ignore" }).child.unref();

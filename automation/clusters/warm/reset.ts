@@ -1,5 +1,5 @@
 import { runsOnPodman } from "../../../core/engine/podman";
-import { LABEL } from "../../../core/plan/labels";
+import { copyRole, LABEL } from "../../../core/plan/labels";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { proveReady } from "../../../core/readiness/prove";
 import { detachOthers } from "../removal/attached";
@@ -100,7 +100,13 @@ async function removeUsed(
 ): Promise<string[]> {
   const { cluster } = plan;
   const removeExcept = async (spared: string[], listed: readonly ClusterObject[]): Promise<string[]> => {
-    const left = await removeLeftovers(cluster, undefined, { keepNetwork: true, spared, listed });
+    // On another machine, these stand for the user's mounted folders, which a reset leaves alone.
+    const copies = listed.filter(({ labels }) => labels[LABEL.role] === copyRole).map(({ name }) => name);
+    const left = await removeLeftovers(cluster, undefined, {
+      keepNetwork: true,
+      spared: [...spared, ...copies],
+      listed,
+    });
     if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
     return spared;
   };

@@ -1,16 +1,18 @@
-// Lock files that limit how much work the warm clusters of this machine do at once.
+// Lock files that limit how much work the warm clusters of one machine do at once.
 import * as os from "node:os";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { freeLock, type Lock } from "../../../core/system/lock-file";
 import { warmFolder } from "../../../core/system/paths";
+import { lastingAddress, type RemoteMachine, selectedMachine } from "../../../core/engine/remote/selection";
+import { shortDigest } from "../../../core/base/short-digest";
 
 /**
  * Takes one of the slots that all caretakers share. There is one per processor, so that a large matrix does not overload
  * the machine.
  */
-export function caretakerSlot(): Lock | undefined {
-  return freeSlot("slot", os.availableParallelism(), "caretaker");
+export function caretakerSlot(machine?: RemoteMachine): Lock | undefined {
+  return freeSlot(`slot${suffixOf(machine)}`, os.availableParallelism(), "caretaker");
 }
 
 /**
@@ -25,14 +27,18 @@ export async function turnToReset(
   const deadline = performance.now() + longestWait;
   for (;;) {
     signal?.throwIfAborted();
-    const turn = freeSlot("turn", Math.ceil(processors / 2), "reset");
+    const turn = freeSlot(`turn${suffixOf(selectedMachine())}`, Math.ceil(processors / 2), "reset");
     if (turn !== undefined || performance.now() >= deadline)
       return { [Symbol.dispose]: () => turn?.release() };
     await pause(50);
   }
 }
 
-function freeSlot(kind: "slot" | "turn", count: number, work: string): Lock | undefined {
+function suffixOf(machine: RemoteMachine | undefined): string {
+  return machine === undefined ? "" : `-${shortDigest(lastingAddress(machine))}`;
+}
+
+function freeSlot(kind: string, count: number, work: string): Lock | undefined {
   for (let n = 1; n <= count; n++) {
     const slot = freeLock(path.join(warmFolder(), `${n}.${kind}`), work);
     if (slot !== undefined) return slot;

@@ -1,6 +1,5 @@
 import { errorMessage } from "../../../core/base/errors";
 import type { CellSpec, TestSpec } from "../../../core/config/spec";
-import { clientAddress } from "../../../core/engine/docker-address";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { overlaps } from "../../../core/plan/subnet-choice";
 import type { UpProgress } from "../update/prove-again";
@@ -14,6 +13,7 @@ import {
   changeWarm,
   forgetWarm,
   readWarm,
+  warmEngine,
   warmStatus,
   writeWarm,
   type WarmRecord,
@@ -33,6 +33,7 @@ import { removeWarm } from "./remove-warm";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 import { watchZookeeper } from "./zookeeper-watch";
 import { sum } from "../../../core/base/collections";
+import { machineToRecord } from "../../../core/engine/remote/selection";
 
 /** Cells with the same `family` share their warm clusters. */
 type WarmCell = CellSpec & { readonly family?: string };
@@ -80,7 +81,7 @@ export class WarmClusters {
   #creating: Promise<unknown> = Promise.resolve();
 
   static async open(options: WarmOptions): Promise<WarmClusters> {
-    const clusters = new WarmClusters(options, await clientAddress());
+    const clusters = new WarmClusters(options, await warmEngine());
     // Make sure that every warm cluster has a background process. It may have died, for example in a reboot.
     clusters.#all().forEach(ensureCaretaker);
     return clusters;
@@ -200,7 +201,7 @@ export class WarmClusters {
     const hold = holdCluster(name, "test");
     const record: WarmRecord = {
       ...{ schema: 1, name, engine: this.engine, folder: this.#folder, matrix, cell: displayName },
-      ...{ memory: containerMemory(cluster), state: "in-use" },
+      ...{ machine: machineToRecord(), memory: containerMemory(cluster), state: "in-use" },
       ...{ lastUsed: now.toISOString(), idleUntil: after(now, idleTimeout) },
     };
     writeWarm(record);

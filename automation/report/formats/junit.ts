@@ -67,6 +67,11 @@ export function junitReport(report: RunReport): string {
     run: report.run,
     summary: headline(report),
     remarks: joinRemedy(remarks(report).join("\n")),
+    ...Object.fromEntries(
+      cells.flatMap(({ displayName, machine }) =>
+        machine === undefined ? [] : [[`machine of ${displayName}`, machine] as const],
+      ),
+    ),
   };
   return markup`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="mesos-matrix" tests="${all(tests, ({ cases }) => cases.length)}" failures="${all(failures, (own) => counted(own, "failed"))}" errors="${all(errors, (own) => counted(own, "error"))}" time="${time}">

@@ -11,7 +11,7 @@ import {
   needsReason,
   overall,
   remarks,
-  reuseMark,
+  clusterMark,
   standingOf,
   testsLine,
   troubleHeading,
@@ -123,14 +123,14 @@ function listOf(cells: readonly CellResult[]): Table {
     cells.map((cell) => [
       ...axes.map((axis) => code(oneLine(cell.coordinates[axis] ?? "", longestName))),
       markedLabel(cell),
-      cell.started === null ? "" : duration(cell.seconds) + reuseMark(cell),
+      cell.started === null ? "" : duration(cell.seconds) + clusterMark(cell),
     ]),
   );
 }
 
 function inGrid(cell: CellResult): string {
   const { started, seconds } = cell;
-  return `${markedLabel(cell)}${started === null ? "" : ` ${duration(seconds)}${reuseMark(cell)}`}`;
+  return `${markedLabel(cell)}${started === null ? "" : ` ${duration(seconds)}${clusterMark(cell)}`}`;
 }
 
 function markedLabel(cell: CellResult): string {

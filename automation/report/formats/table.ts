@@ -22,7 +22,7 @@ import {
   needsReason,
   noFramework,
   noFrameworkNotes,
-  reuseMark,
+  clusterMark,
   standingOf,
   terminalRemarks,
 } from "../summary";
@@ -85,7 +85,7 @@ function entriesOf(cells: readonly CellResult[], columns: number): Entry[] {
   const width = (of: (cell: CellResult) => string): number => Math.max(0, ...cells.map((c) => of(c).length));
   const [names, verdicts] = [width(labelOf), width(standingOf)];
   const rowOf = (cell: CellResult, note: string): string => {
-    const time = `${cell.seconds.toFixed(1)} s`.padStart(8) + reuseMark(cell);
+    const time = `${cell.seconds.toFixed(1)} s`.padStart(8) + clusterMark(cell);
     return [labelOf(cell).padEnd(names), standingOf(cell).padEnd(verdicts), time, note].join("  ").trimEnd();
   };
   const fits = (cell: CellResult, note: string): boolean =>

@@ -2,7 +2,7 @@ import { addAbortListener } from "node:events";
 import type { Phase, Progress } from "../../worker/protocol";
 import { hideInProgress } from "../hide-secrets";
 import type { CellStage } from "../scheduling/next-step";
-import type { PreparedRun } from "../prepare-run";
+import type { RunOnEngine } from "./context";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { Turn } from "../scheduling/schedule";
 
@@ -23,7 +23,7 @@ const stages: Readonly<Record<Phase, CellStage>> = {
 
 /** Passes an attempt's progress on to the scheduler and the run's observers. Its phase decides what may stop it. */
 export function followAttempt(
-  run: PreparedRun,
+  run: RunOnEngine,
   { displayName, overlap, source }: QueuedMatrixCell,
   turn: Turn,
 ): AttemptProgress {
@@ -55,7 +55,13 @@ export function followAttempt(
       }
       const shown = hideInProgress(news, run.filter);
       if (shown.warning === true) run.note(`${displayName}: ${shown.text}`);
-      else run.emit({ ...shown, kind: "phase", cell: displayName });
+      else
+        run.emit({
+          ...shown,
+          kind: "phase",
+          cell: displayName,
+          ...(run.machine && { machine: run.machine.name }),
+        });
     },
     [Symbol.dispose]: () => listeners.forEach((listener) => listener[Symbol.dispose]()),
   };

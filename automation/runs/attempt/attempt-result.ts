@@ -22,7 +22,7 @@ export interface Ended {
 }
 
 /** Returns an attempt's entry in the report. */
-export function resultOf({ cell, about, folder, timeline }: Attempt, ended: Ended): CellResult {
+export function resultOf({ run, cell, about, folder, timeline }: Attempt, ended: Ended): CellResult {
   const { outcome, checkout } = ended;
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
   const { test, drill } = outcome.facts;
@@ -37,7 +37,7 @@ export function resultOf({ cell, about, folder, timeline }: Attempt, ended: Ende
     exitCode,
     cause: evidence?.cause ?? null,
     kept: outcome.kept,
-    ...clusterFields(checkout),
+    ...clusterFields(run, checkout),
     attempts: [],
     ...times,
     events: mergeByTime(times.events, eventsOf(outcome)),
@@ -69,11 +69,16 @@ function whatWasTested(
   };
 }
 
-/** Names a warm or shared cluster, and says whether a warm one was reused. */
-export function clusterFields(checkout: Checkout | undefined): Pick<CellResult, "cluster" | "reused"> {
-  if (checkout === undefined) return {};
-  const cluster = checkout.change.after.spec.name;
-  return checkout.isShared === true ? { cluster } : { cluster, reused: checkout.leader !== undefined };
+/** Names a warm or shared cluster and the cell's machine, and says whether a warm cluster was reused. */
+export function clusterFields(
+  { machine }: Attempt["run"],
+  checkout: Checkout | undefined,
+): Pick<CellResult, "cluster" | "reused" | "machine"> {
+  return {
+    ...(checkout && { cluster: checkout.change.after.spec.name }),
+    ...(checkout && checkout.isShared !== true && { reused: checkout.leader !== undefined }),
+    ...(machine && { machine: machine.name }),
+  };
 }
 
 function eventsOf({ evidence, facts: { upgrade, drill } }: CellOutcome): CellEvent[] {

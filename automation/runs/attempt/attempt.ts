@@ -15,43 +15,81 @@ import { withSignalForwarding } from "../../worker/spawn";
 import { outcomeOf } from "../cell/judge";
 import { endFinishedDaemons } from "../finished-daemons";
 import { hideInResult } from "../hide-secrets";
-import type { PreparedRun } from "../prepare-run";
 import { CellTimeline, steadyClock } from "../results/timeline";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
-import type { Turn } from "../scheduling/schedule";
+import type { LostAttempt, Turn } from "../scheduling/schedule";
 import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
 import { clusterFields, type Ended, resultOf } from "./attempt-result";
 import { planOrCheckOut, type AttemptCluster } from "./cluster";
-import { type Attempt, reportProgress } from "./context";
+import { type Attempt, reportProgress, type RunOnEngine } from "./context";
 import { cellImages } from "./images";
 import { jobOf, policyOf } from "./job";
 import { cellSetup } from "./setup";
+import { VerdictCheck } from "./lost-machine";
 
 /** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(
-  run: PreparedRun,
+  run: RunOnEngine,
   queued: QueuedMatrixCell,
   number: number,
   turn: Turn,
-): Promise<CellResult> {
+): Promise<CellResult | LostAttempt> {
   if (number > 1) run.emit({ kind: "retry", cell: queued.displayName, attempt: number });
   const folder = path.join(run.record.out, queued.about.name);
   const timeline = new CellTimeline(steadyClock);
   using followed = followAttempt(run, queued, turn);
   const { signal, onProgress } = followed;
-  const attempt = { ...queued, run, number, turn, folder, timeline, signal, onProgress };
+  const attempt = {
+    ...queued,
+    cell: withEngineWarnings(run, queued),
+    run,
+    number,
+    turn,
+    folder,
+    timeline,
+    signal,
+    onProgress,
+  };
   const restoreEarlierAttempts = clearForAttempt(folder, number);
   const first = await planAndRun(attempt);
-  const ended = turn.isAhead && !timeline.has("test") ? await runAgainInTurn(attempt, first) : first;
+  const isUnused = turn.isAhead && !timeline.has("test");
+  const ended = isUnused && "outcome" in first ? await runAgainInTurn(attempt, first) : first;
+  // Its logs would pass for evidence about the cell's next cluster.
+  if ("lostMachine" in ended) rmSync(folder, { recursive: true, force: true });
   restoreEarlierAttempts();
+  if ("lostMachine" in ended) return ended;
   if (queued.cell.isBaseline === true)
     run.baselineFacts.set(queued.about.name, ended.outcome.facts.drill?.baseline);
   return hideInResult(resultOf(attempt, ended), run.filter);
 }
 
+/** Some rules depend on the engine, which is chosen only now if the run has several. */
+function withEngineWarnings(
+  { machine, cells }: RunOnEngine,
+  { cell, source }: QueuedMatrixCell,
+): Attempt["cell"] {
+  const reviewed = machine && cells.find(({ index }) => index === source)?.cell;
+  return reviewed === undefined ? cell : { ...cell, warnings: reviewed.warnings };
+}
+
+/** Runs the cell on one cluster, and checks that a lost machine is not the cause of its verdict. */
+async function planAndRun(attempt: Attempt): Promise<Ended | LostAttempt> {
+  const { machine } = attempt.run;
+  const check = new VerdictCheck(machine?.connection);
+  const ended = await runOnCluster(attempt, check);
+  const { outcome, checkout } = ended;
+  if (machine === undefined) return ended;
+  const counts = await check.counts(outcome.judged);
+  if (outcome.left.length > 0) await machine.connection.answers();
+  if (!machine.connection.lost.aborted) return ended;
+  await machine.forget(checkout?.change.after.spec.name ?? attempt.about.name);
+  if (!counts || outcome.judged.verdict === "interrupted") return { lostMachine: machine.name };
+  return { ...ended, outcome: { ...outcome, kept: false, left: [], engineStop: undefined } };
+}
+
 /** Plans the cell's cluster, and has a worker run the cell. */
-async function planAndRun(attempt: Attempt): Promise<Ended> {
+async function runOnCluster(attempt: Attempt, check: VerdictCheck): Promise<Ended> {
   const { run, cell, about } = attempt;
   const images = run.images.images.get(attempt.source);
   if (typeof images !== "object") throw new Error(`${about.displayName} is to start without images`);
@@ -68,14 +106,20 @@ async function planAndRun(attempt: Attempt): Promise<Ended> {
   // because a warm cluster is labelled with a different run id.
   const label = `${LABEL.cluster}=${change.after.spec.name}`;
   const engine = run.warm && listenToEngine(label, run.record.out, () => about.name);
-  const outcome = await runInWorker(attempt, cluster).catch((error: unknown) => notStarted(attempt, error));
+  const outcome = await runInWorker(attempt, cluster, check).catch((error: unknown) =>
+    notStarted(attempt, error),
+  );
   engine?.stop();
   checkout?.end(outcome);
   return { outcome, checkout, images: cellImages(change.after), setup: cellSetup(change.after, run.test) };
 }
 
 /** Sends the job to a worker, and passes the worker's news on to the run. */
-async function runInWorker(attempt: Attempt, cluster: AttemptCluster): Promise<CellOutcome> {
+async function runInWorker(
+  attempt: Attempt,
+  cluster: AttemptCluster,
+  check: VerdictCheck,
+): Promise<CellOutcome> {
   const { run, turn, timeline, signal, displayName } = attempt;
   const { spec } = cluster.change.after;
   run.filter.declare(generatedSecrets(spec));
@@ -92,18 +136,26 @@ async function runInWorker(attempt: Attempt, cluster: AttemptCluster): Promise<C
     frameworkSeen: run.frameworkSeen,
     turn: turn.given,
     onJudged: (verdict) => {
-      const about = { displayName, seconds: timeline.soFar().seconds, ...clusterFields(cluster.checkout) };
-      turn.announce(hideInResult({ ...verdict, ...about }, run.filter));
+      const about = {
+        displayName,
+        seconds: timeline.soFar().seconds,
+        ...clusterFields(run, cluster.checkout),
+      };
+      check.ifCounts(verdict, () => turn.announce(hideInResult({ ...verdict, ...about }, run.filter)));
     },
     onTurnEnd: (ended) => {
       beforeRemoval = ended;
       // End this test's daemons, such as Gradle's, now, because the next test may start at once.
       if (run.warm === undefined) endFinishedDaemons(run, spec.name);
-      turn.end(ended.judged);
+      check.ifCounts(ended.judged, () => turn.end(ended.judged));
     },
   });
-  const end = await withSignalForwarding(worker, { signal, giveUp: run.options.giveUp });
+  const lost = run.machine?.connection.lost;
+  const giveUp = AbortSignal.any([run.options.giveUp, ...(lost === undefined ? [] : [lost])]);
+  const end = await withSignalForwarding(worker, { signal, giveUp });
   if ("answer" in end) return end.answer;
+  if (lost?.aborted === true && beforeRemoval !== undefined)
+    return { ...beforeRemoval, kept: false, left: [] };
   const { finishForWorker } = await import("./dead-worker.js");
   return finishForWorker(attempt, job, { ...end, log, beforeRemoval });
 }
@@ -117,7 +169,7 @@ function notStarted({ run, signal }: Attempt, error: unknown): CellOutcome {
  * Continues with a cell whose cluster started ahead, but was not tested. Whatever went wrong may be due to starting
  * early, so it is not judged: the cell starts again in its turn, unless it is skipped.
  */
-async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
+async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended | LostAttempt> {
   const { turn, about, folder } = attempt;
   const { judged, left } = first.outcome;
   const decided = AbortSignal.any([turn.given, turn.skipped]);
@@ -135,6 +187,7 @@ async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
   // The first cluster's logs and events would pass for evidence about the second.
   rmSync(folder, { recursive: true, force: true });
   const second = await planAndRun({ ...attempt, turn: { ...turn, isAhead: false } });
+  if ("lostMachine" in second) return second;
   const warnings: Warning[] = [{ id: "replaced-cluster", text: why }, ...second.outcome.warnings];
   return { ...second, outcome: { ...second.outcome, warnings } };
 }

@@ -3,10 +3,26 @@ import type { PreparedRun } from "../prepare-run";
 import type { CellTimeline } from "../results/timeline";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { Turn } from "../scheduling/schedule";
+import type { PreparedEngine } from "../prepare-engine";
+import type { PreparedMachine } from "../run-on/prepare-machine";
+
+/** A run, with the images and clusters of the engine on which a cell runs. */
+export interface RunOnEngine extends PreparedRun, PreparedEngine {
+  /** Set if that engine is on another machine. */
+  readonly machine: PreparedMachine | undefined;
+}
+
+/** @param machine undefined for a run without `runOn` */
+export function onEngine(run: PreparedRun, machine: PreparedMachine | undefined): RunOnEngine {
+  const engine = machine ?? run.local;
+  if (engine === undefined) throw new Error("a cell of a run on other machines needs one of them");
+  const { cells, images, warm, shared, clusters } = engine;
+  return { ...run, cells, images, warm, shared, clusters, machine };
+}
 
 /** The context of one attempt at a cell, in the runner. */
 export interface Attempt extends QueuedMatrixCell {
-  readonly run: PreparedRun;
+  readonly run: RunOnEngine;
   /** Counted from 1. */
   readonly number: number;
   readonly turn: Turn;

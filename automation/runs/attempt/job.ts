@@ -20,6 +20,7 @@ export async function jobOf(attempt: Attempt, { change, checkout }: AttemptClust
     key: run.key,
     policy: { ...policyOf(run), allow: change.after.spec.allow },
     testImage: images.testImage,
+    testCopies: images.testCopies,
     libmesos: images.libmesos.get(source),
     recorder: images.recorder,
     drill: cell.drill,

@@ -11,13 +11,16 @@ import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import { usesTls } from "../../../core/plan/scheme";
 import { ownParts, type Setup } from "../../report/run-report";
 import { packageVersion } from "../../../core/system/paths";
+import { selectedMachine } from "../../../core/engine/remote/selection";
 
 const places = { local: "on one machine", ssh: "on ssh hosts", gcp: "on Google Cloud" };
 
 /** Describes what a cell's test runs with, for readers who have neither the matrix file nor the machine. */
 export function cellSetup(prepared: PreparedCluster, { command, service, mounts = [] }: TestSpec): Setup {
   const { containers } = prepared.spec;
-  const writable = [...writableMounts(prepared.spec), ...mounts.filter(({ readOnly }) => !readOnly)];
+  const mounted = [...writableMounts(prepared.spec), ...mounts.filter(({ readOnly }) => !readOnly)];
+  // On another machine, each cell writes to its own copy.
+  const writable = selectedMachine() === undefined ? mounted : [];
   return {
     project: path.basename(process.cwd()),
     command:

@@ -11,6 +11,7 @@ import { isoTime, secondsBetween } from "../results/timeline";
 import type { Obstacle, PlannedCells, RunCell } from "../planned-cells";
 import { familyOf, type Baselines } from "./cells";
 import { baselineOf, type Baseline } from "./learn";
+import { onMachineOf } from "../../../core/hosts/machines/of-cluster";
 
 /** Returns the context in which a run's baselines run. They have a report of their own, and all of them must finish. */
 export function forBaselines(run: PreparedRun): PreparedRun {
@@ -45,7 +46,8 @@ export async function readBaselines(
     baselines.set(family, baseline);
     // The run's report names only the cluster of the result that it shows.
     for (const result of results.filter((one) => one.kept && one !== baseline.evidence.cell)) {
-      const left = await removeCluster(result.cluster ?? result.name).catch(() => [result.name]);
+      const name = result.cluster ?? result.name;
+      const left = await onMachineOf(name, () => removeCluster(name)).catch(() => [name]);
       if (left.length === 0) record.add({ ...result, kept: false });
     }
   }
@@ -106,6 +108,7 @@ function asBaselineEvent(event: RunEvent): RunEvent | undefined {
     return text === "" ? { kind: "baseline", text: `${cell}: ${phase}`, cell, isOver: false } : undefined;
   }
   if (event.kind === "note") return { ...event, text: baselineName(event.text) };
+  if (event.kind === "lost") return { ...event, cell: baselineName(event.cell) };
   if (event.kind !== "finished") return undefined;
   const { displayName: cell, verdict } = event.result;
   return { kind: "baseline", text: `${cell}: ${verdict}`, cell, isOver: true };

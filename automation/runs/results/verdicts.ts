@@ -46,15 +46,18 @@ export function combineAttempts(results: readonly CellResult[], strict: boolean)
   return {
     ...afterRetries(last, earlier, strict),
     reason: [reason, ...tries].join("\n"),
-    attempts: earlier.map(({ verdict, reason: why, started, seconds, testTail, contact, tests }) => ({
-      verdict,
-      reason: why,
-      started: started ?? "",
-      seconds,
-      testTail,
-      ...(contact === undefined ? {} : { contact }),
-      ...(tests === null ? {} : { tests }),
-    })),
+    attempts: earlier.map(
+      ({ verdict, reason: why, started, seconds, testTail, contact, tests, machine }) => ({
+        verdict,
+        reason: why,
+        started: started ?? "",
+        seconds,
+        testTail,
+        ...(contact === undefined ? {} : { contact }),
+        ...(tests === null ? {} : { tests }),
+        ...(machine === undefined ? {} : { machine }),
+      }),
+    ),
     started: results[0]?.started ?? null,
     phases: results.flatMap(({ phases }) => phases),
     events: results.flatMap(({ events }) => events),

@@ -28,7 +28,7 @@ export interface ScheduledCell extends Needs {
   readonly turn: "pending" | "held" | "over";
 }
 
-/** A measurement of this machine. */
+/** A measurement of a machine. */
 export interface Load {
   /** When the measurement began. It does not show the load of work that began later. */
   readonly since: number;
@@ -48,6 +48,20 @@ export interface Situation<J extends ScheduledCell> {
   readonly isStopping: boolean;
   /** Undefined until the first measurement. */
   readonly load: Load | undefined;
+  /** Set if the clusters are on another machine. The fields above, except `load`, then concern only that machine. */
+  readonly remote?: Remote<J> | undefined;
+}
+
+/** The cells of all machines share this one, which runs Pulumi for each of them. */
+export interface Remote<J extends ScheduledCell> {
+  /** A measurement of the other machine. */
+  readonly load: Load | undefined;
+  /** The cells that have a cluster on a third machine. */
+  readonly elsewhere: readonly J[];
+  /** How many cells may have their turn on all machines together. */
+  readonly slots: number;
+  /** How many clusters may be starting at once, so that none misses its `readyTimeout` for lack of processor time here. */
+  readonly starts: number;
 }
 
 export interface SchedulerStep<J extends ScheduledCell> {
@@ -73,10 +87,10 @@ export function nextStep<J extends ScheduledCell>(
   const { started, queue, isStopping } = situation;
   const early = started.find(({ turn }) => turn === "pending");
   if (isStopping) return step("skip", early ?? queue[0]);
-  const freeSlots = capacity.slots - started.filter(({ turn }) => turn === "held").length;
+  const freeSlots = freeSlotsOf(situation, capacity, ({ turn }) => turn === "held");
   if (freeSlots > 0 && early !== undefined) return step("give-turn", early);
   const [next] = queue;
-  if (next?.stage === "queued" && fits(next, started, capacity)) {
+  if (next?.stage === "queued" && fits(next, situation, capacity)) {
     if (freeSlots > 0) return step("start", next);
     if (mayStartAhead(next, situation, capacity)) return step("start-ahead", next);
   }
@@ -90,31 +104,50 @@ function step<J extends ScheduledCell>(
   return job && { kind, job };
 }
 
+/** Counts the slots that remain if each cell of some kind takes one. */
+function freeSlotsOf(
+  situation: Situation<ScheduledCell>,
+  { slots }: Capacity,
+  takesOne: (cell: ScheduledCell) => boolean,
+): number {
+  const { started, remote } = situation;
+  const overall = (remote?.slots ?? Infinity) - startedAnywhere(situation).filter(takesOne).length;
+  return Math.min(slots - started.filter(takesOne).length, overall);
+}
+
+function startedAnywhere({ started, remote }: Situation<ScheduledCell>): ScheduledCell[] {
+  return [...started, ...(remote?.elsewhere ?? [])];
+}
+
 /** A cell that exceeds the whole capacity runs alone. */
-function fits(job: ScheduledCell, started: readonly ScheduledCell[], capacity: Capacity): boolean {
+function fits(job: ScheduledCell, situation: Situation<ScheduledCell>, capacity: Capacity): boolean {
   const { memory, engineMemory = Infinity, clusters = Infinity } = capacity;
-  const all = [...started, job];
+  const onEngine = [...situation.started, job];
+  const here = [...startedAnywhere(situation), job];
+  const fitsEngine =
+    onEngine.length <= clusters && sum(onEngine.map((one) => one.engineMemory ?? 0)) <= engineMemory;
   return (
-    started.length === 0 ||
-    (all.length <= clusters &&
-      sum(all.map((one) => one.memory)) <= memory &&
-      sum(all.map((one) => one.engineMemory ?? 0)) <= engineMemory)
+    (onEngine.length === 1 || fitsEngine) &&
+    (here.length === 1 || sum(here.map((one) => one.memory)) <= memory) &&
+    here.filter(isStarting).length < (situation.remote?.starts ?? Infinity)
   );
 }
 
-function mayStartAhead(
-  job: ScheduledCell,
-  situation: Situation<ScheduledCell>,
-  { slots }: Capacity,
-): boolean {
-  const { started, load } = situation;
-  const starting = started.filter(({ stage }) => stage === "starting");
+function mayStartAhead(job: ScheduledCell, situation: Situation<ScheduledCell>, capacity: Capacity): boolean {
+  const { started, load, remote } = situation;
+  const soonHere = sum([...startedAnywhere(situation).filter(isStarting), job].map(({ memory }) => memory));
+  const soonOnEngine = sum([...started.filter(isStarting), job].map(({ engineMemory = 0 }) => engineMemory));
   return (
     [...started, job].every(({ overlap }) => overlap === "ahead") &&
-    started.filter(({ turn }) => turn !== "held").length < slots &&
-    sum([...starting, job].map(({ memory }) => memory)) <= (load?.freeMemory ?? 0) &&
+    freeSlotsOf(situation, capacity, ({ turn }) => turn !== "held") > 0 &&
+    soonHere <= (load?.freeMemory ?? 0) &&
+    (remote === undefined || soonOnEngine <= (remote.load?.freeMemory ?? 0)) &&
     hasSpareProcessors(situation)
   );
+}
+
+function isStarting({ stage }: ScheduledCell): boolean {
+  return stage === "starting";
 }
 
 /** A cell that could start now gets its images at once. The others get theirs one by one, and yield to the tests. */
@@ -128,7 +161,13 @@ function toPrepare<J extends ScheduledCell>(situation: Situation<J>, freeSlots: 
 }
 
 /** Whether a cluster could start without taking processor time from other work. */
-function hasSpareProcessors({ started, queue, load }: Situation<ScheduledCell>): boolean {
+function hasSpareProcessors({ started, queue, load, remote }: Situation<ScheduledCell>): boolean {
+  const cells = [...started, ...queue];
+  if (remote === undefined) return isIdleEnough(load, cells);
+  return isIdleEnough(remote.load, cells) && isIdleEnough(load, [...cells, ...remote.elsewhere]);
+}
+
+function isIdleEnough(load: Load | undefined, cells: readonly ScheduledCell[]): boolean {
   if (load === undefined) return false;
   // A start keeps about one and a half processors busy. A smaller machine never has that many idle, but needs more than
   // half of its own, so that one busy thread on two processors prevents a start.
@@ -137,5 +176,5 @@ function hasSpareProcessors({ started, queue, load }: Situation<ScheduledCell>):
     if (stage === "starting") return perStart;
     return since > load.since && ["preparing", "testing", "removing"].includes(stage) ? 1 : 0;
   };
-  return load.idle - sum([...started, ...queue].map(unmeasured)) >= perStart;
+  return load.idle - sum(cells.map(unmeasured)) >= perStart;
 }

@@ -1,10 +1,10 @@
 import type { Judged } from "../../worker/protocol";
-import { cellMemory, containerMemory } from "../../../core/checks/capacity";
+import { cellMemory, cellProcesses, clusterMemory } from "../../../core/checks/capacity";
 import { onPool } from "../machines";
 import { longestFirst } from "./order";
 import { overlapOf } from "./overlap";
 import type { Prepared } from "../preparation";
-import type { PreparedRun } from "../prepare-run";
+import { enginesOf, type PreparedRun } from "../prepare-run";
 import { basicsOf } from "../results/cell-basics";
 import { judgeMissing, judgeRefused } from "../results/verdicts";
 import type { PlannedCell, PlannedCells } from "../planned-cells";
@@ -18,9 +18,9 @@ export interface QueuedMatrixCell extends QueuedCell, PlannedCell {
 export function queueCells(run: PreparedRun, { cells }: PlannedCells): readonly QueuedMatrixCell[] {
   const { timings, first, signal, lookAhead } = run.options;
   const described = cells.map((planned) => queuedCell(run, planned));
-  const waits = run.warm?.waits();
+  const waits = enginesOf(run).flatMap(({ warm }) => warm?.waits() ?? []);
   const areAllReady = described.every(
-    (one) => one.decided !== undefined || waits?.get(one.displayName) === 0,
+    ({ decided, displayName }) => decided !== undefined || waits.some((wait) => wait.get(displayName) === 0),
   );
   const queued = described.map((one) => ({ ...one, overlap: overlapOf(one.cell, lookAhead, areAllReady) }));
   // Do not assign machines after an interruption. No cell will start, so missing machines are not an error.
@@ -38,17 +38,17 @@ function queuedCell(run: PreparedRun, planned: PlannedCell): Omit<QueuedMatrixCe
     ...planned,
     about: basicsOf(planned, { name: run.matrix.name, test: run.test }, run),
     displayName: cell.displayName,
-    memory: cellMemory(cell.cluster),
-    engineMemory: containerMemory(cell.cluster),
-    isPrepared: run.images.images.get(source) !== undefined,
+    memory: run.remote === undefined ? cellMemory(cell.cluster) : cellProcesses,
+    engineMemory: clusterMemory(cell.cluster),
+    isPrepared: run.local?.images.images.get(source) !== undefined,
     decided: decisionOf(run, planned),
   };
 }
 
 /** Returns a verdict if a cell cannot start. */
-function decisionOf({ options, images }: PreparedRun, { cell, source }: PlannedCell): Judged | undefined {
+function decisionOf({ options, local }: PreparedRun, { cell, source }: PlannedCell): Judged | undefined {
   if (cell.refused.length > 0) return judgeRefused(cell.refused, options.strict);
-  return judgeImages(images.images.get(source)) ?? cell.obstacle?.judged;
+  return judgeImages(local?.images.images.get(source)) ?? cell.obstacle?.judged;
 }
 
 /** Assigns a cell to the machines that were created for the run. */

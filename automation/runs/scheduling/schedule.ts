@@ -1,13 +1,20 @@
 import { addAbortListener } from "node:events";
 import type { TestSpec } from "../../../core/config/spec";
-import { afterRetries, combineAttempts, mayRunAgain, mayPassOnRetry } from "../results/verdicts";
+import {
+  afterRetries,
+  combineAttempts,
+  mayRunAgain,
+  mayPassOnRetry,
+  judgeMissing,
+} from "../results/verdicts";
 import { unstarted, type CellBasics } from "../results/cell-basics";
 import type { CellResult } from "../../report/run-report";
 import type { Judged } from "../../worker/protocol";
 import type { ShownVerdict } from "../events";
 import { nextStep, type ScheduledCell, type Load, type CellStage, type SchedulerStep } from "./next-step";
-import type { Capacity } from "../../../core/checks/capacity";
+import type { Capacity, EngineCapacity } from "../../../core/checks/capacity";
 import type { Clock } from "../results/timeline";
+import { nextMove, nextPlacement, type WaitingCell } from "./placement";
 
 /** A cell that is waiting to run. */
 export interface QueuedCell extends Pick<ScheduledCell, "memory" | "engineMemory" | "overlap"> {
@@ -51,28 +58,64 @@ export interface Turn {
   readonly end: (judged: Judged) => void;
 }
 
+/** The end of an attempt whose machine was lost. It does not count, and the cell starts again. */
+export interface LostAttempt {
+  /** The machine's name. */
+  readonly lostMachine: string;
+}
+
 /**
  * Runs one attempt at a cell, from creation to removal. `attempt` counts from 1. Rejects only on an internal
  * error.
+ * @param machine undefined unless the run has `machines`
  */
-export type RunAttempt<Cell extends QueuedCell> = (
+export type RunAttempt<Cell extends QueuedCell, M = never> = (
   cell: Cell,
   attempt: number,
   turn: Turn,
-) => Promise<CellResult>;
+  machine: M | undefined,
+) => Promise<CellResult | LostAttempt>;
+
+/** Another machine, which runs whole cells. */
+export interface Machine {
+  readonly room: EngineCapacity;
+  /** Its latest measurement. */
+  readonly load: () => Load | undefined;
+}
+
+/** The machines of a run. The scheduler looks at them again with each measurement of the load. */
+export interface Machines<M> {
+  /** The machines that can take cells now. */
+  readonly available: readonly M[];
+  /** Whether another one may become available. */
+  readonly isExpectingMore: boolean;
+  /** How many clusters may be starting at once. */
+  readonly starts: number;
+  /** Called while cells wait, so that it is worth getting the lost machines back. */
+  recover(): void;
+}
+
+/** A cell that loses this many machines may be the reason. */
+const maxLosses = 3;
 
 /** The work that the scheduler starts, and what it observes. */
-export interface SchedulerWork<Cell extends QueuedCell> {
-  /** Finds a cell's images, and returns its verdict if they are unavailable. A skipped cell's call is not awaited. */
-  readonly prepare: (cell: Cell) => Promise<Judged | undefined>;
-  readonly attempt: RunAttempt<Cell>;
+export interface SchedulerWork<Cell extends QueuedCell, M extends Machine = never> {
+  /** Absent if the cells run on this machine, or are spread over hosts. */
+  readonly machines?: Machines<M> | undefined;
+  /** Finds the machine that has a warm cluster for a cell. */
+  readonly homeOf?: (cell: Cell) => M | undefined;
+  /** Finds a cell's images, and returns its verdict if it cannot run there. A skipped cell's call is not awaited. */
+  readonly prepare: (cell: Cell, machine: M | undefined) => Promise<Judged | undefined>;
+  readonly attempt: RunAttempt<Cell, M>;
+  /** Called if a cell is queued again, because its machine was lost. */
+  readonly onLost?: (cell: Cell, machine: string) => void;
   /** Receives a verdict that no retry follows, before the cluster is removed. */
   readonly onVerdict?: (verdict: ShownVerdict) => void;
   readonly onResult: (result: CellResult, cell: Cell) => void;
   /** Names a cell that has a result, and that the evidence of a later cell has failed since. */
   readonly failedSince?: () => string | undefined;
   /** Returns the position of the cell that should start next. Default: the first. */
-  readonly choose?: ((waiting: readonly Cell[]) => number) | undefined;
+  readonly choose?: ((waiting: readonly Cell[], machine: M | undefined) => number) | undefined;
   /** Reports this machine's load, by the same clock, until it is disposed of. */
   readonly watchLoad: (onLoad: (load: Load) => void) => Disposable;
   readonly clock: Clock;
@@ -87,18 +130,24 @@ export function testSlots({ parallel }: TestSpec): number {
  * Runs cells in order, unless `choose` prefers another, and reports each result as it arrives. It ends when every
  * attempt has, and then rejects with the first internal error, if there was one.
  */
-export function scheduleCells<Cell extends QueuedCell>(
+export function scheduleCells<Cell extends QueuedCell, M extends Machine = never>(
   cells: readonly Cell[],
   policy: RunPolicy,
-  work: SchedulerWork<Cell>,
+  work: SchedulerWork<Cell, M>,
 ): Promise<void> {
   return new Scheduler(policy, work).run(cells);
 }
 
-interface Entry<Cell> extends ScheduledCell {
+interface Entry<Cell, M> extends ScheduledCell, WaitingCell<M> {
   stage: CellStage;
   since: number;
   turn: ScheduledCell["turn"];
+  machine: M | undefined;
+  readonly unfit: Set<M>;
+  /** Why the last of those machines cannot run it. */
+  refusal?: Judged;
+  /** The names of the machines that were lost under it. */
+  readonly losses: readonly string[];
   readonly cell: Cell;
   /** The results of its attempts so far. */
   readonly results: CellResult[];
@@ -106,9 +155,9 @@ interface Entry<Cell> extends ScheduledCell {
   readonly skipped: AbortController;
 }
 
-class Scheduler<Cell extends QueuedCell> {
-  #queue: Entry<Cell>[] = [];
-  #started: Entry<Cell>[] = [];
+class Scheduler<Cell extends QueuedCell, M extends Machine> {
+  #queue: Entry<Cell, M>[] = [];
+  #started: Entry<Cell, M>[] = [];
   readonly #errors: unknown[] = [];
   /** The first cell that did not pass. */
   #failed: string | undefined;
@@ -117,12 +166,12 @@ class Scheduler<Cell extends QueuedCell> {
 
   constructor(
     private readonly policy: RunPolicy,
-    private readonly work: SchedulerWork<Cell>,
+    private readonly work: SchedulerWork<Cell, M>,
   ) {}
 
   async run(cells: readonly Cell[]): Promise<void> {
     for (const cell of cells) {
-      if (cell.decided === undefined) this.#queue.push(this.#entryOf(cell, []));
+      if (cell.decided === undefined) this.#queue.push(this.#entryOf(cell));
       else this.#settle(cell, unstarted(cell.about, cell.decided));
     }
     const { signal, superseded = signal } = this.policy;
@@ -147,14 +196,84 @@ class Scheduler<Cell extends QueuedCell> {
   /** Takes the next step, and returns whether there was one. */
   #advance(): boolean {
     const stop = this.#reasonToStop();
-    const queue = stop === undefined ? this.#inOrder() : this.#queue;
+    if (stop === undefined && this.work.machines !== undefined) return this.#advanceOn(this.work.machines);
+    const queue = stop === undefined ? this.#inOrder(this.#queue, undefined) : this.#queue;
     const situation = { started: this.#started, queue, isStopping: stop !== undefined, load: this.#load };
     const step = nextStep(situation, this.policy.room);
     if (step !== undefined) this.#take(step, stop);
     return step !== undefined;
   }
 
-  #take({ kind, job }: SchedulerStep<Entry<Cell>>, stop: Judged | undefined): void {
+  /** Like `#advance`, for a run on other machines. */
+  #advanceOn(machines: Machines<M>): boolean {
+    const { available } = machines;
+    for (const entry of this.#queue)
+      if (entry.machine !== undefined && !available.includes(entry.machine)) this.#place(entry, undefined);
+    const states = available.map((machine) => ({
+      machine,
+      slots: machine.room.slots,
+      cells: [...this.#started, ...this.#queue].filter(
+        (one) => one.machine === machine && one.turn !== "over",
+      ).length,
+    }));
+    const placement = nextPlacement(
+      states,
+      this.#queue,
+      (cells, machine) => this.#inOrder(cells, machine)[0],
+    );
+    const step = placement === undefined ? this.#mostUrgentStep(machines) : undefined;
+    if (step !== undefined) {
+      this.#take(step, undefined);
+      return true;
+    }
+    const move = placement ?? nextMove(states, this.#queue);
+    if (move !== undefined) {
+      this.#place(move.cell, move.machine);
+      return true;
+    }
+    if (this.#queue.some(({ stage }) => stage !== "preparing")) machines.recover();
+    const stranded = this.#queue.find(({ unfit }) => available.every((machine) => unfit.has(machine)));
+    if (stranded === undefined || machines.isExpectingMore) return false;
+    this.#skip(stranded, stranded.refusal ?? judgeMissing("no machine is left to run it"));
+    return true;
+  }
+
+  /** The machines share `--concurrency`, so a cell that waits for its turn must go before a new one on another machine. */
+  #mostUrgentStep({ available, starts }: Machines<M>): SchedulerStep<Entry<Cell, M>> | undefined {
+    const { slots, memory } = this.policy.room;
+    const steps = available.flatMap((machine) => {
+      const isHere = (entry: Entry<Cell, M>): boolean => entry.machine === machine;
+      const remote = {
+        load: machine.load(),
+        elsewhere: this.#started.filter((one) => !isHere(one)),
+        slots,
+        starts,
+      };
+      const queue = this.#inOrder(this.#queue.filter(isHere), machine);
+      const situation = {
+        started: this.#started.filter(isHere),
+        queue,
+        isStopping: false,
+        load: this.#load,
+        remote,
+      };
+      return nextStep(situation, { ...machine.room, memory }) ?? [];
+    });
+    const urgency = ["give-turn", "start", "prepare", "start-ahead"];
+    const order = [...this.#started, ...this.#queue];
+    return steps.sort(
+      (a, b) =>
+        urgency.indexOf(a.kind) - urgency.indexOf(b.kind) || order.indexOf(a.job) - order.indexOf(b.job),
+    )[0];
+  }
+
+  /** Each machine has its own images. */
+  #place(entry: Entry<Cell, M>, machine: M | undefined): void {
+    entry.machine = machine;
+    this.#enter(entry, "unprepared");
+  }
+
+  #take({ kind, job }: SchedulerStep<Entry<Cell, M>>, stop: Judged | undefined): void {
     if (stop !== undefined) this.#skip(job, stop);
     else if (kind === "prepare") this.#inBackground(this.#prepare(job));
     else {
@@ -166,10 +285,15 @@ class Scheduler<Cell extends QueuedCell> {
     }
   }
 
-  #inOrder(): readonly Entry<Cell>[] {
-    const position = this.work.choose?.(this.#queue.map(({ cell }) => cell)) ?? 0;
-    const chosen = this.#queue[position];
-    return chosen === undefined ? this.#queue : [chosen, ...this.#queue.toSpliced(position, 1)];
+  #inOrder(queue: readonly Entry<Cell, M>[], machine: M | undefined): readonly Entry<Cell, M>[] {
+    if (queue.length < 2) return queue;
+    const position =
+      this.work.choose?.(
+        queue.map(({ cell }) => cell),
+        machine,
+      ) ?? 0;
+    const chosen = queue[position];
+    return chosen === undefined ? queue : [chosen, ...queue.toSpliced(position, 1)];
   }
 
   #reasonToStop(): Judged | undefined {
@@ -188,7 +312,7 @@ class Scheduler<Cell extends QueuedCell> {
       : undefined;
   }
 
-  #skip(entry: Entry<Cell>, judged: Judged): void {
+  #skip(entry: Entry<Cell, M>, judged: Judged): void {
     entry.turn = "over";
     entry.skipped.abort(judged);
     if (!this.#dequeue(entry)) return;
@@ -199,27 +323,39 @@ class Scheduler<Cell extends QueuedCell> {
     );
   }
 
-  async #prepare(entry: Entry<Cell>): Promise<void> {
+  async #prepare(entry: Entry<Cell, M>): Promise<void> {
     this.#enter(entry, "preparing");
-    const decided = await this.work.prepare(entry.cell);
+    const { machine } = entry;
+    const decided = await this.work.prepare(entry.cell, machine);
+    // The cell may have moved meanwhile, or have moved back and started.
+    if (entry.machine !== machine || entry.stage !== "preparing") return;
     if (decided === undefined) this.#enter(entry, "queued");
-    else if (this.#dequeue(entry)) this.#settle(entry.cell, unstarted(entry.cell.about, decided));
+    else if (machine === undefined) this.#skip(entry, decided);
+    else {
+      entry.unfit.add(machine);
+      if (this.work.machines?.available.includes(machine) === true) entry.refusal = decided;
+      this.#place(entry, undefined);
+    }
   }
 
-  /** A cell keeps its turn for a retry. */
-  async #attempts(entry: Entry<Cell>): Promise<void> {
+  /** A cell keeps its turn for a retry, unless another machine can take it. */
+  async #attempts(entry: Entry<Cell, M>): Promise<void> {
     const { cell, results } = entry;
     this.#dequeue(entry);
     this.#started.push(entry);
     try {
-      let result: CellResult;
+      let end: CellResult | LostAttempt;
+      const mayStay = (): boolean =>
+        entry.turn === "held" &&
+        (this.work.machines?.available.every((one) => one === entry.machine) ?? true);
       do {
         this.#enter(entry, "starting");
-        result = await this.work.attempt(cell, results.length + 1, this.#turnOf(entry));
-        results.push(result);
-      } while (entry.turn === "held" && this.#isRetried(result, results.length));
+        end = await this.work.attempt(cell, results.length + 1, this.#turnOf(entry), entry.machine);
+        if ("verdict" in end) results.push(end);
+      } while ("verdict" in end && mayStay() && this.#isRetried(end, results.length));
+      if ("lostMachine" in end) this.#afterLoss(entry, end.lostMachine);
       // A removal that fails spoils a pass after the turn is over, so that retry needs another.
-      if (this.#isRetried(result, results.length)) this.#queue.unshift(this.#entryOf(cell, results));
+      else if (this.#isRetried(end, results.length)) this.#queue.unshift(this.#entryOf(cell, entry));
       else this.#settle(cell, combineAttempts(results, this.policy.strict));
     } catch (error) {
       // Record it before the slot is free.
@@ -228,7 +364,21 @@ class Scheduler<Cell extends QueuedCell> {
     this.#started = this.#started.filter((one) => one !== entry);
   }
 
-  #turnOf(entry: Entry<Cell>): Turn {
+  #afterLoss(entry: Entry<Cell, M>, machine: string): void {
+    const losses = [...entry.losses, machine];
+    const again = this.#entryOf(entry.cell, { ...entry, losses });
+    this.#queue.unshift(again);
+    if (losses.length < maxLosses) this.work.onLost?.(entry.cell, machine);
+    else {
+      const remedy = "check whether its test uses up a machine's memory or disk";
+      this.#skip(
+        again,
+        judgeMissing(`it lost its machine ${maxLosses} times (${losses.join(", ")})\n${remedy}`),
+      );
+    }
+  }
+
+  #turnOf(entry: Entry<Cell, M>): Turn {
     return {
       isAhead: entry.turn === "pending",
       given: entry.given.signal,
@@ -253,10 +403,17 @@ class Scheduler<Cell extends QueuedCell> {
     return attempt <= retries && !signal.aborted && superseded?.aborted !== true && mayPassOnRetry(judged);
   }
 
-  #entryOf(cell: Cell, results: CellResult[]): Entry<Cell> {
+  /** @param earlier the cell's last entry, if it has run before */
+  #entryOf(cell: Cell, earlier?: Entry<Cell, M>): Entry<Cell, M> {
     const { memory, engineMemory = 0, overlap } = cell;
-    const isRetry = results.length > 0;
+    const { results = [], losses = [], unfit = new Set<M>(), tried = [], machine } = earlier ?? {};
+    const isRetry = earlier !== undefined;
     return {
+      machine: undefined,
+      home: this.work.homeOf?.(cell),
+      tried: isRetry ? [...tried, ...(machine === undefined ? [] : [machine])] : undefined,
+      unfit,
+      losses,
       ...{
         cell,
         results,
@@ -273,7 +430,7 @@ class Scheduler<Cell extends QueuedCell> {
     };
   }
 
-  #enter(entry: Entry<Cell>, stage: CellStage): void {
+  #enter(entry: Entry<Cell, M>, stage: CellStage): void {
     if (entry.stage === stage) return;
     entry.stage = stage;
     entry.since = this.work.clock();
@@ -281,7 +438,7 @@ class Scheduler<Cell extends QueuedCell> {
   }
 
   /** Returns whether the cell was in the queue. */
-  #dequeue(entry: Entry<Cell>): boolean {
+  #dequeue(entry: Entry<Cell, M>): boolean {
     const { length } = this.#queue;
     this.#queue = this.#queue.filter((one) => one !== entry);
     return this.#queue.length < length;

@@ -7,6 +7,7 @@ import { PreconditionError } from "../../../core/base/errors";
 import { testAddress } from "../../clusters/access/access";
 import { copyBack, copyInto, forwardMarkerFiles } from "./test-files-copy";
 import { reclaimFiles } from "./test-files-owner";
+import { type CopiedMounts, copiedMounts, type TestCopies } from "./test-copies";
 
 /** The settings of a test's container. */
 export interface TestContainer {
@@ -21,6 +22,16 @@ export interface TestContainer {
   readonly folders: { readonly source: string; readonly out: string };
   /** The user's additional mounts. */
   readonly mounts: readonly MountSpec[];
+  /** Set on another machine, which cannot mount this one's folders. */
+  readonly remote?: RemoteFiles | undefined;
+}
+
+interface RemoteFiles {
+  readonly copies: TestCopies;
+  /** The mounts that exist only for this test, such as its keys. They are copied into its container. */
+  readonly temporary: readonly MountSpec[];
+  /** The pattern of the results that the test writes into the project. */
+  readonly results: string | undefined;
 }
 
 /** A test's container that has been created. */
@@ -28,6 +39,7 @@ export interface CreatedContainer {
   readonly name: string;
   /** Makes the files that the test wrote available to the user. Call this after the test. Returns any warnings. */
   collectFiles(): Promise<string[]>;
+  remove(): Promise<void>;
 }
 
 /**
@@ -38,14 +50,18 @@ export async function createTestContainer(
   container: TestContainer,
   signal: AbortSignal,
 ): Promise<CreatedContainer> {
-  const { env, secret, folders } = container;
+  const { plan, env, secret, folders, remote } = container;
   const hidden = Object.fromEntries(secret.map((name) => [name, env[name] ?? ""]));
-  const name = `${container.plan.cluster}-test`;
+  const name = `${plan.cluster}-test`;
   const mounts = allMounts(container);
   const create = (bound: readonly MountSpec[]): Promise<string> =>
     docker(createArgs(name, container, bound), { signal, timeout: 120, env: hidden });
-  const created = (collect: () => Promise<string[]>): CreatedContainer => ({
+  const created = (collect: () => Promise<string[]>, copied?: CopiedMounts): CreatedContainer => ({
     name,
+    remove: async () => {
+      await docker(["rm", "--force", "--volumes", name]);
+      await copied?.remove();
+    },
     collectFiles: async () => {
       // Stop the container first, because after a timeout it may still be running and writing files.
       await docker(["stop", "-t", "0", name]);
@@ -54,28 +70,37 @@ export async function createTestContainer(
   });
   const since = Date.now();
   try {
-    await create(mounts);
-    return created(() => reclaimFiles(container.image, mounts, since));
+    if (remote === undefined) {
+      await create(mounts);
+      return created(() => reclaimFiles(container.image, mounts, since));
+    }
   } catch (error) {
     if (!isMissingBindSource(error)) throw error;
   }
-  await create([]);
+  const goesInside = (mount: MountSpec): boolean =>
+    remote === undefined || mount.source === folders.out || remote.temporary.includes(mount);
+  const copied =
+    remote &&
+    (await copiedMounts(
+      mounts.filter((mount) => !goesInside(mount)),
+      remote.copies,
+      plan,
+      signal,
+    ));
+  await create(copied?.mounts ?? []);
   // Exclude the run's folder, which may be inside the project. Its logs are still growing, and must not be
   // overwritten when files are copied back.
   const needed = [folders.out, env.MESOS_MATRIX_CLUSTER_FILE];
   const wanted = (file: string): boolean =>
     needed.includes(file) || !file.startsWith(`${path.dirname(folders.out)}/`);
-  for (const mount of mounts) await copyInto(name, mount, wanted, signal);
+  for (const mount of mounts.filter(goesInside)) await copyInto(name, mount, wanted, signal);
   const stopForwarding = forwardMarkerFiles(name, folders.out, signal);
   return created(async () => {
     const warnings = stopForwarding();
     await copyBack(name, folders.out);
+    if (remote?.results !== undefined) await copied?.fetchResults(remote.results);
     return warnings;
-  });
-}
-
-export async function removeTestContainer(name: string): Promise<void> {
-  await docker(["rm", "--force", "--volumes", name]);
+  }, copied);
 }
 
 export function allMounts({ folders, mounts }: Pick<TestContainer, "folders" | "mounts">): MountSpec[] {

@@ -17,7 +17,7 @@ import { collectTests } from "../junit/junit-collect";
 import { trackProjectJunit } from "../junit/junit-project";
 import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
-import { createTestContainer, removeTestContainer } from "./test-container";
+import { createTestContainer } from "./test-container";
 import { testNodeIn } from "../../../core/plan/user-dependencies";
 import { hasUserContainers, onTheirHost } from "./user-containers";
 import type { TestProcess } from "./test-process";
@@ -91,6 +91,11 @@ async function testProcess(job: CellJob, access: ClusterAccess, signal: AbortSig
       secret: access.secretNames,
       folders: { source: process.cwd(), out },
       mounts: [...(test.mounts ?? []), ...access.mounts],
+      remote: job.testCopies && {
+        copies: job.testCopies,
+        temporary: access.mounts.filter((mount) => mount !== job.libmesos?.mount),
+        results: test.parallel === false ? test.junit : undefined,
+      },
     },
     signal,
   );
@@ -98,7 +103,7 @@ async function testProcess(job: CellJob, access: ClusterAccess, signal: AbortSig
     argv: ["docker", "start", "--attach", container.name],
     env: apiVariable(),
     collectFiles: () => container.collectFiles(),
-    remove: () => removeTestContainer(container.name),
+    remove: () => container.remove(),
   };
 }
 

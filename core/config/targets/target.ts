@@ -1,4 +1,4 @@
-import { type Fault, show, type View } from "../problems/fault";
+import { type Fault, show, type View, viewAt } from "../problems/fault";
 import { destinationOf } from "./destination";
 import { buildGcp } from "./gcp-schema";
 import { placements } from "./agent-placement";
@@ -73,32 +73,39 @@ export function buildHost(input: HostInput, index: number, common: LoginInput = 
 
 /** Checks the hosts in a cluster config for conflicts, such as duplicates. An invalid target is skipped. */
 export function targetFaults(view: View): Fault[] {
-  const { success, data } = targetSchema.safeParse(valueAt(view.value, ["target"]));
-  const target = success ? buildTarget(data) : undefined;
-  if (target?.kind !== "ssh" || target.hostsFrom !== undefined) return [];
-  const hosts = view.toDocument(["target", "hosts"]);
-  const twice = (what: string, of: (host: SshHostSpec) => string): Fault[] =>
-    target.hosts.flatMap((host, i) => {
-      const first = target.hosts.findIndex((other) => of(other) === of(host));
-      if (first === i) return [];
-      const message = `hosts[${first}] and hosts[${i}] have the same ${what}, ${show(of(host))}`;
-      return [
-        { path: [...hosts, i], at: "value" as const, message, cure: `give every host its own ${what}` },
-      ];
-    });
+  const written = viewAt(view, ["target"]);
+  const hosts = listedHosts(written);
   const unplaced = NODES.filter(({ key }) => key === undefined || valueAt(view.value, [key]) !== undefined)
-    .filter(({ role }) => target.hosts.every(({ roles }) => !roles.includes(role)))
+    .filter(({ role }) => hosts.length > 0 && hosts.every(({ spec }) => !spec.roles.includes(role)))
     .map(({ role, name }): Fault => {
       const cure = `add ${role} to the roles of a host, or give a host without roles`;
-      return { path: hosts, at: "value", message: `no host may run ${name}`, cure };
+      return { path: written.toDocument(["hosts"]), at: "value", message: `no host may run ${name}`, cure };
     });
-  const given = typeof data === "object" ? (data.hosts ?? []) : [];
+  return [...hostConflicts(written), ...unplaced];
+}
+
+/** Finds the hosts of a target that contradict themselves or repeat another. An invalid target is skipped. */
+export function hostConflicts(target: View): Fault[] {
+  const hosts = listedHosts(target);
+  const pathOf = (i: number): Fault["path"] => [...target.toDocument(["hosts"]), i];
+  const twice = (what: string, of: (host: SshHostSpec) => string): Fault[] =>
+    hosts.flatMap(({ spec }, i) => {
+      const first = hosts.findIndex((other) => of(other.spec) === of(spec));
+      if (first === i) return [];
+      const message = `hosts[${first}] and hosts[${i}] have the same ${what}, ${show(of(spec))}`;
+      return [{ path: pathOf(i), at: "value" as const, message, cure: `give every host its own ${what}` }];
+    });
   return [
-    ...given.flatMap((host, i) => contradictions(host, [...hosts, i])),
+    ...hosts.flatMap(({ input }, i) => contradictions(input, pathOf(i))),
     ...twice("name", ({ name }) => name),
     ...twice("address", ({ login }) => `${login.address}:${login.port}`),
-    ...unplaced,
   ];
+}
+
+function listedHosts({ value }: View): { readonly input: HostInput; readonly spec: SshHostSpec }[] {
+  const { data } = targetSchema.safeParse(value);
+  if (typeof data !== "object") return [];
+  return (data.hosts ?? []).map((input, i) => ({ input, spec: buildHost(input, i, data) }));
 }
 
 /** Finds a user or port that a host has both in its address and as a key, with different values. */

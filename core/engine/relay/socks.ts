@@ -43,6 +43,12 @@ export async function sendSocksRequest(
   proxy.write(Buffer.from([version, connectCommand, 0, ...name, port >> 8, port & 0xff]));
 }
 
+/** Reads a proxy's reply to a request for a connection. Rejects if that is a refusal. */
+export async function readSocksReply(proxy: Socket): Promise<void> {
+  const [, code] = await read(proxy, socksReply("connected").length);
+  if (code !== replyCode.connected) throw new Error("the proxy refused the connection");
+}
+
 export function socksReply(outcome: keyof typeof replyCode): Buffer {
   return Buffer.from([version, replyCode[outcome], 0, addressType.ipv4, 0, 0, 0, 0, 0, 0]);
 }

@@ -1,10 +1,22 @@
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
-import type { ClientHttp2Stream } from "node:http2";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import type { TunnelOpener } from "../tunnel-opener";
-import type { Relay } from "./relay";
 import { readSocksRequest, socksReply } from "./socks";
+
+/** Opens connections to a cluster that this process cannot reach itself. */
+export interface Dialer {
+  connect(host: string, port: number): Promise<Connection>;
+  /** Sends a DNS query, and returns the answer. */
+  exchange(host: string, port: number, query: Buffer): Promise<Buffer>;
+  /** Resolves when no further connection can be opened. */
+  readonly ended: Promise<unknown>;
+  close(): Promise<void>;
+}
+
+/** A stream of HTTP/2 also has the code with which it was reset. */
+type Connection = Duplex & { readonly rstCode?: number };
 
 /**
  * Forwards loopback ports on this machine into a cluster through its relay. Closing the tunnels also closes the relay.
@@ -13,7 +25,7 @@ export class RelayTunnels implements TunnelOpener {
   readonly #listeners: (Server | UdpSocket)[] = [];
   readonly #clients = new Set<Socket>();
 
-  constructor(readonly relay: Relay) {}
+  constructor(readonly relay: Dialer) {}
 
   async publish(address: string, port: number): Promise<string> {
     const local = await this.#listen(async (client) =>
@@ -75,7 +87,7 @@ export class RelayTunnels implements TunnelOpener {
   }
 }
 
-function splice(client: Socket, remote: ClientHttp2Stream): void {
+function splice(client: Socket, remote: Connection): void {
   // If one side of the connection breaks, pass the error on to the other side. Otherwise a truncated response would
   // look complete.
   const abort = (): void => void remote.destroy(new Error("the client closed the connection"));
@@ -88,7 +100,7 @@ function splice(client: Socket, remote: ClientHttp2Stream): void {
     if (!remote.readableEnded) reset(client);
   });
   // The stream also ends if the relay dies. A non-zero reset code distinguishes that from a normal end.
-  remote.once("end", () => (remote.rstCode > 0 ? reset(client) : client.end()));
+  remote.once("end", () => ((remote.rstCode ?? 0) > 0 ? reset(client) : client.end()));
   client.pipe(remote).pipe(client, { end: false });
 }
 

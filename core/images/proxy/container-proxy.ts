@@ -5,11 +5,12 @@ import { engineInfo } from "../../engine/docker-queries";
 import { tempFolder } from "../../system/temp-folders";
 import { readClientConfig } from "../../engine/client-config";
 import { proxySettings, type ProxySettings } from "./settings";
+import { hostVariable } from "../../engine/docker-address";
 
 /** Returns the proxy settings that containers use for downloads while building an image. */
 export async function containerProxy(): Promise<ProxySettings> {
   const { proxies } = await readClientConfig();
-  const client = proxies?.[process.env.DOCKER_HOST ?? "default"] ?? proxies?.default;
+  const client = proxies?.[hostVariable() ?? "default"] ?? proxies?.default;
   const settings = proxySettings(process.env, client);
   if (!settings.loopback || !(await engineIsInVm())) return settings;
   return proxySettings(process.env, client, "host.docker.internal");

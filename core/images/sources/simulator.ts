@@ -2,9 +2,10 @@ import * as path from "node:path";
 import { packageRoot } from "../../system/paths";
 import type { ImageAnswer, FoundImage, ImageOptions } from "../registry/look-up";
 import { buildOnNode } from "../node-base";
+import { perEngine } from "../../engine/remote/selection";
 
 /** Caches the simulator's image for each platform, because the same image serves every Mesos version. */
-const built = new Map<string | undefined, Promise<FoundImage>>();
+const built = perEngine(() => new Map<string | undefined, Promise<FoundImage>>());
 
 /** The simulator's image, configured to act as Mesos `version`. */
 export function simulatorImage(version: string, options: ImageOptions): Promise<ImageAnswer> {
@@ -14,12 +15,12 @@ export function simulatorImage(version: string, options: ImageOptions): Promise<
 /** Returns the simulator's image together with `env`, the variables that select what is simulated. */
 export async function simulatedImage(env: ImageAnswer["env"], options: ImageOptions): Promise<ImageAnswer> {
   const image =
-    built.get(options.platform) ??
+    built().get(options.platform) ??
     build(options).catch((error: unknown) => {
-      built.delete(options.platform);
+      built().delete(options.platform);
       throw error;
     });
-  built.set(options.platform, image);
+  built().set(options.platform, image);
   return { ...(await image), env };
 }
 

@@ -12,6 +12,7 @@ import { baseImage } from "../debian-base";
 import { allFiles } from "./build-context";
 import { currentImage, markCurrent } from "./build-inputs";
 import { imagesIn } from "./dockerfile";
+import { shareLocalImages } from "../from-this-machine";
 
 type Build = Extract<OwnImage, { kind: "build" }>;
 type ListFiles = (context: string, dockerfile: string, withFolders: boolean) => Promise<string[]>;
@@ -79,6 +80,10 @@ async function buildFrom(
     stats,
     images: imagesIn(recipe, { ...(base && { [baseArgument]: base }), ...args }),
   };
+  await shareLocalImages(
+    (inputs.images ?? []).filter((name) => name !== base),
+    options,
+  );
   const present = options.refresh ? undefined : await currentImage(inputs);
   if (present !== undefined) return found(reference, present, "build");
   options.say(`building ${reference} of ${context}`);

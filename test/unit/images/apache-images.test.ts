@@ -75,9 +75,9 @@ describe("version range filtering by image source", () => {
     ]);
   });
 
-  it("names the skipped versions in a dry run", () => {
+  it("names the skipped versions in a dry run", async () => {
     const spec = parseMatrix(matrix('">=1.4 <1.6"', "mesos: { image: apache }"), "m.yaml");
-    assert.match(plannedRunText(plannedRun(spec, {})), /^mesos: the range skips .*: 1\.4\.0, /m);
+    assert.match(plannedRunText(await plannedRun(spec, {})), /^mesos: the range skips .*: 1\.4\.0, /m);
   });
 
   it("selects the newest patch release that the image source provides", () => {

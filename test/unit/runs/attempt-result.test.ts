@@ -54,6 +54,7 @@ describe("an attempt's entry in the report", () => {
     const cell = { warnings: [], omittedSteps: undefined };
     const context = {
       cell,
+      run: {},
       about: { name: "c" },
       folder: jobWith().out,
       timeline: { soFar: () => times },
@@ -182,7 +183,10 @@ describe("an attempt's entry in the report", () => {
     ["a shared cluster", { leader: "master-1", isShared: true }, { cluster }],
   ] as const)
     it(`names ${what}`, () =>
-      assert.deepEqual(clusterFields({ ...checkout, change: { after: bare } } as never), fields));
+      assert.deepEqual(
+        clusterFields({} as never, { ...checkout, change: { after: bare } } as never),
+        fields,
+      ));
 });
 
 describe("which clusters a worker keeps", () => {

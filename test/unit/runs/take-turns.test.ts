@@ -19,10 +19,10 @@ function writeResult(project: Scratch, folder: string, name: string): string {
 }
 
 describe("test.parallel: false", () => {
-  it("runs one cell at a time, whatever --concurrency allows", () => {
-    const slots = (test: Record<string, unknown>): number =>
-      plannedRun(matrix(matrixFile({ command: ["true"], test })), { concurrency: 3 }).slots;
-    assert.deepEqual([slots({}), slots({ parallel: true }), slots({ parallel: false })], [3, 3, 1]);
+  it("runs one cell at a time, whatever --concurrency allows", async () => {
+    const slots = async (test: Record<string, unknown>): Promise<number> =>
+      (await plannedRun(matrix(matrixFile({ command: ["true"], test })), { concurrency: 3 })).slots;
+    assert.deepEqual(await Promise.all([{}, { parallel: true }, { parallel: false }].map(slots)), [3, 3, 1]);
   });
 
   it("collects the JUnit files that the test wrote into the project, and no older ones", () => {

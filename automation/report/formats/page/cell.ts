@@ -12,7 +12,7 @@ import {
   caseLine,
   marks,
   needsReason,
-  reuseMark,
+  clusterMark,
   skippedCases,
   standingOf,
   testsLine,
@@ -65,7 +65,7 @@ ${cells.map((cell) => card(cell, report, exchangeOf(cell), needsReason(cell) && 
 /** Renders one cell's details as a collapsible card, headed by its verdict and reason. */
 function card(cell: CellResult, report: RunReport, exchange: ExchangeParts, open: boolean): Markup {
   const time =
-    cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${reuseMark(cell)}</small>`;
+    cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${clusterMark(cell)}</small>`;
   const short = [causeLine(cell), cell.reason]
     .filter((text) => text !== "")
     .map((text) => markup`\n<span class="short">${oneLine(joinRemedy(text), longestName)}</span>`);

@@ -1,7 +1,7 @@
 import { gridsOf, type Grid } from "../grid";
 import { markup, type Markup } from "../markup";
 import type { CellResult } from "../../run-report";
-import { marks, reuseMark, standingOf } from "../../summary";
+import { marks, clusterMark, standingOf } from "../../summary";
 import { duration, oneLine } from "../../text";
 
 const longestName = 120;
@@ -55,7 +55,7 @@ ${cells.map((cell) => markup`<li class="v-${standingOf(cell)}"><a href="#${ancho
 
 function verdict(cell: CellResult): Markup {
   const time =
-    cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${reuseMark(cell)}</small>`;
+    cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${clusterMark(cell)}</small>`;
   return markup`${verdictWord(cell)}${time}`;
 }
 
