@@ -5,6 +5,7 @@ import type { SshHostPlan } from "../plan/types";
 import { type AllEnginesResult, onHosts } from "./all-engines";
 import { type ClusterObject, listObjects } from "./engine-labels";
 import { clustersAmong, describeCluster, type LabelledCluster } from "./labelled-clusters";
+import { isPool, readRecord } from "./cluster-record";
 
 /** Another stack's cluster of the same name. */
 export interface Namesake extends LabelledCluster {
@@ -33,7 +34,8 @@ export async function lookFor(
   const { found, unreachable } = await onHosts(
     hosts,
     async ({ engine, host }) => ({ ...byOwner(await listObjects(name, engine), proof), host }),
-    here,
+    // A pool has no containers, and the machine that drives it may have no engine.
+    here && !isPool(readRecord(name)),
   );
   const own = found.flatMap((one) => one.own);
   return {

@@ -291,6 +291,13 @@ export function addClusterCommands(root: Command, act: Act): void {
       "only what we created in this Google Cloud project, from any machine",
       projectId,
     )
+    .addOption(
+      new Option("--on <hosts>", "only what is on these ssh hosts, such as lab1,lab2").conflicts([
+        "project",
+        "images",
+        "oldRuns",
+      ]),
+    )
     .option("--images [kinds...]", "instead, remove our unused images")
     .option("--old-runs", "instead, remove runs whose cells all have newer results")
     .option("--out <dir>", "folder of the runs", defaultOut)

@@ -20,17 +20,20 @@ import { planRemoval } from "../../clusters/removal/plan-removal";
 import { gatherFacts } from "../../clusters/removal/remove-cluster";
 import { findCluster } from "../../../core/inventory/find-cluster";
 import type { Unknown } from "../../../core/pulumi/stack-state";
+import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
 
 export interface GcCommandOptions extends StorageOptions {
   /** Only consider the clusters of the run with this id. */
   readonly run?: string;
   /** Only consider this Google Cloud project. */
   readonly project?: string;
+  /** Only consider the engines of these ssh hosts. */
+  readonly on?: string;
 }
 
 /** The result of garbage-collecting one cluster or folder. */
 interface Outcome {
-  readonly kind: "cluster" | "cloud" | "folder" | "drill";
+  readonly kind: "cluster" | "cloud" | "folder" | "drill" | "machine";
   readonly name: string;
   readonly outcome:
     | "removed"
@@ -65,7 +68,21 @@ export async function gcCommand(
   const everything = names.length === 0 && options.run === undefined;
   const includes = ({ name, run }: Pick<KnownCluster, "name" | "run">): boolean =>
     everything || names.includes(name) || run === options.run;
-  const { project } = options;
+  const collectAll = async (clusters: readonly KnownCluster[]): Promise<void> => {
+    // Remove machine pools first, because deleting a machine also removes the clusters on it.
+    for (const cluster of clusters.toSorted((a, b) => Number(b.pool) - Number(a.pool)))
+      if (!interruption.signal.aborted)
+        (await visit(cluster, { dry, isNamed: names.includes(cluster.name) }, interruption)).forEach(tell);
+  };
+  const { project, on } = options;
+  if (on !== undefined) {
+    const { onEachMachine } = await import("./gc-machines.js");
+    const unusable = await onEachMachine(on, interruption.signal, async () =>
+      collectAll((await inventory()).filter((one) => one.here && includes(one))),
+    );
+    for (const machine of unusable) tell({ kind: "machine", outcome: "could not be removed", ...machine });
+    return interruption.signal.aborted ? 130 : conclude(done, options);
+  }
   const inCloud = await collectProjects(
     { project, dryRun: dry, isEverything: everything, includes },
     interruption,
@@ -83,22 +100,8 @@ export async function gcCommand(
     else if (cluster.kind === "absent") say(`there is no cluster ${name}`);
     else tell({ kind: "cluster", name, outcome: "could not be removed", why: cluster.why });
   }
-  // Remove machine pools first, because deleting a machine also removes the clusters on it.
-  const clusters = selected.sort((a, b) => Number(b.pool) - Number(a.pool));
-  for (const cluster of clusters) {
-    if (interruption.signal.aborted) return 130;
-    const { name } = cluster;
-    // `collect` asks the stack anyway.
-    const isDue = !dry && judgeGarbage(cluster, new Date()).remove;
-    const judged = isDue ? undefined : await judge(cluster, names.includes(name));
-    const outcome =
-      judged === undefined || (judged.outcome === "would be removed" && !dry)
-        ? await collect(cluster, interruption)
-        : judged;
-    tell(outcome);
-    if (outcome.outcome === "stays" && nameRule(name) === undefined && abandonedEntries(name).size > 0)
-      tell(await undoDrills(name, dry));
-  }
+  await collectAll(selected);
+  if (interruption.signal.aborted) return 130;
   if (!dry && everything) {
     removeStaleHolds();
     removeUnusedLoginFiles();
@@ -118,6 +121,31 @@ function conclude(done: readonly Outcome[], { json }: GcCommandOptions): number 
   if (json === true) process.stdout.write(`${JSON.stringify(done, null, 2)}\n`);
   else if (done.length === 0) say("nothing has expired or was left behind");
   return done.some(({ outcome }) => outcome.startsWith("could not")) ? 1 : 0;
+}
+
+/** Removes a cluster if it is garbage, and otherwise undoes the faults that a killed drill has left in it. */
+async function visit(
+  cluster: KnownCluster,
+  { dry, isNamed }: { readonly dry: boolean; readonly isNamed: boolean },
+  interruption: Interruption,
+): Promise<Outcome[]> {
+  const { name } = cluster;
+  const isGarbage = judgeGarbage(cluster, new Date()).remove;
+  const hasFaults = (): boolean => nameRule(name) === undefined && abandonedEntries(name).size > 0;
+  const work = async (): Promise<Outcome[]> => {
+    // `collect` asks the stack anyway.
+    const judged = isGarbage && !dry ? undefined : await judge(cluster, isNamed);
+    const outcome =
+      judged === undefined || (judged.outcome === "would be removed" && !dry)
+        ? await collect(cluster, interruption)
+        : judged;
+    return outcome.outcome === "stays" && hasFaults() ? [outcome, await undoDrills(name, dry)] : [outcome];
+  };
+  if (cluster.machine === undefined || !(isGarbage || hasFaults())) return work();
+  return onMachineOf(name, work).catch((error: unknown) => {
+    if (!(error instanceof UnreachableMachineError)) throw error;
+    return [{ kind: "cluster", name, outcome: "could not be removed", why: error.message }];
+  });
 }
 
 /** Reading a cluster's stack and hosts takes time, so that is done only if it looks like garbage or was named. */

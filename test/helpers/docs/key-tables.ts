@@ -50,7 +50,8 @@ const MAX_CHOICES = 3;
 
 /** Replaces the table under each heading of the page. */
 export function withKeyTables(page: string): string {
-  const keys = keysIn(matrixFileSchema).filter(({ path }) => !path.includes(".secret"));
+  // `runOn` has the keys of `target`.
+  const keys = keysIn(matrixFileSchema).filter(({ path }) => !/\.secret|^runOn\./.test(path));
   const named = keys.filter((key) => keys.find((other) => nameOf(other) === nameOf(key)) === key);
   return page.replaceAll(
     /^(### (.+)\n(?:[^|#\n].*\n|\n)*)(?:\|.*\n)+/gm,

@@ -22,6 +22,7 @@ describe("the reference documentation", () => {
         .join(".")
         .replaceAll(".0", "[]")
         .replace(/^cluster\./, "")
+        .replace(/^runOn\./, "target.")
         // Strip the parent path, because the docs list the keys of images, mounts and secrets only once.
         .replace(/^.*\.(?=image\.|mounts\[\]\.)/, "")
         .replace(/\.secret\b.*/, ""),
