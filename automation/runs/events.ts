@@ -43,7 +43,7 @@ export type ReleasedEvent =
       readonly output?: LineBatch;
       /** Marks the first part of the phase `test`, in which the user's containers start. */
       readonly startsContainers?: boolean;
-      /** The machine that runs the cell, if the run has `runOn`. */
+      /** The machine of `runOn` that runs the cell, or the hosts of its `target`. */
       readonly machine?: string;
     }
   | { readonly kind: "finished"; readonly result: CellResult };

@@ -68,7 +68,34 @@ needsLab.describe("clusters that share ssh hosts", function () {
       (JSON.parse(stdout) as RunReport).cells.map(({ verdict }) => verdict),
       ["passed", "passed", "passed"],
     );
+    assert.match(stderr, / s on h1\b/);
+    assert.match(stderr, / s on h2\b/);
     assert.deepEqual([await traces(1), await traces(2)], ["", ""]);
+  });
+
+  needsClusters(1).it("runs a cell again on the other host if its own loses power", async () => {
+    const args = matrix(labReleases.slice(1));
+    const run = start(["bin/mesos-matrix", ...args, "--concurrency", "1", "--fail-fast"], { seconds: 500 });
+    assert.deepEqual(await begun(1), [lab.host(1).address]);
+    await lab.host(1).powerOff();
+    scratch.file("go", "");
+    const { code, stdout, stderr } = await run.ended;
+    assert.equal(code, 0, stderr);
+    const { cells } = JSON.parse(stdout) as RunReport;
+    assert.deepEqual(
+      cells.map(({ verdict, machine, attempts }) => ({ verdict, machine, attempts })),
+      Array(2).fill({ verdict: "passed", machine: "h2", attempts: [] }),
+    );
+    assert.equal(stderr.match(/the run goes on without host h1/g)?.length, 1, stderr);
+    assert.doesNotMatch(stderr, /could not be removed|host is back|error/);
+    assert.equal(await traces(2), "");
+
+    await lab.host(1).powerOn();
+    assert.notEqual(await traces(1), "");
+    const remedy = /mesos-matrix (down \S+ --without-state --file) MATRIX_FILE/.exec(stderr)![1]!;
+    const down = await cli([...remedy.split(" "), args[1]!], { seconds: 120 });
+    assert.equal(down.code, 0, down.stderr);
+    assert.equal(await traces(1), "");
   });
 
   needsClusters(2).it(

@@ -24,7 +24,7 @@ const stages: Readonly<Record<Phase, CellStage>> = {
 /** Passes an attempt's progress on to the scheduler and the run's observers. Its phase decides what may stop it. */
 export function followAttempt(
   run: RunOnEngine,
-  { displayName, overlap, source }: QueuedMatrixCell,
+  { about, displayName, overlap, source }: QueuedMatrixCell,
   turn: Turn,
 ): AttemptProgress {
   const { warm, options } = run;
@@ -54,13 +54,14 @@ export function followAttempt(
         if (needsSpare && !options.signal.aborted) run.workers.addSpare(turn.queued(), run.room.slots);
       }
       const shown = hideInProgress(news, run.filter);
+      const machine = run.machine?.name ?? run.targetHosts.namesOf(about.name);
       if (shown.warning === true) run.note(`${displayName}: ${shown.text}`);
       else
         run.emit({
           ...shown,
           kind: "phase",
           cell: displayName,
-          ...(run.machine && { machine: run.machine.name }),
+          ...(machine !== undefined && { machine }),
         });
     },
     [Symbol.dispose]: () => listeners.forEach((listener) => listener[Symbol.dispose]()),

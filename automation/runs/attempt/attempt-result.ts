@@ -19,11 +19,13 @@ export interface Ended {
   readonly checkout: Checkout | undefined;
   readonly images: CellResult["images"];
   readonly setup?: CellResult["setup"];
+  /** The names of the hosts over which the cluster was spread. */
+  readonly hosts?: string | undefined;
 }
 
 /** Returns an attempt's entry in the report. */
 export function resultOf({ run, cell, about, folder, timeline }: Attempt, ended: Ended): CellResult {
-  const { outcome, checkout } = ended;
+  const { outcome } = ended;
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
   const { test, drill } = outcome.facts;
   const evidence = verdict === "interrupted" ? undefined : outcome.evidence;
@@ -37,7 +39,7 @@ export function resultOf({ run, cell, about, folder, timeline }: Attempt, ended:
     exitCode,
     cause: evidence?.cause ?? null,
     kept: outcome.kept,
-    ...clusterFields(run, checkout),
+    ...clusterFields(run, ended),
     attempts: [],
     ...times,
     events: mergeByTime(times.events, eventsOf(outcome)),
@@ -72,12 +74,13 @@ function whatWasTested(
 /** Names a warm or shared cluster and the cell's machine, and says whether a warm cluster was reused. */
 export function clusterFields(
   { machine }: Attempt["run"],
-  checkout: Checkout | undefined,
+  { checkout, hosts }: Pick<Ended, "checkout" | "hosts">,
 ): Pick<CellResult, "cluster" | "reused" | "machine"> {
+  const name = machine?.name ?? hosts;
   return {
     ...(checkout && { cluster: checkout.change.after.spec.name }),
     ...(checkout && checkout.isShared !== true && { reused: checkout.leader !== undefined }),
-    ...(machine && { machine: machine.name }),
+    ...(name !== undefined && { machine: name }),
   };
 }
 

@@ -78,8 +78,8 @@ async function planAndRun(attempt: Attempt): Promise<Ended | LostAttempt> {
   const { machine } = attempt.run;
   const check = new VerdictCheck(machine?.connection);
   const ended = await runOnCluster(attempt, check);
+  if (machine === undefined || "lostMachine" in ended) return ended;
   const { outcome, checkout } = ended;
-  if (machine === undefined) return ended;
   const counts = await check.counts(outcome.judged);
   if (outcome.left.length > 0) await machine.connection.answers();
   if (!machine.connection.lost.aborted) return ended;
@@ -89,7 +89,7 @@ async function planAndRun(attempt: Attempt): Promise<Ended | LostAttempt> {
 }
 
 /** Plans the cell's cluster, and has a worker run the cell. */
-async function runOnCluster(attempt: Attempt, check: VerdictCheck): Promise<Ended> {
+async function runOnCluster(attempt: Attempt, check: VerdictCheck): Promise<Ended | LostAttempt> {
   const { run, cell, about } = attempt;
   const images = run.images.images.get(attempt.source);
   if (typeof images !== "object") throw new Error(`${about.displayName} is to start without images`);
@@ -101,7 +101,7 @@ async function runOnCluster(attempt: Attempt, check: VerdictCheck): Promise<Ende
     return { outcome: notStarted(attempt, error), checkout: undefined, images: [] };
   }
   const { change, checkout } = cluster;
-  await using _stay = cluster.stay;
+  await using stay = cluster.stay;
   // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
   // because a warm cluster is labelled with a different run id.
   const label = `${LABEL.cluster}=${change.after.spec.name}`;
@@ -111,7 +111,13 @@ async function runOnCluster(attempt: Attempt, check: VerdictCheck): Promise<Ende
   );
   engine?.stop();
   checkout?.end(outcome);
-  return { outcome, checkout, images: cellImages(change.after), setup: cellSetup(change.after, run.test) };
+  const used = { checkout, images: cellImages(change.after), setup: cellSetup(change.after, run.test) };
+  if (stay === undefined) return { ...used, outcome };
+  const { lostHostOf } = await import("./lost-host.js");
+  const after = await lostHostOf(attempt, change.after, outcome);
+  return "lostMachine" in after
+    ? after
+    : { ...used, outcome: after, hosts: run.targetHosts.namesOf(about.name) };
 }
 
 /** Sends the job to a worker, and passes the worker's news on to the run. */
@@ -130,6 +136,10 @@ async function runInWorker(
     timeline.progress(news.phase, news.text);
     attempt.onProgress(news);
   };
+  const ifCounts = (judged: Judged, act: () => void): void => {
+    // On the hosts of a target, an error may be due to a lost one, which shows only after the removal.
+    if (cluster.stay === undefined || judged.verdict !== "error") check.ifCounts(judged, act);
+  };
   let beforeRemoval: JudgedAttempt | undefined;
   const worker = run.workers.start(job, log, onProgress, {
     onLearned: (learned) => run.filter.adopt(learned),
@@ -139,15 +149,15 @@ async function runInWorker(
       const about = {
         displayName,
         seconds: timeline.soFar().seconds,
-        ...clusterFields(run, cluster.checkout),
+        ...clusterFields(run, { checkout: cluster.checkout, hosts: run.targetHosts.namesOf(spec.name) }),
       };
-      check.ifCounts(verdict, () => turn.announce(hideInResult({ ...verdict, ...about }, run.filter)));
+      ifCounts(verdict, () => turn.announce(hideInResult({ ...verdict, ...about }, run.filter)));
     },
     onTurnEnd: (ended) => {
       beforeRemoval = ended;
       // End this test's daemons, such as Gradle's, now, because the next test may start at once.
       if (run.warm === undefined) endFinishedDaemons(run, spec.name);
-      check.ifCounts(ended.judged, () => turn.end(ended.judged));
+      ifCounts(ended.judged, () => turn.end(ended.judged));
     },
   });
   const lost = run.machine?.connection.lost;

@@ -7,44 +7,40 @@ import { canHold } from "../../../core/plan/hosts/cell-hosts";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import type { CellOutcome } from "../../worker/protocol";
 import { leftAfter } from "../cell/cleanup";
+import type { LostAttempt } from "../scheduling/schedule";
 import type { Attempt } from "./context";
 import { findLostHosts, noteLoss, poolOf } from "./usable-hosts";
-
-export interface AfterLoss {
-  readonly outcome: CellOutcome;
-  /** The host that was lost before the cell had a verdict of its own. The cell must then run again. */
-  readonly lostMachine?: string;
-}
 
 /**
  * Checks whether a host of `cluster.target` stopped answering under a cell. If so, it removes the cluster from the other
  * hosts, and gives up the rest. If the cell cannot do without one of the user's hosts, the outcome and the stack stay as
  * they are, so that `down` can finish the removal when that host is back.
+ * @returns the lost host if the cell must run again, or else the outcome that counts
  */
 export async function lostHostOf(
   attempt: Attempt,
   { spec }: PreparedCluster,
   outcome: CellOutcome,
-): Promise<AfterLoss> {
+): Promise<CellOutcome | LostAttempt> {
   const { run, cell, signal } = attempt;
   const { target } = cell.cluster;
-  if (target.kind !== "ssh" || spec.target.kind !== "ssh") return { outcome };
+  if (target.kind !== "ssh" || spec.target.kind !== "ssh") return outcome;
   if (signal.aborted) {
     // The removal of the pool, which follows an interruption, takes its clusters along.
     const goesWithPool = poolOf(attempt) !== undefined && run.options.signal.aborted;
-    return { outcome: goesWithPool ? { ...outcome, left: [] } : outcome };
+    return goesWithPool ? { ...outcome, left: [] } : outcome;
   }
   const { engineStop, up } = outcome.facts;
   const wasCutShort = engineStop?.kind === "host" || up.kind === "precondition";
-  if (!wasCutShort && outcome.left.length === 0) return { outcome };
+  if (!wasCutShort && outcome.left.length === 0) return outcome;
   const lost = await findLostHosts(attempt, spec.target.hosts);
   const [first] = lost;
-  if (first === undefined || !(await canGoOn(attempt, target))) return { outcome };
+  if (first === undefined || !(await canGoOn(attempt, target))) return outcome;
 
   for (const host of lost) noteLoss(attempt, host);
   const left = await removeFromOthers(attempt, spec.name, lost);
-  const removed = { outcome: { ...outcome, kept: false, left, engineStop: undefined } };
-  return wasCutShort && left.length === 0 ? { ...removed, lostMachine: first.name } : removed;
+  if (wasCutShort && left.length === 0) return { lostMachine: first.name };
+  return { ...outcome, kept: false, left, engineStop: undefined };
 }
 
 async function canGoOn(attempt: Attempt, target: SshTarget): Promise<boolean> {

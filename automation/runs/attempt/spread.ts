@@ -33,13 +33,13 @@ export async function planSpread(
   plan: Planner,
   earlier: ClusterPlan | undefined,
 ): Promise<SpreadCell> {
-  const { run, cell, signal } = attempt;
+  const { run, cell, about, signal } = attempt;
   const ports = new PortWait(attempt);
   const bound = earlier && { chosen: await hostsOfEarlier(target, earlier) };
   let usable = bound === undefined ? await usableHosts(attempt, target) : [];
   for (;;) {
     signal.throwIfAborted();
-    const candidates = usable.map((host) => run.targetHosts.candidate(host, ports.heldOn(host)));
+    const candidates = usable.map((host) => run.targetHosts.candidate(host, about.name, ports.heldOn(host)));
     const choice = bound ?? chooseHosts(cell.cluster, candidates);
     if ("clashes" in choice) {
       await ports.wait(usable, choice.clashes);

@@ -16,6 +16,8 @@ export interface HostState {
   lost?: string | undefined;
   /** Whether the user has been told that it is left out. */
   isNoted?: boolean;
+  /** The clusters that have run on it. */
+  readonly clusters: Set<string>;
   /** For a lost cloud machine: resolves to the reason if it cannot be replaced. */
   replacement?: Promise<string | undefined>;
 }
@@ -30,7 +32,7 @@ export class TargetHosts {
   readonly #events = new EventEmitter().setMaxListeners(0);
 
   stateOf(host: SshHostSpec): HostState {
-    const state = this.#states.get(idOf(host)) ?? {};
+    const state = this.#states.get(idOf(host)) ?? { clusters: new Set() };
     this.#states.set(idOf(host), state);
     return state;
   }
@@ -44,10 +46,10 @@ export class TargetHosts {
   }
 
   /**
-   * Describes a host with the run's cells on it.
+   * Describes a host for the cluster of a cell, with the run's other cells on it.
    * @param held the ports that the host has shown to be taken
    */
-  candidate(host: SshHostSpec, held: readonly HeldPorts[]): Candidate {
+  candidate(host: SshHostSpec, cluster: string, held: readonly HeldPorts[]): Candidate {
     const { nodes: before = 0, processors = 1 } = this.stateOf(host).load ?? {};
     const cells = [...this.#cells].flatMap(([holder, hosts]) =>
       hosts.filter((one) => idOf(one.host) === idOf(host)).map(({ nodes }) => ({ holder, nodes })),
@@ -56,11 +58,17 @@ export class TargetHosts {
       nodes.flatMap((node) => portsTakenBy(node)).map((range) => ({ range, holder })),
     );
     const load = (before + sum(cells.map(({ nodes }) => nodes.length))) / processors;
-    return { host, load, held: [...ofCells, ...held] };
+    return { host, load, wasTried: this.stateOf(host).clusters.has(cluster), held: [...ofCells, ...held] };
   }
 
   isRunning(cluster: string): boolean {
     return this.#cells.has(cluster);
+  }
+
+  /** Names the hosts of a running cell, in an order that is the same for all cells. */
+  namesOf(cluster: string): string | undefined {
+    const names = this.#cells.get(cluster)?.map(({ host }) => host.name);
+    return names?.sort().join(", ");
   }
 
   occupy(cluster: string, hosts: readonly CellHost[]): void {
@@ -69,8 +77,11 @@ export class TargetHosts {
 
   /** @param hasRun false for a cell that could not be planned. Two of those would otherwise keep waking each other. */
   vacate(cluster: string, hasRun: boolean): void {
+    const hosts = this.#cells.get(cluster) ?? [];
     this.#cells.delete(cluster);
-    if (hasRun) this.#events.emit("vacancy");
+    if (!hasRun) return;
+    for (const { host } of hosts) this.stateOf(host).clusters.add(cluster);
+    this.#events.emit("vacancy");
   }
 
   /** Waits until a cell has ended or the signal aborts, but no longer than `seconds`. */

@@ -7,7 +7,8 @@ import { HostError } from "../../../core/engine/ssh/link";
 import { measureLoad } from "../../../core/hosts/host-load";
 import { listedHosts } from "../../../core/hosts/hosts-of-stack";
 import { canHold } from "../../../core/plan/hosts/cell-hosts";
-import { hostsProgram, type Pool } from "../machines";
+import type { Pool } from "../machines";
+import { poolOptions } from "../prepare-run";
 import { type Attempt, reportProgress } from "./context";
 
 /** How often a run replaces one cloud machine. The limit stops a test that itself brings its machine down. */
@@ -80,17 +81,15 @@ function measureOnce({ run, cell }: Attempt, host: SshHostSpec): Promise<void> {
 }
 
 function replaceOnce({ run }: Attempt, pool: Pool, host: SshHostSpec): Promise<string | undefined> {
-  const { targetHosts, matrix, options, note } = run;
+  const { targetHosts, options, note } = run;
   const replace = async (): Promise<string | undefined> => {
     const machine = `${host.name} of ${pool.name}`;
     if (targetHosts.replaced.filter((one) => one === machine).length >= maxReplacements)
       return `${host.name} was lost again after ${maxReplacements} replacements`;
     targetHosts.replaced.push(machine);
-    const { signal, giveUp, hostsProgram: program = hostsProgram } = options;
-    const forPool = { matrix: matrix.name, run: run.id, program, say: note, signal, giveUp };
-    const failure = await run.cloud.replace(pool, host.name, forPool).catch(errorMessage);
+    const failure = await run.cloud.replace(pool, host.name, poolOptions(run)).catch(errorMessage);
     if (failure === undefined) targetHosts.forget(host);
-    else if (!signal.aborted) note(`${host.name} could not be replaced: ${failure}`);
+    else if (!options.signal.aborted) note(`${host.name} could not be replaced: ${failure}`);
     return failure;
   };
   return (targetHosts.stateOf(host).replacement ??= replace());

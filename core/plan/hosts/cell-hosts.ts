@@ -10,6 +10,8 @@ export interface Candidate {
   readonly host: SshHostSpec;
   /** The number of nodes that it runs for each of its processors. */
   readonly load: number;
+  /** Set if an earlier attempt ran there. A failure on another host as well shows that the host is not to blame. */
+  readonly wasTried?: boolean;
   readonly held: readonly HeldPorts[];
 }
 
@@ -27,7 +29,9 @@ export type HostChoice = { readonly chosen: readonly CellHost[] } | { readonly c
  * @param candidates hosts that can hold the cell
  */
 export function chooseHosts(spec: ClusterSpec, candidates: readonly Candidate[]): HostChoice {
-  const inOrder = candidates.toSorted((a, b) => a.load - b.load);
+  const inOrder = candidates.toSorted(
+    (a, b) => Number(a.wasTried === true) - Number(b.wasTried === true) || a.load - b.load,
+  );
   // If the hosts have different roles, their order also decides which nodes end up together.
   const layouts = inOrder.map((_, i) =>
     nodesPerHost(

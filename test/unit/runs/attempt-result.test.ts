@@ -184,7 +184,7 @@ describe("an attempt's entry in the report", () => {
   ] as const)
     it(`names ${what}`, () =>
       assert.deepEqual(
-        clusterFields({} as never, { ...checkout, change: { after: bare } } as never),
+        clusterFields({} as never, { checkout: { ...checkout, change: { after: bare } } as never }),
         fields,
       ));
 });

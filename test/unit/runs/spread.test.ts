@@ -86,6 +86,12 @@ describe("cells that are spread over hosts", () => {
     assert.deepEqual(new Set(machines.logins), new Set(["h1"]));
   });
 
+  it("try another host in a retry, while the next cell stays where the images are", async () => {
+    await (await start(onHosts("a", 2))).stay[Symbol.asyncDispose]();
+    await (await start(onHosts("b", 2))).stay[Symbol.asyncDispose]();
+    assert.deepEqual(await hostsOf(onHosts("a", 2), onHosts("d", 2)), ["h2", "h1"]);
+  });
+
   it("wait for a port until the cell that has it ends", async () => {
     const first = await start(onHosts("a", 1, writtenRange));
     machines.logins = [];
@@ -176,6 +182,7 @@ describe("cells that are spread over hosts", () => {
       kept: false,
     };
     const passed = { ...failed, facts: { up: { kind: "ready" } }, engineStop: { kind: "host" } };
+    const again = { lostMachine: "h1" };
     let removals: unknown[];
     const lose = async (spec: ClusterSpec, outcome: object, host = "h1"): ReturnType<typeof lostHostOf> => {
       const { change, stay } = await start(spec);
@@ -192,23 +199,22 @@ describe("cells that are spread over hosts", () => {
     });
 
     it("run again on the others, and say what may be left", async () => {
-      const { lostMachine, outcome } = await lose(onHosts("a", 2), failed);
-      assert.deepEqual([lostMachine, outcome.left, removals], ["h1", [], [["a", { forget: ["h1"] }]]]);
+      assert.deepEqual(await lose(onHosts("a", 2), failed), again);
+      assert.deepEqual(removals, [["a", { forget: ["h1"] }]]);
       assert.match(notes[1]!, /^h1 may still have containers of a\n.*down a --without-state --file/);
       assert.deepEqual(await hostsOf(onHosts("a", 2)), ["h2"]);
     });
 
     it("keep a verdict that they had before the loss", async () => {
-      const { lostMachine, outcome } = await lose(onHosts("a", 2), passed);
-      assert.deepEqual([lostMachine, outcome.left, outcome.engineStop], [undefined, [], undefined]);
+      assert.deepEqual(await lose(onHosts("a", 2), passed), { ...passed, left: [], engineStop: undefined });
     });
 
     it("keep their error and their stack if no other host can hold them", async () => {
-      assert.deepEqual([await lose(onHosts("a", 1), failed), removals], [{ outcome: failed }, []]);
+      assert.deepEqual([await lose(onHosts("a", 1), failed), removals], [failed, []]);
     });
 
     it("do not run again if the lost host had none of their nodes", async () => {
-      assert.deepEqual(await lose(onHosts("a", 2), failed, "h2"), { outcome: failed });
+      assert.deepEqual(await lose(onHosts("a", 2), failed, "h2"), failed);
     });
 
     describe("in the run's own pool", () => {
@@ -231,7 +237,7 @@ describe("cells that are spread over hosts", () => {
       });
 
       it("get a new machine only if they need it, or other cells are waiting", async () => {
-        assert.equal((await lose(onPool(2), failed)).lostMachine, "h1");
+        assert.deepEqual(await lose(onPool(2), failed), again);
         assert.deepEqual([await hostsOf(onPool(2)), replaced], [["h2"], []]);
         queued = 1;
         await hostsOf({ ...onPool(2), name: "b" }, { ...onPool(2), name: "d" });
@@ -239,7 +245,7 @@ describe("cells that are spread over hosts", () => {
       });
 
       it("wait for the replacement of their only machine, but not again and again", async () => {
-        for (let n = 0; n < 4; n++) assert.equal((await lose(onPool(1), failed)).lostMachine, "h1");
+        for (let n = 0; n < 4; n++) assert.deepEqual(await lose(onPool(1), failed), again);
         await assert.rejects(
           start(onPool(1)),
           /cannot run without h1\n {2}h1 was lost again after 3 replacements/,
