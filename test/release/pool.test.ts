@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { openStack } from "../../core/pulumi/stack";
@@ -7,7 +7,7 @@ import { forgetStack } from "../helpers/forget-stack";
 import { clusterImages, labReleases as versions } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { eventually } from "../helpers/mesos";
-import { machinesVariable } from "../lab/hosts-program";
+import { type LabMachines, machinesVariable } from "../lab/hosts-program";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { cli, root, Scratch, start, uniqueName, type Running } from "../helpers/harness";
 
@@ -87,15 +87,16 @@ test: { command: [node, ${test}], timeout: 5m }
   needsClusters(2).describe("a run that creates its own machines @soak", () => {
     const machines = path.join(__dirname, "..", "lab", "run-matrix.js");
     let log: string;
+    let listed: string;
     let lastRun = "";
 
-    const matrix = (name: string, script: string, mesos: readonly string[]): string =>
+    const matrix = (name: string, script: string, mesos: readonly string[], count = 2): string =>
       scratch.file(
         `${name}.yaml`,
         JSON.stringify({
           ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix" },
           cluster: {
-            target: { kind: "gcp", region: "europe-west1", sshFrom: ["192.0.2.7/32"], count: 2 },
+            target: { kind: "gcp", region: "europe-west1", sshFrom: ["192.0.2.7/32"], count },
             mesos: { image: "apache" },
             timings: "fast",
             agents: [{ count: 1, resources: "cpus:1;mem:128" }],
@@ -110,7 +111,7 @@ test: { command: [node, ${test}], timeout: 5m }
         privateKey: readFileSync(lab.identity, "utf8"),
       }));
       log = path.join(scratch.path, uniqueName("log"));
-      const listed = scratch.file(uniqueName("machines"), JSON.stringify({ hosts, log }));
+      listed = scratch.file(uniqueName("machines"), JSON.stringify({ hosts, log }));
       return start([path.relative(root, process.execPath), machines, file, path.join(scratch.path, "made")], {
         env: { [machinesVariable]: listed },
         seconds: 600,
@@ -126,9 +127,9 @@ test: { command: [node, ${test}], timeout: 5m }
     /** Returns the `mesos-matrix ls` entries for the latest run that created its own machines. */
     const ofRun = async (): Promise<string[]> => {
       const name = / (hosts-[0-9a-f]{8}) /.exec(readFileSync(log, "utf8"))?.[1];
-      const listed = JSON.parse((await cli(["ls", "--json"])).stdout) as { name: string; run: string }[];
-      lastRun = listed.find((one) => one.name === name)?.run ?? lastRun;
-      return listed
+      const all = JSON.parse((await cli(["ls", "--json"])).stdout) as { name: string; run: string }[];
+      lastRun = all.find((one) => one.name === name)?.run ?? lastRun;
+      return all
         .filter((one) => one.name === name || (lastRun !== "" && one.run === lastRun))
         .map((one) => one.name);
     };
@@ -157,7 +158,7 @@ test: { command: [node, ${test}], timeout: 5m }
 
     it("deletes the machines on Ctrl-C", async () => {
       const pending = run(matrix("interrupted", "sleep 300", versions.slice(0, 1)));
-      await pending.sees(/mesos=1\.4\.3: test\n/);
+      await pending.sees(/mesos=1\.4\.3: test on h1\n/);
       pending.child.kill("SIGINT");
       const { code, stderr } = await pending.ended;
       assert.equal(code, 130, stderr);
@@ -166,9 +167,40 @@ test: { command: [node, ${test}], timeout: 5m }
       assert.deepEqual(await ofRun(), []);
     });
 
+    it("replaces a lost machine, and runs its cell again", async () => {
+      const go = path.join(scratch.path, "go");
+      const script = `until [ -e ${go} ]; do sleep 0.2; done; curl -sf "http://$MESOS_MATRIX_MASTER/version"`;
+      const pending = run(matrix("lost", script, versions.slice(0, 1), 1));
+      await pending.sees(/mesos=1\.4\.3: test on h1\n/);
+      // The lab's second host is the successor.
+      const given = JSON.parse(readFileSync(listed, "utf8")) as LabMachines;
+      writeFileSync(listed, JSON.stringify({ ...given, hosts: [{ ...given.hosts[1], name: "h1" }] }));
+      await lab.host(1).powerOff();
+      try {
+        writeFileSync(go, "");
+        const { code, stderr } = await pending.ended;
+        assert.equal(code, 0, stderr);
+        assert.match(
+          stderr,
+          /lost with h1, and will start again\n.*replacing the machine h1 .*✓ mesos=1\.4\.3/s,
+        );
+        assert.doesNotMatch(stderr, /could not be removed|is back|may still have/);
+        assert.deepEqual(await ofRun(), []);
+      } finally {
+        await lab.host(1).powerOn();
+        await lab
+          .host(1)
+          .must(
+            "sh",
+            "-c",
+            "docker ps -aq | xargs -r docker rm -f; docker volume ls -q | xargs -r docker volume rm",
+          );
+      }
+    });
+
     it('leaves nothing behind once "gc" has run, even if the run was killed', async () => {
       const pending = run(matrix("killed", "sleep 300", versions.slice(0, 1)));
-      await pending.sees(/mesos=1\.4\.3: test\n/);
+      await pending.sees(/mesos=1\.4\.3: test on h1\n/);
       pending.child.kill("SIGKILL");
       await pending.ended;
       assert.deepEqual(lines(), ["made h1", "made h2"]);
