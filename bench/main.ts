@@ -13,7 +13,7 @@ import { measureFirstBuild } from "./first-build";
 import { measureFullStack } from "./full-stack";
 import { measureLend } from "./lend";
 import { measureRun, measureScale, measureWaiting, measureWarm } from "./matrix";
-import { Samples } from "./samples";
+import { type Bench, Samples } from "./samples";
 import { table } from "./table";
 
 const parts = {
@@ -26,6 +26,7 @@ const parts = {
   lend: measureLend,
   build: measureFirstBuild,
   scale: measureScale,
+  machines: measureMachines,
 };
 type Part = keyof typeof parts;
 const allParts = Object.keys(parts) as Part[];
@@ -60,6 +61,13 @@ async function main(rounds: number, options: Options): Promise<void> {
   const flags = ["--only", chosen.join(","), "--cells", `${cells}`, "--test-seconds", `${testSeconds}`];
   if (replicatedLog === true) flags.push("--replicated-log");
   await node("dist/test/lab/current-bench.js", `${rounds}`, ...flags);
+}
+
+/** Its hosts come from test/lab, and it prints its own table. */
+async function measureMachines({ rounds }: Bench): Promise<void> {
+  await node("packages/toolchain/setup.js", "--only", "lab-base");
+  await node("packages/toolchain/compile.js");
+  await node("dist/test/lab/machines-bench.js", `${rounds}`);
 }
 
 async function node(script: string, ...args: string[]): Promise<void> {

@@ -6,6 +6,7 @@ import { type AllEnginesResult, onHosts } from "./all-engines";
 import { type ClusterObject, listObjects } from "./engine-labels";
 import { clustersAmong, describeCluster, type LabelledCluster } from "./labelled-clusters";
 import { isPool, readRecord } from "./cluster-record";
+import { NoEngineError } from "../engine/docker";
 
 /** Another stack's cluster of the same name. */
 export interface Namesake extends LabelledCluster {
@@ -33,9 +34,11 @@ export async function lookFor(
 ): Promise<Sighting> {
   const { found, unreachable } = await onHosts(
     hosts,
-    async ({ engine, host }) => ({ ...byOwner(await listObjects(name, engine), proof), host }),
-    // A pool has no containers, and the machine that drives it may have no engine.
-    here && !isPool(readRecord(name)),
+    async ({ engine, host }) => {
+      const objects = await listObjects(name, engine).catch((error: unknown) => noneIfPool(name, error));
+      return { ...byOwner(objects, proof), host };
+    },
+    here,
   );
   const own = found.flatMap((one) => one.own);
   return {
@@ -64,4 +67,10 @@ export function namesakeText(name: string, others: readonly Namesake[]): string 
 /** The command that removes a cluster whose state is lost. */
 export function withoutStateCommand(name: string, needsHosts: boolean): string {
   return `mesos-matrix down ${name} --without-state${needsHosts ? " --file FILE" : ""}`;
+}
+
+/** Rethrows an error, unless it says that this machine has no engine. A pool of cloud machines needs none. */
+export function noneIfPool(name: string, error: unknown): [] {
+  if (error instanceof NoEngineError && isPool(readRecord(name))) return [];
+  throw error;
 }

@@ -56,6 +56,10 @@ const subjects = {
   tsconfig: [...basics, "api"],
 
   "automation/": basics,
+  "automation/runs/run-on/": [named("run-on")],
+  "core/engine/remote/": [named("run-on")],
+  "core/hosts/machines/": [named("run-on")],
+  "core/images/copies/": [named("run-on")],
   "automation/cli/": [named("bad-input check")],
   "automation/cli/cluster/": [named("up\\. owner robust housekeeping kill")],
   "automation/cli/info/build-tools/": [named("build-tools"), "build-tools"],

@@ -183,7 +183,7 @@ const soak = {
   variations: dockerSuite(
     "further variations of the earlier tiers' tests",
     "test/soak",
-    [...forSlowTests, ...only("lab-stable,gradle")],
+    [...forSlowTests, ...only("lab-stable,gradle,compose")],
     { tag: "@soak" },
   ),
   pairs: {

@@ -203,9 +203,7 @@ function stepsOf(facts: RemovalFacts, scope: Scope): RemovalStep[] {
   if (stackHasAnother(facts)) return ["remove-namesake"];
   const ownsStack = hasStack(found) && found.program === undefined;
   const lastSteps: RemovalStep[] = [
-    ...(scope.hosts.own.length === 0
-      ? when(!isPool(found.record), "remove-by-label")
-      : ["remove-from-hosts" as const]),
+    scope.hosts.own.length === 0 ? "remove-by-label" : "remove-from-hosts",
     // If this process is killed next, the stack's absence from Pulumi Cloud must not look like a problem with the login.
     ...when(ownsStack && found.record !== undefined && found.inPulumi !== undefined, "record-no-stack"),
     ...when(ownsStack, "remove-stack"),

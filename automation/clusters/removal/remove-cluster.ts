@@ -23,7 +23,13 @@ import { forgetHosts, recordedHosts } from "../../../core/inventory/host-record"
 import { removeUnusedLoginFiles } from "../../../core/inventory/login-files";
 import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
 import { forgetProgramPlan } from "../../../core/inventory/program-record";
-import { lookFor, type Namesake, namesakeText, withoutStateCommand } from "../../../core/inventory/sighting";
+import {
+  lookFor,
+  type Namesake,
+  namesakeText,
+  noneIfPool,
+  withoutStateCommand,
+} from "../../../core/inventory/sighting";
 import { changeWarm, forgetWarm, readWarm } from "../../../core/inventory/warm-record";
 import { localHost } from "../../../core/plan/host-choice";
 import { hostTag, identityOf } from "../../../core/plan/identity";
@@ -388,7 +394,9 @@ const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
   /** Pulumi reports success even for an interrupted destroy, and does not know leases or a killed update's containers. */
   async "remove-by-label"(work) {
     const listed = knownLeftovers(work, work.destroyed !== undefined);
-    work.left = await removeLeftovers(work.cluster, undefined, { proof: proofByLabel(work), listed });
+    work.left = await removeLeftovers(work.cluster, undefined, { proof: proofByLabel(work), listed }).catch(
+      (error: unknown) => noneIfPool(work.name, error),
+    );
   },
   async "remove-from-hosts"(work) {
     work.left = (await removeEverywhere(work.cluster, proofByLabel(work), work.hosts.own, true)).left;

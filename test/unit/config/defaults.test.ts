@@ -45,7 +45,8 @@ describe("the default that a schema documents", () => {
   });
 
   for (const { path, doc } of keysIn(matrixFileSchema)) {
-    if (doc.default === undefined || appliedLater.test(path)) continue;
+    // The keys below `runOn` are those of `target`.
+    if (doc.default === undefined || appliedLater.test(path) || path.startsWith("runOn.")) continue;
     it(`has the same effect as leaving out ${path}`, () => {
       const steps = path.split(/\.|(?=\[)/).map((step) => (step === "[]" ? 0 : step));
       const written: unknown = JSON.parse(JSON.stringify(matrixFor(path)));

@@ -136,7 +136,7 @@ function oneService(): ComposeProject {
 
 function completed(fragment: Record<string, unknown>): Record<string, unknown> {
   const apiVersion = "mesos-matrix/v1";
-  if (["cluster", "axes", "test"].some((key) => key in fragment)) {
+  if (["cluster", "axes", "test", "runOn"].some((key) => key in fragment)) {
     const required = { cluster: {}, axes: { mesos: ["1.11.0"] }, test: { command: ["true"] } };
     return { apiVersion, kind: "Matrix", ...required, ...fragment };
   }

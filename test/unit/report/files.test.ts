@@ -163,6 +163,7 @@ describe("report file reading and writing", () => {
       "confounders",
       "cluster",
       "reused",
+      "machine",
       "contact",
       "untested",
       "difference",

@@ -31,10 +31,25 @@ export interface Script {
   readonly leaks?: boolean;
   /** Whether its attempt rejects after the test. */
   readonly throws?: boolean;
+  /** The machine that has its warm cluster. */
+  readonly home?: number;
+  /** The machines whose engine refuses it. */
+  readonly refusedOn?: readonly number[];
+}
+
+/** A machine of `runOn`. Times are in seconds. */
+export interface SimulatedMachine {
+  readonly slots: number;
+  readonly engineMemory?: number;
+  readonly joinsAt?: number | undefined;
+  readonly diesAt?: number | undefined;
 }
 
 export interface Settings extends Partial<Pick<RunPolicy, "retries" | "failFast">> {
   readonly room?: Partial<Capacity>;
+  readonly machines?: readonly SimulatedMachine[];
+  /** Called whenever the scheduler asks for the lost machines. */
+  readonly onRecover?: () => void;
   /** How many of two processors are idle at a time. Default: both. */
   readonly idle?: (now: number) => number;
   readonly interruptAt?: number | undefined;
@@ -46,6 +61,7 @@ export interface Settings extends Partial<Pick<RunPolicy, "retries" | "failFast"
 export interface Span {
   readonly cell: number;
   readonly what: "prepare" | "cluster" | "ahead" | "test";
+  readonly machine?: number | undefined;
   readonly from: number;
   to: number;
 }
@@ -77,24 +93,32 @@ export async function simulate(scripts: readonly Script[], settings: Settings = 
     return controller.signal;
   };
   const [signal, superseded] = [signalAt(settings.interruptAt), signalAt(settings.supersedeAt)];
+  const machines = settings.machines?.map(({ joinsAt = 0, diesAt, ...room }, n) => ({
+    ...{ n, room, joinsAt, lost: signalAt(diesAt) },
+    load: () => ({ since: now - 1, processors: 2, idle: 2, freeMemory: Infinity }),
+  }));
+  const placed = new Map<number, NonNullable<typeof machines>[number] | undefined>();
   const during = async (cell: number, what: Span["what"], work: () => Promise<unknown>): Promise<void> => {
-    const span = { cell, what, from: now, to: Infinity };
+    const span = { cell, what, ...(machines && { machine: placed.get(cell)?.n }), from: now, to: Infinity };
     spans.push(span);
     await work().finally(() => (span.to = now));
   };
 
-  const live = async (index: number, n: number, turn: Turn): Promise<Judged> => {
+  const live = async (index: number, n: number, turn: Turn): Promise<Judged | undefined> => {
     const { start = 5, test = 30, remove = 2, verdicts = [], ...script } = scripts[index] ?? {};
-    const decided = (): Promise<void> => aborted(AbortSignal.any([turn.given, turn.skipped]));
+    const { lost = new AbortController().signal } = placed.get(index) ?? {};
+    const decided = (): Promise<void> => aborted(AbortSignal.any([turn.given, turn.skipped, lost]));
     const ahead = turn.isAhead ? during(index, "ahead", decided) : undefined;
     await sleep(start, turn.skipped);
     if (turn.isAhead) turn.enter("waiting");
     await ahead;
+    if (lost.aborted) return undefined;
     let outcome = turn.skipped.reason as Judged;
     if (!turn.skipped.aborted) {
       turn.enter("testing");
       const stop = AbortSignal.any([signal, superseded]);
-      await during(index, "test", () => sleep(test, stop));
+      await during(index, "test", () => sleep(test, AbortSignal.any([stop, lost])));
+      if (placed.get(index)?.lost.aborted === true) return undefined;
       if (script.throws === true) throw new Error("broken");
       outcome = judged(stop.aborted ? "interrupted" : (verdicts[n - 1] ?? "passed"));
       if (script.stays === true) return outcome;
@@ -113,18 +137,36 @@ export async function simulate(scripts: readonly Script[], settings: Settings = 
   );
   const room = { slots: 1, memory: Infinity, ...settings.room };
   let end: { readonly error: unknown } | undefined;
-  void scheduleCells(
+  void scheduleCells<QueuedCell, NonNullable<typeof machines>[number]>(
     cells,
     { room, retries, failFast, strict: false, signal, superseded },
     {
-      prepare: async ({ about: { index } }) => {
+      machines: machines && {
+        get available() {
+          return machines.filter(({ joinsAt, lost }) => joinsAt <= now && !lost.aborted);
+        },
+        get isExpectingMore() {
+          return machines.some(({ joinsAt }) => joinsAt > now);
+        },
+        starts: 8,
+        recover: () => settings.onRecover?.(),
+      },
+      homeOf: ({ about }) => machines?.[scripts[about.index]?.home ?? -1],
+      prepare: async ({ about: { index } }, machine) => {
+        placed.set(index, machine);
         await during(index, "prepare", () => sleep(scripts[index]?.prepare ?? 0));
+        if (scripts[index]?.refusedOn?.includes(machine?.n ?? -1) === true) return judged("refused");
         return scripts[index]?.lacksImages === true ? { ...judged("error"), exitCode: 3 } : undefined;
       },
-      attempt: async ({ about }, n, turn) => {
+      attempt: async ({ about }, n, turn, machine) => {
+        placed.set(about.index, machine);
         const outcome = live(about.index, n, turn);
         await during(about.index, "cluster", () => outcome);
-        return cellResult({ ...about, ...(await outcome) });
+        const ended = await outcome;
+        const name = `m${machine?.n}`;
+        return ended === undefined
+          ? { lostMachine: name }
+          : cellResult({ ...about, ...ended, ...(machine && { machine: name }) });
       },
       onResult: (result) => results.push(result),
       choose:

@@ -1,0 +1,188 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import type { RunReport } from "../../automation/report/run-report";
+import { localBase } from "../../core/images/debian-base";
+import { docker } from "../../core/engine/docker";
+import { cli, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { matrixFile } from "../helpers/matrix-file";
+import { needsClusters, needsLab } from "../helpers/needs";
+import { eventually } from "../helpers/mesos";
+import type { Lab } from "../lab/lab";
+import { clusterObjectsOn, runOn, startMachines } from "../lab/machines";
+
+const framework = ["node", path.join(root, "examples/node-framework/main.js")];
+
+needsLab.and(needsClusters(2)).describe("a matrix on two other machines", function () {
+  this.timeout(600_000);
+  let lab: Lab;
+  let project: Scratch;
+  /** As on a laptop without Docker. */
+  const env = { DOCKER_HOST: "unix:///nonexistent/docker.sock" };
+
+  before(async () => void (lab = await startMachines(2)));
+  after(() => lab[Symbol.asyncDispose]());
+  beforeEach(() => void (project = new Scratch()));
+  afterEach(() => project[Symbol.dispose]());
+
+  const argsFor = (change: Parameters<typeof matrixFile>[0], hosts = lab.hosts): string[] => [
+    ...["run", project.file("matrix.yaml", matrixFile(change)), "--json"],
+    ...["--on", JSON.stringify(runOn(lab, hosts))],
+  ];
+  const run = async (args: readonly string[], variables: Record<string, string> = env) => {
+    const ended = await cli(args, { cwd: project.path, env: variables, seconds: 500 });
+    assert.notEqual(ended.stdout, "", ended.stderr);
+    return { ...ended, report: JSON.parse(ended.stdout) as RunReport };
+  };
+  const outcomes = ({ cells }: RunReport): string[] =>
+    cells.map((cell) => `${cell.verdict} on ${cell.machine}`);
+  const leftovers = async (): Promise<string[]> =>
+    (await Promise.all(lab.hosts.map(clusterObjectsOn))).flat();
+
+  it("gives each machine a cell, needs neither root there nor an engine here, and leaves nothing", async () => {
+    const { report, stderr } = await run(argsFor({ versions: ["1.4.3", "1.11.0"], command: framework }));
+    assert.deepEqual(outcomes(report), ["passed on lab1", "passed on lab2"], stderr);
+    assert.deepEqual(
+      report.cells.map(({ contact, unverified }) => [contact, unverified]),
+      [
+        ["framework", undefined],
+        ["framework", undefined],
+      ],
+    );
+    assert.match(stderr, /^mesos=1\.11\.0: test on lab2$/m);
+    assert.deepEqual(await leftovers(), []);
+  });
+
+  it("copies the project and the mounts, sends only what has changed, and fetches the results @long", async () => {
+    mkdirSync(path.join(project.path, "conf"));
+    project.file("conf/motd", "for the agent\n");
+    project.file("old", "");
+    writeFileSync(path.join(project.path, "large"), Buffer.alloc(5e6));
+    const script = [
+      'ls >"$MESOS_MATRIX_OUT/seen"; touch written; mkdir -p reports',
+      `echo '<testsuite><testcase name="one"/></testsuite>' >reports/a.xml`,
+      'exec 3<>"/dev/tcp/${MESOS_MATRIX_MASTER/://}"',
+    ];
+    const args = argsFor(
+      {
+        command: ["bash", "-c", script.join("; ")],
+        cluster: { agents: [{ mounts: [{ source: "conf", target: "/conf" }] }] },
+        test: { image: localBase, framework: false, parallel: false, junit: "reports/*.xml" },
+      },
+      lab.hosts.slice(0, 1),
+    );
+    const seen = ({ out, cells }: RunReport): string =>
+      readFileSync(path.join(out, cells[0]!.name, "seen"), "utf8");
+
+    const first = await run([...args, "--keep", "always"]);
+    const { name, verdict, tests } = first.report.cells[0]!;
+    try {
+      assert.deepEqual([verdict, tests?.cases.length], ["passed", 1], first.stderr);
+      assert.match(first.stderr, /^lab1: sending 5 MB of /m);
+      assert.equal(
+        await lab.host(1).must("docker", "exec", `${name}-agent-1`, "cat", "/conf/motd"),
+        "for the agent\n",
+      );
+      assert.ok(!existsSync(path.join(project.path, "written")));
+    } finally {
+      await cli(["down", name], { env });
+    }
+
+    project.file("new", "");
+    rmSync(path.join(project.path, "old"));
+    const second = await run(args);
+    assert.match(second.stderr, /^lab1: sending 0 MB of /m);
+    assert.deepEqual(seen(second.report).split("\n"), ["conf", "large", "matrix.yaml", "new", "reports", ""]);
+    assert.deepEqual(await leftovers(), []);
+  });
+
+  it("uses this machine's latest build of an image, and not the machine's earlier one @long", async () => {
+    const image = `${uniqueName("run-on")}:dev`;
+    const args = argsFor(
+      { command: ["cat", "/build"], test: { image, framework: false } },
+      lab.hosts.slice(1),
+    );
+    try {
+      for (const build of ["first", "second"]) {
+        project.file("Dockerfile", `FROM ${localBase}\nRUN echo ${build} >/build\n`);
+        await docker(["build", "--tag", image, project.path], {
+          timeout: 200,
+          env: { DOCKER_BUILDKIT: "0" },
+        });
+        const { report, stderr } = await run(args, {});
+        assert.deepEqual(report.cells[0]!.testTail, [build], stderr);
+        await docker(["image", "rm", image]);
+      }
+    } finally {
+      await docker(["image", "rm", image]).catch(() => undefined);
+    }
+  });
+
+  it("lets the commands reach a kept cluster with TLS and Docker tasks @long", async () => {
+    const cluster = { tls: true, agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:512" }] };
+    const failing = ["sh", "-c", `${framework.join(" ")} && exit 7`];
+    const { report, stderr } = await run([...argsFor({ cluster, command: failing }), "--keep", "on-failure"]);
+    const { name, kept, reason } = report.cells[0]!;
+    try {
+      assert.ok(kept && reason.includes("code 7"), stderr);
+      assert.match((await cli(["logs", name, "agent-1"], { env })).stdout, /TASK_FINISHED/);
+      assert.match((await cli(["ls"], { env })).stdout, new RegExp(`^${name} .* lab1 +kept`, "m"));
+      const status = await cli(["status", name], { env });
+      assert.equal(status.code, 0, status.stdout + status.stderr);
+      const connected = await cli(["connect", name, "--", ...framework], { env });
+      assert.equal(connected.code, 0, connected.stdout + connected.stderr);
+    } finally {
+      const down = await cli(["down", name], { env });
+      assert.equal(down.code, 0, down.stderr);
+    }
+    assert.deepEqual(await leftovers(), []);
+  });
+
+  it("reuses warm clusters where they are, and upgrades them through a later login @long", async () => {
+    const test = { upgrade: { to: "1.11.0", after: "1s" }, timeout: "4m", framework: false };
+    const command = ["sh", "-c", 'until [ -e "$MESOS_MATRIX_OUT/upgraded" ]; do sleep 0.2; done'];
+    const args = [...argsFor({ versions: ["1.7.3"], command, test }), "--reuse"];
+    const first = await run(args);
+    try {
+      assert.deepEqual(outcomes(first.report), ["passed on lab1"], first.stdout);
+      const { report, stdout } = await run(args);
+      assert.deepEqual([outcomes(report), report.cells[0]!.reused], [["passed on lab1"], true], stdout);
+    } finally {
+      await cli(["down", first.report.cells[0]!.cluster!], { env });
+    }
+    assert.deepEqual(await leftovers(), []);
+  });
+
+  it("runs a cell again elsewhere if its machine loses power, and gc cleans that machine later @long", async () => {
+    const script = `touch "begun-$MESOS_MATRIX_MESOS_VERSION"; until [ -e dead ]; do sleep 0.2; done; ${framework.join(" ")}`;
+    const args = argsFor({
+      versions: ["1.4.3", "1.11.0"],
+      command: ["sh", "-c", script],
+      test: { timeout: "4m" },
+    });
+    const running = start(["bin/mesos-matrix", ...args, "--fail-fast"], {
+      cwd: project.path,
+      env,
+      seconds: 500,
+    });
+    await eventually("the test on lab2", 300, () =>
+      Promise.resolve(existsSync(path.join(project.path, "begun-1.11.0")) || undefined),
+    );
+    await lab.host(2).powerOff();
+    project.file("dead", "");
+    const { stdout, stderr, code } = await running.ended;
+    await lab.host(2).powerOn();
+    const report = JSON.parse(stdout) as RunReport;
+    assert.deepEqual([code, outcomes(report)], [0, ["passed on lab1", "passed on lab1"]], stderr);
+    assert.deepEqual(
+      report.cells.flatMap(({ attempts }) => attempts),
+      [],
+    );
+    assert.match(stderr, /^mesos=1\.11\.0: lost with lab2, and will start again$/m);
+    assert.match(stderr, /mesos-matrix gc --on dev@/);
+
+    assert.notDeepEqual(await leftovers(), []);
+    const gc = await cli(["gc", "--on", JSON.stringify(runOn(lab))], { env });
+    assert.deepEqual([gc.code, await leftovers()], [0, []], gc.stdout + gc.stderr);
+  });
+});

@@ -1,0 +1,109 @@
+// The examples, unchanged except for the Java one's test.image, on this machine and on three lab hosts.
+import assert from "node:assert/strict";
+import { cpSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+import { parse } from "yaml";
+import type { RunReport } from "../../automation/report/run-report";
+import { loadMatrixFile } from "../../core/config/load";
+import { resolveImages } from "../../core/images/resolve";
+import { withCompose } from "../helpers/compose-project";
+import { cli, quietOptions, root, Scratch } from "../helpers/harness";
+import { needsClusters, needsLab } from "../helpers/needs";
+import type { Lab } from "../lab/lab";
+import { clusterObjectsOn, preload, runOn, startMachines } from "../lab/machines";
+
+needsLab.and(needsClusters(4)).describe("an example on three other machines", function () {
+  this.timeout(3_600_000);
+  let lab: Lab;
+  let scratch: Scratch;
+
+  before(async () => {
+    scratch = new Scratch();
+    lab = await startMachines(3);
+  });
+  after(async () => {
+    await lab[Symbol.asyncDispose]();
+    scratch[Symbol.dispose]();
+  });
+
+  const run = async (args: readonly string[], cwd = root): Promise<RunReport> => {
+    const all = ["run", ...args, "--out", path.join(scratch.path, "runs"), "--json"];
+    const { stdout, stderr, code } = await cli(all, { cwd, env: withCompose(), seconds: 1700 });
+    assert.equal(code, 0, `${stderr}${stdout.slice(0, 8000)}`);
+    return JSON.parse(stdout) as RunReport;
+  };
+  const verdicts = ({ cells }: RunReport): unknown[] =>
+    cells.map(({ displayName, verdict, untested, unverified, tests }) => [
+      displayName,
+      verdict,
+      untested,
+      unverified,
+      tests?.cases.length,
+    ]);
+  const on = (): string[] => ["--on", JSON.stringify(runOn(lab))];
+  const compare = async (args: readonly string[], cwd?: string): Promise<void> => {
+    const there = await run([...args, ...on()], cwd);
+    assert.deepEqual(verdicts(there), verdicts(await run(args, cwd)));
+    assert.ok(new Set(there.cells.map(({ machine }) => machine)).size > 1);
+    assert.deepEqual((await Promise.all(lab.hosts.map(clusterObjectsOn))).flat(), []);
+  };
+
+  it("has its local verdicts: the quickstart", () => compare(["examples/quickstart.yaml"]));
+
+  it("has them again on warm clusters", async () => {
+    const args = ["examples/quickstart.yaml", "--reuse", ...on()];
+    const first = await run(args);
+    try {
+      const second = await run(args);
+      assert.deepEqual(verdicts(second), verdicts(first));
+      assert.deepEqual(
+        second.cells.map(({ reused, machine }) => [reused, machine]),
+        first.cells.map(({ machine }) => [true, machine]),
+      );
+    } finally {
+      await cli(["down", "--warm"]);
+    }
+    assert.deepEqual((await Promise.all(lab.hosts.map(clusterObjectsOn))).flat(), []);
+  });
+
+  it("has its local verdicts: a Compose file", () => compare(["examples/containers/from-compose.yaml"]));
+
+  it("has its local verdicts: a sweep", () =>
+    compare(["examples/containers/sweep.yaml", "--only", "drill=message-lost"]));
+
+  it("has its local verdicts: Java on libmesos, in test.image", async () => {
+    const project = path.join(scratch.path, "java");
+    cpSync(path.join(root, "examples/frameworks/java"), project, { recursive: true });
+    const file = path.join(project, "matrix.yaml");
+    const versions = ["1.4.3", "1.11.0"];
+    const cells = loadMatrixFile(file).cells.filter(({ coordinates }) =>
+      versions.includes(coordinates.mesos!),
+    );
+    const agents = [];
+    for (const { cluster } of cells) agents.push((await resolveImages(cluster, quietOptions))["agents[0]"]!);
+    await preload(lab, agents);
+    // No registry is at hand, so an agent's image and this machine's Maven stand in for the image maven:3.
+    const matrix = parse(readFileSync(file, "utf8")) as { test: { build: string[]; command: string[] } };
+    const repository = `-Dmaven.repo.local=${project}/repository`;
+    const test = {
+      ...matrix.test,
+      image: agents[0]!.reference,
+      mounts: ["/usr/share/maven", "/usr/share/java", "/etc/maven"].map((source) => ({
+        source,
+        target: source,
+      })),
+      build: [
+        ...matrix.test.build,
+        repository,
+        "surefire:test",
+        "-Dtest=None",
+        "-Dsurefire.failIfNoSpecifiedTests=false",
+      ],
+      command: ["/usr/share/maven/bin/mvn", ...matrix.test.command.slice(1), repository, "--offline"],
+    };
+    await compare(
+      [scratch.file("java.yaml", JSON.stringify({ ...matrix, axes: { mesos: versions }, test }))],
+      project,
+    );
+  });
+});

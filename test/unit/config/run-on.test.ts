@@ -1,0 +1,136 @@
+import assert from "node:assert/strict";
+import { checkCommand } from "../../../automation/cli/info/check";
+import { plannedRun, plannedRunText } from "../../../automation/runs/dry-run";
+import { poolFor } from "../../../automation/runs/run-on/capacity";
+import { chooseCells } from "../../../automation/runs/selection";
+import { capacityOfMachines } from "../../../core/checks/capacity";
+import { parseMatrix } from "../../../core/config/matrix";
+import { machinesOf, parseOnOption } from "../../../core/config/targets/run-on";
+import { sizeOfMachineType } from "../../../core/plan/hosts/machine-types";
+import { Scratch } from "../../helpers/harness";
+import { matrixFile } from "../../helpers/matrix-file";
+
+const ssh = { kind: "ssh", hosts: ["lab1", "lab2"] };
+const gcp = { kind: "gcp", region: "europe-west1" };
+const versions = [
+  "1.5.2",
+  "1.5.3",
+  "1.6.1",
+  "1.6.2",
+  "1.7.1",
+  "1.7.2",
+  "1.7.3",
+  "1.8.0",
+  "1.8.1",
+  "1.9.0",
+  "1.10.0",
+  "1.11.0",
+];
+const text = (runOn: unknown, change: Parameters<typeof matrixFile>[0] = {}): string =>
+  JSON.stringify({ ...JSON.parse(matrixFile({ command: ["true"], ...change })), runOn });
+const matrix = (...args: Parameters<typeof text>) => parseMatrix(text(...args), "m.yaml");
+
+describe("runOn", () => {
+  it("gives way to --on", () => {
+    const addresses = (on?: string) => {
+      const machines = machinesOf(matrix(ssh), parseOnOption(on));
+      return machines?.kind === "ssh" ? machines.hosts.map(({ login }) => login.address) : machines?.kind;
+    };
+    assert.deepEqual(
+      [undefined, "local", "a, jane@b:2222,", "{ kind: gcp, region: europe-west1 }"].map(addresses),
+      [["lab1", "lab2"], undefined, ["a", "b"], "gcp"],
+    );
+  });
+
+  for (const [on, message] of [
+    ["gcp", /--on: gcp names no machines\n.*region/],
+    ["", /--on: target ssh names no hosts/],
+    ["a,a", /--on: hosts\[1\]: .*same address/],
+    ["-oProxyCommand=x", /--on: hosts\[0\]/],
+    ["{ kind: ssh, host: a }", /--on: host: .*\n.*hosts/],
+    ["{ kind: local, subnet: 10.99.0.0/16 }", /cluster\.target/],
+  ] as const)
+    it(`refuses --on "${on}"`, () => assert.throws(() => parseOnOption(on), message));
+
+  it("reports a mistake at its place in the file", () =>
+    assert.throws(() => matrix({ kind: "ssh", hosts: ["a", "a"] }), /m\.yaml:1:\d+: runOn\.hosts\[1\]/));
+
+  for (const [what, change, remedy] of [
+    ["a cluster that spans hosts", { cluster: { target: ssh } }, /remove one of the two/],
+    ["libmesos on this machine", { cluster: { libmesos: true } }, /set test\.image/],
+    ["a test that tasks call back", { command: ["serve", "${MESOS_MATRIX_HOST_IP}"] }, /set test\.image/],
+  ] as const)
+    it(`refuses ${what}, except with --on local`, () => {
+      assert.throws(() => machinesOf(matrix(ssh, change), undefined), remedy);
+      assert.equal(machinesOf(matrix(ssh, change), parseOnOption("local")), undefined);
+    });
+
+  it("accepts libmesos in test.image", () =>
+    assert.ok(
+      machinesOf(matrix(ssh, { cluster: { libmesos: true }, test: { image: "maven:3" } }), undefined),
+    ));
+
+  it("is the remedy when check refuses libmesos on a cluster that spans hosts", () => {
+    using scratch = new Scratch();
+    const file = scratch.file("m.yaml", text(undefined, { cluster: { libmesos: true, target: ssh } }));
+    assert.throws(() => checkCommand(file, {}), /cannot connect back[^]*runOn/);
+  });
+});
+
+describe("how many cells other machines run", () => {
+  const marathon = { versions, cluster: { marathon: "1.7.216" } };
+
+  it("is one for each processor, as far as the memory allows", () => {
+    const clusters = matrix(ssh, marathon).cells.map(({ cluster }) => cluster);
+    const slots = (cpus: number, memory: number): number =>
+      capacityOfMachines([{ cpus, memory }], clusters).slots;
+    assert.deepEqual([slots(2, 8192), slots(16, 4096), slots(4, 512)], [2, 3, 1]);
+  });
+
+  for (const [what, more, concurrency, gigabytes, count] of [
+    ["all cells", {}, "auto", 64, 6],
+    ["--concurrency", {}, 3, 64, 2],
+    ["what this machine's memory can drive", {}, "auto", 3, 2],
+    ["the machines' type", { machineType: "n2-standard-8" }, "auto", 64, 2],
+    ["the usual limit", { machineType: "e2-small" }, "auto", 64, 8],
+    ["count", { count: 5 }, 2, 64, 5],
+  ] as const)
+    it(`lets ${what} decide the number of Google's machines`, () => {
+      const spec = matrix({ ...gcp, ...more }, { versions });
+      assert.equal(spec.runOn?.kind, "gcp");
+      const demand = {
+        cells: chooseCells(spec, {}).cells,
+        test: spec.test,
+        concurrency,
+        memory: gigabytes * 2 ** 30,
+      };
+      assert.equal(poolFor(spec.runOn, demand).target.count, count);
+    });
+
+  it("is in a dry run, with the machines and how long they can bill", async () => {
+    const shown = plannedRunText(
+      await plannedRun(matrix({ ...gcp, ttl: "2h" }, { versions }), { concurrency: 2 }),
+    );
+    assert.match(
+      shown,
+      /12 cells, 2 at once[^]*e2-standard-2 +2 processors and 8 GB, for 2 cells at once\nGoogle bills 1 .* 2 h/,
+    );
+  });
+
+  it("follows the pool and not this machine, if the cells are spread", async () => {
+    const spread = matrix(undefined, {
+      versions,
+      cluster: { ...marathon.cluster, target: { ...gcp, machineType: "e2-highcpu-4" } },
+    });
+    const slots = async (concurrency: number | "auto"): Promise<number> =>
+      (await plannedRun(spread, { concurrency })).slots;
+    assert.deepEqual([await slots("auto"), await slots(12)], [3, 3]);
+  });
+
+  it("is estimated from the name of a machine type", () =>
+    assert.deepEqual(["e2-highmem-4", "n2-custom-6-20480", "e2-medium"].map(sizeOfMachineType), [
+      { cpus: 4, memory: 26624 },
+      { cpus: 6, memory: 20480 },
+      { cpus: 1, memory: 4096 },
+    ]));
+});
