@@ -27,7 +27,13 @@ export function compareMatrices(
     filter.publish(cells.map(({ displayName }) => displayName));
     hideInJson([test, ...cells.map(({ cluster }) => cluster)], filter);
   }
-  const test = before === undefined ? [] : described([before.test, after.test], filter, "test");
+  const test =
+    before === undefined
+      ? []
+      : [
+          ...described([before.test, after.test], filter, "test"),
+          ...described([before.runOn, after.runOn], filter, "runOn"),
+        ];
   const names = new Set(after.cells.map(({ displayName }) => displayName));
   const cells = [
     ...after.cells.flatMap((cell): CellChange[] => {
@@ -53,7 +59,7 @@ function added(cell: CellSpec): CellChange {
 
 /**
  * Compares two versions of a cell.
- * @param test the changes to the test, which all cells share
+ * @param test the changes to the test and the machines, which all cells share
  * @param contents the changes inside the files that the cell uses
  */
 function changed(

@@ -12,7 +12,7 @@ import { attemptCell } from "./attempt/attempt";
 import { watchLoad } from "./scheduling/load";
 import { soonestReady } from "./scheduling/order";
 import { enginesOf, prepareRun, type PreparedRun } from "./prepare-run";
-import { judgeImages, queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
+import { queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
 import { steadyClock } from "./results/timeline";
 import type { PlannedCells } from "./planned-cells";
 import { openRun, type Run } from "./run-context";
@@ -27,10 +27,9 @@ import { sum } from "../../core/base/collections";
 import { allWhenSettled } from "../../core/base/wait";
 import { onMachine } from "../../core/engine/remote/selection";
 import { onEngine, type RunOnEngine } from "./attempt/context";
-import { judgeRefused } from "./results/verdicts";
 import type { PreparedEngine } from "./prepare-engine";
 import type { PreparedMachine } from "./run-on/prepare-machine";
-import type { Judged } from "../worker/protocol";
+import { prepareCell } from "./attempt/prepare-cell";
 
 /**
  * Runs the cells of a matrix, each on a new or reset cluster. A worker process runs one cell at a time. Reports are always
@@ -139,21 +138,6 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
   await scheduleCells(cells, { ...options, room }, work).finally(() =>
     listeners.forEach((one) => one.stop()),
   );
-}
-
-/** Finds a cell's images on one engine, and returns the cell's verdict if it cannot run there. */
-async function prepareCell(run: RunOnEngine, { source }: QueuedMatrixCell): Promise<Judged | undefined> {
-  const { images, machine } = run;
-  const chosen = run.cells.find(({ index }) => index === source);
-  if (chosen === undefined) throw new Error(`the run has no cell ${source}`);
-  if (chosen.cell.refused.length > 0) return judgeRefused(chosen.cell.refused, run.options.strict);
-  const found =
-    images.images.get(source) ?? (await onMachine(machine?.connection.machine, () => images.prepare(chosen)));
-  if (found !== undefined) run.record.imagesReady();
-  if (typeof found !== "string" || machine === undefined) return judgeImages(found);
-  // The scheduler ignores this verdict if the machine turns out to be lost.
-  await machine.connection.answers();
-  return judgeImages(`${machine.name}: ${found}`);
 }
 
 /** How many tests run at once on the machines that are ready. */

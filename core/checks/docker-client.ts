@@ -14,7 +14,7 @@ import { dockerProxyImage } from "../images/sources/helper-images";
 import { cgroupViews } from "./preloads";
 import { engineFacts } from "./engine-review";
 import { findEngineSocket } from "./engine-socket";
-import { perEngine } from "../engine/remote/selection";
+import { perEngine, selectedMachine } from "../engine/remote/selection";
 
 /** The docker client's path on ssh hosts. */
 const defaultClientPath = "/usr/bin/docker";
@@ -100,7 +100,7 @@ async function clientFor(group: AgentGroupSpec, owner: string, image: string): P
     if (expected)
       throw new PreconditionError(`the docker client in the image of ${owner} does not run: ${own}`);
   }
-  const client = findLocalClient();
+  const client = selectedMachine() === undefined ? findLocalClient() : defaultClientPath;
   if (client === undefined) {
     throw new PreconditionError(
       `${owner} runs Docker tasks, but there is no docker client in its image or on this machine's PATH\n` +

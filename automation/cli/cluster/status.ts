@@ -26,6 +26,7 @@ import { hasFinished, unmetUserConditions } from "../../../core/readiness/judge-
 import type { ReadinessNode, Role } from "../../../core/plan/types";
 import type { NodeObservation } from "../../../core/readiness/observation";
 import { readableLine } from "../../report/text";
+import { selectedMachine } from "../../../core/engine/remote/selection";
 
 export interface StatusCommandOptions {
   readonly task?: boolean;
@@ -61,6 +62,8 @@ export async function statusCommand(
   const { missing: ofMesos, leader } = judge(seen);
   const ofUser = unmetUserConditions(seen);
   const { containers: users = [] } = containerEndpoints(seen);
+  // The ports that another machine publishes are on its own loopback.
+  const isHere = selectedMachine() === undefined;
   const nodes = seen.map(({ node, container, healthy, version }, i) => ({
     node: node.key,
     container: node.container,
@@ -70,8 +73,10 @@ export async function statusCommand(
     healthy,
     version: version ?? null,
     leads: node.key === leader?.key,
-    published: (node.user && node.host !== localHost ? undefined : container?.published[node.port]) ?? null,
-    ports: users.find(({ key }) => key === node.key)?.ports,
+    published:
+      (!isHere || (node.user && node.host !== localHost) ? undefined : container?.published[node.port]) ??
+      null,
+    ports: isHere ? users.find(({ key }) => key === node.key)?.ports : undefined,
   }));
   const { apps, explanations } = ofApps;
   const unhealthy = apps.filter(({ ready }) => !ready).map(({ id }) => `the app ${id} is healthy`);

@@ -14,6 +14,7 @@ import { confirmCommand, suggestedCommand, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "../../terminal/run-with-progress";
 import { parseOnOption } from "../../../core/config/targets/run-on";
+import { optionError } from "../../../core/config/problems/problem";
 
 export interface RunCommandOptions extends ViewOptions {
   readonly concurrency: number | "auto";
@@ -77,6 +78,10 @@ export async function runCommand(
     // Validate the cell selection before watching starts, because saving a file cannot fix a mistake on the
     // command line.
     chooseCells(matrix, work.select ?? {});
+    if ((work.runOn ?? matrix.runOn)?.kind === "gcp") {
+      const remedy = "pass --on local, or name a lasting pool with hostsFrom";
+      throw optionError("--watch", "every round would create the machines of runOn again", remedy);
+    }
     return (await import("./watch.js")).watchCommand(
       { file, work: { ...work, out }, options: view },
       interruption,

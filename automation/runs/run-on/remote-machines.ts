@@ -129,7 +129,7 @@ export class RemoteMachines implements Machines<PreparedMachine> {
     this.#isOpen = true;
     for (const [name, error] of failures) this.#leaveOut(name, error);
     const shares = this.available.map(({ name, room }) => `${name} (${room.slots} at once)`);
-    this.setting.run.note(`the cells run on ${list(shares, 8)}`);
+    if (shares.length > 0) this.setting.run.note(`the cells run on ${list(shares, 8)}`);
   }
 
   #join(listed: ListedMachine, connect: () => Promise<MachineConnection>): void {

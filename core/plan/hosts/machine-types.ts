@@ -10,18 +10,12 @@ export interface MachineSize {
 /** The MiB per vCPU in each class. Where the series differ, this is the least. */
 const memoryPerCpu: Readonly<Record<string, number>> = { highcpu: 920, standard: 3840, highmem: 6656 };
 
-/** These get only a part of their processors' time. */
-const sharedCore: Readonly<Record<string, MachineSize>> = {
-  micro: { cpus: 1, memory: 614 },
-  small: { cpus: 1, memory: 1740 },
-  medium: { cpus: 1, memory: 4096 },
-};
-
 /** Estimates a machine's size before it exists. */
 export function sizeOfMachineType(machineType: string): MachineSize {
   const [, customCpus, customMemory] = /custom-(\d+)-(\d+)/.exec(machineType) ?? [];
   if (customCpus !== undefined) return { cpus: Number(customCpus), memory: Number(customMemory) };
   const [, kind = "", count] = machineType.split("-");
+  // A type without a number, such as e2-medium, gets about one processor's time.
   const cpus = Number(count) || 1;
-  return sharedCore[kind] ?? { cpus, memory: cpus * (memoryPerCpu[kind] ?? 3840) };
+  return { cpus, memory: cpus * (memoryPerCpu[kind] ?? 3840) };
 }

@@ -9,6 +9,7 @@ import { machinesOf, parseOnOption } from "../../../core/config/targets/run-on";
 import { sizeOfMachineType } from "../../../core/plan/hosts/machine-types";
 import { Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
+import { compareMatrices } from "../../../automation/preview/matrix";
 
 const ssh = { kind: "ssh", hosts: ["lab1", "lab2"] };
 const gcp = { kind: "gcp", region: "europe-west1" };
@@ -65,6 +66,11 @@ describe("runOn", () => {
       assert.equal(machinesOf(matrix(ssh, change), parseOnOption("local")), undefined);
     });
 
+  it("is in the preview of a matrix if it changes", () => {
+    const { cells } = compareMatrices(matrix({ ...gcp, count: 2 }), matrix({ ...gcp, count: 20 }));
+    assert.deepEqual(cells[0]?.why, ["runOn.count 2 -> 20"]);
+  });
+
   it("accepts libmesos in test.image", () =>
     assert.ok(
       machinesOf(matrix(ssh, { cluster: { libmesos: true }, test: { image: "maven:3" } }), undefined),
@@ -92,7 +98,7 @@ describe("how many cells other machines run", () => {
     ["--concurrency", {}, 3, 64, 2],
     ["what this machine's memory can drive", {}, "auto", 3, 2],
     ["the machines' type", { machineType: "n2-standard-8" }, "auto", 64, 2],
-    ["the usual limit", { machineType: "e2-small" }, "auto", 64, 8],
+    ["the usual limit", { machineType: "e2-medium" }, "auto", 64, 8],
     ["count", { count: 5 }, 2, 64, 5],
   ] as const)
     it(`lets ${what} decide the number of Google's machines`, () => {
@@ -131,6 +137,6 @@ describe("how many cells other machines run", () => {
     assert.deepEqual(["e2-highmem-4", "n2-custom-6-20480", "e2-medium"].map(sizeOfMachineType), [
       { cpus: 4, memory: 26624 },
       { cpus: 6, memory: 20480 },
-      { cpus: 1, memory: 4096 },
+      { cpus: 1, memory: 3840 },
     ]));
 });

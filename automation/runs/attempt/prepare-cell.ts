@@ -1,0 +1,40 @@
+import { errorMessage } from "../../../core/base/errors";
+import { onMachine } from "../../../core/engine/remote/selection";
+import type { Judged } from "../../worker/protocol";
+import type { Prepared } from "../preparation";
+import { judgeRefused } from "../results/verdicts";
+import type { PreparedMachine } from "../run-on/prepare-machine";
+import { judgeImages, type QueuedMatrixCell } from "../scheduling/queued-cells";
+import type { ChosenCell } from "../selection";
+import type { RunOnEngine } from "./context";
+
+/** Finds a cell's images on one engine, and returns the cell's verdict if it cannot run there. */
+export async function prepareCell(
+  run: RunOnEngine,
+  { source }: QueuedMatrixCell,
+): Promise<Judged | undefined> {
+  const { images, machine } = run;
+  const chosen = run.cells.find(({ index }) => index === source);
+  if (chosen === undefined) throw new Error(`the run has no cell ${source}`);
+  if (chosen.cell.refused.length > 0) return judgeRefused(chosen.cell.refused, run.options.strict);
+  const found = machine === undefined ? await images.prepare(chosen) : await imagesOn(machine, chosen);
+  if (found !== undefined) run.record.imagesReady();
+  return judgeImages(found);
+}
+
+/** After a failure, it asks whether the machine still answers. The scheduler ignores the verdict of a lost one. */
+async function imagesOn(
+  { name, images, connection }: PreparedMachine,
+  cell: ChosenCell,
+): Promise<Prepared | undefined> {
+  try {
+    const found =
+      images.images.get(cell.index) ?? (await onMachine(connection.machine, () => images.prepare(cell)));
+    if (typeof found !== "string") return found;
+    await connection.answers();
+    return `${name}: ${found}`;
+  } catch (error) {
+    if (await connection.answers()) throw error;
+    return `${name}: ${errorMessage(error)}`;
+  }
+}
