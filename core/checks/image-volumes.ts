@@ -1,13 +1,13 @@
 // Up to 0.9, a volume that only an image declares was anonymous, and Docker deletes such a volume with its container.
 import { anonymousVolumes, firstEntry } from "../engine/container-files";
-import { revised } from "../plan/changes/losses/impacts";
-import type { Loss } from "../plan/changes/losses/types";
+import { together, withImpact } from "../plan/changes/losses/impacts";
+import type { Held, Impact, Loss } from "../plan/changes/losses/types";
 import type { Change } from "../plan/changes/types";
 import { successorVolume } from "../plan/kept/image-volumes";
 import type { ClusterPlan } from "../plan/types";
 import { inEachContainer } from "./on-engines";
 
-/** Adds the loss of each anonymous volume with data that its container's successor does not take over. */
+/** Adds each anonymous volume of a container that ends: as kept if its successor takes it over, or else as lost. */
 export async function withImageVolumes(
   changes: readonly Change[],
   before: ClusterPlan,
@@ -15,20 +15,23 @@ export async function withImageVolumes(
 ): Promise<Change[]> {
   const ending = changes.flatMap(({ losses }) => losses).filter(({ what }) => what === "files");
   const inspected = before.containers.flatMap((container) =>
-    ending.filter(({ node }) => node === container.key).map((loss) => ({ container, loss })),
+    ending.filter(({ node }) => node === container.key).map((files) => ({ container, files })),
   );
-  const lost = new Map<Loss, Loss[]>();
-  await inEachContainer(before, inspected, async ({ container, loss }, engine) => {
-    const own: Loss[] = [];
+  const found = new Map<Loss, Impact>();
+  await inEachContainer(before, inspected, async ({ container, files }, engine) => {
+    const losses: Loss[] = [];
+    const kept: Held[] = [];
     for (const [path] of await anonymousVolumes(container.name, engine)) {
-      if (successorVolume(container, path, before, after) !== undefined) continue;
-      const isEmpty = await firstEntry(container.name, path, 1, engine).then(
-        (entry) => entry === undefined,
-        () => false,
-      );
-      if (!isEmpty) own.push({ ...loss, what: "volume", volume: path, danger: "data-deleted" });
+      const held = { what: "volume", node: container.key, host: files.host, volume: path } as const;
+      if (successorVolume(container, path, before, after) !== undefined) kept.push(held);
+      // One that cannot be read may hold anything.
+      else if ((await firstEntry(container.name, path, 1, engine).catch(() => path)) !== undefined)
+        losses.push({ ...files, ...held, danger: "data-deleted" });
     }
-    lost.set(loss, own);
+    found.set(files, { losses, kept });
   });
-  return changes.map((change) => revised(change, (loss) => [loss, ...(lost.get(loss) ?? [])]));
+  return changes.map((change) => {
+    const impacts = [change, ...change.losses.flatMap((loss) => found.get(loss) ?? [])];
+    return withImpact(change, together(impacts));
+  });
 }

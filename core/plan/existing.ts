@@ -9,7 +9,7 @@ import { onlyOn } from "./hosts/moves";
 import { asCreated } from "./living-containers";
 import { hostId, hostSuffix, logicalName } from "./logical-names";
 import { flagOf } from "./node-settings";
-import { asStored, type Remains, type StoredContainer } from "./recovered-plan";
+import { asStored, inOrderOf, type Remains, type StoredContainer } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, HostPlan, ReadinessNode, VolumePlan } from "./types";
 
 export interface Existing {
@@ -122,6 +122,7 @@ function withStoredSettings(container: ContainerPlan, stored: StoredContainer): 
     env: Object.fromEntries(
       Object.entries(shown.env).filter(([name]) => !created.privateEnv?.includes(name)),
     ),
+    mounts: inOrderOf(created.mounts, stored.mounts),
     capabilities: created.capabilities,
     extraHosts: created.extraHosts,
   };

@@ -117,7 +117,7 @@ function storedUpload({ uploads }: ContainerPlan, path: string, content: string)
 }
 
 /** The provider stores these lists as sets, so their order is no difference. */
-function inOrderOf<T>(wanted: readonly T[], stored: readonly T[]): readonly T[] {
+export function inOrderOf<T>(wanted: readonly T[], stored: readonly T[]): readonly T[] {
   const isEqual =
     wanted.length === stored.length && wanted.every((one) => stored.some((other) => same(one, other)));
   return isEqual ? wanted : stored;

@@ -4,6 +4,7 @@ import type { ClusterSpec } from "../config/spec";
 import type { HeldBack } from "./changes/stages";
 import type { Deployed } from "./cluster-change";
 import { withLeaderDecided } from "./containers/leader-proxy";
+import { existingCluster } from "./existing";
 import { withDeployedHosts } from "./hosts/placement";
 import { type Proof, proofWith, withIdentity } from "./identity";
 import type { Ownership } from "./inputs";
@@ -64,12 +65,22 @@ export function requestFor(wanted: ClusterSpec, options: RequestOptions): Change
   };
 }
 
-/** Lets the planner see which containers have outdated files, so that it does not plan to keep those. */
+/**
+ * Lets the planner see which containers have outdated files, so that it does not plan to keep those, and which of the
+ * user's volumes a failed update has created.
+ */
 export function withStackContents(request: ChangeRequest, inStack: InStack): ChangeRequest {
   const { deployed, running } = request;
   if (deployed?.plan === undefined) return request;
-  const { containers } = withStoredContents(deployed.plan, inStack);
-  const seen = { ...deployed, plan: { ...deployed.plan, containers } };
+  const { plan } = deployed;
+  const { containers } = withStoredContents(plan, inStack);
+  const leftovers = existingCluster(deployed, plan, inStack).plan.volumes.filter(
+    ({ key, role, host }) =>
+      role === "user" &&
+      plan.hosts.some((one) => one.key === host) &&
+      plan.volumes.every((one) => one.key !== key),
+  );
+  const seen = { ...deployed, plan: { ...plan, containers, volumes: [...plan.volumes, ...leftovers] } };
   return { ...request, deployed: seen, running: running && seen };
 }
 

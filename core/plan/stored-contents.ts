@@ -1,6 +1,5 @@
 // A plan names its secrets and files, but does not have their contents. Giving an earlier content another name turns its
 // change into a difference between two plans, which then goes through the same rules as any other.
-import { same } from "../base/same";
 import { withRenamedSecrets } from "./containers/app-secrets";
 import { logicalName } from "./logical-names";
 import type { Remains } from "./recovered-plan";
@@ -16,17 +15,14 @@ export interface InStack {
 
 const earlier = "earlier ";
 
-/** Renames the secrets and files whose contents differ in the stack, and corrects the mounts of the user's containers. */
+/** Renames the secrets and files whose contents differ in the stack. */
 export function withStoredContents(plan: ClusterPlan, { remains, contents }: InStack): ClusterPlan {
   if (remains === undefined) return plan;
   const differs = (name: string, stored: string | undefined): boolean =>
     stored !== undefined && contents[name] !== undefined && stored !== contents[name];
   const containers = plan.containers.map((container) => {
     const stored = remains.containers.get(logicalName(plan, container));
-    if (stored === undefined) return container;
-    const renamed = withEarlierUploads(container, (name, path) => differs(name, stored.uploads.get(path)));
-    const hasOtherMounts = container.role === "user" && !same(sorted(container), sorted(stored));
-    return hasOtherMounts ? { ...renamed, mounts: stored.mounts } : renamed;
+    return withEarlierUploads(container, (name, path) => differs(name, stored?.uploads.get(path)));
   });
   const apps = plan.apps.map((app) =>
     withRenamedSecrets(app, (name) =>
@@ -51,8 +47,4 @@ export function withEarlierUploads(
 /** Returns the name of the secret or file of which an upload has an earlier content. */
 export function outdatedSource(upload: UploadPlan): string | undefined {
   return "file" in upload && upload.file.startsWith(earlier) ? upload.file.slice(earlier.length) : undefined;
-}
-
-function sorted({ mounts }: Pick<ContainerPlan, "mounts">): ContainerPlan["mounts"] {
-  return mounts.toSorted((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -1,5 +1,5 @@
 import { valueAt } from "../../base/json";
-import { privateEnvFile } from "../containers/user-containers";
+import { imageVolumeKey, privateEnvFile, sectionOf } from "../containers/user-containers";
 import type { SecretFilter } from "../hidden/filter";
 import { LABEL } from "../labels";
 import { howChanged } from "./changed-values";
@@ -33,7 +33,16 @@ export function userReasons({ name: section, before, after }: Owner, filter: Sec
     what: `${name} ${how}`,
     key: `${section}.environment.${name}`,
   });
-  return differences(old, now).flatMap(({ aspect, name, from, to }): Reason[] => {
+  const found = differences(old, now);
+  // A container of an earlier release gets the volumes of its image whenever something else replaces it.
+  const listed = now.mounts.filter(
+    ({ volume, path }) =>
+      volume !== imageVolumeKey(section.slice(sectionOf("").length), path) ||
+      old.mounts.some((one) => one.volume === volume),
+  );
+  const edited =
+    same(listed, old.mounts) && found.length > 1 ? found.filter(({ name }) => name !== "mounts") : found;
+  return edited.flatMap(({ aspect, name, from, to }): Reason[] => {
     const secret = /^\/etc\/mesos-matrix\/secrets\/(.+)$/.exec(name)?.[1];
     if ([old, now].some(({ privateNames }) => privateNames?.includes(name)))
       return [changed(aspect === "variable" ? "environment" : aspect === "label" ? "labels" : "configs")];

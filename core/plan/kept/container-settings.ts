@@ -26,7 +26,7 @@ export function withEarlierSettings(
     const old = deployed.containers.find(({ key }) => key === container.key);
     if (old === undefined) return container;
     if (container.role === "user")
-      return withPreviousDefaults(withPreviousImageVolumes(container, old, plan), old);
+      return withPreviousDefaults(withPreviousImageVolumes(container, plan, deployed), old);
     const agent =
       renewAgents === true ? container : withPreviousCgroups(withPreviousWrapper(container, old), old);
     return withPreviousDefaults(

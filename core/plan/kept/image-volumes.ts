@@ -4,15 +4,15 @@ import { imageVolumeKey, sectionOf } from "../containers/user-containers";
 import { logicalName } from "../logical-names";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "../types";
 
-/** Leaves out the volumes of its image that one of the user's containers has without a name. */
+/** Leaves out the volumes of a container's image, unless an update has begun to name them: one may have the only copy. */
 export function withPreviousImageVolumes(
   container: ContainerPlan,
-  old: ContainerPlan,
   { images }: ClusterPlan,
+  deployed: ClusterPlan,
 ): ContainerPlan {
   const anonymous = (images[sectionOf(container.key)]?.volumes ?? [])
     .map((path) => imageVolumeKey(container.key, path))
-    .filter((key) => old.mounts.every(({ volume }) => volume !== key));
+    .filter((key) => deployed.volumes.every((volume) => volume.key !== key));
   if (container.role !== "user" || anonymous.length === 0) return container;
   return { ...container, mounts: container.mounts.filter(({ volume }) => !anonymous.includes(volume)) };
 }

@@ -8,7 +8,8 @@ import { checkOut } from "../../helpers/released-tree";
 const releases = [
   { release: "459712c7", tag: " @soak" },
   { release: "ce47dd5c", tag: " @soak" },
-  { release: "2c877740", tag: "" },
+  { release: "2c877740", tag: " @soak" },
+  { release: "817ba83a", tag: "" },
 ];
 
 for (const { release, tag } of releases)

@@ -40,7 +40,7 @@ describe(`the volumes of images in a cluster that ${release} created`, function 
   it("keep their data and owners through two recreations of their container", async () => {
     for (const LOG of ["debug", "trace"]) {
       cluster.write({ containers: { db: { ...db, environment: { LOG } }, cache: server } });
-      assert.doesNotMatch(await cluster.expect(10, "preview"), /loses the volume/);
+      assert.match(await cluster.expect(10, "preview"), /keeps the volume logs and volume \S+ of db/);
       await cluster.expect(0, "up");
       assert.deepEqual(
         [await cluster.exec("db", "echo $LOG"), await rowOf("db")],

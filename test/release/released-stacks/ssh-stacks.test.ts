@@ -21,6 +21,7 @@ const releases = [
   "459712c7",
   "ce47dd5c",
   "2c877740",
+  "817ba83a",
 ];
 
 for (const release of releases) {

@@ -135,12 +135,19 @@ describe("a stack's full name", () => {
   });
 
   const earlier = [
-    ...["51ae3a4", "24683eb", "12696d20", "459712c7", "ce47dd5c", "2c877740", "2c877740/cloud"].map(
-      (release) => ({
-        release,
-        files: ["cluster.json", "up-state.json"],
-      }),
-    ),
+    ...[
+      "51ae3a4",
+      "24683eb",
+      "12696d20",
+      "459712c7",
+      "ce47dd5c",
+      "2c877740",
+      "2c877740/cloud",
+      "817ba83a",
+    ].map((release) => ({
+      release,
+      files: ["cluster.json", "up-state.json"],
+    })),
     {
       release: "8f4ca927",
       files: [

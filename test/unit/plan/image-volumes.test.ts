@@ -6,7 +6,10 @@ import { successorVolume } from "../../../core/plan/kept/image-volumes";
 import { planUpdate } from "../../../core/plan/kept/update";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
+import { withStackContents } from "../../../core/plan/request";
 import { specOf } from "./edits";
+import { remainsOf } from "./in-stack";
+import { deployedWith, requestOf } from "./requests";
 
 /** Plans a database whose image declares these volumes. */
 function planned(db: object, volumes: string[] | undefined, before?: ClusterPlan): ClusterPlan {
@@ -43,5 +46,20 @@ describe("a volume that an image declares", () => {
     assert.deepEqual(paths(edited), ["/data"]);
     assert.equal(successorVolume(dbOf(released), "/data", released, edited), edited.volumes.at(-1));
     assert.equal(successorVolume(dbOf(released), "/other", released, edited), undefined);
+    const [change] = changesBetween(released, edited).changes;
+    assert.deepEqual(
+      change!.reasons.map(({ what }) => what),
+      ["LOG added"],
+    );
+  });
+
+  it("keeps its name once a failed update has created it, whether that is tried again or undone", () => {
+    const released = planned({}, undefined);
+    const attempted = planned(debug, ["/data"], released);
+    const remains = remainsOf(released, { ...attempted, containers: [] });
+    for (const deployed of [deployedWith(released), deployedWith(released, { plan: attempted, attempted })]) {
+      const seen = withStackContents(requestOf({}, { deployed }), { remains, contents: {} }).deployed!.plan;
+      for (const db of [{}, debug]) assert.deepEqual(paths(planned(db, ["/data"], seen)), ["/data"]);
+    }
   });
 });

@@ -18,6 +18,7 @@ const releases = [
   "459712c7",
   "ce47dd5c",
   "2c877740",
+  "817ba83a",
 ];
 
 for (const release of releases) {
@@ -63,6 +64,7 @@ for (const release of releases) {
           "459712c7": /TASK_STARTING/,
           ce47dd5c: /TASK_STARTING/,
           "2c877740": /TASK_STARTING/,
+          "817ba83a": /TASK_STARTING/,
         }[release] ?? /has no exchange\.jsonl/;
       assert.match(cli("compare", `old/${failed.displayName}`, `old/${passed.displayName}`), expected);
     });

@@ -9,6 +9,10 @@ import { imageRequestKeys } from "../../../core/images/resolve";
 import { readRecord, recordedPlan } from "../../../core/inventory/cluster-record";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { reconcile } from "../../../core/inventory/reconcile";
+import { remainsInState } from "../../../core/inventory/stack-remains";
+import { existingCluster } from "../../../core/plan/existing";
+import { deletionRefusal } from "../../../core/plan/guards/deletions";
+import { deployedWith } from "../plan/requests";
 import { readResults } from "../../../automation/runs/results/previous-runs";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { changesBetween } from "../../../core/plan/changes/changes";
@@ -40,6 +44,15 @@ for (const stored of storedStacks) {
 
     it("shows no changes when its unchanged config is planned again", () => {
       assert.deepEqual(changesBetween(applied!, planAgain(stored.spec(), applied!).plan).operations, []);
+    });
+
+    it("has resources that agree with its plan, so that a failed update makes none seem changed", () => {
+      const { plan } = planAgain(stored.spec(), applied!);
+      const remains = remainsInState(stateOf(stored).deployment as object, plan.cluster)!;
+      const deployed = deployedWith(applied!, { doubts: ["an update was interrupted"] });
+      const existing = existingCluster(deployed, plan, { remains, contents: {} });
+      assert.deepEqual([existing.uncertain, changesBetween(existing.plan, plan).operations], [[], []]);
+      assert.equal(deletionRefusal(plan, { volumes: [], apps: [] }, remains), undefined);
     });
   });
 }
@@ -90,6 +103,7 @@ const releases = [
   { release: "459712c7", name: "stored-portable", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
   { release: "ce47dd5c", name: "stored-identity", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
   { release: "2c877740", name: "stored-path-disk", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
+  { release: "817ba83a", name: "stored-image-volume", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
 ];
 
 for (const { release, name, mesos, containers, failed } of releases) {

@@ -101,6 +101,6 @@ export function holdingKey({ what, node, volume }: Held): string {
   return JSON.stringify([what, node, what === "volume" ? volume : undefined]);
 }
 
-function together(impacts: readonly Impact[]): Impact {
+export function together(impacts: readonly Impact[]): Impact {
   return { losses: impacts.flatMap(({ losses }) => losses), kept: impacts.flatMap(({ kept }) => kept) };
 }
