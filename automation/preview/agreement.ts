@@ -41,11 +41,7 @@ export function compareWithPulumi(
   const more: Change[] = [];
   const disagreements: string[] = [];
   // A container that keeps crashing may have been in another state when Pulumi looked, and it has nothing more to lose.
-  const isDown = ({ key, networkOf }: ContainerPlan): boolean =>
-    [key, ...(networkOf === undefined ? [] : [key.replace(/^[^@]+/, networkOf)])].some(
-      (one) => running.get(one) !== "running",
-    );
-  const down = after.filter(isDown).map(({ key }) => `container ${key}`);
+  const down = after.flatMap(({ key }) => (running.get(key) === "running" ? [] : `container ${key}`));
   const uncertain = new Set([...unknown, ...down]);
   // If any container is recreated, Pulumi reruns the readiness check even if the plan is unchanged.
   const hasFollowUps = unknown.length > 0 || pulumi.some(({ kind }) => kind === "container");

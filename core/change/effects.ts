@@ -1,6 +1,6 @@
 // Finds out what exists of a cluster, so that `planChange` measures an update against that rather than against a plan.
 import { orUndefined } from "../base/errors";
-import { inspectEngines } from "../checks/on-engines";
+import { inspectEngines, unlessUnexpected } from "../checks/on-engines";
 import { inspectLosses } from "../checks/holdings";
 import { livingPlan } from "../inventory/deployed";
 import { isFullyRunning } from "../inventory/engine-labels";
@@ -10,10 +10,11 @@ import type { Change } from "../plan/changes/types";
 import { droppedSuccessors, repairs } from "../plan/changes/unplanned";
 import type { Deployed, PreparedCluster } from "../plan/cluster-change";
 import { contentsOf } from "../plan/contents";
-import { existingCluster, mayDiffer } from "../plan/existing";
+import { type Existing, existingCluster, mayDiffer, withRunningPrograms } from "../plan/existing";
 import { earlierCredentials } from "../plan/kept/credentials";
 import type { ChangeRequest } from "../plan/request";
 import type { InStack } from "../plan/stored-contents";
+import type { ClusterPlan } from "../plan/types";
 import { readContents } from "../system/secrets";
 
 /** Reads the cluster's resources from its stack, and the present contents of its secrets and files. */
@@ -40,7 +41,7 @@ export async function inspectEffects(
   inStack: InStack,
 ): Promise<Omit<Inspection, "after" | "review">> {
   const { deployed, running } = request;
-  const existing = existingCluster(deployed, after.plan, inStack);
+  const existing = await findExisting(request, after.plan, inStack);
   const diff = diffWithStack(deployed, after, existing);
   const settled = settledPlan(request);
   const needsRefresh = settled === undefined || !(await isFullyRunning(settled));
@@ -64,6 +65,21 @@ export async function inspectEffects(
   const changes = [...inspected.changes, ...(dropped?.changes ?? [])];
   const withApps = await inspectMarathon(request, after, found, { ...diff, changes });
   return { existing, diff: { ...diff, changes: withApps }, tasksAtRisk: inspected.tasksAtRisk, needsRefresh };
+}
+
+/** Only the agents know which flags an unfinished update has left them with. */
+async function findExisting(
+  { deployed, running }: ChangeRequest,
+  after: ClusterPlan,
+  inStack: InStack,
+): Promise<Existing> {
+  const existing = existingCluster(deployed, after, inStack);
+  const { remains } = inStack;
+  const plan = running && livingPlan({ plan: after, hosts: running.hosts });
+  if (plan === undefined || remains === undefined || !mayDiffer(deployed, remains)) return existing;
+  const { pendingAgents } = await import("../readiness/rollout.js");
+  const programs = await pendingAgents(plan.readiness).catch(unlessUnexpected);
+  return programs === undefined ? existing : withRunningPrograms(existing, programs, after);
 }
 
 async function inspectMarathon(

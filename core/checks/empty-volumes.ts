@@ -1,4 +1,6 @@
 import { firstEntry, hasWrittenFiles } from "../engine/container-files";
+import { DockerError } from "../engine/docker";
+import { listVolumes } from "../engine/docker-queries";
 import { offeredBy } from "../plan/agent-identity";
 import { disksOf } from "../plan/agent-resources";
 import { shownVolume } from "../plan/changes/losses/nodes";
@@ -7,7 +9,7 @@ import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { inEachContainer } from "./on-engines";
 
 /**
- * Returns the losses of volumes and files that have nothing to lose. Their containers need not run. One that cannot be
+ * Returns the losses of volumes and files that have nothing to lose, or are gone. Their containers need not run. One that cannot be
  * inspected may hold anything.
  */
 export async function emptyAmong(losses: readonly Loss[], plan: ClusterPlan): Promise<Loss[]> {
@@ -16,9 +18,27 @@ export async function emptyAmong(losses: readonly Loss[], plan: ClusterPlan): Pr
     losses.filter(({ node }) => node === container.key).map((loss) => ({ container, loss })),
   );
   await inEachContainer(plan, inspected, async ({ container, loss }, engine) => {
-    if (await isEmptyIn(container, loss, engine)) empty.push(loss);
+    const isEmpty = await isEmptyIn(container, loss, engine).catch(async (error: unknown) => {
+      if (error instanceof DockerError && (await areGone(volumesOf(container, loss, plan), engine)))
+        return true;
+      throw error;
+    });
+    if (isEmpty) empty.push(loss);
   });
   return empty;
+}
+
+function volumesOf(container: ContainerPlan, loss: Loss, { volumes }: ClusterPlan): string[] {
+  return volumes
+    .filter(({ key }) => loss.what !== "files" && container.mounts.some(({ volume }) => volume === key))
+    .filter(({ key }) => loss.what !== "volume" || shownVolume(key, container) === loss.volume)
+    .map(({ name }) => name);
+}
+
+/** Whether the engine has none of these volumes, as after they were removed by hand with their container. */
+async function areGone(names: readonly string[], engine: string | undefined): Promise<boolean> {
+  if (names.length === 0) return false;
+  return (await listVolumes({ name: names }, { engine })).every(({ Name }) => !names.includes(Name));
 }
 
 async function isEmptyIn(container: ContainerPlan, loss: Loss, engine: string | undefined): Promise<boolean> {

@@ -56,7 +56,7 @@ async function onEachEngine(
   );
 }
 
-function unlessUnexpected(error: unknown): undefined {
+export function unlessUnexpected(error: unknown): undefined {
   if (expectedFailure(error) === undefined) throw error;
   return undefined;
 }

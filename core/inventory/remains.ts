@@ -6,6 +6,7 @@ import { COMMAND, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
 import type { Remains, StoredContainer } from "../plan/recovered-plan";
 import type { ReadinessPlan, Role } from "../plan/types";
 import type { StateResource } from "../pulumi/state";
+import { deployedApps, updatesIn } from "./stored-plans";
 
 type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
 
@@ -67,15 +68,18 @@ export function remainsIn(resources: readonly Resource[], cluster: string): Rema
     ({ urn }) => [cluster, owner].includes(ownerOf(urn)) && urn.includes("mesos:cluster:"),
   );
   const check = own.find(({ urn }) => typeAndName(urn)[1] === COMMAND.readiness)?.outputs?.stdin;
+  const { begun, finished } = updatesIn(resources, cluster);
   const keyOf = (volume: string): string =>
     volumes.find(([, { name }]) => name === volume)?.[0].replace(/@.*/, "") ??
     volume.slice(cluster.length + 1);
   return {
     containers: new Map(containers.map(([name, outputs]) => [name, storedContainer(outputs, own, keyOf)])),
+    apps: deployedApps(resources, cluster),
     appSecrets: new Map(own.flatMap(appSecretsIn)),
     volumes: new Map(volumes.map(([name, outputs]) => [name, outputs.name ?? ""])),
     labels: Object.fromEntries(Object.entries(labelsOf(any[1])).filter(([name]) => ofCluster.includes(name))),
     readiness: typeof check === "string" ? (JSON.parse(check) as ReadinessPlan) : undefined,
+    isUnfinished: begun !== finished,
     // The readiness component keeps its last leader, even while the check itself is being replaced.
     wasReady: own.some(
       ({ type, outputs }) => type === "mesos:cluster:Readiness" && outputs?.leader !== undefined,

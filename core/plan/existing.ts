@@ -6,11 +6,11 @@ import { differences } from "./changes/differences";
 import type { Deployed } from "./cluster-change";
 import { type InStack, withStoredContents } from "./stored-contents";
 import { onlyOn } from "./hosts/moves";
-import { asCreated } from "./living-containers";
+import { asCreated, changingPrograms, creationSettings } from "./living-containers";
 import { hostId, hostSuffix, logicalName } from "./logical-names";
 import { flagOf } from "./node-settings";
 import { asStored, inOrderOf, type Remains, type StoredContainer } from "./recovered-plan";
-import type { ClusterPlan, ContainerPlan, HostPlan, ReadinessNode, VolumePlan } from "./types";
+import type { AppPlan, ClusterPlan, ContainerPlan, HostPlan, ReadinessNode, VolumePlan } from "./types";
 
 export interface Existing {
   /** The containers and volumes of the stack, with the settings that they have. */
@@ -43,7 +43,11 @@ export function existingCluster(
   const base = applied ?? { ...emptyPlan(newest), network: newest.network, labels: remains.labels };
   const checked = mayDiffer(deployed, remains) ? asInState(base, newest, after, remains) : base;
   const leftovers = leftoversOf(base, [newest, after], remains);
-  const { plan, successors } = withLeftovers(checked, leftovers, after);
+  const { plan, successors } = withLeftovers(
+    { ...checked, apps: appsIn(base, remains, deployed) },
+    leftovers,
+    after,
+  );
   const ids = (kind: string, of: ClusterPlan, things: readonly (ContainerPlan | VolumePlan)[]): string[] =>
     things.map((one) => `${kind} ${logicalName(of, one)}`);
   const differing = [plan, successors].flatMap((one) =>
@@ -67,8 +71,28 @@ export function mayDiffer(deployed: Deployed | undefined, remains: Remains): boo
     deployed?.applied === undefined ||
     deployed.attempted !== undefined ||
     deployed.doubts.length > 0 ||
+    remains.isUnfinished === true ||
     remains.readiness === undefined
   );
+}
+
+/**
+ * Gives agents the flags with which they run, which an unfinished update may have changed in place.
+ * @param programs by key, the arguments of those that run another program than the new plan has
+ */
+export function withRunningPrograms(
+  existing: Existing,
+  programs: ReadonlyMap<string, readonly string[]>,
+  after: ClusterPlan,
+): Existing {
+  const changing = changingPrograms(existing.plan, after);
+  const containers = existing.plan.containers.map((old) => {
+    const argv = programs.get(old.key)?.filter((word) => word.startsWith("--"));
+    if (argv === undefined || changing.has(old.key)) return old;
+    const image = same(argv, old.argv) ? "another release" : old.image;
+    return { ...old, image, argv, madeWith: creationSettings(old) };
+  });
+  return { ...existing, plan: { ...existing.plan, containers } };
 }
 
 /** Returns the applied plan without what `forget-host` has dropped. Its nodes still show what the cluster should have. */
@@ -79,6 +103,12 @@ function stillInStack(deployed: Deployed | undefined): ClusterPlan | undefined {
   if (left === applied) return applied;
   const apps = applied.apps.filter(({ key }) => untrackedApps.every((app) => app.key !== key));
   return { ...left, apps, readiness: applied.readiness };
+}
+
+/** Keeps the plan's order, and an app whose resource exists but could not be read. */
+function appsIn({ apps }: ClusterPlan, remains: Remains, deployed: Deployed | undefined): AppPlan[] {
+  const tracked = apps.filter(({ key }) => deployed?.untrackedApps?.some((app) => app.key === key) !== true);
+  return [...new Map([...tracked, ...remains.apps].map((app) => [app.key, app])).values()];
 }
 
 /** Gives the applied plan's containers and volumes the settings that an unfinished update may have given them. */

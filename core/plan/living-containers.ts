@@ -143,7 +143,13 @@ function volumesOf({ volumes }: ClusterPlan, { mounts }: ContainerPlan): VolumeP
   return volumes.filter(({ key }) => mounts.some(({ volume }) => volume === key));
 }
 
-function creationSettings({ madeWith: made, image, entrypoint, argv, labels }: ContainerPlan): MadeWith {
+export function creationSettings({
+  madeWith: made,
+  image,
+  entrypoint,
+  argv,
+  labels,
+}: ContainerPlan): MadeWith {
   return made ?? { image, entrypoint, argv, labels };
 }
 

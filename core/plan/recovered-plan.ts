@@ -3,7 +3,15 @@ import { isIdReset } from "./agent-identity";
 import { same } from "../base/same";
 import { LABEL } from "./labels";
 import { logicalName } from "./logical-names";
-import type { ClusterPlan, ContainerPlan, ReadinessNode, ReadinessPlan, Role, UploadPlan } from "./types";
+import type {
+  AppPlan,
+  ClusterPlan,
+  ContainerPlan,
+  ReadinessNode,
+  ReadinessPlan,
+  Role,
+  UploadPlan,
+} from "./types";
 import { secretVariableFile } from "./containers/user-containers";
 
 /** What a stack's resources still show of a cluster whose plan is missing. Maps are keyed by resource name. */
@@ -11,12 +19,16 @@ export interface Remains {
   readonly containers: ReadonlyMap<string, StoredContainer>;
   /** The volumes' names on the engine. */
   readonly volumes: ReadonlyMap<string, string>;
+  /** The apps as they were last deployed. A plan is stored before its apps are. */
+  readonly apps: readonly AppPlan[];
   /** The values of the apps' secrets, by the names that the plan uses for them. */
   readonly appSecrets: ReadonlyMap<string, string>;
   /** The labels of the network and the volumes. */
   readonly labels: Readonly<Record<string, string>>;
   /** What the last successful readiness check required. Pulumi deletes the check when it replaces a container. */
   readonly readiness: ReadinessPlan | undefined;
+  /** Whether a Pulumi program has begun an update that did not finish. */
+  readonly isUnfinished?: boolean;
   /** False if the cluster's first update did not finish. */
   readonly wasReady: boolean;
 }

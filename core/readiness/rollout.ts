@@ -120,6 +120,21 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
   );
 }
 
+/** Returns the present command of each agent that `rollOut` would restart, by key. */
+export function pendingAgents(plan: ReadinessPlan): Promise<Map<string, Choice>> {
+  const agents = plan.nodes.filter(
+    (node): node is KeptNode => node.role === "agent" && node.program !== undefined,
+  );
+  return withHosts(plan.hosts, async (links) => {
+    const pending = new Map<string, Choice>();
+    for (const node of agents) {
+      const change = await changeOf(node, links);
+      if (change !== undefined) pending.set(node.key, change.from);
+    }
+    return pending;
+  });
+}
+
 /** Waits for the masters that need no change, such as a new one, because the quorum needs them while another restarts. */
 async function awaitVoters(
   changes: readonly Change[],

@@ -49,7 +49,9 @@ export function repairs(
       return ["replace", "one of its volumes is recreated"];
     // The readiness check starts the user's containers. The provider sees no ports on any other that has stopped.
     if (container.role === "user" || isUp(status)) return undefined;
-    const stays = container.publish.length === 0 || (startsStopped && status !== "restarting");
+    // An agent cannot rejoin the network of a proxy that starts again, so its tasks end either way.
+    const isStarted = startsStopped && status !== "restarting" && container.role !== "docker-proxy";
+    const stays = container.publish.length === 0 || isStarted;
     return [stays ? "update" : "replace", `it is ${status}`];
   };
   return [

@@ -26,6 +26,7 @@ import { requireFreeName } from "../../../core/inventory/name-reservation";
 import type { Change } from "../../../core/plan/changes/types";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
+import { pendingAgents } from "../../../core/readiness/rollout";
 import { requireOpenssl } from "../../../core/security/authority";
 import { withClusterPasswords } from "../../../core/security/passwords";
 import { checkCertificates } from "../../../core/system/certificates";
@@ -60,6 +61,7 @@ export function machine(change: Partial<typeof healthy> = {}) {
   standIn(isFullyRunning, () => facts.isFullyRunning);
   standIn(outgrownAgents, () => facts.outgrown);
   standIn(failingNodes, (_, keys: Set<string>) => new Set(facts.failing.filter((key) => keys.has(key))));
+  standIn(pendingAgents, () => Promise.resolve(new Map()));
   standIn(inspectEngines, () => new Map());
   standIn(forgottenHostWarnings, () => ["a host was forgotten"]);
   standIn(withWayPastDeadHosts, (error: Error) => Object.assign(error, { wasExplained: true }));

@@ -26,7 +26,7 @@ function remainsOf(plan: ClusterPlan, replaced: readonly ContainerPlan[] = []): 
       ...replaced.map((one) => [one.key, stored(one, "new")] as const),
     ]),
     volumes: new Map(plan.volumes.map(({ key, name }) => [key, name])),
-    ...{ labels: plan.labels, readiness: plan.readiness, wasReady: true, appSecrets: new Map() },
+    ...{ labels: plan.labels, readiness: plan.readiness, wasReady: true, apps: [], appSecrets: new Map() },
   };
 }
 

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { idResetOf } from "../../../core/plan/agent-identity";
+import { changesBetween } from "../../../core/plan/changes/changes";
+import { withRunningPrograms } from "../../../core/plan/existing";
 import { type OnEngine, repairs } from "../../../core/plan/changes/unplanned";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { deletionRefusal, deletionsOf } from "../../../core/plan/guards/deletions";
@@ -65,6 +67,26 @@ describe("the losses after a failed update", () => {
     const flagged = { agents: [{ flags: { gc_delay: "1weeks" } }] };
     for (const to of [{}, flagged])
       assert.deepEqual(lossesOf(after({}, flagged, to, true)), ["tasks-without-checkpoints agent-1"]);
+  });
+
+  it("include that restart without its plan, if the agent shows that it runs other flags", () => {
+    const plan = planOf({ agents: [{ count: 2 }] });
+    const programs = new Map([
+      ["agent-2", ["", "mesos-agent", ...plan.containers.at(-1)!.argv, "--gc_delay=1weeks"]],
+    ]);
+    const existing = withRunningPrograms({ plan, uncertain: [] }, programs, plan);
+    const { changes, operations } = changesBetween(existing.plan, plan);
+    assert.deepEqual(
+      [changes.flatMap(({ losses }) => losses.map(({ what, node }) => `${what} ${node}`)), operations],
+      [["tasks-without-checkpoints agent-2"], []],
+    );
+  });
+
+  it("include an app that it did not get to remove, although it stored its plan", () => {
+    const marathon = { marathon: "1.8.244" };
+    const remains = remainsOf(planOf({ ...marathon, apps: [{ id: "/web", cmd: "sleep 1" }] }));
+    const change = assessedIn({ remains, contents: {} }, deployedWith(planOf(marathon)), marathon);
+    assert.deepEqual(deletionsOf(change).apps, ["/web"]);
   });
 
   it("need consent only for data if the cluster was never ready", () => {
@@ -224,13 +246,20 @@ describe("what an update repairs after a refresh", () => {
   ] as const)
     it(`is ${title}`, () => assert.deepEqual(found(states, labels).sort(), [...expected].sort()));
 
-  it("is only a start, if `mesos-matrix up` starts the stopped nodes first", () => {
+  it("is only a start for a stopped node, but not for a proxy, under `mesos-matrix up`", () => {
     const containers = new Map(
-      plan.containers.map(({ name, role }) => [name, role === "master" ? "exited" : "running"]),
+      plan.containers.map(({ name, role }) => [
+        name,
+        role === "master" || role === "docker-proxy" ? "exited" : "running",
+      ]),
     );
     const volumes = new Map(plan.volumes.map(({ name }) => [name, plan.labels]));
-    const [change] = repairs(plan, [], new Map([["local", { containers, volumes }]]), true);
-    assert.deepEqual(change!.touched, [{ kind: "container", key: "master-1", operation: "update" }]);
+    const changes = repairs(plan, [], new Map([["local", { containers, volumes }]]), true);
+    assert.deepEqual(changes.map(({ touched: [one] }) => `${one!.operation} ${one!.key}`).sort(), [
+      "replace agent-1",
+      "replace agent-1-docker",
+      "update master-1",
+    ]);
   });
 
   it("is not guessed for a host that does not answer", () => {

@@ -31,6 +31,7 @@ export function remainsOf(...plans: [ClusterPlan, ...ClusterPlan[]]): Remains {
     volumes: new Map(
       plans.flatMap((plan) => plan.volumes.map((one) => [logicalName(plan, one), one.name] as const)),
     ),
+    apps: plans[0].apps,
     appSecrets: new Map(),
     labels: plans[0].labels,
     readiness: plans.length === 1 ? plans[0].readiness : undefined,

@@ -155,6 +155,14 @@ describe("the losses of the apps that Marathon has", () => {
       assert.deepEqual([found.lost, found.dangers], [lost, dangers]);
     });
 
+  it("include the tasks of one that a new entry of the file overwrites", () => {
+    const situation = { from: withApps(), to: withApps(db) };
+    assert.deepEqual(
+      [assess({ ...situation, has: [db] }).deletable, assess({ ...situation, has: [] }).deletable],
+      [["/shop/db"], []],
+    );
+  });
+
   it("are all that `up` may delete", () => {
     const from = withApps(shop(cart));
     assert.deepEqual(assess({ from, has: [cart, db] }).deletable, ["/shop/db"]);

@@ -25,7 +25,7 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
     assert.match(disagreements.join(), /update the readiness ready for stdin, and nothing/);
   });
 
-  it("accepts any operation on a container that is down, or uses the network of one", () => {
+  it("accepts any operation on a container that is down, but not on the running agent in its network", () => {
     const replaced = (kind: "readiness" | "container", name: string): PulumiOperation => {
       const type = kind === "container" ? "docker:index/container:Container" : "command:local:Command";
       return { kind, type, name, operation: "replace", properties: ["any"] };
@@ -38,10 +38,13 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
       replaced("readiness", "ready"),
       ...[...running.keys()].map((key) => replaced("container", key)),
     ];
-    assert.deepEqual(compareWithPulumi([], found, { after, unknown: [], running }), {
-      more: [],
-      disagreements: [],
-    });
+    const facts = { after, unknown: [], running };
+    assert.match(
+      compareWithPulumi([], found, facts).disagreements.join(),
+      /^Pulumi would replace the container agent-1 for any, and nothing explains it$/,
+    );
+    const agent = { kind: "container", key: "agent-1", operation: "replace" } as const;
+    assert.deepEqual(compareWithPulumi([agent], found, facts), { more: [], disagreements: [] });
   });
 
   for (const [our, theirs, isAgreed] of [

@@ -334,7 +334,12 @@ describe("what a running cluster would lose", () => {
     stub("core/engine/container-files", "firstEntry", () =>
       Promise.reject(new DockerError("no such container")),
     );
+    let volumes = remote.volumes.map(({ name }) => ({ Name: name }));
+    stub("core/engine/docker-queries", "listVolumes", () => Promise.resolve(volumes));
     assert.deepEqual(await emptyAmong(losses, remote), []);
+    // The engine shows that there is nothing left to lose.
+    volumes = [];
+    assert.deepEqual(await emptyAmong(losses, remote), losses.slice(0, 1));
     stub("core/engine/container-files", "firstEntry", () => Promise.reject(new TypeError("a bug")));
     await assert.rejects(emptyAmong(losses, remote), /a bug/);
   });

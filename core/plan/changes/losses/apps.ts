@@ -40,7 +40,7 @@ export function impactsOnApps(
       .flatMap(([id, definition]) => [...heldFor(id), ...volumesOfApp(id, definition)]),
   ];
   const all = (subject: string, verdict: Verdict): (Impact & { subject: string })[] => [
-    { subject, losses: everything.map((held) => ({ ...held, ...verdict })), kept: [] },
+    { subject, losses: everything.map((held) => withMarathonState(held, verdict)), kept: [] },
   ];
   const end = marathonEnd(before, after);
   if (end !== undefined)
@@ -69,6 +69,13 @@ function heldFor(id: string): [tasks: Held, scale: Held] {
     { what: "app-tasks", node: id },
     { what: "app-scale", node: id },
   ];
+}
+
+/** Returns the loss of something that goes with Marathon's state. Mesos keeps a persistent volume whose framework has gone. */
+export function withMarathonState(held: Held, verdict: Verdict): Loss {
+  const orphaned =
+    held.what === "app-volume" ? "; the files stay on their agents, but no app gets them again" : "";
+  return { ...verdict, ...held, why: verdict.why + orphaned };
 }
 
 /** An app has its volumes under `container`, and a pod at the top. */

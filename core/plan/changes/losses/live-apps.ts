@@ -6,7 +6,7 @@ import { same } from "../../../base/same";
 import { COMMAND } from "../../logical-names";
 import type { AppPlan } from "../../types";
 import type { Change, ResourceOperation } from "../types";
-import { lossesOfRemovedApp, volumesOfApp } from "./apps";
+import { lossesOfRemovedApp, volumesOfApp, withMarathonState } from "./apps";
 import { revised, withImpact } from "./impacts";
 import type { Loss } from "./types";
 import { lossesOfRestoring } from "./unseen";
@@ -66,7 +66,7 @@ export function withLiveApps(
       const { what, node = "" } = loss;
       if (what === "marathon-state") {
         const others = [...apps.keys()].filter((id) => !listed.has(id));
-        return [loss, ...others.flatMap(heldBy).map((held) => ({ ...loss, ...held }))];
+        return [loss, ...others.flatMap(heldBy).map((held) => withMarathonState(held, loss))];
       }
       return what.startsWith("app") && found?.apps.has(node) === false ? [] : [loss];
     }),
@@ -92,7 +92,11 @@ export function withLiveApps(
       : { what: `${id} was added in Marathon`, key: inMarathon };
     return own.length === 0 ? [] : [appChange(id, reason, own)];
   });
-  return [...settled, ...deleted, ...(found === undefined ? unseen(update) : restored(update, found))];
+  return [
+    ...settled,
+    ...deleted,
+    ...(found === undefined ? unseen(update) : [...overwritten(update, found), ...restored(update, found)]),
+  ];
 }
 
 /** Mirrors `deleteLeftApps` and `removeStrays` in core/apps/remove.ts. */
@@ -122,6 +126,21 @@ function removedGroups({ applied, attempted, wanted }: AppUpdate): AppPlan[] {
 
 function sentEntries({ wanted, operations, restores }: AppUpdate): AppPlan[] {
   return wanted.filter((app) => restores || operations.some(({ key }) => key === COMMAND.app(app.key)));
+}
+
+/** A new app of the file may exist already, because it was deployed by hand or by an update that failed. */
+function overwritten({ applied, wanted }: AppUpdate, { apps }: InMarathon): Change[] {
+  const known = applied.flatMap(({ definition }) => appIds(definition));
+  const why = "Marathon gets the file's definition of it";
+  return wanted
+    .flatMap(lossesOfRestoring)
+    .filter(({ what, node = "" }) => what === "app-tasks" && apps.has(node) && !known.includes(node))
+    .map(({ node = "", ...loss }) =>
+      appChange(node, { what: `Marathon has ${node} already`, key: "apps" }, [
+        { ...loss, node, why },
+        { ...loss, node, why, what: "app-scale" },
+      ]),
+    );
 }
 
 function restored(update: AppUpdate, { drift }: InMarathon): Change[] {

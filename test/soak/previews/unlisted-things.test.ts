@@ -1,16 +1,16 @@
 // Marathon is simulated.
 import assert from "node:assert/strict";
-import { bringUp } from "../../automation/clusters/update/up";
-import { loadClusterFile } from "../../core/config/load";
-import { planChange } from "../../core/change/change";
-import { docker } from "../../core/engine/docker";
-import { readDeployed } from "../../core/inventory/deployed";
-import { deletionsOf } from "../../core/plan/guards/deletions";
-import { debian } from "../helpers/containers-example";
-import { EditedCluster, withDeclaredVolume } from "../helpers/edited-cluster";
-import { inOrder } from "../helpers/in-order";
-import { addressOf } from "../helpers/mesos";
-import { Project } from "../helpers/warm-project";
+import { bringUp } from "../../../automation/clusters/update/up";
+import { loadClusterFile } from "../../../core/config/load";
+import { planChange } from "../../../core/change/change";
+import { docker } from "../../../core/engine/docker";
+import { readDeployed } from "../../../core/inventory/deployed";
+import { deletionsOf } from "../../../core/plan/guards/deletions";
+import { debian } from "../../helpers/containers-example";
+import { EditedCluster, withDeclaredVolume } from "../../helpers/edited-cluster";
+import { inOrder } from "../../helpers/in-order";
+import { addressOf } from "../../helpers/mesos";
+import { Project } from "../../helpers/warm-project";
 
 describe("an update of a cluster that has more than its file lists", function () {
   this.timeout(900_000);
