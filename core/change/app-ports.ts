@@ -1,6 +1,6 @@
 import { withRemedy } from "../base/text";
 import { waitUntil } from "../base/wait";
-import { withHosts } from "../engine/hosts";
+import { type HostLinks, withHosts } from "../engine/hosts";
 import { plannedServicePorts, type ServicePort } from "../plan/hosts/service-ports";
 import type { ClusterPlan } from "../plan/types";
 import { askNode } from "../readiness/ask";
@@ -23,44 +23,47 @@ const syncSeconds = 15;
 
 /**
  * Checks that our HAProxy could bind the service ports of the file's apps. On a shared host, whatever has such a port
- * would answer in the app's place. Other load balancers do not report this.
+ * would answer in the app's place.
  * @returns the problem, or undefined if there is none
  */
+export async function servicePortProblem(
+  plan: ClusterPlan,
+  options: PortCheckOptions,
+): Promise<string | undefined> {
+  const unbound = await unboundServicePorts(plan, options);
+  if (unbound.length === 0) return undefined;
+  const ports = unbound.map(({ app, port }) => `port ${port} for ${app}`).join(", ");
+  return withRemedy(
+    `the load balancer cannot bind ${ports}, which is in use on its host`,
+    "give the app another service port, or stop the process that listens there",
+  );
+}
+
+/** Lists the service ports of the file's apps that our HAProxy finds in use. Other load balancers do not report this. */
 export async function unboundServicePorts(
   plan: ClusterPlan,
   { say, signal, timeoutSeconds = Infinity }: PortCheckOptions,
-): Promise<string | undefined> {
+): Promise<ServicePort[]> {
   const balancer = plan.containers.find(({ role }) => role === "load-balancer");
   // Only our bridge has a settings file, and only on a host's network can a port be taken.
-  if (balancer?.network !== "host" || balancer.uploads.length === 0) return undefined;
+  if (balancer?.network !== "host" || balancer.uploads.length === 0) return [];
   const wanted = plannedServicePorts(plan, balancer);
-  if (wanted.length === 0) return undefined;
+  if (wanted.length === 0) return [];
   const hosts = plan.readiness.hosts.filter(({ key }) => key === balancer.host);
   const nodes = plan.readiness.nodes.filter(({ key }) => key === balancer.key);
-  const { value: status } = await withHosts(
-    hosts,
-    async (links) => {
-      const [seen] = await observeContainers({ ...plan.readiness, hosts, nodes }, links, signal);
-      const read = async (): Promise<BalancerStatus | undefined> =>
-        seen && (await askNode<BalancerStatus>(seen, "/status", links, signal)).value;
-      const isGood = (now: BalancerStatus | undefined): boolean =>
-        now !== undefined && isSettled(wanted, now);
-      if (isGood(await read())) return { value: undefined };
-      say("waiting for the load balancer to serve the apps");
-      return waitUntil(read, isGood, {
-        timeoutSeconds: Math.min(syncSeconds, timeoutSeconds),
-        pauseMilliseconds: 250,
-        signal,
-      });
-    },
-    signal,
-  );
-  const taken = status === undefined ? [] : takenPorts(wanted, status);
-  if (taken.length === 0) return undefined;
-  return withRemedy(
-    `the load balancer cannot bind ${taken.map(({ app, port }) => `port ${port} for ${app}`).join(", ")}, because it is in use on ${balancer.host}`,
-    "give the app another service port, or stop what listens there",
-  );
+  const isGood = (now: BalancerStatus | undefined): boolean => now !== undefined && isSettled(wanted, now);
+  const settledStatus = async (links: HostLinks): Promise<BalancerStatus | undefined> => {
+    const [seen] = await observeContainers({ ...plan.readiness, hosts, nodes }, links, signal);
+    const read = async (): Promise<BalancerStatus | undefined> =>
+      seen && (await askNode<BalancerStatus>(seen, "/status", links, signal)).value;
+    const first = await read();
+    if (isGood(first) || timeoutSeconds <= 0) return first;
+    say("waiting for the load balancer to serve the apps");
+    const limits = { timeoutSeconds: Math.min(syncSeconds, timeoutSeconds), pauseMilliseconds: 250, signal };
+    return (await waitUntil(read, isGood, limits)).value;
+  };
+  const status = await withHosts(hosts, settledStatus, signal);
+  return status === undefined ? [] : takenPorts(wanted, status);
 }
 
 /** Lists the wanted ports that the load balancer has found in use. */

@@ -6,7 +6,7 @@ import { type HostLinks, withHosts } from "../engine/hosts";
 import type { NodeObservation } from "../readiness/observation";
 import type { VisibleDeployment } from "../inventory/deployed";
 import { waitForNames } from "./app-names";
-import { unboundServicePorts } from "./app-ports";
+import { servicePortProblem } from "./app-ports";
 
 interface AwaitOptions {
   readonly signal: AbortSignal;
@@ -66,7 +66,7 @@ export async function awaitApps(
   );
   const left = given === undefined ? undefined : given - seconds;
   const rest = { say: working, signal, timeoutSeconds: left };
-  const unbound = await unboundServicePorts({ ...plan, apps: unchanged }, rest);
+  const unbound = await servicePortProblem({ ...plan, apps: unchanged }, rest);
   if (unbound !== undefined) return `${cluster} is not ready: ${unbound}`;
   await waitForNames({ ...plan, apps: unchanged }, rest);
   return undefined;

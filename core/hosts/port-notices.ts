@@ -54,7 +54,7 @@ export async function announcePorts(
     return {
       isContested: overlap(ranges, others) !== undefined,
       async [Symbol.asyncDispose]() {
-        // The shell may have ended by itself, and its pid may belong to another process by now.
+        // The shell may have reached its time limit, and its pid may belong to another process by now.
         const stop = `grep -qa ${prefix}:${cluster}: /proc/${pid}/cmdline && kill ${pid}`;
         await link.shell(stop, { timeout: 5 }).catch((error: unknown) => {
           if (!(error instanceof HostError)) throw error;

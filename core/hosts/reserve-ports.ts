@@ -31,7 +31,7 @@ export interface PortOptions {
   readonly reportOnly?: boolean;
 }
 
-/** What a host showed of its ports. */
+/** A host, with the sockets, containers and notices that take its ports. */
 export interface HostPorts {
   readonly host: RemoteHost;
   readonly listening: ReadonlySet<number>;

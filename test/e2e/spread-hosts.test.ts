@@ -143,6 +143,17 @@ needsLab.describe("clusters that share ssh hosts", function () {
         const moved = await up(second, 60_002);
         assert.equal(moved.code, 0, moved.stderr);
 
+        // Unlike a new cluster, one that is updated stays when it is not ready.
+        assert.equal((await up(second, 60_001)).code, 4);
+        for (const command of [
+          ["status", second],
+          ["wait", second, "--timeout", "3s"],
+        ]) {
+          const { code, stdout, stderr } = await cli(command, { seconds: 120 });
+          assert.equal(code, 4, stderr);
+          assert.match(stdout + stderr, /bind port 60001 for \/web/);
+        }
+
         const run = await cli(matrix(["1.11.0"], settings), { seconds: 120 });
         assert.equal(run.code, 3, run.stderr);
         assert.match(

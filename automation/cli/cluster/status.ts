@@ -14,6 +14,7 @@ import { failureLines, proveByTasks } from "../../../core/readiness/ready-task/p
 import { deadHostLines, findDownNodes, downLines, downLinesNow } from "../../../core/checks/stopped-nodes";
 import { containerEndpoints } from "../../clusters/access/container-endpoints";
 import { findEndpoints } from "../../clusters/access/endpoints";
+import { unboundServicePorts } from "../../../core/change/app-ports";
 import { appStatuses, awaitApps } from "../../../core/change/app-readiness";
 import { findOpenPorts } from "../../../core/hosts/open-ports";
 import { reachablePart, visibleDeployment } from "../../../core/inventory/deployed";
@@ -79,12 +80,16 @@ export async function statusCommand(
     ports: isHere ? users.find(({ key }) => key === node.key)?.ports : undefined,
   }));
   const { apps, explanations } = ofApps;
-  const unhealthy = apps.filter(({ ready }) => !ready).map(({ id }) => `the app ${id} is healthy`);
+  const unbound = await unboundServicePorts(deployment.plan, { say, signal, timeoutSeconds: 0 });
+  const unmetForApps = [
+    ...apps.filter(({ ready }) => !ready).map(({ id }) => `the app ${id} is healthy`),
+    ...unbound.map(({ app, port }) => `the load balancer can bind port ${port} for ${app}`),
+  ];
   const ofHosts = await hostStatus(whole, deployment.plan);
   const conditions = [
     ...ofHosts.conditions,
     ...[...ofMesos, ...ofUser, ...failures].map(({ condition }) => condition),
-    ...unhealthy,
+    ...unmetForApps,
   ];
   const finished = seen.filter(hasFinished).map(({ node }) => node.key);
   const width = Math.max(...nodes.map(({ node }) => node.length));
@@ -117,7 +122,7 @@ export async function statusCommand(
           ...(conditions.length > ofUser.length ? ["missing:"] : []),
           ...ofHosts.conditions.map((condition) => `  - ${condition}`),
           ...ofMesos.map(({ condition }) => `  - ${condition}`),
-          ...unhealthy.map((condition) => `  - ${condition}`),
+          ...unmetForApps.map((condition) => `  - ${condition}`),
           ...failureLines(failures),
           ...explanations,
           ...ofUser.map(({ condition, problem }) => problem ?? condition),

@@ -3,7 +3,7 @@ import { type NotReady, proveReady, proveUserContainers } from "../../../core/re
 import { located } from "../../../core/inventory/host-addresses";
 import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";
 import { waitForNames } from "../../../core/change/app-names";
-import { unboundServicePorts } from "../../../core/change/app-ports";
+import { servicePortProblem } from "../../../core/change/app-ports";
 import { deployApps, keepApps } from "../../../core/change/apps";
 import { withHosts } from "../../../core/engine/hosts";
 import type { ClusterPlan } from "../../../core/plan/types";
@@ -31,7 +31,7 @@ export async function readyWithApps(
   if (prepared.plan.apps.length === 0) return { kind: "ready", leader };
   const say = (line: string): void => onProgress("ready", line);
   const plan = located(prepared.plan);
-  const problem = await unboundServicePorts(plan, { say, signal });
+  const problem = await servicePortProblem(plan, { say, signal });
   if (problem !== undefined)
     return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
   await waitForNames(plan, { say, signal });

@@ -6,7 +6,6 @@ import type { HostLoad } from "../../../core/hosts/host-load";
 import type { Candidate, CellHost } from "../../../core/plan/hosts/cell-hosts";
 import { type HeldPorts, portsTakenBy } from "../../../core/plan/hosts/port-claims";
 
-/** What a run has found out about one host. */
 export interface HostState {
   /** Resolves once `load` or `lost` is set. */
   measured?: Promise<void>;

@@ -1,5 +1,5 @@
 // Clusters that share a host also share its ports. Most of a node's ports move out of another cluster's way (ports.ts).
-// This file lists those that cannot, and finds out who else has them.
+// This file lists those that cannot, and finds the clusters that hold them.
 import { orUndefined } from "../../base/errors";
 import { namesPorts, overlap, portRanges, type Range } from "../../config/compatibility/port-ranges";
 import { resourcesOf } from "../../config/compatibility/settings";
@@ -31,7 +31,7 @@ export interface Clash extends HeldPorts {
   readonly node: ClaimingNode;
 }
 
-/** What an agent offers if its resources name no ports. Source: apache/mesos src/slave/constants.hpp. */
+/** The range that an agent offers if its resources name no ports. Source: apache/mesos src/slave/constants.hpp. */
 const offeredByDefault: Range = [31_000, 32_000];
 
 /** Lists a cluster's nodes on their hosts. */
