@@ -1,8 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
+import { PreconditionError } from "../../core/base/errors";
 import { expectedFailure } from "../../core/engine/failure";
 import { located } from "../../core/inventory/host-addresses";
 import type { PreparedCluster } from "../../core/plan/cluster-change";
 import { refusal } from "../../core/pulumi/program-refusal";
+import { awaitOtherMasters, turnsOf } from "../../core/readiness/master-turns";
+import type { NotReady } from "../../core/readiness/prove";
 import { knownValue } from "../known-value";
 
 /**
@@ -15,18 +18,23 @@ export type MasterTurns = (
   idOf: (key: string) => pulumi.Output<string> | undefined,
 ) => Promise<pulumi.Resource[]>;
 
-export function masterTurns({ plan, mastersInTurn }: PreparedCluster): MasterTurns | undefined {
+/** @param onNotReady gets the reason why the update stops, before Pulumi does */
+export function masterTurns(
+  { plan, mastersInTurn }: PreparedCluster,
+  onNotReady?: (failure: NotReady) => void,
+): MasterTurns | undefined {
   if (mastersInTurn === undefined || pulumi.runtime.isDryRun()) return undefined;
   const { readiness } = located(plan);
-  const checks = import("../../core/readiness/master-turns.js");
-  const order = checks.then(({ turnsOf }) => turnsOf(readiness, mastersInTurn));
+  let order: ReturnType<typeof turnsOf> | undefined;
   const turn: MasterTurns = async (key, idOf) => {
-    const { down, voting } = await order;
+    const { down, voting } = await (order ??= turnsOf(readiness, mastersInTurn));
     if (!voting.includes(key)) return [];
     const earlier = [...down, ...voting.slice(0, voting.indexOf(key))];
     await Promise.all(earlier.flatMap((one) => idOf(one) ?? []).map(knownValue));
-    await (await checks).awaitOtherMasters(readiness, key);
-    return [];
+    const failure = await awaitOtherMasters(readiness, key);
+    if (failure === undefined) return [];
+    onNotReady?.(failure);
+    throw new PreconditionError(failure.message);
   };
   return (key, idOf) =>
     turn(key, idOf).catch((error: unknown) => {

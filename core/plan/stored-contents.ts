@@ -5,7 +5,7 @@ import { logicalName } from "./logical-names";
 import type { Remains } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
 
-/** What a stack's state shows beyond its plans, and what to compare that with. */
+/** A cluster's resources in its stack, and the contents to compare them with. */
 export interface InStack {
   /** Undefined if the stack has neither containers nor volumes. */
   readonly remains?: Remains | undefined;

@@ -1,5 +1,4 @@
 // The checks between the replacements of masters that go one at a time.
-import { PreconditionError } from "../base/errors";
 import { list, plural } from "../base/text";
 import { waitFor } from "../base/wait";
 import { withHosts } from "../engine/hosts";
@@ -7,8 +6,9 @@ import type { ReadinessPlan } from "../plan/types";
 import { isVoting, judge } from "./judge";
 import { logExcerpt } from "./log-excerpt";
 import { observe } from "./observe";
+import type { NotReady } from "./prove";
 
-const maxLogLines = 8;
+const maxLogLines = 4;
 
 /** Orders masters: those that are down, which the quorum does not count on, and then the others with the leader last. */
 export async function turnsOf(
@@ -27,9 +27,9 @@ export async function turnsOf(
 
 /**
  * Waits until the cluster can do without a master, because all others vote.
- * @throws PreconditionError if they do not in time
+ * @returns the reason, if they do not in time
  */
-export function awaitOtherMasters(plan: ReadinessPlan, key: string): Promise<void> {
+export function awaitOtherMasters(plan: ReadinessPlan, key: string): Promise<NotReady | undefined> {
   const masters = mastersOf(plan);
   const others = { ...masters, nodes: masters.nodes.filter((node) => node.key !== key) };
   return withHosts(others.hosts, async (links) => {
@@ -41,17 +41,16 @@ export function awaitOtherMasters(plan: ReadinessPlan, key: string): Promise<voi
       { timeoutSeconds: plan.timeoutSeconds, pauseMilliseconds: 200 },
     );
     const [first] = missing;
-    if (first === undefined) return;
+    if (first === undefined) return undefined;
     const lines = await logExcerpt(first, maxLogLines, links.get(first.host)?.engine);
     const names = `${list(missing.map((node) => node.key))} ${plural(missing.length, "is", "are")}`;
-    throw new PreconditionError(
-      [
-        `update incomplete: ${names} not ready after ${plan.timeoutSeconds} s, so ${key} was not replaced`,
-        `the last lines of ${first.container}:`,
-        ...lines.map((line) => `  | ${line}`),
-        "correct the masters' files or undo the edit, and update the cluster again",
-      ].join("\n"),
-    );
+    const message = [
+      `update incomplete: ${names} not ready after ${plan.timeoutSeconds} s, so ${key} was not replaced`,
+      `the last lines of ${first.container}:`,
+      ...lines.map((line) => `  | ${line}`),
+      "correct the masters' files or undo the edit, and update the cluster again",
+    ].join("\n");
+    return { kind: "not-ready", message, missing: [`${first.key} has recovered its log`], blame: undefined };
   });
 }
 

@@ -1,16 +1,27 @@
 import type { Output } from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
 import type { PreparedCluster } from "../../../core/plan/cluster-change";
+import { masterTurns } from "../../../components/nodes/master-turns";
+import type { NotReady } from "../../../core/readiness/prove";
 import { resourceArgs } from "../../../components/cluster-args";
 
 /**
  * The Pulumi program of the CLI's stacks and a matrix's cells. Returns the stack's outputs.
  * @param isNew true if none of the resources exists yet; the flag is passed to helper programs in `newClusterVariable`
+ * @param onNotReady gets the reason if the program itself stops the update, because a master does not come back
  */
-export async function clusterProgram(prepared: PreparedCluster, isNew = false): Promise<StackOutputs> {
+export async function clusterProgram(
+  prepared: PreparedCluster,
+  isNew = false,
+  onNotReady?: (failure: NotReady) => void,
+): Promise<StackOutputs> {
   const { spec } = prepared;
   const args = await resourceArgs(prepared);
-  const cluster = plannedCluster(spec.name, { ...args, isNew });
+  const cluster = plannedCluster(spec.name, {
+    ...args,
+    isNew,
+    masterTurns: masterTurns(prepared, onNotReady),
+  });
   return {
     mesos: cluster.mesosVersion,
     leader: cluster.leader,

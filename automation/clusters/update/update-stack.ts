@@ -1,5 +1,5 @@
 // Runs Pulumi for `bringUp`.
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
 import { deletableVariable } from "../../../core/apps/guard";
@@ -64,7 +64,9 @@ export async function open(
   const program = async (): Promise<Record<string, unknown>> => {
     await opened.first?.();
     repeatGuards(state);
-    const outputs = await clusterProgram(prepared, isNew);
+    const outputs = await clusterProgram(prepared, isNew, (failure) =>
+      writeFileSync(reportFile(spec.name), JSON.stringify(failure)),
+    );
     return { ...outputs, leader: outputs.leader.apply((key) => (leader = key)) };
   };
   // Check the ssh agent only for remote clusters, because it may take seconds to respond.

@@ -7,7 +7,7 @@ import { impactsOnNodes } from "./losses/nodes";
 import { operationsBetween } from "./operations";
 import type { Change, Operation, ResourceOperation } from "./types";
 
-/** What one host's engine has of a cluster, by name. */
+/** A cluster's containers and volumes on one engine, by name. */
 export interface OnEngine {
   /** Docker's status of each container. */
   readonly containers: ReadonlyMap<string, string>;

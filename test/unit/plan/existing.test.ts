@@ -89,6 +89,16 @@ describe("the losses after a failed update", () => {
     assert.deepEqual(deletionsOf(change).apps, ["/web"]);
   });
 
+  it("include the volumes that it recreated with other labels, if that is undone", () => {
+    const plan = planOf(withDb());
+    const remains = { ...remainsOf(plan, plan), labels: { ...plan.labels, "mesos-matrix.run": "other" } };
+    assert.ok(
+      lossesOf(assessedIn({ remains, contents: {} }, deployedWith(plan), withDb())).includes(
+        "volume db rows",
+      ),
+    );
+  });
+
   it("need consent only for data if the cluster was never ready", () => {
     const attempted = planOf(withDb());
     const inStack = { remains: remainsOf(attempted), contents: {} };

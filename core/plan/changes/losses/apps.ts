@@ -71,7 +71,7 @@ function heldFor(id: string): [tasks: Held, scale: Held] {
   ];
 }
 
-/** Returns the loss of something that goes with Marathon's state. Mesos keeps a persistent volume whose framework has gone. */
+/** Describes a holding that is lost with Marathon's state. Mesos keeps the persistent volumes of a removed framework. */
 export function withMarathonState(held: Held, verdict: Verdict): Loss {
   const orphaned =
     held.what === "app-volume" ? "; the files stay on their agents, but no app gets them again" : "";

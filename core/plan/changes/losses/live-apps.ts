@@ -11,7 +11,7 @@ import { revised, withImpact } from "./impacts";
 import type { Loss } from "./types";
 import { lossesOfRestoring } from "./unseen";
 
-/** What an update does with Marathon's apps. */
+/** The entries of `apps` before and after an update. */
 export interface AppUpdate {
   /** The entries as the stack has them. */
   readonly applied: readonly AppPlan[];
