@@ -180,11 +180,21 @@ function notStarted({ run, signal }: Attempt, error: unknown): CellOutcome {
  * early, so it is not judged: the cell starts again in its turn, unless it is skipped.
  */
 async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended | LostAttempt> {
-  const { turn, about, folder } = attempt;
+  const { run, turn, about, folder } = attempt;
   const { judged, left } = first.outcome;
-  const decided = AbortSignal.any([turn.given, turn.skipped]);
+  const { machine } = run;
+  // A lost machine gives no more turns.
+  const decided = AbortSignal.any([
+    turn.given,
+    turn.skipped,
+    ...(machine === undefined ? [] : [machine.connection.lost]),
+  ]);
   if (!decided.aborted) reportProgress(attempt, "turn", "");
   await aborted(decided);
+  if (machine?.connection.lost.aborted === true) {
+    await machine.forget(about.name);
+    return { lostMachine: machine.name };
+  }
   if (turn.skipped.aborted) {
     const skipped = { judged: turn.skipped.reason as Judged, evidence: undefined, interrupted: false };
     return { ...first, outcome: { ...first.outcome, ...skipped }, images: [] };

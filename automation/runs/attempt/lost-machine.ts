@@ -23,7 +23,11 @@ export class VerdictCheck {
     else void this.counts(judged).then((counts) => counts && act());
   }
 
+  /** A pass without its evidence may be due to the machine too. */
   #isCertain(judged: Judged): boolean {
-    return this.connection === undefined || isPass(judged);
+    return (
+      this.connection === undefined ||
+      (isPass(judged) && (judged.untested ?? judged.unverified) === undefined)
+    );
   }
 }
