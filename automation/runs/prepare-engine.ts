@@ -53,6 +53,7 @@ export async function prepareEngine(
     recorder,
     run: id,
     matrix: matrix.name,
+    engine: selectedMachine()?.folder,
     testSeconds: test.timeout,
     // The error of a failed reset quotes a container's log.
     onNote: (text) => note(filter.sentence(text)),

@@ -11,6 +11,7 @@ import { cli, quietOptions, root, Scratch } from "../helpers/harness";
 import { needsClusters, needsLab } from "../helpers/needs";
 import type { Lab } from "../lab/lab";
 import { clusterObjectsOn, preload, runOn, startMachines } from "../lab/machines";
+import { matrixFile } from "../helpers/matrix-file";
 
 needsLab.and(needsClusters(4)).describe("an example on three other machines", function () {
   this.timeout(3_600_000);
@@ -41,11 +42,12 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
       tests?.cases.length,
     ]);
   const on = (): string[] => ["--on", JSON.stringify(runOn(lab))];
-  const compare = async (args: readonly string[], cwd?: string): Promise<void> => {
+  const compare = async (args: readonly string[], cwd?: string): Promise<RunReport> => {
     const there = await run([...args, ...on()], cwd);
     assert.deepEqual(verdicts(there), verdicts(await run(args, cwd)));
-    assert.ok(new Set(there.cells.map(({ machine }) => machine)).size > 1);
+    for (const { machine } of there.cells) assert.match(machine ?? "", /^lab\d$/);
     assert.deepEqual((await Promise.all(lab.hosts.map(clusterObjectsOn))).flat(), []);
+    return there;
   };
 
   it("has its local verdicts: the quickstart", () => compare(["examples/quickstart.yaml"]));
@@ -68,8 +70,14 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
 
   it("has its local verdicts: a Compose file", () => compare(["examples/containers/from-compose.yaml"]));
 
-  it("has its local verdicts: a sweep", () =>
-    compare(["examples/containers/sweep.yaml", "--only", "drill=message-lost"]));
+  it("has its local verdicts: a sweep", async () => {
+    const command = ["node", "examples/node-framework/main.js", "1"];
+    const test = { drill: { name: "message-lost", when: "every" }, timeout: "2m" };
+    const { cells } = await compare([
+      scratch.file("sweep.yaml", matrixFile({ command, cluster: { timings: "default" }, test })),
+    ]);
+    assert.equal(new Set(cells.map(({ machine }) => machine)).size, 3);
+  });
 
   it("has its local verdicts: Java on libmesos, in test.image", async () => {
     const project = path.join(scratch.path, "java");
@@ -99,7 +107,7 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
         "-Dtest=None",
         "-Dsurefire.failIfNoSpecifiedTests=false",
       ],
-      command: ["/usr/share/maven/bin/mvn", ...matrix.test.command.slice(1), repository, "--offline"],
+      command: ["env", "/usr/share/maven/bin/mvn", ...matrix.test.command.slice(1), repository, "--offline"],
     };
     await compare(
       [scratch.file("java.yaml", JSON.stringify({ ...matrix, axes: { mesos: versions }, test }))],

@@ -23,6 +23,8 @@ export interface Family {
 export interface SharedOptions {
   readonly run: string;
   readonly matrix: string;
+  /** Tells the clusters' names from those on the run's other engines. */
+  readonly engine?: string | undefined;
   readonly testSeconds: number;
   /** The id of the recorder's image, if the tests are recorded. */
   readonly recorder?: string | undefined;
@@ -121,8 +123,8 @@ export class SharedClusters {
   }
 
   async #plan(family: Family, planAs: ClusterPlanner): Promise<Shared> {
-    const { run, matrix, testSeconds } = this.options;
-    const name = cellName(matrix, family.name, `${run}-${this.#users.size}`);
+    const { run, matrix, engine = "", testSeconds } = this.options;
+    const name = cellName(matrix, family.name, `${run}${engine}-${this.#users.size}`);
     this.#users.set(name, undefined);
     const ownership = newOwnership(family.cluster, { kind: "process", run, cell: family.name, testSeconds });
     return { name, family, change: await planAs(name, ownership), hold: holdCluster(name, "test") };
