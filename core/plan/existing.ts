@@ -5,7 +5,7 @@ import { emptyPlan } from "./changes/changes";
 import type { Deployed } from "./cluster-change";
 import { type InStack, withStoredContents } from "./stored-contents";
 import { onlyOn } from "./hosts/moves";
-import { byResource, leftoversOf, withLeftovers, withStoredSettings } from "./leftovers";
+import { byResource, findLeftovers, withLeftovers, withStoredSettings } from "./leftovers";
 import { asCreated, changingPrograms, creationSettings } from "./living-containers";
 import { hostId, logicalName } from "./logical-names";
 import type { Remains } from "./recovered-plan";
@@ -33,7 +33,7 @@ export function existingCluster(
   const newest = deployed?.plan ?? after;
   const base = applied ?? { ...emptyPlan(newest), network: newest.network, labels: remains.labels };
   const checked = mayDiffer(deployed, remains) ? asInState(base, newest, after, remains) : base;
-  const leftovers = leftoversOf(base, [newest, after], remains);
+  const leftovers = findLeftovers(base, [newest, after], remains);
   const { plan, successors } = withLeftovers(
     { ...checked, apps: appsIn(base, remains, deployed) },
     leftovers,

@@ -34,7 +34,7 @@ export function withStoredSettings(container: ContainerPlan, stored: StoredConta
 }
 
 /** Lists the resources that the applied plan lacks: each container with its volumes, and then the other volumes. */
-export function leftoversOf(
+export function findLeftovers(
   applied: ClusterPlan,
   others: readonly ClusterPlan[],
   remains: Remains,

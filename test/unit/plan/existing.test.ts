@@ -99,6 +99,14 @@ describe("the losses after a failed update", () => {
     );
   });
 
+  it("name no container for a volume that it has left unmounted", () => {
+    const renamed = withDb({ volumes: ["other:/data"] });
+    assert.deepEqual(
+      lossesOf(after(withDb(), renamed, renamed, true)).filter((loss) => loss.includes("rows")),
+      ["volume rows"],
+    );
+  });
+
   it("need consent only for data if the cluster was never ready", () => {
     const attempted = planOf(withDb());
     const inStack = { remains: remainsOf(attempted), contents: {} };
@@ -157,6 +165,7 @@ describe("a file or secret whose content has changed", () => {
     const name = "app /shop.apps[0].env.KEY";
     const remains = { ...remainsOf(plan), appSecrets: new Map([[name, "old"]]) };
     const { diff } = assessedIn({ remains, contents: { [name]: "new" } }, deployedWith(plan), settings);
+    assert.match(diff.changes[0]!.reasons[0]!.what, /env\.KEY changed$/);
     const certain = diff.changes.flatMap(({ losses }) =>
       losses.filter(({ certainty }) => certainty === "certain"),
     );

@@ -75,11 +75,13 @@ export function impactsOnNodes(transition: Transition): (Impact & { readonly sub
       // The loss of a work_dir includes the persistent volumes on all of the agent's disks.
       if (disk !== undefined && deleted.some(({ key }) => key === workDirKey(holder.key))) return [];
       const why = whyDeleted(volume, transition);
-      const losses = contentsOf(volume, holder, before).map((held) => ({
-        ...lossOf(held, why),
+      // The name of one of the user's volumes does not show which container had it.
+      const isOrphan = volume.role === "user" && holder.key === volume.key;
+      const losses = contentsOf(volume, holder, before).map(({ node, ...held }) => ({
+        ...lossOf(isOrphan || node === undefined ? held : { ...held, node }, why),
         ...(disk && { disk }),
       }));
-      return [{ subject: ownerName(holder), losses, kept: [] }];
+      return [{ subject: isOrphan ? "containers" : ownerName(holder), losses, kept: [] }];
     }),
   ];
 }
