@@ -2,7 +2,8 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../core/images/debian-base";
-import { buildReference, inspectBuiltImage, findImage } from "../core/images/engine-images";
+import { buildReference } from "../core/images/build/build-once";
+import { inspectBuiltImage, findImage } from "../core/images/engine-images";
 import { recorderContext } from "../automation/observation/recorder/image";
 import { docker } from "../core/engine/docker";
 

@@ -14,7 +14,7 @@ import { prepareAccess } from "../../core/checks/engine-access";
 import { throwIfRefused, reviewForLocalEngine } from "../../core/checks/engine-review";
 import { chooseSubnet } from "../../core/checks/subnet";
 import { baseImage } from "../../core/images/debian-base";
-import { buildOnce } from "../../core/images/engine-images";
+import { buildOnce } from "../../core/images/build/build-once";
 import { resolveImages } from "../../core/images/resolve";
 import { relayImage } from "../../core/images/sources/helper-images";
 import { newRunId } from "../../core/system/names";

@@ -1,15 +1,20 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
+import { onMachine } from "../../core/engine/remote/selection";
+import { reconnect } from "../../core/hosts/machines/connect";
+import { BuildError } from "../../core/images/build/build-error";
+import { buildOnce } from "../../core/images/build/build-once";
 import { localBase } from "../../core/images/debian-base";
 import { docker } from "../../core/engine/docker";
-import { cli, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, root, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { eventually } from "../helpers/mesos";
 import type { Lab } from "../lab/lab";
-import { clusterObjectsOn, runOn, startMachines } from "../lab/machines";
+import { clusterObjectsOn, loginTo, runOn, startMachines } from "../lab/machines";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js")];
 
@@ -118,6 +123,27 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     }
   });
 
+  it("sends a machine one of our images that it cannot build @long", async () => {
+    const [known, unknown] = [uniqueName("run-on"), uniqueName("run-on")];
+    const files = { Dockerfile: project.file("Dockerfile", `FROM ${localBase}\nCOPY step .\nRUN sh step\n`) };
+    // A generated file is not part of the image's name, so it can stand for a download that only works here.
+    const buildWith = (name: string, step: string) => {
+      const generate = (folder: string) => writeFile(path.join(folder, "step"), step);
+      return buildOnce({ name, files, args: {}, generate }, quietOptions);
+    };
+    const { address } = lab.host(1);
+    await using connection = await reconnect({ name: "lab1", login: loginTo(lab, address), pool: undefined });
+    const buildThere = (name: string) => onMachine(connection.machine, () => buildWith(name, "exit 1"));
+
+    await assert.rejects(buildThere(unknown), BuildError);
+    const here = await buildWith(known, "true");
+    try {
+      assert.equal((await buildThere(known)).content, here.content);
+    } finally {
+      await docker(["image", "rm", here.reference]);
+    }
+  });
+
   it("lets the commands reach a kept cluster with TLS and Docker tasks @long", async () => {
     const cluster = { tls: true, agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:512" }] };
     const failing = ["sh", "-c", `${framework.join(" ")} && exit 7`];
@@ -150,6 +176,22 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     } finally {
       await cli(["down", first.report.cells[0]!.cluster!], { env });
     }
+    assert.deepEqual(await leftovers(), []);
+  });
+
+  it("goes on with its only machine after a reboot, and asks Mesos-DNS there @long", async () => {
+    const command = ["sh", "-c", `[ -e rebooted ] || sleep 200; ${framework.join(" ")}`];
+    const change = { command, cluster: { mesosDns: { version: "0.6.0" } }, test: { timeout: "4m" } };
+    const running = start(["bin/mesos-matrix", ...argsFor(change, lab.hosts.slice(0, 1))], {
+      cwd: project.path,
+      seconds: 550,
+    });
+    await running.sees(/test on lab1$/m);
+    await lab.host(1).reboot();
+    project.file("rebooted", "");
+    const { stdout, stderr } = await running.ended;
+    assert.deepEqual(outcomes(JSON.parse(stdout) as RunReport), ["passed on lab1"], stderr);
+    assert.match(stderr, /^lab1 joins the run$/m);
     assert.deepEqual(await leftovers(), []);
   });
 

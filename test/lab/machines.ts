@@ -29,18 +29,21 @@ export async function startMachines(count: number): Promise<Lab> {
   }
 }
 
+export function loginTo(lab: Lab, address: string) {
+  return {
+    address,
+    port: 22,
+    user,
+    identity: lab.identity,
+    knownHosts: lab.knownHosts(),
+    hostKey: undefined,
+  };
+}
+
 /** Gives every host some more images of this machine. */
 export async function preload(lab: Lab, images: readonly { id: string; reference: string }[]): Promise<void> {
   for (const { address } of lab.hosts) {
-    const login = {
-      address,
-      port: 22,
-      user,
-      identity: lab.identity,
-      knownHosts: lab.knownHosts(),
-      hostKey: undefined,
-    };
-    await withLink({ key: address, login }, async ({ engine }) => {
+    await withLink({ key: address, login: loginTo(lab, address) }, async ({ engine }) => {
       for (const image of images) await deliver(image, { key: address, engine }, quietOptions);
     });
   }

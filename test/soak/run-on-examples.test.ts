@@ -7,7 +7,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { loadMatrixFile } from "../../core/config/load";
 import { resolveImages } from "../../core/images/resolve";
 import { withCompose } from "../helpers/compose-project";
-import { cli, quietOptions, root, Scratch } from "../helpers/harness";
+import { cli, type Ended, quietOptions, root, type Running, Scratch, start } from "../helpers/harness";
 import { needsClusters, needsLab } from "../helpers/needs";
 import type { Lab } from "../lab/lab";
 import { clusterObjectsOn, preload, runOn, startMachines } from "../lab/machines";
@@ -27,12 +27,16 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
     scratch[Symbol.dispose]();
   });
 
-  const run = async (args: readonly string[], cwd = root): Promise<RunReport> => {
-    const all = ["run", ...args, "--out", path.join(scratch.path, "runs"), "--json"];
-    const { stdout, stderr, code } = await cli(all, { cwd, env: withCompose(), seconds: 1700 });
+  const begin = (args: readonly string[], cwd = root): Running => {
+    const all = ["bin/mesos-matrix", "run", ...args, "--out", path.join(scratch.path, "runs"), "--json"];
+    return start(all, { cwd, env: withCompose(), seconds: 1700 });
+  };
+  const reportOf = ({ stdout, stderr, code }: Ended): RunReport => {
     assert.equal(code, 0, `${stderr}${stdout.slice(0, 8000)}`);
     return JSON.parse(stdout) as RunReport;
   };
+  const run = async (args: readonly string[], cwd?: string): Promise<RunReport> =>
+    reportOf(await begin(args, cwd).ended);
   const verdicts = ({ cells }: RunReport): unknown[] =>
     cells.map(({ displayName, verdict, untested, unverified, tests }) => [
       displayName,
@@ -50,7 +54,20 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
     return there;
   };
 
-  it("has its local verdicts: the quickstart", () => compare(["examples/quickstart.yaml"]));
+  it("has its local verdicts, although a host loses power: the quickstart", async () => {
+    const args = ["examples/quickstart.yaml"];
+    const running = begin([...args, ...on()]);
+    await running.sees(/: test on lab2$/m);
+    // The run stands still meanwhile, or its short test could end first.
+    running.child.kill("SIGSTOP");
+    await lab.host(2).powerOff();
+    running.child.kill("SIGCONT");
+    const outcome = await running.ended;
+    await lab.host(2).powerOn();
+    assert.match(outcome.stderr, /: lost with lab2, and will start again$/m);
+    assert.deepEqual(verdicts(reportOf(outcome)), verdicts(await run(args)));
+    assert.equal((await cli(["gc", ...on()])).code, 0);
+  });
 
   it("has them again on warm clusters", async () => {
     const args = ["examples/quickstart.yaml", "--reuse", ...on()];

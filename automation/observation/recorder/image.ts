@@ -6,7 +6,7 @@ import type { Recorder } from "../exchange/recording";
 import { packageRoot } from "../../../core/system/paths";
 import { packageFunctions } from "../../../core/images/build/package-functions";
 import { baseImage } from "../../../core/images/debian-base";
-import { buildOnce, type BuildContext } from "../../../core/images/engine-images";
+import { buildOnce, type BuildContext } from "../../../core/images/build/build-once";
 import type { Registry } from "../../../core/images/registry/login";
 import { registryOf } from "../../../core/images/registry/look-up";
 

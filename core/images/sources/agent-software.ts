@@ -4,7 +4,8 @@ import { writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import { packageRoot } from "../../system/paths";
 import { copyIntoContext, withContextFolder } from "../build/context";
-import { build, findOrBuild } from "../engine-images";
+import { findOrBuild } from "../build/build-once";
+import { build } from "../engine-images";
 import { found, type ImageAnswer, type ImageOptions } from "../registry/look-up";
 
 const dockerfile = path.join(packageRoot, "images", "agent-software", "Dockerfile");

@@ -7,7 +7,7 @@ import { PreconditionError } from "../../base/errors";
 import { clusterdKey, clusterdPackages, clusterdVersions } from "../../mesos/images/clusterd";
 import { packageRoot } from "../../system/paths";
 import { BuildError } from "../build/build-error";
-import { buildOnce } from "../engine-images";
+import { buildOnce } from "../build/build-once";
 import { unavailable } from "../registry/failures";
 import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "../registry/look-up";
 

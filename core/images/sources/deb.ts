@@ -6,7 +6,7 @@ import { PreconditionError } from "../../base/errors";
 import { packageRoot } from "../../system/paths";
 import { BuildError } from "../build/build-error";
 import { contentHash } from "../content-hash";
-import { buildOnce } from "../engine-images";
+import { buildOnce } from "../build/build-once";
 import { found, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { chosenBase } from "./install-tree/install-tree";
 

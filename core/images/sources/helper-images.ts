@@ -5,7 +5,8 @@ import { buildOnNode } from "../node-base";
 import { found, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { packageFunctions } from "../build/package-functions";
 import { baseImage } from "../debian-base";
-import { buildOnce, type BuiltImage } from "../engine-images";
+import { buildOnce } from "../build/build-once";
+import type { BuiltImage } from "../engine-images";
 import { findRelayImage } from "../../engine/relay/relay";
 
 /** The image of the proxy behind leader.mesos. */

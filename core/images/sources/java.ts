@@ -1,7 +1,8 @@
 import * as path from "node:path";
 import { javaEnvironment } from "../../mesos/images/libmesos";
 import { packageRoot } from "../../system/paths";
-import { buildOnce, type BuiltImage } from "../engine-images";
+import { buildOnce } from "../build/build-once";
+import type { BuiltImage } from "../engine-images";
 import { found, type ImageAnswer, type ImageOptions } from "../registry/look-up";
 import { programsImage } from "./apache/apache";
 

@@ -3,7 +3,7 @@ import { docker } from "../../engine/docker";
 import type { Preloaded } from "../../plan/containers/preload";
 import { packageRoot } from "../../system/paths";
 import { baseImage } from "../debian-base";
-import { buildOnce } from "../engine-images";
+import { buildOnce } from "../build/build-once";
 import { enginePlatform } from "../platform";
 import type { ImageOptions } from "../registry/look-up";
 

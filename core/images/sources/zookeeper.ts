@@ -12,7 +12,8 @@ import { PreconditionError } from "../../base/errors";
 import { packageRoot } from "../../system/paths";
 import { packageFunctions } from "../build/package-functions";
 import { baseImage, presentBase } from "../debian-base";
-import { buildOnce, buildReference, findImage, type BuildContext } from "../engine-images";
+import { buildOnce, buildReference, type BuildContext } from "../build/build-once";
+import { findImage } from "../engine-images";
 import { unavailable } from "../registry/failures";
 import {
   found,

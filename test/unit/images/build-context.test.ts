@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync, readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { copyIntoContext, withContextFolder } from "../../../core/images/build/context";
-import { buildReference } from "../../../core/images/engine-images";
+import { buildReference } from "../../../core/images/build/build-once";
 import { softwareReference } from "../../../core/images/sources/agent-software";
 import { Scratch } from "../../helpers/harness";
 

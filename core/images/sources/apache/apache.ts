@@ -10,14 +10,8 @@ import { commit } from "../../commit";
 import { filesBelow } from "../../content-hash";
 import { baseImage } from "../../debian-base";
 import { requireRunnable } from "../../emulation";
-import {
-  type BuildContext,
-  buildOnce,
-  buildReference,
-  type BuiltImage,
-  findOrBuild,
-  inspectBuiltImage,
-} from "../../engine-images";
+import { type BuildContext, buildOnce, buildReference, findOrBuild } from "../../build/build-once";
+import { type BuiltImage, inspectBuiltImage } from "../../engine-images";
 import { enginePlatform, x86 } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
 import { thisMachine } from "../../proxy/machine";

@@ -7,7 +7,7 @@ import type { Jar } from "../../../mesos/services/zookeeper-jars";
 import { packageRoot } from "../../../system/paths";
 import { runDownloadJob } from "../../build/download-job";
 import { packageFunctions } from "../../build/package-functions";
-import { buildOnce } from "../../engine-images";
+import { buildOnce } from "../../build/build-once";
 import { containerProxy } from "../../proxy/container-proxy";
 import { thisMachine, type DownloadEnvironment } from "../../proxy/machine";
 import { mavenSettings, xmlFields } from "./settings";
