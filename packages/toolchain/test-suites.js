@@ -280,7 +280,7 @@ const soak = {
   gcp: scriptSuite(
     "Google Cloud, against a local API",
     "test/soak/gcp",
-    gcp("project", "clusters", "programs", "pools", "own-machines"),
+    gcp("project", "clusters", "programs", "pools", "run-on", "own-machines"),
     only("engine,pulumi,base-image,lab-base,test-tools,gcp-provider,gcp-image"),
   ),
   "gcp-boot": scriptSuite(

@@ -18,4 +18,8 @@ if ! id -u "$user" >/dev/null 2>&1; then
   echo "$user ALL=(ALL:ALL) NOPASSWD:ALL" >/etc/sudoers.d/google_sudoers
 fi
 metadata attributes/startup-script >/run/startup-script
+# The machines have no internet from which to build images, so a test may supply them.
+if [ -e /preload/images.tar ]; then
+  printf '\ndocker load --quiet --input /preload/images.tar\n' >>/run/startup-script
+fi
 exec bash /run/startup-script

@@ -21,6 +21,7 @@ export class Machine {
     readonly name: string,
     readonly vpc: Vpc,
     { internal, ...port }: Pick<Port, "internal" | "tags" | "isPrivate">,
+    preload?: string,
   ) {
     const n = ++machines;
     this.port = { device: `m${n}`, internal, external: `198.51.100.${n}`, ...port };
@@ -31,7 +32,8 @@ export class Machine {
       plug: () => this.#plug(),
       cable: (_n: number, state: string) => vpc.ip("link", "set", this.port.device, state),
     };
-    const options = { docker: false, cgroupV2: true, layer: tools.image, waitForBoot: false };
+    const shared = preload === undefined ? {} : { "/preload": preload };
+    const options = { shared, docker: false, cgroupV2: true, layer: tools.image, waitForBoot: false };
     this.host = new LabHost(n, network, path.join(rigFolder(), `m${n}`), options);
   }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { existsSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import * as path from "node:path";
 import { waitUntil } from "../../../core/base/wait";
 import { killTree } from "../../helpers/borrower";
@@ -8,40 +8,10 @@ import { root, type Running } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { deleteInstance } from "./api/instances";
 import { identity, nameOf, pathOf, projectId, region } from "./api/project";
-import { exits, Rig, target, type User } from "./rig";
+import { inserts, start, testBegins, until, writeMatrix } from "./matrix";
+import { exits, Rig, target } from "./rig";
 
 const zones = ["b", "c", "d"].map((letter) => `${region}-${letter}`);
-const reachMesos = 'curl --silent --fail --max-time 20 "http://$MESOS_MATRIX_MASTER/version"';
-
-/** Writes a matrix whose test creates the file `begun`, waits while the file `hold` exists, and then queries Mesos. */
-function writeMatrix(user: User, where: object, mesos: string[]): string {
-  const script = `touch ${user.folder}/begun; while [ -e ${user.folder}/hold ]; do sleep 1; done; ${reachMesos}`;
-  const cluster = { mesos: { image: "apache" }, timings: "fast", agents: [{ count: 1 }] };
-  rmSync(path.join(user.folder, "begun"), { force: true });
-  return user.file("matrix.yaml", {
-    ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix", name: "pools", axes: { mesos } },
-    ...("runOn" in where ? { ...where, cluster } : { cluster: { ...cluster, ...where } }),
-    test: { command: ["sh", user.file("test.sh", script)], timeout: "10m", framework: false },
-  });
-}
-
-function start(user: User, command: string, where: object, mesos: string[], ...flags: string[]): Running {
-  return user.start(["bin/mesos-matrix", command, writeMatrix(user, where, mesos), ...flags], {
-    cwd: user.folder,
-  });
-}
-
-async function until(running: Running, isReached: () => boolean): Promise<void> {
-  const isOver = (): boolean => isReached() || running.child.exitCode !== null;
-  await waitUntil(isOver, Boolean, { timeoutSeconds: 900, pauseMilliseconds: 200 });
-  if (!isReached()) assert.fail(JSON.stringify(await running.ended));
-}
-
-const testBegins = (user: User, running: Running): Promise<void> =>
-  until(running, () => existsSync(path.join(user.folder, "begun")));
-
-const inserts = ({ api }: Rig): number =>
-  api.writes.filter((write) => write.startsWith("compute.instances.insert")).length;
 
 describe("a run on Google Cloud that is killed during its test", function () {
   inOrder(this);

@@ -42,7 +42,7 @@ export async function createInstance(project: Project, path: string, asked: Inst
 
   const { networkIP = `10.201.0.${100 + project.machines.size}`, accessConfigs = [] } = card;
   const port = { internal: networkIP, tags: asked.tags.items ?? [], isPrivate: accessConfigs.length === 0 };
-  const machine = new Machine(asked.name, vpc, port);
+  const machine = new Machine(asked.name, vpc, port, project.preload);
   const [zone, disk] = [linkTo(parentOf(parentOf(path))), diskOf(path)];
   const { initializeParams, ...attached } = boot;
   const {

@@ -40,6 +40,8 @@ export class Project {
   readonly machines = new Map<string, Machine>();
   /** While this promise is pending, instances are not created and their operations stay RUNNING. */
   slowInstances: Promise<unknown> | undefined;
+  /** A folder whose `images.tar` a new machine loads at the end of its startup script. */
+  preload: string | undefined;
   /** A hook that modifies a new machine's file system before it boots. */
   beforeBoot: ((host: Machine["host"]) => void) | undefined;
 
