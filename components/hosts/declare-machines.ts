@@ -1,6 +1,8 @@
 import { Config, rootStackResource, type Output, type Resource } from "@pulumi/pulumi";
 import type { GcpHosts, PoolHost } from "./gcp-hosts";
 import { PreconditionError } from "../../core/base/errors";
+import { after, extendedExpiry } from "../../core/inventory/expiry";
+import type { Ownership } from "../../core/plan/inputs";
 import { planGcp } from "../../core/plan/hosts/gcp";
 import { sshRanges } from "../../core/hosts/gcp/ports";
 import { checkProject } from "../../core/hosts/gcp/project-check";
@@ -35,12 +37,22 @@ export async function declareMachines(
   // Import Google's SDK lazily, because it is slow to load and most clusters do not need it.
   const { GcpHosts: Hosts } = await import("./gcp-hosts.js");
   const usual = planGcp(name, target, await sshRanges(target), ownership, cgroupV1);
-  const plan = { ...usual, machines: usual.machines.map((one) => ({ ...one, ...placements?.[one.key] })) };
+  const plan = {
+    ...usual,
+    ownership: untilMachinesEnd(ownership, target.ttl),
+    machines: usual.machines.map((one) => ({ ...one, ...placements?.[one.key] })),
+  };
   await checkProject(plan, target, parent);
   // `prepareCluster` declares the machines without a parent, so add an alias for that URN. Otherwise, Pulumi would
   // replace the machines when a program switches from `prepareCluster` to passing settings directly.
   const options = parent === undefined ? {} : { parent, aliases: [{ parent: rootStackResource }] };
   return new Hosts(resource, { plan, adoptUnprefixed }, options);
+}
+
+/** A temporary cluster can be extended for as long as its machines live, which a `gc` elsewhere would not see. */
+function untilMachinesEnd(ownership: Ownership, ttl: number): Ownership {
+  if (ownership.owner === undefined) return ownership;
+  return { ...ownership, expires: extendedExpiry(ownership.expires, after(new Date(), ttl)) };
 }
 
 /** @throws PreconditionError if no project is configured */
