@@ -173,12 +173,6 @@ export function isPool(record: ClusterRecord | undefined): boolean {
   return record !== undefined && !("plan" in record);
 }
 
-/** Whether a cluster is on the cloud machines of a run, and so goes with them. */
-export function isOnRunPool(name: string): boolean {
-  const pool = readRecord(name)?.hostsFrom;
-  return pool !== undefined && isPool(readRecord(pool));
-}
-
 /** Updates a cluster's record. Does nothing if the record does not exist. */
 export function changeRecord(
   name: string,

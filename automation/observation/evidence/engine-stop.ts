@@ -2,7 +2,6 @@ import { DockerTimeoutError, NoEngineError } from "../../../core/engine/docker";
 import { inspectContainers, inspectNetworks } from "../../../core/engine/docker-queries";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import { onHosts } from "../../../core/inventory/all-engines";
-import { isOnRunPool } from "../../../core/inventory/cluster-record";
 import { located } from "../../../core/inventory/host-addresses";
 import type { EngineStop } from "./facts";
 
@@ -21,10 +20,7 @@ export async function findEngineStop(plan: ClusterPlan): Promise<EngineStop | un
       ({ engine }) => hasRestarted(engine, names),
       isLocal,
     );
-    if (unreachable.length > 0) {
-      const why = unreachable.map((one) => one.why).join("\n");
-      return { kind: "host", why, ...(isOnRunPool(plan.cluster) && { isOnRunPool: true }) };
-    }
+    if (unreachable.length > 0) return { kind: "host", why: unreachable.map(({ why }) => why).join("\n") };
     return found.includes(true) ? { kind: "restarted" } : undefined;
   } catch (error) {
     // Any other error says nothing about the engine, and must not hide the cell's own failure.

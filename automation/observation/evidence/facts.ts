@@ -129,7 +129,7 @@ export interface TroubledContainer {
 /** The local engine no longer responds, any engine has restarted, or the engine on a host cannot be reached. */
 export type EngineStop =
   | { readonly kind: "stopped" | "restarted" }
-  | { readonly kind: "host"; readonly why: string; readonly isOnRunPool?: true };
+  | { readonly kind: "host"; readonly why: string };
 
 /** The likely cause of a cell's failure. */
 export interface LikelyCause {

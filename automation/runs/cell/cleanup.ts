@@ -1,7 +1,7 @@
 import { errorMessage } from "../../../core/base/errors";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
-import { changeRecord, isOnRunPool, recordCluster } from "../../../core/inventory/cluster-record";
+import { changeRecord, recordCluster } from "../../../core/inventory/cluster-record";
 import { keepCluster } from "../../../core/inventory/lease";
 import { type Cleanup, type JudgedAttempt, type Judgement, runnerDiedReason } from "../../worker/protocol";
 import type { EngineStop } from "../../observation/evidence/facts";
@@ -53,16 +53,8 @@ export async function cleanUp(
       cell.progress("destroy", "");
       // Let the captures remove themselves first. Docker refuses a second removal, which would slow down the rest.
       await companions[Symbol.asyncDispose]();
-      return {
-        ...unlessOnLostMachine(plan.cluster, await remove(cell, attempt.facts.engineStop)),
-        interrupted: cell.signal.aborted,
-      };
+      return { ...(await remove(cell, attempt.facts.engineStop)), interrupted: cell.signal.aborted };
   }
-}
-
-/** What a lost cloud machine keeps us from removing goes with the run's pool. */
-function unlessOnLostMachine(name: string, cleanup: Cleanup): Cleanup {
-  return cleanup.engineStop?.kind === "host" && isOnRunPool(name) ? { ...cleanup, left: [] } : cleanup;
 }
 
 /** Reports a failure as a leftover, so that it cannot replace the test's verdict. */

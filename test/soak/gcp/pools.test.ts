@@ -148,16 +148,14 @@ describe("a run with target: gcp that loses its spot machine", () => {
   const rig = new Rig();
   const user = rig.user();
 
-  it("neither waits for the machine to come back, nor claims that something is left", async () => {
+  it("runs the cell again on a new one, and claims no leftovers", async () => {
     user.file("hold", "");
     const run = start(user, "run", { target: { ...target, spot: true } }, ["1.11.0"]);
     await testBegins(user, run);
     await deleteInstance(rig.api.project, pathOf(rig.instances[0]?.selfLink));
     rmSync(path.join(user.folder, "hold"));
-    const { stdout, stderr } = await run.ended;
-    assert.doesNotMatch(stdout + stderr, /is back|could not be removed/);
-    assert.match(stdout + stderr, /Google may have deleted/);
-    assert.deepEqual(await rig.inventory(), []);
+    assert.doesNotMatch(await exits(0, run.ended), /is back|could not be removed/);
+    assert.deepEqual([inserts(rig), await rig.inventory()], [2, []]);
   });
 });
 

@@ -14,9 +14,7 @@ export const engineStopped: Cause = {
       case "restarted":
         return "a restart of Docker, for example in an update, stopped the cluster\n  run again";
       case "host":
-        return engineStop.isOnRunPool === true
-          ? `${engineStop.why}\n  Google may have deleted a spot machine, or one whose ttl was over; run again`
-          : `${engineStop.why}\n  run again when the host is back`;
+        return `${engineStop.why}\n  run again when the host is back`;
     }
   },
 };
