@@ -202,6 +202,7 @@ const subjects = {
   "examples/frameworks/": [named("frameworks jvm"), "frameworks", "framework-drills", "secured"],
   "examples/marathon/": [named("marathon-example")],
   "examples/node-framework/": [named("drills\\. mistakes"), "releases", "drills"],
+  "examples/own-machines/": ["gcp"],
   "examples/unit-test/": [named("sdk-range")],
   "images/": ["mesos", "task-programs", "images", "arm64"],
   "images/docker-tasks/": [named("docker-task task-names"), ...engines],

@@ -1,4 +1,4 @@
-// Where the machines of a run's pool go if a zone has none left.
+// Chooses other zones for a run's machines if Google has none left in the usual one.
 import { numbers } from "../../base/collections";
 import type { GcpTargetSpec } from "../../config/spec";
 import { type GcpMachinePlan, zoneOf } from "./gcp";

@@ -23,7 +23,7 @@ export interface GcpPlan {
   /** The machines' network tag, which the firewall rules target. */
   readonly tag: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** What the descriptions of the network, the rules and the account say about their owner. Default: nothing. */
+  /** The owner and expiry to record in the descriptions of the network, the rules and the account. Default: none. */
   readonly ownership?: Ownership;
   readonly machines: readonly GcpMachinePlan[];
   /** Whether new machines reboot once to switch to cgroup v1. Defaults to true. */
