@@ -1,6 +1,6 @@
 // SEED lists the histories to play, and ROUNDS picks some of their rounds, counted from 1. Both are separated by commas.
 import { randomInt } from "node:crypto";
-import { drawHistory, usualSeeds } from "../../helpers/losses/history";
+import { drawHistory, firstShape, usualSeeds } from "../../helpers/losses/history";
 import { playHistory } from "../../helpers/losses/history-trial";
 
 const { SEED, ROUNDS } = process.env;
@@ -18,4 +18,15 @@ describe("the previews of a cluster with a history", function () {
         drawHistory(seed).filter((_, i) => picked?.includes(i + 1) ?? true),
       ));
   }
+
+  if (SEED === undefined)
+    it("are refused until an agent that is to shrink has been started, if no master lists its volume", () =>
+      playHistory("mesos-matrix up", [
+        {
+          before: firstShape,
+          past: { kind: "down", node: "agent-1", restartsMasters: true },
+          after: { ...firstShape, disk: 60, agentFile: "b" },
+          savesPlan: false,
+        },
+      ]));
 });
