@@ -92,7 +92,8 @@ export async function addVolume(site: Site): Promise<void> {
 export async function addApps(site: Site, ids: readonly string[]): Promise<void> {
   const marathon = (await site.nodes()).find(({ role }) => role === "marathon")!;
   await appsOf(marathon);
-  for (const id of ids) await send(marathon, "PUT", `/v2/apps${id}?force=true`, { ...app, id });
+  for (const id of ids)
+    await send(marathon, "PUT", `/v2/apps${id}?force=true`, { ...app, id, labels: { [planted]: "" } });
 }
 
 function isInstance(thing: Thing, { what, node, volume }: Wanted): boolean {

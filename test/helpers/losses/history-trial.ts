@@ -15,16 +15,19 @@ import { Site } from "./site";
 
 const lastRelease = "817ba83a";
 
-/** Plays rounds on one cluster, and fails at the first whose preview or update is wrong. */
+/** Plays rounds on one cluster. If a round cannot be finished, the next gets a new cluster. */
 export async function playHistory(tool: Tool, rounds: readonly Round[]): Promise<void> {
   await using history = new History(tool);
+  const failures: string[] = [];
   for (const [i, round] of rounds.entries()) {
-    const began = Date.now();
-    process.stdout.write(`      ${i + 1}. ${describeRound(round)}\n`);
-    await history.play(round);
-    if (process.env.SHOW_LOSSES !== undefined)
-      process.stdout.write(`took ${(Date.now() - began) / 1000} s\n`);
+    const title = `${i + 1}. ${describeRound(round)}`;
+    process.stdout.write(`      ${title}\n`);
+    await history.play(round).catch((error: unknown) => {
+      failures.push(title);
+      process.stdout.write(`FAILED: ${error instanceof Error ? error.stack : String(error)}\n`);
+    });
   }
+  assert.deepEqual(failures, []);
 }
 
 class History implements AsyncDisposable {
@@ -39,6 +42,9 @@ class History implements AsyncDisposable {
 
   async play(round: Round): Promise<void> {
     const repository = await this.#deployed(round);
+    this.#shape = undefined;
+    const row = uniqueName("row");
+    await this.#inImageVolume(`echo ${row} >row`);
     const before = await this.#livePast(round, repository);
     this.#write(repository, round.after);
     const previewed = await this.#preview(repository);
@@ -63,6 +69,7 @@ class History implements AsyncDisposable {
       ...wrongPromises(forecast, fates),
       ...wrongAlarm(warning.includes("data-deleted") ? alarm : undefined, forecast, fates),
       ...dangers.filter((id) => !warning.includes(id)).map((id) => `only the preview has the danger ${id}`),
+      ...((await this.#inImageVolume("cat row || true")) === row ? [] : ["lost: the volume of db's image"]),
       ...ghosts.map((id) => `the master still waits for the agent ${id}`),
     ];
     const facts = [
@@ -157,6 +164,13 @@ class History implements AsyncDisposable {
     assert.match(stdout + stderr, reason);
     assert.equal(await containers(), earlier);
     return stdout + stderr;
+  }
+
+  /** No edit removes db, so the volume that its image declares must always survive. */
+  async #inImageVolume(script: string): Promise<string> {
+    const db = (await this.#site.nodes()).find(({ key }) => key === "db");
+    assert.ok(db, "db runs");
+    return (await db.sh(`cd /srv/db && ${script}`)).trim();
   }
 
   async #restartMasters(): Promise<void> {

@@ -1,5 +1,6 @@
 // Draws the updates of a cluster, each with what happened before it. Nothing runs here, so a unit test can see what a seed covers.
 import { debian } from "../containers-example";
+import { withDeclaredVolume } from "../edited-cluster";
 import { patient } from "../harness";
 import { type Pick, picker } from "../life/steps";
 import type { Settings } from "./chain";
@@ -144,6 +145,8 @@ export function settingsOf(shape: Shape): Settings {
     containers: {
       db: {
         ...db,
+        image: undefined,
+        build: withDeclaredVolume,
         volumes: [`${shape.dbVolume}:/data`],
         environment: { MODE: shape.dbVariable, PASSWORD: { secret: { file: "password" } } },
       },

@@ -58,13 +58,16 @@ export function wrongPromises(forecast: Forecast, fates: readonly Fate[]): strin
  */
 export function wrongAlarm(alarm: string | undefined, forecast: Forecast, fates: readonly Fate[]): string[] {
   const deleted = fates.filter((fate) => fate.isLost && isData(fate));
-  if (alarm === undefined) return deleted.map((fate) => `deleted without data-deleted: ${label(fate)}`);
+  // The end of Marathon has a danger of its own, which covers its apps.
+  const endsMarathon = fates.some(({ what, isLost }) => isLost && what === "marathon-state");
+  const toName = deleted.filter(({ what }) => what !== "app" || !endsMarathon);
+  if (alarm === undefined) return toName.map((fate) => `deleted without data-deleted: ${label(fate)}`);
   const isInDoubt = forecast.losses.some(
     (loss) => loss.certainty === "possible" && fates.some((fate) => isData(fate) && names(loss, fate)),
   );
   if (deleted.length === 0) return isInDoubt ? [] : ["data-deleted, although no data was deleted"];
-  const words = alarm.split(/\.?[^\w.-]+/);
-  return deleted.flatMap((fate) =>
+  const words = alarm.split(/\.?[^\w./-]+/);
+  return toName.flatMap((fate) =>
     // A cluster on this machine has no host to name.
     [fate.volume, fate.node, fate.host === "local" ? undefined : fate.host]
       .filter((name) => name !== undefined && !words.includes(name))
@@ -81,7 +84,7 @@ export function label({ what, volume, node, host, app }: Omit<Thing, "mark">): s
 function announces(loss: Loss, thing: Thing, isInspected: boolean): boolean {
   if (isInspected && loss.what === "persistent-volumes" && loss.volume === undefined) return false;
   const isInZookeeper = thing.what === "marathon-state" || thing.what === "app-scale";
-  const isInMarathon = thing.what === "app-scale" || thing.app !== undefined;
+  const isInMarathon = thing.what === "app" || thing.what === "app-scale" || thing.app !== undefined;
   if (loss.what === "marathon-state" && isInMarathon) return true;
   return names(loss, thing) || (loss.what === "zookeeper-data" && isInZookeeper);
 }
@@ -118,5 +121,5 @@ function names(held: Held, thing: Thing): boolean {
 }
 
 function isData({ what }: Held): boolean {
-  return what === "persistent-volumes" || what === "volume";
+  return what === "persistent-volumes" || what === "volume" || what === "app";
 }

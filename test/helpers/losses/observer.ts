@@ -16,6 +16,12 @@ interface Resource {
   readonly disk?: { readonly persistence?: { readonly id: string } };
 }
 
+interface App {
+  readonly id: string;
+  readonly instances: number;
+  readonly labels?: object;
+}
+
 interface MasterState {
   readonly slaves: readonly {
     readonly id: string;
@@ -169,15 +175,17 @@ async function inMarathon(marathon: Node): Promise<Thing[]> {
     120,
     async () => (await ask<{ frameworkId: string | null }>(marathon, "/v2/info"))?.frameworkId ?? undefined,
   );
-  const scaled = (await appsOf(marathon))
+  const apps = await appsOf(marathon);
+  const byHand = apps
+    .filter(({ labels = {} }) => planted in labels)
+    .map(({ id }): Thing => ({ what: "app", node: id, mark: id }));
+  const scaled = apps
     .filter(({ instances }) => instances > instancesInFile)
     .map(({ id, instances }): Thing => ({ what: "app-scale", node: id, mark: `${id} ${instances}` }));
-  return [{ what: "marathon-state", mark: framework }, ...scaled];
+  return [{ what: "marathon-state", mark: framework }, ...byHand, ...scaled];
 }
 
-export async function appsOf(marathon: Node): Promise<readonly { id: string; instances: number }[]> {
-  const { apps } = await eventually("Marathon's apps", 120, () =>
-    ask<{ apps: { id: string; instances: number }[] }>(marathon, "/v2/apps"),
-  );
+export async function appsOf(marathon: Node): Promise<readonly App[]> {
+  const { apps } = await eventually("Marathon's apps", 120, () => ask<{ apps: App[] }>(marathon, "/v2/apps"));
   return apps;
 }

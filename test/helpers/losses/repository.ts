@@ -71,6 +71,8 @@ export class Repository implements Disposable {
   }
 
   async create(): Promise<void> {
+    // This compiles the library, which Pulumi would not do.
+    if (this.#tree !== root) await succeeds(this.#cli("--version"));
     if (this.tool === "pulumi up") await succeeds(this.#pulumi("stack", "init"));
     await succeeds(this.up());
   }
