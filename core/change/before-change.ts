@@ -1,8 +1,11 @@
-import { PreconditionError } from "../base/errors";
+import { PreconditionError, refuseWith } from "../base/errors";
 import { withHosts } from "../engine/hosts";
 import type { ClusterChange } from "../plan/cluster-change";
 import { sshHostsOf } from "../plan/hosts/moves";
 import type { ClusterPlan, ReadinessPlan } from "../plan/types";
+import { changingPrograms } from "../plan/living-containers";
+import { findLeader } from "../readiness/ask";
+import { registryRefusal } from "../readiness/registry-refusal";
 import { handOver } from "../readiness/hand-over";
 import { observe } from "../readiness/observe";
 import { livingPlan } from "../inventory/deployed";
@@ -46,6 +49,9 @@ async function prepareNodes(change: ClusterChange, options: RetryOptions): Promi
   const old = members(deployed.plan?.readiness ?? readiness);
   const now = members(after.readiness);
   if (old > 0 && now > 0 && old !== now) await requireZookeeperServers(after.cluster, readiness);
+  // A rollout refuses this too, which is early enough only if Pulumi has changed nothing before it.
+  if (change.diff.operations.some(({ kind }) => kind === "container" || kind === "volume"))
+    await requireUsableRegistry(before, after);
   // On hosts and in a retry, `vacateHosts` does this once it has repaired the ensemble.
   if (before.network !== undefined && !options.isRetry) await resumeStayingNodes(before, after, options);
   if (change.diff.endsMarathon === true) await endMarathon(deployed, before, options);
@@ -59,6 +65,19 @@ async function prepareNodes(change: ClusterChange, options: RetryOptions): Promi
     );
   await vacateHosts(change, options);
   await dropStaleCheckpoints(deployed, before, after, options);
+}
+
+/** Fails if the masters are to get an older Mesos that cannot take over their registry. */
+async function requireUsableRegistry(before: ClusterPlan, after: ClusterPlan): Promise<void> {
+  const { readiness } = before;
+  const changing = changingPrograms(before, after);
+  const inPlace = after.readiness.nodes.filter(({ key, role }) => role === "master" && changing.has(key));
+  if (inPlace.length === 0) return;
+  refuseWith(
+    await withHosts(readiness.hosts, async (links) =>
+      registryRefusal(await findLeader(readiness, links), inPlace, links),
+    ),
+  );
 }
 
 /** The update cannot finish while a node is down, and its next steps need the masters and Marathon. */

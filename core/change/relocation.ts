@@ -127,7 +127,7 @@ export function leavingMasters(before: ClusterPlan, after: ClusterPlan): Readonl
 }
 
 /** Returns the `ip:port` of each agent in the applied or the attempted plan. */
-export function earlierAgents(before: Deployed): string[] {
+function earlierAgents(before: Deployed): string[] {
   return [...new Set(plansOf(before).flatMap((plan) => agentAddresses(plan)))];
 }
 
@@ -148,7 +148,7 @@ export function recreatedAgents(plan: ClusterPlan, { operations }: ClusterChange
   return plan.readiness.nodes.filter(({ key, program }) => program && recreated.includes(key));
 }
 
-export function agentAddresses({ readiness }: ClusterPlan, except: readonly string[] = []): string[] {
+function agentAddresses({ readiness }: ClusterPlan, except: readonly string[] = []): string[] {
   return readiness.nodes
     .filter(({ key, role }) => role === "agent" && !except.includes(key))
     .map(({ address, port }) => `${address}:${port}`);

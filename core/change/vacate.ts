@@ -9,8 +9,8 @@ import { list } from "../base/text";
 import type { ClusterChange } from "../plan/cluster-change";
 import { hostName, onlyOn } from "../plan/hosts/moves";
 import { LABEL } from "../plan/labels";
-import type { ClusterPlan, HostPlan, ReadinessNode } from "../plan/types";
-import { markAgentsGone } from "../readiness/gone-agents";
+import type { ClusterPlan, HostPlan } from "../plan/types";
+import { dismissOldIds, markAgentsGone, restartLeader } from "../readiness/gone-agents";
 import { isVoting } from "../readiness/judge";
 import { observe } from "../readiness/observe";
 import { waitFor } from "../base/wait";
@@ -24,8 +24,6 @@ import { mendEnsemble } from "./ensemble";
 import { resumeNodes } from "./resume";
 import { HostError } from "../engine/ssh/host-error";
 import {
-  agentAddresses,
-  earlierAgents,
   formerAgents,
   planVacating,
   type Relocation,
@@ -64,7 +62,7 @@ async function dismissRemovedAgents({ before, after }: Relocation, work: StepOpt
   if (running === undefined || addresses.length === 0) return;
   const ids = await stopLeavingAgents(running.hosts, running.readiness, located(after), work);
   await withHosts(running.hosts, async (links) => {
-    await restart(
+    await restartLeader(
       await markAgentsGone(running.readiness, { addresses, ids }, links, work.signal),
       links,
       work,
@@ -92,7 +90,7 @@ async function relocate(
     await mendEnsemble({ plan: after, links, readdressed, ...work });
     await resumeNodes({ ...after, readiness: plan.usable }, links, work);
     const leader = await markAgentsGone(plan.rest, { addresses: plan.goneAgents, ids }, links, work.signal);
-    if (!plan.restartsMasters) await restart(leader, links, work);
+    if (!plan.restartsMasters) await restartLeader(leader, links, work);
   };
   await withHosts(plan.rest.hosts, takeOut, work.signal);
   // Any node that still runs there is surplus, because its role's count goes down.
@@ -101,29 +99,15 @@ async function relocate(
 }
 
 /**
- * After an update, marks the ids that no agent has any more as gone. No master may have led before the update, and one
- * that has restarted does not notice that an agent has returned with a new id.
+ * After an update, marks its former agents as gone, in case no master led before it.
  * @returns whether it has restarted the leader
  */
-export async function dismissFormerAgents(change: ClusterChange, work: StepOptions): Promise<boolean> {
-  const after = located(change.after.plan);
-  if (change.before?.applied === undefined) return false;
-  const former = { addresses: earlierAgents(change.before), inUse: agentAddresses(after) };
-  return withHosts(after.hosts, async (links) => {
-    const leader = await markAgentsGone(after.readiness, former, links, work.signal);
-    await restart(leader, links, work);
-    return leader !== undefined;
-  });
-}
-
-async function restart(
-  leader: ReadinessNode | undefined,
-  links: HostLinks,
-  { onProgress }: StepOptions,
-): Promise<void> {
-  if (leader === undefined) return;
-  onProgress(`restarting ${leader.key}, which would wait for the lost agents`);
-  await docker(["restart", "-t", "1", leader.container], { engine: linkOf(links, leader.host).engine });
+export async function dismissFormerAgents(
+  { before, after }: ClusterChange,
+  work: StepOptions,
+): Promise<boolean> {
+  if (before?.applied === undefined) return false;
+  return dismissOldIds(located(after.plan).readiness, formerAgents(before, after.plan), work);
 }
 
 async function stop(strays: readonly Stray[], { onProgress }: StepOptions): Promise<void> {

@@ -1,5 +1,6 @@
 import { postAsUser } from "../engine/authorized-get";
-import type { HostLinks } from "../engine/hosts";
+import { docker } from "../engine/docker";
+import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { askNode, findLeader, queryTarget } from "./ask";
 import { leaderAmong } from "./judge";
@@ -89,4 +90,41 @@ export async function activeAgentIds(
   const leader = await findLeader(plan, links);
   const listed = leader && (await askNode<ListedAgents>(leader, "/slaves", links)).value;
   return listed?.slaves && new Set(listed.slaves.flatMap(({ id, active }) => (active === false ? [] : id)));
+}
+
+/** Restarts a leader that would go on waiting for agents that are gone. */
+export async function restartLeader(
+  leader: ReadinessNode | undefined,
+  links: HostLinks,
+  { onProgress }: { readonly onProgress: (line: string) => void },
+): Promise<void> {
+  if (leader === undefined) return;
+  onProgress(`restarting ${leader.key}, which would wait for the lost agents`);
+  await docker(["restart", "-t", "1", leader.container], { engine: linkOf(links, leader.host).engine });
+}
+
+/**
+ * Marks the ids that no agent of the plan has any more as gone. A master that has restarted does not notice that an agent
+ * has returned with a new id.
+ * @param former further addresses at which the cluster had agents
+ * @returns whether it has restarted the leader
+ */
+export function dismissOldIds(
+  plan: ReadinessPlan,
+  former: readonly string[],
+  work: { readonly signal?: AbortSignal; readonly onProgress: (line: string) => void },
+): Promise<boolean> {
+  const inUse = plan.nodes.flatMap(({ role, address, port }) =>
+    role === "agent" ? `${address}:${port}` : [],
+  );
+  return withHosts(plan.hosts, async (links) => {
+    const leader = await markAgentsGone(
+      plan,
+      { addresses: [...former, ...inUse], inUse },
+      links,
+      work.signal,
+    );
+    await restartLeader(leader, links, work);
+    return leader !== undefined;
+  });
 }

@@ -24,7 +24,15 @@ async function check(plan: ReadinessPlan, isNew: boolean, signal: AbortSignal): 
   const options = { signal, onProgress: (line: string) => void process.stderr.write(`${line}\n`) };
   const failure = isNew ? undefined : await (await import("./rollout.js")).rollOut(plan, options);
   const starts = process.env[cellStartsVariable] === "true" ? "before-apps" : "all";
-  const proof = failure ?? (await proveReady(plan, { ...options, starts }));
+  let proof = failure ?? (await proveReady(plan, { ...options, starts }));
+  // This must not wait for the end of the update: the apps are deployed next, and the update may fail.
+  const culprit = "ready" in proof ? undefined : proof.blame?.container;
+  const isMesosReady =
+    "ready" in proof || plan.nodes.some(({ user, container }) => user !== undefined && container === culprit);
+  if (!isNew && isMesosReady) {
+    const hasRestarted = await (await import("./gone-agents.js")).dismissOldIds(plan, [], options);
+    if (hasRestarted && "ready" in proof) proof = await proveReady(plan, { ...options, starts });
+  }
   if ("ready" in proof) {
     process.stdout.write(`${JSON.stringify({ leader: proof.leader.key })}\n`);
     return 0;

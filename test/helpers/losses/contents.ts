@@ -88,6 +88,13 @@ export async function addVolume(site: Site): Promise<void> {
   );
 }
 
+/** Takes back the quotas, which masters before 1.9 cannot take over from newer ones. */
+export async function removeQuotas(site: Site): Promise<void> {
+  const roles = (await observe(site)).filter(({ what }) => what === "registry");
+  const leader = await eventually("a leading master", 120, async () => leaderAmong(await site.nodes()));
+  for (const { mark } of roles) await send(leader, "DELETE", `/master/quota/${mark}`);
+}
+
 /** Deploys apps that the cluster's file does not have. */
 export async function addApps(site: Site, ids: readonly string[]): Promise<void> {
   const marathon = (await site.nodes()).find(({ role }) => role === "marathon")!;

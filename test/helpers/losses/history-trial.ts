@@ -6,7 +6,7 @@ import { succeeds } from "../../lab/workstation";
 import { type Ended, Scratch, uniqueName } from "../harness";
 import { checkOut } from "../released-tree";
 import type { Settings } from "./chain";
-import { addApps, addVolume, fill } from "./contents";
+import { addApps, addVolume, fill, removeQuotas } from "./contents";
 import { describeRound, failing, filesOf, firstShape, type Round, settingsOf, type Shape } from "./history";
 import { fatesOf, label, type Thing, wrongAlarm, wrongPromises } from "./judge";
 import { ghostAgents, observe } from "./observer";
@@ -101,25 +101,32 @@ class History implements AsyncDisposable {
   }
 
   /** Returns what the cluster holds afterwards. */
-  async #livePast({ before, past }: Round, repository: Repository): Promise<readonly Thing[]> {
+  async #livePast({ before, past, after }: Round, repository: Repository): Promise<readonly Thing[]> {
+    const isOld = ({ version }: Shape): boolean => version !== firstShape.version;
     if (past.kind === "failed") {
+      if (isOld(past.attempted)) await removeQuotas(this.#site);
       this.#write(repository, past.attempted, failing);
       const { code, stdout, stderr } = await repository.up("--yes");
       assert.ok(code !== 0 && (stdout + stderr).includes("broken"), stdout + stderr);
     }
     if (past.kind === "rollback") {
-      // The newer Mesos must have written its own record of the volumes.
-      const shapes =
-        before.version === firstShape.version ? [] : [{ ...before, version: firstShape.version }];
-      for (const shape of [...shapes, past.to]) {
-        await fill(this.#site);
-        this.#write(repository, shape);
+      if (isOld(before)) {
+        this.#write(repository, { ...before, version: firstShape.version });
         await succeeds(repository.up("--yes"));
       }
+      // The newer Mesos must have written its own record of the volumes.
+      await fill(this.#site);
+      await removeQuotas(this.#site);
+      this.#write(repository, past.to);
+      await succeeds(repository.up("--yes"));
     }
     if (past.kind === "by-hand" && before.marathon) await addApps(this.#site, ["/by-hand", "/shop/by-hand"]);
     if (past.kind === "by-hand" || past.kind === "rollback") await addVolume(this.#site);
-    const things = await fill(this.#site);
+    let things = await fill(this.#site);
+    if (isOld(after)) {
+      await removeQuotas(this.#site);
+      things = things.filter(({ what }) => what !== "registry");
+    }
     if (past.kind !== "down") return things;
     await succeeds(finish(["docker", "stop", "--time", "1", `${this.#name}-${past.node}`]));
     if (past.restartsMasters) await this.#restartMasters();

@@ -129,7 +129,7 @@ export function settingsOf(shape: Shape): Settings {
       env: { MODE: shape.masterVariable },
       flags: {
         ...patient,
-        allocation_interval: "100ms",
+        allocation_interval: "250ms",
         registry_max_agent_age: shape.masterFlag,
         acls: { file: "master-acls.json" },
       },

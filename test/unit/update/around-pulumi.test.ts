@@ -68,7 +68,15 @@ describe("on a cluster with a leading master,", () => {
       void text(request).then((body) => {
         gone.push(...(/"agent_id":\{"value":"(.*?)"/.exec(body)?.slice(1) ?? []));
         response.end(
-          JSON.stringify(request.url === "/slaves" ? listed : { "master/elected": 1, version: "1.11.0" }),
+          JSON.stringify(
+            request.url === "/slaves"
+              ? listed
+              : {
+                  "master/elected": 1,
+                  version: "1.11.0",
+                  minimum_capabilities: [{ capability: "QUOTA_V2" }],
+                },
+          ),
         );
       });
     }).listen(0, "127.0.0.1");
@@ -177,6 +185,18 @@ describe("on a cluster with a leading master,", () => {
         machine.calls().at(-2) ?? "",
         /--volumes-from c-agent-1 --entrypoint rm image -f \/\S+\/latest$/,
       );
+    });
+
+    it("refuses a downgrade that the registry forbids before it replaces a container", async () => {
+      const containers = plan.containers.map((one) => ({
+        ...one,
+        argv: [...one.argv, "--quiet"],
+        madeWith: { argv: one.argv },
+      }));
+      const older = { plan: { ...withVersion("1.7.3"), containers } };
+      const change = changeWith(older, [{ kind: "container", operation: "replace", key: "db" }]);
+      await assert.rejects(begin(change), /not changed: masters of Mesos 1\.7\.3 would refuse/);
+      assert.deepEqual(machine.calls(), []);
     });
 
     it("kills what still runs in a stopped node", async () => {
