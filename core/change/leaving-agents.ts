@@ -59,7 +59,7 @@ export async function stopLeavingAgents(
 
 const printId = `readlink ${latestAgent.path} || true`;
 
-/** Asks agents to leave by themselves, and waits until the leader has let them go. */
+/** Signals agents to unregister, and waits until the leader no longer lists them. */
 async function unregister(
   containers: readonly string[],
   ids: readonly string[],

@@ -124,7 +124,7 @@ const subjects = {
   "core/change/": [...stored, named("up agent-work-dirs accidents library-updates subnet-race costs")],
   "core/change/effects": [named("accepted-losses changed-files true-previews"), "previews"],
   "core/change/ensemble": [named("host-swap"), "life"],
-  "core/change/leaving-agents": [named("host-swap"), "life", "previews"],
+  "core/change/leaving-agents": [named("host-swap preview-history"), "life", "previews"],
   "core/change/resume": [named("host-swap"), "life"],
   "core/change/vacate": [named("host-swap"), "life"],
   "core/checks/": [named("host-facts workplace namesakes subnet-race")],

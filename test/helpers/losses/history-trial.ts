@@ -43,9 +43,8 @@ class History implements AsyncDisposable {
   async play(round: Round): Promise<void> {
     const repository = await this.#deployed(round);
     this.#shape = undefined;
-    const row = uniqueName("row");
-    await this.#inImageVolume(`echo ${row} >row`);
-    const before = await this.#livePast(round, repository);
+    await this.#inImageVolume(`echo ${uniqueName("row")} >row`);
+    const before = [...(await this.#imageVolume()), ...(await this.#livePast(round, repository))];
     this.#write(repository, round.after);
     const previewed = await this.#preview(repository);
     const report = JSON.parse(previewed.stdout) as PreviewReport;
@@ -57,10 +56,8 @@ class History implements AsyncDisposable {
     // A master keeps listing what an agent has forgotten, until it restarts.
     await this.#restartMasters();
     const restarted = await observe(this.#site);
-    const fates = fatesOf(
-      before,
-      fatesOf(updated, restarted).filter(({ isLost }) => !isLost),
-    );
+    const lasting = fatesOf(updated, restarted).filter(({ isLost }) => !isLost);
+    const fates = fatesOf(before, [...(await this.#imageVolume()), ...lasting]);
 
     const forecast = { ...forecastOf(report), isInspected: true };
     const dangers = report.cluster?.dangers.map(({ id }) => id) ?? [];
@@ -69,7 +66,6 @@ class History implements AsyncDisposable {
       ...wrongPromises(forecast, fates),
       ...wrongAlarm(warning.includes("data-deleted") ? alarm : undefined, forecast, fates),
       ...dangers.filter((id) => !warning.includes(id)).map((id) => `only the preview has the danger ${id}`),
-      ...((await this.#inImageVolume("cat row || true")) === row ? [] : ["lost: the volume of db's image"]),
       ...ghosts.map((id) => `the master still waits for the agent ${id}`),
     ];
     const facts = [
@@ -173,7 +169,12 @@ class History implements AsyncDisposable {
     return stdout + stderr;
   }
 
-  /** No edit removes db, so the volume that its image declares must always survive. */
+  /** Lists the volume that the image of db declares, which has no name that the observer could know. */
+  async #imageVolume(): Promise<Thing[]> {
+    const mark = await this.#inImageVolume("[ ! -e row ] || cat row");
+    return mark === "" ? [] : [{ what: "volume", node: "db", host: "local", volume: "/srv/db", mark }];
+  }
+
   async #inImageVolume(script: string): Promise<string> {
     const db = (await this.#site.nodes()).find(({ key }) => key === "db");
     assert.ok(db, "db runs");

@@ -38,7 +38,7 @@ export const firstShape = Object.fromEntries(knobs.map((knob) => [knob, choices[
 
 export const pasts = ["failed", "down", "rollback", "released", "by-hand"] as const;
 
-/** What has happened to the cluster before an update. */
+/** The event that precedes an update. */
 export type Past =
   | { readonly kind: "failed"; readonly attempted: Shape }
   /** After a restart, a master no longer lists an agent that is down. */
