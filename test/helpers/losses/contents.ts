@@ -33,8 +33,13 @@ interface Wanted {
 /**
  * Creates whatever the cluster lacks, and returns all that it then holds.
  * @param known what the cluster holds, if it has just been observed
+ * @param except what not to create
  */
-export async function fill(site: Site, known?: readonly Thing[]): Promise<readonly Thing[]> {
+export async function fill(
+  site: Site,
+  known?: readonly Thing[],
+  except?: Holding,
+): Promise<readonly Thing[]> {
   const things = known ?? (await observe(site));
   const nodes = await site.nodes();
   const having = (role: string): Node[] => nodes.filter((node) => node.role === role);
@@ -53,7 +58,7 @@ export async function fill(site: Site, known?: readonly Thing[]): Promise<readon
     ...apps.flat(),
   ];
   const missingIn = (found: readonly Thing[]): Wanted[] =>
-    wanted.filter((one) => !found.some((thing) => isInstance(thing, one)));
+    wanted.filter((one) => one.what !== except && !found.some((thing) => isInstance(thing, one)));
   // One after another, because a framework that holds an offer keeps the others and the reservations waiting.
   for (const one of missingIn(things)) await one.plant();
 

@@ -3,13 +3,14 @@ import assert from "node:assert/strict";
 import type { PreviewReport } from "../../../automation/preview/report";
 import { finish } from "../../lab/run";
 import { succeeds } from "../../lab/workstation";
+import { debian } from "../containers-example";
 import { type Ended, Scratch, uniqueName } from "../harness";
 import { checkOut } from "../released-tree";
 import type { Settings } from "./chain";
 import { addApps, addVolume, fill, removeQuotas } from "./contents";
 import { describeRound, failing, filesOf, firstShape, type Round, settingsOf, type Shape } from "./history";
 import { fatesOf, label, type Thing, wrongAlarm, wrongPromises } from "./judge";
-import { ghostAgents, observe } from "./observer";
+import { ghostAgents, observe, planted } from "./observer";
 import { dataWarningIn, forecastOf, Repository, type Tool } from "./repository";
 import { Site } from "./site";
 
@@ -100,6 +101,7 @@ class History implements AsyncDisposable {
   async #livePast({ before, past, after }: Round, repository: Repository): Promise<readonly Thing[]> {
     const isOld = ({ version }: Shape): boolean => version !== firstShape.version;
     if (past.kind === "failed") {
+      await fill(this.#site, undefined, "registry");
       if (isOld(past.attempted)) await removeQuotas(this.#site);
       this.#write(repository, past.attempted, failing);
       const { code, stdout, stderr } = await repository.up("--yes");
@@ -118,7 +120,10 @@ class History implements AsyncDisposable {
     }
     if (past.kind === "by-hand" && before.marathon) await addApps(this.#site, ["/by-hand", "/shop/by-hand"]);
     if (past.kind === "by-hand" || past.kind === "rollback") await addVolume(this.#site);
-    let things = await fill(this.#site);
+    const isOldNow = past.kind === "rollback" || isOld(past.kind === "failed" ? past.attempted : before);
+    // An old master holds a whole agent back for a quota, so that no task could start on a single one.
+    let things = await fill(this.#site, undefined, isOldNow ? "registry" : undefined);
+    if (past.kind === "failed") things = [...things, ...(await this.#unmountedVolumes())];
     if (isOld(after)) {
       await removeQuotas(this.#site);
       things = things.filter(({ what }) => what !== "registry");
@@ -167,6 +172,29 @@ class History implements AsyncDisposable {
     assert.match(stdout + stderr, reason);
     assert.equal(await containers(), earlier);
     return stdout + stderr;
+  }
+
+  /** A failed update has replaced a container, but has not yet deleted the volume that it no longer mounts. */
+  async #unmountedVolumes(): Promise<Thing[]> {
+    const docker = (...args: string[]): Promise<string> => succeeds(finish(["docker", ...args]));
+    const prefix = `${this.#name}-volume-`;
+    const listed = await docker(
+      "volume",
+      "ls",
+      "--quiet",
+      "--filter",
+      "dangling=true",
+      "--filter",
+      `name=${prefix}`,
+    );
+    const things: Thing[] = [];
+    for (const name of listed.split("\n").filter((line) => line !== "")) {
+      const read = ["sh", "-c", `cat /data/${planted} || true`];
+      const mark = await docker("run", "--rm", "--network=none", `--volume=${name}:/data`, debian, ...read);
+      if (mark !== "")
+        things.push({ what: "volume", host: "local", volume: name.slice(prefix.length), mark });
+    }
+    return things;
   }
 
   /** Lists the volume that the image of db declares, which has no name that the observer could know. */
