@@ -33,13 +33,8 @@ interface Wanted {
 /**
  * Creates whatever the cluster lacks, and returns all that it then holds.
  * @param known what the cluster holds, if it has just been observed
- * @param except what not to create
  */
-export async function fill(
-  site: Site,
-  known?: readonly Thing[],
-  except?: Holding,
-): Promise<readonly Thing[]> {
+export async function fill(site: Site, known?: readonly Thing[]): Promise<readonly Thing[]> {
   const things = known ?? (await observe(site));
   const nodes = await site.nodes();
   const having = (role: string): Node[] => nodes.filter((node) => node.role === role);
@@ -58,7 +53,7 @@ export async function fill(
     ...apps.flat(),
   ];
   const missingIn = (found: readonly Thing[]): Wanted[] =>
-    wanted.filter((one) => one.what !== except && !found.some((thing) => isInstance(thing, one)));
+    wanted.filter((one) => !found.some((thing) => isInstance(thing, one)));
   // One after another, because a framework that holds an offer keeps the others and the reservations waiting.
   for (const one of missingIn(things)) await one.plant();
 
@@ -93,11 +88,13 @@ export async function addVolume(site: Site): Promise<void> {
   );
 }
 
-/** Takes back the quotas, which masters before 1.9 cannot take over from newer ones. */
-export async function removeQuotas(site: Site): Promise<void> {
-  const roles = (await observe(site)).filter(({ what }) => what === "registry");
+/**
+ * Stores a weight in the registry, so that `fill` sets no quota. A quota would forbid a downgrade to before 1.9, and an old
+ * master would hold a single agent back for it.
+ */
+export async function addWeight(site: Site): Promise<void> {
   const leader = await eventually("a leading master", 120, async () => leaderAmong(await site.nodes()));
-  for (const { mark } of roles) await send(leader, "DELETE", `/master/quota/${mark}`);
+  await send(leader, "PUT", "/master/weights", [{ role: newMark(), weight: 2 }]);
 }
 
 /** Deploys apps that the cluster's file does not have. */

@@ -7,7 +7,7 @@ import { debian } from "../containers-example";
 import { type Ended, Scratch, uniqueName } from "../harness";
 import { checkOut } from "../released-tree";
 import type { Settings } from "./chain";
-import { addApps, addVolume, fill, removeQuotas } from "./contents";
+import { addApps, addVolume, addWeight, fill } from "./contents";
 import { describeRound, failing, filesOf, firstShape, type Round, settingsOf, type Shape } from "./history";
 import { fatesOf, label, type Thing, wrongAlarm, wrongPromises } from "./judge";
 import { ghostAgents, observe, planted } from "./observer";
@@ -94,40 +94,32 @@ class History implements AsyncDisposable {
     this.#write(repository, before);
     await repository.create();
     repository.use();
+    await addWeight(this.#site);
     return repository;
   }
 
   /** Returns what the cluster holds afterwards. */
-  async #livePast({ before, past, after }: Round, repository: Repository): Promise<readonly Thing[]> {
-    const isOld = ({ version }: Shape): boolean => version !== firstShape.version;
+  async #livePast({ before, past }: Round, repository: Repository): Promise<readonly Thing[]> {
     if (past.kind === "failed") {
-      await fill(this.#site, undefined, "registry");
-      if (isOld(past.attempted)) await removeQuotas(this.#site);
+      if (past.attempted.dbVolume !== before.dbVolume) await fill(this.#site);
       this.#write(repository, past.attempted, failing);
       const { code, stdout, stderr } = await repository.up("--yes");
       assert.ok(code !== 0 && (stdout + stderr).includes("broken"), stdout + stderr);
     }
     if (past.kind === "rollback") {
-      if (isOld(before)) {
+      if (before.version !== firstShape.version) {
         this.#write(repository, { ...before, version: firstShape.version });
         await succeeds(repository.up("--yes"));
       }
       // The newer Mesos must have written its own record of the volumes.
       await fill(this.#site);
-      await removeQuotas(this.#site);
       this.#write(repository, past.to);
       await succeeds(repository.up("--yes"));
     }
     if (past.kind === "by-hand" && before.marathon) await addApps(this.#site, ["/by-hand", "/shop/by-hand"]);
     if (past.kind === "by-hand" || past.kind === "rollback") await addVolume(this.#site);
-    const isOldNow = past.kind === "rollback" || isOld(past.kind === "failed" ? past.attempted : before);
-    // An old master holds a whole agent back for a quota, so that no task could start on a single one.
-    let things = await fill(this.#site, undefined, isOldNow ? "registry" : undefined);
-    if (past.kind === "failed") things = [...things, ...(await this.#unmountedVolumes())];
-    if (isOld(after)) {
-      await removeQuotas(this.#site);
-      things = things.filter(({ what }) => what !== "registry");
-    }
+    const things = await fill(this.#site);
+    if (past.kind === "failed") return [...things, ...(await this.#unmountedVolumes())];
     if (past.kind !== "down") return things;
     await succeeds(finish(["docker", "stop", "--time", "1", `${this.#name}-${past.node}`]));
     if (past.restartsMasters) await this.#restartMasters();

@@ -148,7 +148,8 @@ async function inRegistry(leader: Node): Promise<Thing[]> {
   const { infos = [] } = await eventually("the quotas", 60, () =>
     ask<{ infos?: { role: string }[] }>(leader, "/master/quota"),
   );
-  return infos.map(({ role }) => ({ what: "registry", mark: role }));
+  const weights = (await ask<{ role: string }[]>(leader, "/master/weights")) ?? [];
+  return [...infos, ...weights].map(({ role }) => ({ what: "registry", mark: role }));
 }
 
 async function inEveryServer(servers: readonly Node[]): Promise<Thing[]> {

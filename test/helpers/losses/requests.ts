@@ -12,12 +12,7 @@ export async function ask<T>(node: Node, path: string): Promise<T | undefined> {
 }
 
 /** Sends JSON or a form, and fails unless the node accepts it. */
-export async function send(
-  node: Node,
-  method: "POST" | "PUT" | "DELETE",
-  path: string,
-  body?: object,
-): Promise<void> {
+export async function send(node: Node, method: "POST" | "PUT", path: string, body: object): Promise<void> {
   const answer = await exchange(node, method, path, body);
   assert.ok(answer.status < 300, `${node.key} answered ${path} with ${answer.status}: ${answer.body}`);
 }
