@@ -60,7 +60,8 @@ class History implements AsyncDisposable {
     const lasting = fatesOf(updated, restarted).filter(({ isLost }) => !isLost);
     const fates = fatesOf(before, [...(await this.#imageVolume()), ...lasting]);
 
-    const forecast = { ...forecastOf(report), isInspected: true };
+    // No master lists the volumes of an agent that has been down for a while, so a preview cannot name them.
+    const forecast = { ...forecastOf(report), isInspected: round.past.kind !== "down" };
     const dangers = report.cluster?.dangers.map(({ id }) => id) ?? [];
     const alarm = this.tool === "pulumi up" ? dataWarningIn(warning) : warning;
     const faults = [

@@ -69,7 +69,11 @@ export function wrongAlarm(alarm: string | undefined, forecast: Forecast, fates:
   const words = alarm.split(/\.?[^\w./-]+/);
   return toName.flatMap((fate) =>
     // A cluster on this machine has no host to name.
-    [fate.volume, fate.node, fate.host === "local" ? undefined : fate.host]
+    [
+      forecast.isInspected || fate.what === "volume" ? fate.volume : undefined,
+      fate.node,
+      fate.host === "local" ? undefined : fate.host,
+    ]
       .filter((name) => name !== undefined && !words.includes(name))
       .map((name) => `data-deleted does not name ${name}: ${label(fate)}`),
   );
