@@ -325,7 +325,7 @@ const soakMinutes = {
   sweeps: 145,
   warm: 53,
   life: 65,
-  previews: 25,
+  previews: 85,
   "build-tools": 12,
   "old-images": 7,
   install: 43,
